@@ -5,13 +5,13 @@
 //! looks like a violation.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::os::unix::process::ExitStatusExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-use nix::sys::signal::{Signal, kill};
+use nix::sys::signal::{SigHandler, Signal, kill, signal};
 use nix::unistd::Pid;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
@@ -97,6 +97,40 @@ fn a_second_ctrl_c_ends_a_run_that_does_not_react_to_the_first() {
     check(&place.only_run()).exits(130);
 }
 
+fn with_disposition(command: &mut Command, which: Signal, handler: SigHandler) {
+    // SAFETY: `signal` is async-signal-safe, and the callers pass no function.
+    unsafe { command.pre_exec(move || Ok(signal(which, handler).map(drop)?)) };
+}
+
+#[test]
+fn a_background_job_under_nohup_survives_a_hangup_and_takes_ctrl_c_while_its_nodes_start() {
+    let (place, _slot) = (Place::new(), slot());
+    let store = place.write(
+        "never-ready.yaml",
+        "name: never-ready\nstart: sh -c 'grep SigIgn /proc/self/status; exec sleep 600'\nstartup: 10m\n\
+         client: { port: 1, read: { get: '/{key}' }, write: { put: '/{key}', body: '{value}' } }\n",
+    );
+    let suite =
+        format!("version: 1\nname: s\nsystem: {{ use: {}, nodes: 1 }}\nsteps: [kill: n1]\n", store.display());
+    let mut command = place.command(&suite, &[]);
+    for ignored in [Signal::SIGINT, Signal::SIGQUIT, Signal::SIGHUP] {
+        with_disposition(&mut command, ignored, SigHandler::SigIgn);
+    }
+    let mut child = command.stdout(Stdio::null()).spawn().expect("start");
+    let printed = || {
+        let log = std::fs::read_to_string(place.runs().first()?.join("nodes/n1/stdout.log")).ok()?;
+        log.ends_with('\n').then_some(log)
+    };
+    let ignored_by_node = until(support::DEADLINE, printed).expect("the node starts");
+    assert!(ignored_by_node.trim_end().ends_with('0'), "signals 1 to 4: {ignored_by_node}");
+    let pid = Pid::from_raw(child.id() as i32);
+    kill(pid, Signal::SIGHUP).expect("kill");
+    kill(pid, Signal::SIGINT).expect("kill");
+    assert_eq!(support::ended(&mut child).code(), Some(130));
+    // Two requests would have killed the run.
+    assert_eq!(support::json(&place.only_run().join("verdict.json"))["killed_by_user"], false);
+}
+
 #[test]
 fn ctrl_c_at_any_moment_ends_a_run_and_leaves_nothing() {
     let text = long("", "safe").replace("duration: 60s", "duration: 1s");
@@ -109,7 +143,10 @@ fn ctrl_c_at_any_moment_ends_a_run_and_leaves_nothing() {
         // Half of the signals fall on the start, where one could get lost between two programs.
         let delay =
             Duration::from_micros(generator.random_range(0..if round % 2 == 0 { 80_000 } else { 2_500_000 }));
-        let mut child = place.command(&text, &["--seed", "8"]).stdout(Stdio::null()).spawn().expect("start");
+        let mut command = place.command(&text, &["--seed", "8"]);
+        // No program can get an ignored signal before its first instruction, and this process may have inherited that.
+        with_disposition(&mut command, Signal::SIGINT, SigHandler::SigDfl);
+        let mut child = command.stdout(Stdio::null()).spawn().expect("start");
         let ended_before = until(delay, || child.try_wait().expect("wait"));
         let pid = i32::try_from(child.id()).expect("a process id");
         let inside = support::processes::descendants(pid);

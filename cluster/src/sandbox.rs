@@ -280,6 +280,9 @@ fn become_init(parent_lives: &OwnedFd, mask: &SigSet, who: &'static str) -> Resu
     // would otherwise spin, because its default action can neither stop it nor end the write.
     set_disposition(Signal::SIGTTOU, SigHandler::SigIgn)?;
     set_disposition(Signal::SIGTTIN, SigHandler::SigIgn)?;
+    // `nohup` and background jobs ignore these, and the nodes would inherit that.
+    default_disposition(Signal::SIGHUP)?;
+    default_disposition(Signal::SIGQUIT)?;
     set_disposition(Signal::SIGINT, SigHandler::Handler(note_early_signal))?;
     set_disposition(Signal::SIGTERM, SigHandler::Handler(note_early_signal))?;
     sigprocmask(SigmaskHow::SIG_SETMASK, Some(mask), None).map_err(|e| setup("sigprocmask", e.into()))?;

@@ -219,6 +219,7 @@ pub fn command() -> clap::Command {
 
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
+    runs::interrupt::stop_ignoring_ctrl_c();
     let exit = match command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
         // The user asked for help or for the version.

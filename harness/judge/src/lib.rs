@@ -80,8 +80,9 @@ pub fn judge(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::
     if let Err(error) = judged.write(dir) {
         // A full disk must not hide what was found; it only keeps a run from passing.
         let worst = judged.exit.worst(Exit::Harness);
-        if worst != judged.exit {
-            judged.headline = format!("the verdict could not be written: {error}");
+        // Whatever else has failed, the disk is the likely cause.
+        if worst == Exit::Harness {
+            judged.headline = format!("no verdict: it could not be written: {error}");
             judged.exit = worst;
         }
         judged.remarks.push(format!("the verdict could not be written: {error}"));

@@ -112,9 +112,11 @@ fn enter_and_run(args: &Args) -> Result {
         Err(error) => return Err(failed(error)),
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime
-        .map_err(|error| failed(format!("cannot start the event loop: {error}")))?
-        .block_on(run(args, outside))
+    let runtime = runtime.map_err(|error| failed(format!("cannot start the event loop: {error}")))?;
+    let result = runtime.block_on(run(args, outside));
+    // The command of `prepare` may still run. It ends with the sandbox.
+    runtime.shutdown_background();
+    result
 }
 
 /// Ends this process when the one that started it is gone.
@@ -130,7 +132,7 @@ pub fn die_with_parent(parent: i32) {
 async fn run(args: &Args, outside: u32) -> Result {
     let dir = RunDir::open(&args.directory)?;
     let plan = dir.plan()?;
-    let (sender, incoming) = unbounded_channel();
+    let (sender, mut incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
     let clock = RunClock::start(plan.suite.system.speed);
     dir.write_started(&clock.started())?;
@@ -148,7 +150,15 @@ async fn run(args: &Args, outside: u32) -> Result {
     first_start::begin(&plan, &cluster, &faults).await?;
     prepare_logs(&plan, &cluster, clock)?;
     let mut unprepared = None;
-    if let Err(error) = launch(&plan, &cluster, options.ready_timeout).await {
+    let launched = tokio::select! {
+        launched = launch(&plan, &cluster, options.ready_timeout) => launched,
+        // Only signals arrive before the timeline begins.
+        Some(Incoming::Interrupted) = incoming.recv() => {
+            let record = RunRecord { end: EndRecord::Interrupted, ..points::record(&cluster, clock) };
+            return end_at_start(&record, &cluster, &dir, clock).await;
+        }
+    };
+    if let Err(error) = launched {
         match first_start::after_failure(error, &cluster, clock)? {
             AfterFailedStart::End(record) => return end_at_start(&record, &cluster, &dir, clock).await,
             AfterFailedStart::WarmUp { why_unprepared } => unprepared = Some(why_unprepared),
@@ -246,7 +256,7 @@ async fn end_at_start(record: &RunRecord, cluster: &Cluster, dir: &RunDir, clock
     dir.write_record(record)?;
     cluster.stop_all(STOP_GRACE).await;
     cluster.save_disks()?;
-    output::event(&RunEvent::Finished { at: clock.now(), interrupted: false });
+    output::event(&RunEvent::Finished { at: clock.now(), interrupted: record.end == EndRecord::Interrupted });
     Ok(())
 }
 

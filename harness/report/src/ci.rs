@@ -51,7 +51,7 @@ pub fn annotation(run: &Judged, file: Option<&str>) -> Option<String> {
 pub fn annotate(exit: Exit, text: &str, file: Option<&str>) -> Option<String> {
     let level = match exit {
         Exit::AsExpected => return None,
-        Exit::Differs | Exit::Thresholds => "error",
+        Exit::Differs | Exit::Thresholds | Exit::Usage => "error",
         _ => "warning",
     };
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");

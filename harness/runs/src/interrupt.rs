@@ -5,10 +5,12 @@
 //! heal or to judge end at the first.
 
 use std::collections::BTreeMap;
+use std::mem::MaybeUninit;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use nix::sys::signal::{SigSet, Signal, kill};
+use nix::libc;
+use nix::sys::signal::{SigHandler, SigSet, Signal, kill, signal};
 use nix::unistd::Pid;
 
 /// Ends the runs of a [`crate::Runner`], from any thread. Its clones end the same runs.
@@ -39,7 +41,11 @@ impl Interrupt {
     /// Takes SIGINT, SIGTERM and SIGHUP as requests. Call this before any other thread exists: the signals are blocked everywhere
     /// and taken by one thread.
     pub fn on_signals(&self) -> nix::Result<()> {
-        let signals: SigSet = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP].into_iter().collect();
+        let mut signals: SigSet = [Signal::SIGINT, Signal::SIGTERM].into_iter().collect();
+        // A blocked signal arrives even if it is ignored, and `nohup` must keep working.
+        if !is_ignored(Signal::SIGHUP) {
+            signals.add(Signal::SIGHUP);
+        }
         signals.thread_block()?;
         let interrupt = self.clone();
         std::thread::spawn(move || {
@@ -87,6 +93,24 @@ impl Interrupt {
 
     fn children(&self) -> MutexGuard<'_, BTreeMap<i32, Signal>> {
         self.0.children.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Undoes an inherited SIG_IGN of SIGINT, as a background job of a script has it. Otherwise the signal would be lost until
+/// [`Interrupt::on_signals`] is called, and would work from then on.
+pub fn stop_ignoring_ctrl_c() {
+    if is_ignored(Signal::SIGINT) {
+        // SAFETY: the default disposition runs no code of this program.
+        let _ = unsafe { signal(Signal::SIGINT, SigHandler::SigDfl) };
+    }
+}
+
+fn is_ignored(signal: Signal) -> bool {
+    let mut action = MaybeUninit::<libc::sigaction>::zeroed();
+    // SAFETY: without a new action the call only fills `action`, which is valid also while it is all zeros.
+    unsafe {
+        libc::sigaction(signal as i32, std::ptr::null(), action.as_mut_ptr());
+        action.assume_init().sa_sigaction == libc::SIG_IGN
     }
 }
 

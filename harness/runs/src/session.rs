@@ -13,7 +13,7 @@ use std::process::{Command, ExitStatus, Stdio};
 
 use basics::files::named;
 use judge::{JudgeLimits, Judged, RecorderExit};
-use nix::sys::signal::Signal;
+use nix::sys::signal::{SigSet, SigmaskHow, Signal};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 use records::RunEvent;
@@ -136,7 +136,12 @@ impl Session<'_> {
             .stdout(Stdio::piped())
             .stderr(log)
             .process_group(0);
-        let mut child = command.spawn()?;
+        // A signal must wait until the child has its handlers, whatever the calling program does with its own signals.
+        let held: SigSet = [Signal::SIGINT, Signal::SIGTERM].into_iter().collect();
+        let own = held.thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
+        let spawned = command.spawn();
+        own.thread_set_mask()?;
+        let mut child = spawned?;
         let registered = self.runner.interrupt.register(child.id());
         if let Some(events) = child.stdout.take() {
             let recorder = Pid::from_raw(child.id() as i32);

@@ -269,9 +269,13 @@ fn told(step: &StoryLine, style: Style) -> String {
 }
 
 fn details(judged: &Judged, detail: Detail, style: Style) -> String {
-    let mut text = checks::lines(judged, detail, style);
-    for remark in &judged.remarks {
-        let _ = writeln!(text, "  {} {remark}", style.warn("note"));
+    let mut text = String::new();
+    // Checks say nothing about a store that has not come up.
+    if judged.exit != Exit::Usage {
+        text += &checks::lines(judged, detail, style);
+        for remark in &judged.remarks {
+            let _ = writeln!(text, "  {} {remark}", style.warn("note"));
+        }
     }
     if let Some(missed) = &judged.missed {
         let _ = writeln!(text, "  {} {}", style.warn("missed:"), missed.replace('\n', "\n    "));
@@ -281,7 +285,7 @@ fn details(judged: &Judged, detail: Detail, style: Style) -> String {
     }
     if let Some(failure) = judged.failure() {
         let heading = style.bad(&format!("{}:", crate::failure_heading(failure.exit)));
-        let _ = writeln!(text, "  {heading} {}", failure.message.replace('\n', "\n    "));
+        let _ = writeln!(text, "  {heading} {}", failure.message.trim_end().replace('\n', "\n    "));
     }
     text
 }
