@@ -1,12 +1,12 @@
 //! Store files on the command line: read once, and known to all suites of the command.
 
-use std::collections::BTreeMap;
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use basics::exit::{Exit, Failure};
 use basics::shell;
-use serde::de::IgnoredAny;
-use suite::Vocabulary;
+use suite::{Problems, Vocabulary};
 
 use super::{carried, failure};
 
@@ -38,8 +38,13 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     let folder = path.parent().unwrap_or(Path::new("."));
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
     let folder = folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
-    match suite::read_store(&shown, &bytes, &folder) {
-        Ok(description) => Ok(suite::with_store(vocabulary, name, description)),
+    match suite::read_store_file(&shown, &bytes, &folder) {
+        Ok(file) => {
+            if let Some(warnings) = &file.warnings {
+                warn_once(path, warnings);
+            }
+            Ok(suite::with_store(vocabulary, name, file.description))
+        }
         Err(problems) => {
             failure::print_problems(&problems);
             Err(failure::printed(Exit::Usage))
@@ -47,17 +52,20 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     }
 }
 
-/// The keys at the top of a file; none if it is no map.
-fn keys(bytes: &[u8]) -> BTreeMap<String, IgnoredAny> {
-    serde_yaml::from_slice(bytes).unwrap_or_default()
+/// Prints the warnings of a store file, unless they were printed already. Several suites of one command may name the same file.
+fn warn_once(path: &Path, warnings: &Problems) {
+    static WARNED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+    let file = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    if WARNED.lock().unwrap_or_else(PoisonError::into_inner).insert(file) {
+        failure::print_problems(warnings);
+    }
 }
 
 fn is_suite(bytes: &[u8]) -> bool {
-    suite::has_system(bytes) && !keys(bytes).contains_key("start")
+    suite::has_system(bytes) && !suite::has_any_key(bytes, &["start"])
 }
 
 /// Whether a file that was given as a suite describes a store.
 pub(super) fn is_store_file(bytes: &[u8]) -> bool {
-    !suite::has_system(bytes)
-        && ["start", "client", "maelstrom"].iter().any(|key| keys(bytes).contains_key(*key))
+    !suite::has_system(bytes) && suite::has_any_key(bytes, &["start", "client", "maelstrom"])
 }

@@ -37,13 +37,20 @@ pub(super) struct Args {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let name = args.store.display().to_string();
     let vocabulary = super::stores::with_file(suite::vocabulary(), &args.store, &name)?;
-    let suite = read(args, &name, &vocabulary)?;
+    let mut suite = read(args, &name, &vocabulary)?;
     let directory = fresh(&args.out.join("try").join(&suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
     interrupt::watch()?;
     let version = runner().probe(&suite, &name)?;
     terminal::print(&format!("{}  {version}\n", suite.system.system));
-    let exit = carry_out(&directory, &suite)?;
+    let mut exit = carry_out(&directory, &suite)?;
+    if let Some(store) = &mut suite.system.described
+        && store.had_wrong_node_names(&directory)
+        && !interrupt::interrupted()
+    {
+        terminal::note(&store.count_nodes_from_n1());
+        exit = carry_out(&fresh(&directory)?, &suite)?;
+    }
     if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
         terminal::print(&format!("\nNow break it: {command}\n"));
     }

@@ -8,7 +8,7 @@ install: apt-get install -y postgresql patroni python3-etcd python3-psycopg2 etc
 version: sh -c '{program} --version && {postgres}/postgres --version'
 settings:
   program: { default: patroni }
-  postgres: { default: /usr/lib/postgresql/15/bin }
+  postgres: { newest: /usr/lib/postgresql/*/bin, has: postgres }
   synchronous: ["on", "off"]
   reads: [write, plain]
 

@@ -196,7 +196,7 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
         }
         _ if begins(&[SAY_WHERE_THE_VALUE_IS, ANSWER_HAS_NO, ANSWER_TO]) => (
             Outlook::Doubtful,
-            "make the pointers of the request (`value:`, `take:`) name the right parts of the answer",
+            "make the pointers of the request (`value:`, `take:`, `page:`) name the right parts of the answer",
         ),
         _ if begins(&["invalid HTTP"]) || words.ends_with(IS_NO_REPLY) => (
             Outlook::Doubtful,

@@ -53,6 +53,13 @@ fn moments_of(event: LogEvent) -> &'static [&'static str] {
     }
 }
 
+impl RoleFacts {
+    /// Whether the logs and the status of this role can decide a check.
+    pub fn decides(&self, check: &str) -> bool {
+        CHECKS.iter().any(|(name, decides)| *name == check && decides(self))
+    }
+}
+
 impl StoreFacts {
     /// Gives a store these roles, whose views have these fields, and all that follows from them.
     #[must_use]

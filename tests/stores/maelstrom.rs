@@ -86,8 +86,21 @@ fn txn_rw_register() {
 fn the_old_names_have_no_n0_and_the_error_says_how_to_get_it() {
     let done = run("echo", "renamed", "first-node: n1");
     // The node may end before the cluster is ready, or just after that.
-    assert!([1, 70].contains(&done.code()), "{done}");
+    assert!([1, 64].contains(&done.code()), "{done}");
     done.prints("not in `node_ids` (n1, n2, n3)").prints("`first-node: n0`");
+}
+
+#[test]
+fn a_program_that_crashes_on_the_name_n0_is_told_how_to_get_the_old_names() {
+    let done = run("echo", "from-n1", "");
+    assert_ne!(done.code(), 0, "{done}");
+    done.prints("this node is `n0` for the program").prints("`first-node: n1`");
+}
+
+#[test]
+fn a_program_that_sends_to_a_node_of_the_old_names_is_started_again_with_them() {
+    run("echo", "knows-n3", "").exits(0).complains("started again with those names");
+    assert_ne!(run("echo", "knows-n3", "first-node: n0").code(), 0, "the choice of the file holds");
 }
 
 #[test]

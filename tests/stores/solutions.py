@@ -1,4 +1,4 @@
-"""Solutions of the exercises of Maelstrom: solutions.py EXERCISE right|wrong|chatty|renamed.
+"""Solutions of the exercises of Maelstrom: solutions.py EXERCISE right|wrong|chatty|renamed|from-n1|knows-n3.
 
 Sets and counters gossip. The wrong ones send each update once, so a partition loses it.
 The others keep their state in the service lin-kv. The wrong ones keep a state for each node.
@@ -107,9 +107,11 @@ if QUALITY == "chatty":
     print("starting", flush=True)
 init = json.loads(sys.stdin.readline())
 NAME = init["body"]["node_id"]
+if QUALITY == "from-n1":
+    POSITION = ["n1", "n2", "n3"].index(NAME)
 for _ in range(2):
     send(init["src"], type="init_ok", in_reply_to=init["body"]["msg_id"])
-send("n0", type="gossip", updates={})
+send("n3" if QUALITY == "knows-n3" else "n0", type="gossip", updates={})
 ids = {init["id"]}
 for task in [serve, gossip] if GOSSIPS and IS_RIGHT else [serve]:
     threading.Thread(target=task, daemon=True).start()

@@ -143,7 +143,7 @@ impl<N> NodeEvent<N> {
             other => other.to_string(),
         };
         match (name, &self.what) {
-            ("term", _) => self.term.map(|term| term.to_string()),
+            ("term", _) if self.term.is_some() => self.term.map(|term| term.to_string()),
             ("role", Happening::Role { role, .. }) => serde_json::to_value(role).ok().as_ref().map(text),
             ("status", Happening::Exit { status: text }) | ("text", Happening::Line(text)) => {
                 Some(text.clone())

@@ -66,6 +66,23 @@ impl Report {
         }
     }
 
+    /// The event of a line under its name in the store file, such as `install`, if no [`EventKind`] has that name. Only conditions
+    /// look at it.
+    pub fn named_event(&self) -> Option<NodeEvent> {
+        let (event, line) = self.logged()?;
+        if event.set != 0 || EventKind::named(event.ev.name()).is_some() {
+            return None;
+        }
+        let mut made = NodeEvent::new(self.t, self.node, Source::Log, Happening::Unknown);
+        let details = serde_json::json!({
+            "logged": event.ev.name(), "term": event.term, "index": event.index, "to": event.to, "from": event.from, "text": line.text,
+        });
+        for (name, value) in details.as_object()?.iter().filter(|(_, value)| !value.is_null()) {
+            made.details.insert(name.clone(), value.clone());
+        }
+        Some(made)
+    }
+
     /// The event of a line that the store itself has printed, and no other program of its node.
     pub fn event(&self) -> Option<NodeEvent> {
         let (event, line) = self.logged().filter(|(event, _)| event.set == 0)?;

@@ -146,7 +146,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         .chain(exercised::untested_faults(&plan, &recorded));
     recorded.remarks.extend(untested);
     if suite.system.facts().has_stated_refusals {
-        recorded.remarks.extend(refusals::remark(&recorded.history));
+        recorded.remarks.extend(refusals::remarks(&recorded.history));
     }
     if suite.system.speed > 1 {
         let (speed, seconds) = (suite.system.speed, lasted(&recorded) as f64 / 1e9);

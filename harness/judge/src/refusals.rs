@@ -1,18 +1,44 @@
 //! The answers that a store file declares to have no effect, and how often a run relied on each.
 //!
-//! A wrong `failed:` row makes a correct store look broken. So the report shows these answers.
+//! A wrong `failed:` row makes a correct store look broken. So the report shows these answers. It also says why reads failed,
+//! if so many did that the file probably does not fit the store's answers.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use checker::history::{Outcome, Recording, visible};
+use stores::obstacle::excerpt;
 
 /// How many kinds of answer are named, and how many characters of each.
 const KINDS_MAX: usize = 4;
 const LENGTH_MAX: usize = 40;
 
-/// One sentence for the report. `None` if no update failed.
-pub(super) fn remark(history: &Recording) -> Option<String> {
+/// The sentences for the report.
+pub(super) fn remarks(history: &Recording) -> Vec<String> {
+    of_updates(history).into_iter().chain(of_reads(history)).collect()
+}
+
+/// `None` unless most reads failed, and the last one too.
+fn of_reads(history: &Recording) -> Option<String> {
+    let (mut reads, mut failed, mut last) = (0, 0, None);
+    for call in history.operations().filter(|call| !workloads::is_write(call.op)) {
+        match call.outcome {
+            Some(Outcome::Ok(_)) => last = None,
+            Some(Outcome::Failed(why)) => {
+                failed += 1;
+                last = Some(why);
+            }
+            _ => continue,
+        }
+        reads += 1;
+    }
+    let why = last?;
+    (2 * failed > reads)
+        .then(|| format!("{failed} of {reads} reads failed, the last one with: {}", excerpt(why)))
+}
+
+/// `None` if no update failed.
+fn of_updates(history: &Recording) -> Option<String> {
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for call in history.operations().filter(|call| workloads::is_write(call.op)) {
         if let Some(Outcome::Failed(why)) = call.outcome {

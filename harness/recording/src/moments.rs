@@ -50,7 +50,11 @@ impl Timeline {
         let Some(watch) = self.watch.as_mut().filter(|_| is_due) else { return Ok(None) };
         self.state.last_watch = now;
         let new = watch.read(now)?;
-        let is_asked_for = |one: &&Followed| one.event.kind().is_some_and(|kind| watch.is_asked_for(kind));
+        let is_asked_for = |one: &&Followed| match one.event.kind() {
+            Some(kind) => watch.is_asked_for(kind),
+            // An event under its name in the store file is made only if it was asked for.
+            None => one.event.source == events::Source::Log,
+        };
         let events = new.iter().filter(is_asked_for).map(|one| one.event.clone()).collect();
         let mut end = self.tell_steps(now, ScriptEvent::Happened { events })?;
         for (moment, event) in new.iter().filter_map(|one| Some((one.moment()?, &one.event))) {

@@ -153,6 +153,9 @@ impl NodeWatch {
                     event.group = self.group(name);
                 }
                 self.add_untraced(event);
+                if report.logged().is_some_and(|(event, _)| self.asked_for.has(event.ev.kind())) {
+                    self.new.extend(report.named_event());
+                }
             }
         }
         Ok(())

@@ -19,6 +19,7 @@ pub mod guard;
 mod in_order;
 mod installed;
 pub mod interrupt;
+mod node_names;
 mod resolved;
 mod session;
 mod supervision;
@@ -106,6 +107,7 @@ pub struct Runner {
     executable: Option<PathBuf>,
     interrupt: Interrupt,
     builds: Arc<installed::Builds>,
+    node_names: Arc<node_names::NodeNames>,
 }
 
 impl Runner {
@@ -161,7 +163,12 @@ impl Runner {
         out: &Path,
         reporter: &dyn Reporter,
     ) -> Result<Judged, Failure> {
-        Ok(Session { runner: self, request, plan, supervision }.run(out, reporter)?)
+        let run = |plan: &Plan| Session { runner: self, request, plan, supervision }.run(out, reporter);
+        // What guests have done cannot be repeated.
+        if request.guests.is_some() {
+            return Ok(run(plan)?);
+        }
+        Ok(self.node_names.run(plan, &run)?)
     }
 }
 

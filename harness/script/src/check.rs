@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use events::{EventKind, EventKinds};
+use stores::logs::LogEvent;
 
 use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Type, WORDS, role_word};
 use super::parse::ParseError;
@@ -37,6 +38,8 @@ pub struct CheckContext<'w> {
     pub tells: &'w [Function],
     /// The events that can be seen of it.
     pub events: EventKinds,
+    /// The events that its logs have patterns for.
+    pub logged: Vec<LogEvent>,
     pub system: &'w str,
 }
 
@@ -219,7 +222,15 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
         Parameter::Label => (own(&names.labels), "label"),
         Parameter::Messages => (own(&names.messages), "label of held messages"),
         Parameter::Point => (context.points.to_vec(), "failpoint"),
-        Parameter::Event => (context.events.names(), "event"),
+        Parameter::Event => {
+            let mut known = context.events.names();
+            for event in &context.logged {
+                if !known.contains(&event.name()) {
+                    known.push(event.name());
+                }
+            }
+            (known, "event")
+        }
     };
     let given = match &arg.kind {
         ExprKind::Name(name) | ExprKind::Quoted(name) => name,
@@ -231,7 +242,9 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
     if known.contains(&given.as_str()) {
         return;
     }
-    if takes == Parameter::Event && EventKind::named(given).is_some() {
+    let is_an_event =
+        EventKind::named(given).is_some() || LogEvent::ALL.iter().any(|event| event.name() == given);
+    if takes == Parameter::Event && is_an_event {
         let message = format!("`{}` does not tell the event `{given}`", context.system);
         let help = format!("it tells {}", basics::suggest::one_of(&known));
         return out.push(ParseError::new(arg.range.clone(), message).label("this can never hold").help(help));
@@ -323,6 +336,7 @@ mod tests {
             points: &["mid_apply", "before_fsync"],
             tells: &told,
             events: EventKinds::TRACED,
+            logged: vec![LogEvent::Install, LogEvent::GotVote, LogEvent::Leader],
             system: "raftkv",
         };
         let mut out = Vec::new();
@@ -339,6 +353,7 @@ mod tests {
             "others(L) = {n1, n2} and config(n1) != nodes()",
             "acked(w) and reply(w) = 1 and elapsed(cut) >= 2s",
             "event(any, vote, to = n2, term >= 2, since = cut)",
+            "event(n1, install) and event(any, leader) and events(n1, got-vote, from = n2) > 1",
             "held(n1, mid_apply) or held(n1)",
             "reply(w) = none",
             "role(n1) = precandidate or role(n1) = pre-candidate@2",
@@ -366,6 +381,7 @@ mod tests {
             ("lease(n1)", "does not tell"),
             ("match(n1) = 2", "2 values"),
             ("event(n1, exit)", "does not tell the event `exit`"),
+            ("event(n1, saved-vote)", "does not tell the event `saved-vote`"),
             ("event(n1, votes)", "did you mean `vote`"),
             ("event(n1, vote, since = healed)", "no step before has this label"),
             ("term(n1, to = n2) = 1", "takes no conditions"),

@@ -321,13 +321,17 @@ impl EvalContext<'_> {
         if self.scene.events_read < self.since {
             return None;
         }
-        let kind = EventKind::named(word(args.get(1)?)?);
+        let name = word(args.get(1)?)?;
+        let is_named = |event: &NodeEvent| match EventKind::named(name) {
+            Some(kind) => event.kind() == Some(kind),
+            // A name that only the patterns of logs have, such as `install`.
+            None => event.field("logged").is_some_and(|logged| logged == name),
+        };
         let node = match word(args.first()?) {
             Some("any") => None,
             _ => Some(self.node(args.first()?)?),
         };
-        let is_meant =
-            |event: &&NodeEvent| event.kind() == kind && node.is_none_or(|node| node == event.node);
+        let is_meant = |event: &&NodeEvent| is_named(event) && node.is_none_or(|node| node == event.node);
         let mut count = 0;
         for event in self.scene.events.iter().filter(is_meant) {
             let matches: Option<Vec<bool>> =

@@ -9,6 +9,7 @@ use std::ops::Range;
 
 use events::{EventKind, EventKinds};
 use serde::{Deserialize, Serialize};
+use stores::logs::LogEvent;
 use stores::system::NodeId;
 use stores::view::ViewField;
 
@@ -407,9 +408,11 @@ impl Expr {
         self.walk(&mut |expr| {
             if let ExprKind::Call { function, args, .. } = &expr.kind
                 && let Some(ExprKind::Name(name) | ExprKind::Quoted(name)) = args.get(1).map(|arg| &arg.kind)
-                && let Some(kind) = EventKind::named(name).filter(|_| function.reads_events())
+                && function.reads_events()
             {
-                kinds = kinds.and(EventKinds::of(&[kind]));
+                let logged = LogEvent::ALL.iter().find(|event| event.name() == name);
+                let kind = EventKind::named(name).or(logged.map(|event| event.kind()));
+                kinds = kinds.and(EventKinds::of(kind.as_slice()));
             }
         });
         kinds

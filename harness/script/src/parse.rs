@@ -70,8 +70,9 @@ enum Token {
 const SIGNS: [&str; 19] =
     ["==", "!=", ">=", "<=", "=", ">", "<", "(", ")", "[", "]", "{", "}", ",", "@", "/", "+", "-", ":"];
 
-/// A role as suites write most of their words, and no difference.
-const HYPHENED: &str = "pre-candidate";
+/// The words with a hyphen that are no difference, each with the name that it stands for.
+const HYPHENED: [(&str, &str); 3] =
+    [("pre-candidate", "pre_candidate"), ("saved-vote", "saved-vote"), ("got-vote", "got-vote")];
 
 type Spanned = (Token, Range<usize>);
 
@@ -90,11 +91,14 @@ fn tokens(text: &str) -> Result<Vec<Spanned>, ParseError> {
             (number(&rest[..length], at)?, length)
         } else if first.is_ascii_alphabetic() || first == '_' {
             let length = run(|c| c.is_ascii_alphanumeric() || c == '_');
-            match rest.strip_prefix(HYPHENED).filter(|_| length == "pre".len()) {
-                Some(behind) if !behind.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_') => {
-                    (Token::Word("pre_candidate".to_owned()), HYPHENED.len())
-                }
-                _ => (Token::Word(rest[..length].to_owned()), length),
+            let is_next = |word: &str| {
+                rest.strip_prefix(word).is_some_and(|behind| {
+                    !behind.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_')
+                })
+            };
+            match HYPHENED.iter().find(|(word, _)| is_next(word)) {
+                Some((word, name)) => (Token::Word((*name).to_owned()), word.len()),
+                None => (Token::Word(rest[..length].to_owned()), length),
             }
         } else if first == '\'' || first == '"' {
             let Some((text, length)) = quoted(rest, first) else {

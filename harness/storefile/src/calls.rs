@@ -1,19 +1,19 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
 use basics::suggest;
-use stores::described::steps::{deciding, is_queued};
+use stores::described::steps::is_queued;
 use stores::described::{
     CallStep, CallTemplate, ClientDescription, FUNCTIONS, Paging, RequestTemplate, TLS_FILES, Transport,
     placeholders,
 };
 use stores::facts::CallLimits;
 
-use super::KnownNames;
 use super::known::can_be_a_name;
 use super::requests::{self, pointer, port, request};
 use super::rows::{self, Row};
 use super::values::{choice, command, count, environment, flag, pairs, text, time};
-use yaml::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::{KnownNames, unused};
+use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::scalars;
 use yaml::tree::{YamlNode, YamlValue};
@@ -105,7 +105,7 @@ pub(crate) fn read(
         calls.extend(["read", "write"].map(|op| CallTemplate { op: op.to_owned(), steps: Vec::new() }));
     }
     fields.finish(out);
-    refuse_idle_rows(&shared, &program, &calls, out);
+    warn_of_idle_rows(&shared, &program, &calls, out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
     if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo", "generate", "watch"]
         .into_iter()
@@ -148,16 +148,16 @@ fn limits(client: &mut Fields<'_>, out: &mut Diagnostics) -> CallLimits {
     limits
 }
 
-/// Reports the rows under `client` that no answer can fit.
-fn refuse_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], out: &mut Diagnostics) {
+/// Warns of the rows under `client` that no answer can fit.
+fn warn_of_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], out: &mut Diagnostics) {
     let requests: Vec<_> = calls.iter().flat_map(|call| &call.steps).map(|step| &step.request.how).collect();
-    rows::refuse_unfit(shared, &requests, out);
+    rows::warn_of_unfit(shared, &requests, out);
     // For a `cas`, the most rows differ in their meaning.
-    rows::refuse_hidden(shared, shared, "cas", out);
+    rows::warn_of_hidden(shared, shared, "cas", out);
     for row in shared.iter().filter(|_| !program.is_empty()) {
         let message = format!("`{}` can never fit, because a program speaks for the client", row.name);
         let help = format!("leave it out, and let the program answer `{{\"{}\": ...}}`", row.name);
-        out.push(Diagnostic::new(row.place.clone(), message).help(help));
+        out.warn(Diagnostic::new(row.place.clone(), message).help(help));
     }
 }
 
@@ -188,45 +188,14 @@ fn steps(
         return None;
     }
     for (index, item) in items(node).iter().enumerate() {
-        refuse_idle_keys(item, &steps, index, op, out);
+        unused::of_call_step(item, &steps, index, op, out);
+    }
+    if is_queued(&steps, steps.len() - 1) {
+        let message = format!("`{op}` ends after `MULTI`, so nothing is ever done");
+        let place = items(node).last().unwrap_or(node).place.clone();
+        out.push(Diagnostic::new(place, message).help("add `EXEC` as its last request"));
     }
     Some(steps)
-}
-
-/// Reports what a request cannot do at its place in the call.
-fn refuse_idle_keys(node: &YamlNode, steps: &[CallStep], index: usize, op: &str, out: &mut Diagnostics) {
-    let entries = if let YamlValue::Map(entries) = &node.value { &entries[..] } else { &[] };
-    let place = |key: &str| entries.iter().find(|entry| entry.key == key).map(|entry| &entry.key_place);
-    let mut refuse = |place: Option<&SourceSpan>, message: String, help: &str| {
-        place.into_iter().for_each(|place| out.push(Diagnostic::new(place.clone(), &message).help(help)));
-    };
-    let (step, deciding) = (&steps[index], deciding(steps));
-    if is_queued(steps, index) {
-        if index + 1 == steps.len() {
-            refuse(
-                Some(&node.place),
-                format!("`{op}` ends after `MULTI`, so nothing is ever done"),
-                "add `EXEC` as its last request",
-            );
-        }
-        for key in ["value", "take", "equals", "at-least", "missing", "mismatch"] {
-            let help =
-                "move it to `EXEC`, whose reply is the list of all replies: `{ resp: EXEC, value: /0 }`";
-            refuse(place(key), format!("`{key}` gets only `QUEUED` after `MULTI`"), help);
-        }
-    } else if ["read", "members", "dequeue", "poll"].contains(&op) {
-        let is_used = step.equals.is_some() || step.at_least.is_some();
-        if index == deciding {
-            refuse(
-                place("equals"),
-                format!("`equals` would hide each other value that `{op}` finds"),
-                "leave it out",
-            );
-        } else if !is_used && steps[deciding].value.is_empty() {
-            let message = format!("`{op}` takes its value from request {}, not from this one", deciding + 1);
-            refuse(place("value"), message, "move `value` there, or mark this request with `changes: true`");
-        }
-    }
 }
 
 /// One request. `known` gets the placeholders that it makes.
@@ -292,13 +261,19 @@ pub(crate) fn step_in(
     let changes = flag(fields, "changes", out).unwrap_or(false);
     *known = known.and(take.iter().map(|(name, _)| name.as_str()));
     let request = request?;
+    if op.is_empty() && equals.is_none() && at_least.is_none() {
+        for key in ["value", "decode"] {
+            let help = "add `equals` or `at-least` to compare the value, or remove the key";
+            unused::warn_of_key(fields, key, "in an action that compares nothing", help, out);
+        }
+    }
     if !op.is_empty() && !requests::is_sent(&request) {
         let help = "write a client program: `raftcheck init --from program`";
         out.push(Diagnostic::new(fields.place().clone(), "a call cannot `run` a command").help(help));
     }
     let all = rows::combined(&own, shared);
-    rows::refuse_unfit(&own, &[&request.how], out);
-    rows::refuse_hidden(&own, &all, op, out);
+    rows::warn_of_unfit(&own, &[&request.how], out);
+    rows::warn_of_hidden(&own, &all, op, out);
     let (meanings, value) = (rows::meanings(&all), value.unwrap_or_default());
     let (events, revision) = (events.unwrap_or_default(), revision.unwrap_or_default());
     Some(CallStep {
@@ -337,7 +312,7 @@ fn take(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<(Stri
     };
     for entry in entries.iter().filter(|entry| !can_be_a_name(&entry.key)) {
         let message = format!("`{{{}}}` would not be filled", entry.key);
-        out.push(
+        out.warn(
             Diagnostic::new(entry.key_place.clone(), message)
                 .help("use lower-case letters, digits, `-` and `_`"),
         );

@@ -1,7 +1,7 @@
 //! The placeholders that a text of a store file may hold, and what only looks as if it would be filled.
 //!
 //! Invariant: braces and dollars of other languages are left alone, unless they spell a placeholder or stand where no program reads
-//! that language.
+//! that language. Even then they get only a warning, because the store may expect this very text.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -47,22 +47,47 @@ impl KnownNames {
 
     /// Reports the placeholders of a text that are unknown.
     pub(crate) fn check(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        placeholders(text).for_each(|found| self.check_one(text, &found, place, out));
+        for found in placeholders(text) {
+            let Some(problem) = self.problem(text, &found, place) else { continue };
+            // `{a:base64}` with an unknown name and `${name}` may be meant literally.
+            if self.names.contains(found.name) == found.form.is_some() {
+                out.push(problem);
+            } else {
+                out.warn(problem);
+            }
+        }
     }
 
-    /// Like [`Self::check`], for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken for one.
+    /// Like [`Self::check`], for a text in which braces may be meant literally, such as a file name or a pointer.
+    pub(crate) fn warn_of_unknown(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
+        for problem in placeholders(text).filter_map(|found| self.problem(text, &found, place)) {
+            out.warn(problem);
+        }
+    }
+
+    /// Like [`Self::warn_of_unknown`], for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken
+    /// for one.
     pub(crate) fn check_quoted(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let of_calls = FUNCTIONS.iter().flat_map(|(_, names)| names.iter().copied());
         let all: Vec<&str> = self.names.iter().map(String::as_str).chain(OF_NODES).chain(of_calls).collect();
         let resembles =
             |found: &Placeholder<'_>| all.contains(&found.name) || suggest::alike(found.name, &all).is_some();
-        placeholders(text).filter(resembles).for_each(|found| self.check_one(text, &found, place, out));
+        for problem in
+            placeholders(text).filter(resembles).filter_map(|found| self.problem(text, &found, place))
+        {
+            out.warn(problem);
+        }
     }
 
     /// Like [`Self::check`], for a text that goes to the store as it is. Nobody else fills anything there.
     pub(crate) fn check_sent(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         self.check(text, place, out);
-        self.refuse_variables(text, place, out);
+        self.warn_of_variables(text, place, out);
+        self.warn_of_capitals(text, place, out);
+    }
+
+    /// Warns of `{KEY}` where `{key}` is known.
+    pub(crate) fn warn_of_capitals(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let lower = text.to_ascii_lowercase();
         for found in placeholders(&lower).filter(|found| self.names.contains(found.name)) {
             let written = &text[found.range.clone()];
@@ -71,7 +96,7 @@ impl KnownNames {
                     self.narrow(place, "", written),
                     format!("`{written}` is no placeholder"),
                 );
-                out.push(problem.label(format!("did you mean `{}`?", &lower[found.range])));
+                out.warn(problem.label(format!("did you mean `{}`?", &lower[found.range])));
             }
         }
     }
@@ -86,24 +111,24 @@ impl KnownNames {
         let is_for_an_interpreter =
             |index: usize| index > 0 && ["-c", "-e", "-S"].contains(&words[index - 1].as_str());
         for (_, word) in words.iter().enumerate().filter(|(index, _)| !is_for_an_interpreter(*index)) {
-            self.refuse_variables(word, place, out);
+            self.warn_of_variables(word, place, out);
             let value = word.rsplit('=').next().and_then(|value| value.split('/').next());
-            self.refuse_bare_variable(value.unwrap_or_default(), place, out);
+            self.warn_of_bare_variable(value.unwrap_or_default(), place, out);
         }
     }
 
-    /// Reports each `${TOKEN}`.
-    pub(crate) fn refuse_variables(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
+    /// Warns of each `${TOKEN}`.
+    pub(crate) fn warn_of_variables(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let braced = text.split("${").skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
         for inner in braced.filter(|inner| is_variable(inner.split(':').next().unwrap_or(inner))) {
-            out.push(self.not_filled(&format!("${{{inner}}}"), place));
+            out.warn(self.not_filled(&format!("${{{inner}}}"), place));
         }
     }
 
-    /// Reports a word that is a `$TOKEN`.
-    pub(crate) fn refuse_bare_variable(&self, word: &str, place: &SourceSpan, out: &mut Diagnostics) {
+    /// Warns of a word that is a `$TOKEN`.
+    pub(crate) fn warn_of_bare_variable(&self, word: &str, place: &SourceSpan, out: &mut Diagnostics) {
         if word.strip_prefix('$').is_some_and(is_variable) {
-            out.push(self.not_filled(word, place));
+            out.warn(self.not_filled(word, place));
         }
     }
 
@@ -113,12 +138,13 @@ impl KnownNames {
             format!("`{variable}` is not filled, because no shell reads this text"),
         )
         .help(
-            "write the value itself, or make it a setting: `settings: { token: [abc] }` gives you `{token}`",
+            "it is passed on as it stands. If you mean its value, write that, or make it a setting: `settings: { token: [abc] }` gives you `{token}`",
         )
         .help("in a command, a shell can fill it: `sh -c 'exec ./server \"$TOKEN\"'`")
     }
 
-    fn check_one(&self, text: &str, found: &Placeholder<'_>, place: &SourceSpan, out: &mut Diagnostics) {
+    /// What is wrong with a placeholder, if anything.
+    fn problem(&self, text: &str, found: &Placeholder<'_>, place: &SourceSpan) -> Option<Diagnostic> {
         let (name, before) = (found.name, &text[..found.range.start]);
         let place = self.narrow(place, before, &text[found.range.clone()]);
         let known = self.names.contains(name);
@@ -131,7 +157,7 @@ impl KnownNames {
                 format!("`{{{name}}}` can be written as `base64`, and not as `{form}`")
             }
             None if makes_a_variable => format!("`${{{name}}}` keeps its `$`: write `{{{name}}}`"),
-            _ => return,
+            _ => return None,
         };
         let words: Vec<&str> = self.names.iter().map(String::as_str).collect();
         let label = suggest::did_you_mean(name, &words).filter(|_| !known).unwrap_or_default();
@@ -140,7 +166,7 @@ impl KnownNames {
             [] => "no placeholder is filled here".to_owned(),
             all => format!("known here: {}", all.join(" ")),
         };
-        out.push(Diagnostic::new(place, message).label(label).help(help));
+        Some(Diagnostic::new(place, message).label(label).help(help))
     }
 
     /// The place of a part of a text that may have many lines. `before` is the text up to that part.

@@ -1,8 +1,8 @@
 //! From the bytes of a store file to a [`Description`], or to everything that is wrong with it at once.
 //!
 //! The file has the same reader as suites, so that its mistakes are shown with their places, too. Invariant: every placeholder of
-//! a description that was read is known, so that no run begins with `{peeers}` in a command. Deliberately absent: what the parts
-//! of a description do; see the crate `stores`.
+//! a description that was read is known, so that no run begins with `{peeers}` in a command. What only looks suspicious gets a
+//! warning, and the file is read. Deliberately absent: what the parts of a description do; see the crate `stores`.
 
 mod calls;
 mod known;
@@ -16,7 +16,11 @@ mod roles;
 mod rows;
 mod schema;
 pub mod shipped;
+#[cfg(test)]
+mod tests;
+mod unused;
 mod values;
+mod versions;
 
 use std::path::Path;
 
@@ -40,17 +44,35 @@ const OF_NODES: [&str; 8] = ["name", "number", "index", "address", "port", "data
 const MAELSTROM_CONVERGES_NS: u64 = 10_000_000_000;
 const MAELSTROM_RECOVERY_NS: u64 = 30_000_000_000;
 
-/// Reads a store file. `folder` is where it lies.
+/// A store file that can be run.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct StoreFile {
+    pub description: Description,
+    /// What probably does not mean what its author meant.
+    pub warnings: Option<Problems>,
+}
+
+/// Like [`read_store_file`], for a caller that shows no warnings.
 pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description, Problems> {
+    read_store_file(file, bytes, folder).map(|read| read.description)
+}
+
+/// Reads a store file. `folder` is where it lies.
+pub fn read_store_file(file: &str, bytes: &[u8], folder: &Path) -> Result<StoreFile, Problems> {
     let mut out = Diagnostics::default();
     let source = encoding::text(bytes, &mut out);
     let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
     let read = root.and_then(|mut root| {
         characters::clean(&mut root, &source, &mut out);
-        store(&root, folder, &KnownNames::nothing(&source), &mut out)
+        let description = store(&root, folder, &KnownNames::nothing(&source), &mut out)?;
+        unused::of_file(&root, &description, &mut out);
+        Some(description)
     });
     match read {
-        Some(description) if out.is_empty() => Ok(description),
+        Some(description) if out.is_empty() => {
+            Ok(StoreFile { description, warnings: out.into_warnings(file, &source, &[]) })
+        }
         _ => {
             if out.is_empty() {
                 out.push(Diagnostic::new(SourceSpan::file(0..0), "the store file cannot be read"));
@@ -140,6 +162,7 @@ fn promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnost
     });
     store.maelstrom = choice(fields, "maelstrom", &Exercise::ALL, out);
     if fields.has("maelstrom") {
+        store.first_node_is_open = !fields.has("first-node");
         store.first_node = choice(fields, "first-node", &FirstNode::ALL, out).unwrap_or(FirstNode::N0);
     }
     let keeps =

@@ -6,9 +6,9 @@ use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{YamlNode, YamlValue};
 use yaml::words::word;
 
-use super::OF_NODES;
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
+use super::{OF_NODES, versions};
 
 /// The placeholders that the text for one member of a list may contain.
 const OF_MEMBERS: [&str; 6] = ["name", "number", "index", "address", "port", "role"];
@@ -38,6 +38,11 @@ pub(crate) fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<St
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
             continue;
         }
+        if matches!(&entry.value.value, YamlValue::Map(keys) if keys.iter().any(|key| key.key == "newest")) {
+            let values = Vec::from_iter(versions::read(&entry.value, out));
+            settings.push(StoreSetting { name: entry.key.clone(), values, is_open: true });
+            continue;
+        }
         let open = open_default(&entry.value);
         let given = open.unwrap_or(&entry.value);
         let values = items(given).iter();
@@ -51,7 +56,7 @@ pub(crate) fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<St
                 .find(|found| ["data", "folder", "address", "members", "others"].contains(&found.name))
             {
                 let message = format!("`{{{}}}` is not filled in the value of a setting", found.name);
-                out.push(
+                out.warn(
                     Diagnostic::new(item.place.clone(), message)
                         .help(format!("write it beside `{{{}}}`, where you use the setting", entry.key)),
                 );
@@ -133,7 +138,7 @@ pub(crate) fn lists(
         });
         if !can_be_a_name(&entry.key) {
             let message = format!("`{{{}}}` would not be filled", entry.key);
-            out.push(
+            out.warn(
                 Diagnostic::new(entry.key_place.clone(), message)
                     .help("use lower-case letters, digits, `-` and `_`"),
             );
@@ -147,7 +152,10 @@ pub(crate) fn lists(
             known.check(&text, &entry.value.place, out);
             Some(text)
         };
-        let (each, between) = (text("each", &known, out), text("between", nothing, out));
+        let (each, between) = (text("each", &known, out), text("between", &known, out));
+        if let Some(between) = &between {
+            nothing.warn_of_unknown(between, fields.place(), out);
+        }
         fields.finish(out);
         let of = match of {
             None | Some("members") => (MemberScope::Members, ""),

@@ -78,17 +78,20 @@ pub(crate) fn actions(
             .any(|(field, _)| *field == StatusField::Id);
     let known = known.and(OF_ACTIONS);
     let mut actions: Vec<Action> = Vec::new();
-    for entry in entries(fields, "actions", "actions: { compact: { post: /compact } }", out) {
+    let given = entries(fields, "actions", "actions: { compact: { post: /compact } }", out);
+    for entry in given {
+        warn_of_near_miss(entry, given, out);
         let Some(action) = action(entry, &known, refusals, out) else { continue };
         let mut refuse = |message: String, help: &str| {
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help))
         };
         let (name, kind) = (&entry.key, KnownAction::named(&entry.key));
         if !can_be_a_name(name) {
-            refuse(
-                format!("an action cannot be called `{name}`"),
-                "use lower-case letters, digits, `-` and `_`",
-            );
+            let help = match probably_meant(name) {
+                Some(meant) => format!("did you mean `{meant}`?"),
+                None => "use lower-case letters, digits, `-` and `_`".to_owned(),
+            };
+            refuse(format!("an action cannot be called `{name}`"), &help);
         }
         if let Some(other) =
             actions.iter().find(|other| kind.is_some() && KnownAction::named(&other.name) == kind)
@@ -132,6 +135,70 @@ pub(crate) fn actions(
         actions.push(action);
     }
     actions
+}
+
+/// Warns of an action of the user's own whose name resembles a known one that the file lacks.
+fn warn_of_near_miss(entry: &MapEntry, all: &[MapEntry], out: &mut Diagnostics) {
+    let Some(meant) = probably_meant(&entry.key) else { return };
+    if all.iter().any(|other| KnownAction::named(&other.key) == KnownAction::named(meant)) {
+        return;
+    }
+    let message = format!(
+        "`{}` is read as an action of your own, so faults and steps that need `{meant}` do not use it",
+        entry.key
+    );
+    out.warn(
+        Diagnostic::new(entry.key_place.clone(), message)
+            .label(format!("did you mean `{meant}`?"))
+            .help("if it does something else, give it a name that says so"),
+    );
+}
+
+/// The known action that a name resembles: with a typo, other separators, another order of words, or the words of another tool.
+fn probably_meant(name: &str) -> Option<&'static str> {
+    const SYNONYMS: [(&str, &str); 13] = [
+        ("leadership", "leader"),
+        ("move", "transfer"),
+        ("node", "member"),
+        ("peer", "member"),
+        ("server", "member"),
+        ("voter", "member"),
+        ("nonvoter", "learner"),
+        ("delete", "remove"),
+        ("create", "take"),
+        ("make", "take"),
+        ("trigger", "take"),
+        ("force", "take"),
+        ("save", "take"),
+    ];
+    let lower = name.to_lowercase();
+    let mut words: Vec<&str> = lower
+        .split(['-', '_', ' ', '.'])
+        .map(|word| SYNONYMS.iter().find(|(other, _)| *other == word).map_or(word, |(_, ours)| *ours))
+        .collect();
+    if words.contains(&"promote") {
+        words.retain(|word| !["learner", "member"].contains(word));
+    }
+    // `delete` and `move` alone are too common to mean a member or the leader.
+    if ["delete", "move"].contains(&lower.as_str()) {
+        return None;
+    }
+    let mut spellings = vec![lower.replace(['-', '_', ' ', '.'], ""), words.concat()];
+    words.reverse();
+    spellings.push(words.concat());
+    let resembles = |known: &str| {
+        let known = known.replace('-', "");
+        let typos = match known.len() {
+            0..=4 => 0,
+            5..=9 => 1,
+            _ => 2,
+        };
+        spellings.iter().any(|spelling| strsim::damerau_levenshtein(spelling, &known) <= typos)
+    };
+    KnownAction::ALL
+        .iter()
+        .find(|(_, long, short, _)| resembles(long) || resembles(short))
+        .map(|(_, long, ..)| *long)
 }
 
 /// The placeholders in the texts of an action.

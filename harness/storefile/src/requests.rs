@@ -2,8 +2,8 @@
 
 use stores::described::{Probe, RequestTemplate, Transport};
 
-use super::KnownNames;
 use super::values::{flag, pairs, split, text, words};
+use super::{KnownNames, unused};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
 use yaml::scalars;
@@ -54,6 +54,12 @@ pub(crate) fn request(
         Some(text)
     });
     let headers = headers(fields, known, out);
+    if found.iter().any(|(_, how)| matches!(how, Transport::Run(_) | Transport::Call(_))) {
+        for key in ["port", "tls"] {
+            let help = "a command or a client program makes its own connections: pass the value to it, or remove the key";
+            unused::warn_of_key(fields, key, "on a request that raftcheck does not send itself", help, out);
+        }
+    }
     let port = fields.take("port").and_then(|entry| port(&entry.value, out));
     let tls = flag(fields, "tls", out);
     if found.len() > 1 {
@@ -75,7 +81,7 @@ pub(crate) fn request(
         (*text, *list) = (body.unwrap_or_default(), headers);
     } else if body.is_some() || !headers.is_empty() {
         let message = format!("`{}` sends no `body` and no `headers`", entry.key);
-        out.push(Diagnostic::new(entry.key_place.clone(), message).help("leave them out: they are for HTTP"));
+        out.warn(Diagnostic::new(entry.key_place.clone(), message).help("leave them out: they are for HTTP"));
     }
     Some(RequestTemplate { how, port: port.unwrap_or(0), tls })
 }
@@ -94,7 +100,7 @@ fn path(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<St
         );
     }
     if path.contains('#') {
-        out.push(
+        out.warn(
             Diagnostic::new(node.place.clone(), "a path ends at `#`, and the rest is not sent")
                 .help("write `%23`"),
         );
@@ -133,14 +139,16 @@ pub(crate) fn headers(
             );
         }
         known.check_sent(text, &entry.value.place, out);
-        text.split(' ').for_each(|word| known.refuse_bare_variable(word, &entry.value.place, out));
+        text.split(' ').for_each(|word| known.warn_of_bare_variable(word, &entry.value.place, out));
     })
 }
 
 /// A pointer into JSON: `/kv/value`.
 pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
-    known.check_sent(&text, &node.place, out);
+    known.warn_of_unknown(&text, &node.place, out);
+    known.warn_of_variables(&text, &node.place, out);
+    known.warn_of_capitals(&text, &node.place, out);
     let has_index = |step: &str| {
         step.strip_suffix(']')
             .and_then(|step| step.rsplit_once('['))
@@ -156,7 +164,14 @@ pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics
             steps if steps.is_empty() => "leave it out to get the whole answer".to_owned(),
             steps => format!("did you mean `/{steps}`?"),
         };
-        out.push(Diagnostic::new(node.place.clone(), format!("`{text}` is no pointer into JSON")).help(help));
+        if text.starts_with('/') {
+            let message = format!("in `{text}`, the brackets are part of a field's name, and no index");
+            out.warn(Diagnostic::new(node.place.clone(), message).help(help));
+        } else {
+            out.push(
+                Diagnostic::new(node.place.clone(), format!("`{text}` is no pointer into JSON")).help(help),
+            );
+        }
     }
     Some(text)
 }
@@ -192,6 +207,15 @@ pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut D
     let value = value.and_then(|entry| pointer(&entry.value, known, out));
     let [has, lacks] = ["has", "lacks"].map(|key| text(&mut fields, key, known, out));
     let term = (name != "done").then(|| text(&mut fields, "term", known, out)).flatten();
+    if matches!(name, "ready" | "prepare") {
+        unused::warn_of_key(
+            &fields,
+            "term",
+            &format!("under `{name}`"),
+            "move it to `leader` or `status`",
+            out,
+        );
+    }
     if request.as_ref().is_some_and(|request| matches!(request.how, Transport::Call(_))) && name != "done" {
         out.push(
             Diagnostic::new(node.place.clone(), format!("`{name}` cannot `call` the client program"))

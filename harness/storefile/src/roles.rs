@@ -15,10 +15,12 @@ use super::values::{count, entries};
 pub const NODES_MAX: u64 = 32;
 
 /// The keys about a node that every role inherits, and those that only the roles of the clients inherit.
-const FOR_ALL: [&str; 8] = ["members", "lists", "start", "services", "image", "files", "environment", "user"];
-const FOR_CALLED: [&str; 7] = ["ready", "leader", "prepare", "status", "membership", "logs", "actions"];
+pub(crate) const FOR_ALL: [&str; 8] =
+    ["members", "lists", "start", "services", "image", "files", "environment", "user"];
+pub(crate) const FOR_CALLED: [&str; 7] =
+    ["ready", "leader", "prepare", "status", "membership", "logs", "actions"];
 /// Maps whose entries add up.
-const MERGED: [&str; 4] = ["lists", "files", "environment", "actions"];
+pub(crate) const MERGED: [&str; 4] = ["lists", "files", "environment", "actions"];
 
 /// A role, with all keys that hold for its nodes.
 pub(crate) struct RoleKeys {

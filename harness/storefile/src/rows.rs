@@ -1,7 +1,6 @@
 //! The rows `ok`, `missing`, `mismatch` and `failed` of a store file.
 //!
-//! Invariant: each row that is read can fit some answer, and can then decide. One that cannot would leave its answers to another
-//! row, without a word.
+//! Invariant: a row that can fit no answer, or can never decide, gets a warning. It leaves its answers to another row.
 
 use stores::described::outcome::{Meanings, Pattern};
 use stores::described::{Transport, placeholders};
@@ -69,19 +68,19 @@ pub(crate) fn meanings(rows: &[Row]) -> Meanings {
     Meanings { ok: row("ok"), missing: row("missing"), mismatch: row("mismatch"), failed: row("failed") }
 }
 
-/// Reports the rows that fit no answer of any of these requests.
-pub(crate) fn refuse_unfit(rows: &[Row], requests: &[&Transport], out: &mut Diagnostics) {
+/// Warns of the rows that fit no answer of any of these requests.
+pub(crate) fn warn_of_unfit(rows: &[Row], requests: &[&Transport], out: &mut Diagnostics) {
     for row in rows {
         let reasons: Option<Vec<_>> = requests.iter().map(|how| why_never(row, how)).collect();
         if let Some(help) = reasons.and_then(|reasons| reasons.into_iter().next()) {
             let message = format!("`{}: {}` can never fit", row.name, row.pattern.code);
-            out.push(Diagnostic::new(row.place.clone(), message).help(help));
+            out.warn(Diagnostic::new(row.place.clone(), message).help(help));
         }
     }
 }
 
-/// Reports the rows of a request whose answers all go to an earlier row, which means something else for this function.
-pub(crate) fn refuse_hidden(own: &[Row], all: &[Row], op: &str, out: &mut Diagnostics) {
+/// Warns of the rows of a request whose answers all go to an earlier row, which means something else for this function.
+pub(crate) fn warn_of_hidden(own: &[Row], all: &[Row], op: &str, out: &mut Diagnostics) {
     let rank = |row: &Row| ORDER.iter().position(|name| *name == row.name);
     let effect = |row: &Row| match (row.name, op) {
         ("ok", _) | ("missing", "delete") => "success",
@@ -106,7 +105,7 @@ pub(crate) fn refuse_hidden(own: &[Row], all: &[Row], op: &str, out: &mut Diagno
                 "tell the two apart with `has` or `lacks`, or write `{}` only in the calls that it is for",
                 first.name
             );
-            out.push(
+            out.warn(
                 Diagnostic::new(row.place.clone(), message)
                     .also(first.place.clone(), "this comes first")
                     .help(help),
@@ -198,21 +197,26 @@ fn by_parts(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern
     telling(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default(), lacks }, node, row, out)
 }
 
-/// The pattern, unless it fits every answer or none.
+/// The pattern, unless it would take every answer for a refusal.
 fn telling(pattern: Pattern, node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
-    let (message, help) = if pattern.code.is_empty() && pattern.has.is_empty() {
-        (
-            format!("this fits every answer as `{row}`"),
-            "write `{ status: 200, has: \"no leader\" }`, or one of the two",
-        )
+    if pattern.code.is_empty() && pattern.has.is_empty() {
+        let problem = Diagnostic::new(node.place.clone(), format!("this fits every answer as `{row}`"))
+            .help("write `{ status: 200, has: \"no leader\" }`, or one of the two");
+        let is_written_empty = match &node.value {
+            YamlValue::Map(parts) => parts.iter().any(|part| part.key == "has" || part.key == "status"),
+            _ => true,
+        };
+        // An empty text was a way to write `lacks` alone, or to accept every answer.
+        if !is_written_empty || (row != "ok" && pattern.lacks.is_none()) {
+            out.push(problem);
+            return None;
+        }
+        if pattern.lacks.is_none() {
+            out.warn(problem);
+        }
     } else if pattern.lacks.as_ref().is_some_and(|lacks| pattern.has.contains(lacks)) {
-        (
-            format!("this fits no answer as `{row}`"),
-            "`lacks` needs a text that is not empty, and is no part of `has`",
-        )
-    } else {
-        return Some(pattern);
-    };
-    out.push(Diagnostic::new(node.place.clone(), message).help(help));
-    None
+        let help = "`lacks` needs a text that is not empty, and is no part of `has`";
+        out.warn(Diagnostic::new(node.place.clone(), format!("this fits no answer as `{row}`")).help(help));
+    }
+    Some(pattern)
 }

@@ -41,8 +41,8 @@ pub(crate) fn of_store() -> Vec<Key> {
         ),
         key(
             "settings",
-            map(either(some(text()), object([key("default", text(), "")]))),
-            "The values that a suite can choose from. The first is the default. `{ default: TEXT }` takes any value. Each name is a placeholder.",
+            map(either(some(text()), object(["default", "newest", "has"].map(|name| key(name, text(), ""))))),
+            "The values that a suite can choose from. The first is the default. `{ default: TEXT }` takes any value. So does `{ newest: /opt/db-*/bin, has: FILE }`, whose default is the path with the highest version that has this file. Each name is a placeholder.",
         ),
         key(
             "nodes",
@@ -466,7 +466,11 @@ pub(crate) fn of_page() -> Vec<Key> {
             text(),
             "A pointer to the next value. The last page has none, an empty one, or the first one.",
         ),
-        key("more", text(), "A pointer to a field that is `true` unless this is the last page."),
+        key(
+            "more",
+            text(),
+            "A pointer to a field that says whether more pages follow: `true` or `false`, or 1 or 0.",
+        ),
     ]
 }
 

@@ -88,10 +88,21 @@ pub(crate) fn pairs(
 pub(crate) fn time(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> u64 {
     let Some(entry) = fields.take(name) else { return 0 };
     let Some(text) = scalar(&entry.value, "a duration such as `30s`", out) else { return 0 };
-    scalars::duration(&text.text).unwrap_or_else(|error| {
-        out.push(malformed(entry.value.place.clone(), name, &text.text, error));
-        0
-    })
+    match scalars::duration(&text.text) {
+        Ok(0) if name != "start-interval" => {
+            let message = format!("`{name}: {}` is read as if the key were absent", text.text);
+            out.warn(
+                Diagnostic::new(entry.value.place.clone(), message)
+                    .help("give a time above zero, or remove the key"),
+            );
+            0
+        }
+        Ok(ns) => ns,
+        Err(error) => {
+            out.push(malformed(entry.value.place.clone(), name, &text.text, error));
+            0
+        }
+    }
 }
 
 pub(crate) fn flag(fields: &mut Fields<'_>, key: &'static str, out: &mut Diagnostics) -> Option<bool> {
@@ -144,8 +155,8 @@ pub(crate) fn environment(
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
     pairs(fields, "environment", out, |entry, text, out| {
-        known.none().check(&entry.key, &entry.key_place, out);
+        known.none().warn_of_unknown(&entry.key, &entry.key_place, out);
         known.check(text, &entry.value.place, out);
-        known.refuse_variables(text, &entry.value.place, out);
+        known.warn_of_variables(text, &entry.value.place, out);
     })
 }

@@ -4,7 +4,8 @@
 //! a word: its rules, its bounds and its checks. The run then makes all checks that fit.
 //! Deliberately absent: suites of steps and matrices. Their point is one store.
 
-use events::moment::{ACTOR_TARGETS, Moment};
+use events::moment::{ACTOR_TARGETS, Moment, aim};
+use stores::system::NodeId;
 
 use crate::decode::{self, SystemSection};
 use crate::diagnostics::{Diagnostics, SourceSpan};
@@ -62,13 +63,23 @@ pub(crate) fn adapt(
 
 /// The number of nodes that the store file asks for, unless the suite has one of its sizes.
 pub(crate) fn size_for(root: &YamlNode, store: &SystemEntry) -> Option<u16> {
-    let own = entry(root, "system").and_then(|system| scalar_at(system, "nodes")?.parse().ok());
+    let own = own_size(root);
     store.facts.sizes.first().copied().filter(|_| own.is_none_or(|own| !store.facts.sizes.contains(&own)))
 }
 
+fn own_size(root: &YamlNode) -> Option<u16> {
+    scalar_at(entry(root, "system")?, "nodes")?.parse().ok()
+}
+
+/// Removes the rules of the store that a suite was written for.
+pub(crate) fn drop_rules(root: &mut YamlNode) {
+    if let Some(YamlNode { value: YamlValue::Map(system), .. }) = entry_mut(root, &["system"]) {
+        system.retain(|entry| entry.key != "rules");
+    }
+}
+
 fn entry<'n>(map: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
-    let YamlValue::Map(entries) = &map.value else { return None };
-    entries.iter().find(|entry| entry.key == key).map(|entry| &entry.value)
+    map.entry(key).map(|entry| &entry.value)
 }
 
 fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
@@ -128,11 +139,17 @@ fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<St
 }
 
 /// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
-pub(crate) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<String>) {
+pub(crate) fn resize(root: &mut YamlNode, nodes: u16, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
+    let own = own_size(root).unwrap_or(decode::NODES);
+    resize_quorums(root, own, nodes, notes);
     for (key, word, needed) in NEEDS_NODES {
         if nodes < needed && drop_word(root, key, word) > 0 {
             notes.push(format!("the {key} `{word}` is left out: it needs {needed} nodes"));
         }
+    }
+    if nodes < own {
+        retarget_last_node(root, own, nodes, notes);
+        drop_faults_of_larger_clusters(root, own, nodes, vocabulary, notes);
     }
     if let YamlValue::Map(suite) = &mut root.value
         && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
@@ -145,6 +162,93 @@ pub(crate) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<String>) {
             value: text(&nodes.to_string(), &key_place),
             key_place,
         });
+    }
+}
+
+/// The value at the end of a path of keys.
+fn entry_mut<'n>(map: &'n mut YamlNode, path: &[&str]) -> Option<&'n mut YamlNode> {
+    let Some((key, rest)) = path.split_first() else { return Some(map) };
+    let YamlValue::Map(entries) = &mut map.value else { return None };
+    entry_mut(&mut entries.iter_mut().find(|entry| entry.key == *key)?.value, rest)
+}
+
+fn mix_mut(root: &mut YamlNode) -> Option<&mut Vec<YamlNode>> {
+    match &mut entry_mut(root, &["faults", "mix"])?.value {
+        YamlValue::List(faults) => Some(faults),
+        _ => None,
+    }
+}
+
+/// Aims the faults that name the last of `own` nodes at the last of fewer nodes. That node must still be a minority, and no other
+/// fault may name it.
+fn retarget_last_node(root: &mut YamlNode, own: u16, nodes: u16, notes: &mut Vec<String>) {
+    let (old, new) = (format!("n{own}"), format!("n{nodes}"));
+    let names = |fault: &YamlNode, node: &str| {
+        setting(fault, "target")
+            .is_some_and(|target| matches!(&target.value, YamlValue::Scalar(word) if word.text == node))
+    };
+    let Some(faults) = mix_mut(root) else { return };
+    if nodes < 3 || faults.iter().any(|fault| names(fault, &new)) {
+        return;
+    }
+    for fault in faults.iter_mut().filter(|fault| names(fault, &old)) {
+        let name = fault.entries()[0].key.clone();
+        if let Some(target) = entry_mut(fault, &[&name, "target"]) {
+            *target = text(&new, &target.place);
+            notes.push(format!("`{name}` targets the last node, {new}, in place of {old}"));
+        }
+    }
+}
+
+/// Leaves out the faults of a mix that need more nodes, such as `remove-member` with two, if the mix has another fault.
+fn drop_faults_of_larger_clusters(
+    root: &mut YamlNode,
+    own: u16,
+    nodes: u16,
+    vocabulary: &Vocabulary,
+    notes: &mut Vec<String>,
+) {
+    let why_too_small = |fault: &YamlNode| {
+        // A fault that names a node which is not there is a mistake, and the suite reader reports it.
+        let used = decode::fault(fault, &SystemSection::default(), vocabulary, &mut Diagnostics::default())?;
+        let kind = vocabulary.fault(&used.fault)?;
+        let build = |nodes: u16| (kind.build)(&aim(&used.settings, Some(NodeId(1)), nodes)?, nodes.into());
+        if nodes >= 3 || build(own).is_err() {
+            return None;
+        }
+        build(nodes).err().map(|why| format!("`{}` is left out: {why}", used.fault))
+    };
+    let Some(faults) = mix_mut(root) else { return };
+    if faults.iter().all(|fault| why_too_small(fault).is_some()) {
+        return;
+    }
+    faults.retain(|fault| match why_too_small(fault) {
+        Some(note) => {
+            if !notes.contains(&note) {
+                notes.push(note);
+            }
+            false
+        }
+        None => true,
+    });
+}
+
+/// Keeps the meaning of `quorum: election=3,replication=4` with another number of nodes: a majority elects, and the two quorums
+/// share as many nodes as before. Quorums that a suite has made unsafe on purpose stay as they are.
+fn resize_quorums(root: &mut YamlNode, own: u16, nodes: u16, notes: &mut Vec<String>) {
+    let Some(rule) = entry_mut(root, &["system", "rules", "quorum"]) else { return };
+    let YamlValue::Scalar(written) = &rule.value else { return };
+    let Some(replication) = written.text.strip_prefix(&format!("election={},replication=", own / 2 + 1))
+    else {
+        return;
+    };
+    let Ok(replication) = replication.parse::<u16>() else { return };
+    let shared = (own / 2 + 1).saturating_add(replication).saturating_sub(own);
+    let election = nodes / 2 + 1;
+    if own != nodes && (1..=election).contains(&shared) {
+        let resized = format!("election={election},replication={}", nodes - election + shared);
+        notes.push(format!("`quorum` is `{resized}` with {nodes} nodes"));
+        *rule = text(&resized, &rule.place);
     }
 }
 

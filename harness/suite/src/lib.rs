@@ -45,7 +45,9 @@ pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};
 pub use registries::{measures, vocabulary};
 pub use schema::schema;
-pub use storefile::{NODES_MAX, read_store, reference as store_reference, shipped, store_schema};
+pub use storefile::{
+    NODES_MAX, read_store, read_store_file, reference as store_reference, shipped, store_schema,
+};
 pub use units::duration_text;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
@@ -101,8 +103,11 @@ pub fn read_file_for(
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
         let store = replaced.store.and_then(|name| vocabulary.system(name));
+        if store.is_some() {
+            adapt::drop_rules(root);
+        }
         if let Some(nodes) = replaced.nodes.or_else(|| adapt::size_for(root, store?)) {
-            adapt::resize(root, nodes, &mut notes);
+            adapt::resize(root, nodes, vocabulary, &mut notes);
         }
         if let Some(store) = store {
             notes.extend(adapt::adapt(root, store, replaced.workload, vocabulary));
@@ -127,11 +132,16 @@ pub fn store_file_of(bytes: &[u8]) -> Option<String> {
     }
 }
 
-/// Whether a file is a suite and no store file.
-pub fn has_system(bytes: &[u8]) -> bool {
+/// Whether a file has one of these keys at its top.
+pub fn has_any_key(bytes: &[u8], keys: &[&str]) -> bool {
     let mut out = Diagnostics::default();
     let root = tree::parse(&encoding::text(bytes, &mut out), &mut out);
-    matches!(root.map(|root| root.value), Some(tree::YamlValue::Map(entries)) if entries.iter().any(|entry| entry.key == "system"))
+    root.is_some_and(|root| keys.iter().any(|key| root.entry(key).is_some()))
+}
+
+/// Whether a file is a suite and no store file.
+pub fn has_system(bytes: &[u8]) -> bool {
+    has_any_key(bytes, &["system"])
 }
 
 /// Whether the name of a system is that of a file.

@@ -10,6 +10,7 @@ mod failover;
 mod findings;
 mod inside;
 mod leader;
+mod logs;
 mod pace;
 mod report;
 mod script;

@@ -3,6 +3,8 @@
 //! Invariant: an answer is wrong only if no correct store could give it. An earlier state is never wrong at once, because a replica
 //! may lag. Keys and values are new in each round.
 
+use std::time::{Duration, Instant};
+
 use checker::history::{Key, Op, Reply, Value};
 
 use super::calls::{Aim, Fit, Round};
@@ -201,6 +203,29 @@ async fn set(round: &mut Round<'_>, add: Op) {
     round.update(Op::Add { key: key.clone(), value: both[1].clone() }).await;
     let aim = Aim::new("`members` must return all that was added, and nothing else", READ_BACK);
     round.expect(aim, Op::Members { key }, value(|seen| part_of(items(seen), &both, 2))).await;
+}
+
+/// Fills a set beyond the usual size of a page, as far as the time allows, and reads it back.
+pub(super) async fn large_set(round: &mut Round<'_>) {
+    const ELEMENTS: i64 = 130;
+    const LIMIT: Duration = Duration::from_secs(3);
+    let (set, begun, mut added) = (key("large-set", round.number), Instant::now(), Vec::new());
+    for more in 0..ELEMENTS {
+        let value = number(round.number, more);
+        if round.update(Op::Add { key: set.clone(), value: value.clone() }).await.is_none() {
+            return;
+        }
+        added.push(value);
+        if begun.elapsed() > LIMIT {
+            break;
+        }
+    }
+    let hint =
+        "if the store answers in pages, describe them with `page:`, and check its pointers `next` and `more`";
+    let aim = Aim::new("`members` must return all elements of a large set", hint);
+    round
+        .expect(aim, Op::Members { key: set }, value(|seen| part_of(items(seen), &added, added.len())))
+        .await;
 }
 
 async fn counter(round: &mut Round<'_>, increment: Op) {

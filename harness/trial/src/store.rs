@@ -27,6 +27,8 @@ const CALL_LIMIT: Duration = Duration::from_secs(2);
 const LAG: Duration = Duration::from_secs(5);
 /// The first rounds have the numbers of the nodes, and the further ones begin here.
 const SECOND_CHANCE: i64 = 35;
+/// The number of the round that fills a large set.
+const LARGE_SET: i64 = 5000;
 /// How many more rounds of calls there may be, while nodes only point to others.
 const ROUNDS_MAX: i64 = 60;
 /// How long updates may fail before the user is told why.
@@ -200,6 +202,22 @@ impl Trial {
                 }
                 self.round(number, first, &mut evidence, &|_| ()).await;
             }
+        }
+        if let Some(first) = self.at_nodes.first()
+            && self.groups.contains(&Group::Set)
+            && self.facts.speaker != Speaker::BuiltIn
+            && evidence.iter().all(|one| one.was_right && one.wrong.is_none())
+        {
+            let (clients, evidence) = (&self.clients, &mut evidence);
+            script::large_set(&mut Round {
+                number: LARGE_SET,
+                clients,
+                first,
+                evidence,
+                show: &|_| (),
+                is_sure: true,
+            })
+            .await;
         }
         evidence
     }

@@ -57,13 +57,18 @@ impl<'n> Fields<'n> {
 
     /// Whether the map has this key.
     pub fn has(&self, name: &str) -> bool {
-        self.entries.iter().any(|entry| entry.key == name)
+        self.peek(name).is_some()
+    }
+
+    /// The entry of this key, without allowing the key.
+    pub fn peek(&self, name: &str) -> Option<&'n MapEntry> {
+        self.entries.iter().find(|entry| entry.key == name)
     }
 
     /// The entry of this key, where there is one.
     pub fn take(&mut self, name: &'n str) -> Option<&'n MapEntry> {
         self.allowed.push(name);
-        self.entries.iter().find(|entry| entry.key == name)
+        self.peek(name)
     }
 
     /// The entry of this key, which must be there.

@@ -4,6 +4,7 @@
 //! Invariant: each step reports into one list of [`diagnostics`], goes on as far as it can, and never panics.
 
 pub mod characters;
+mod comments;
 pub mod diagnostics;
 pub mod encoding;
 pub mod fields;

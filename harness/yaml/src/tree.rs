@@ -10,8 +10,8 @@ use std::ops::Range;
 
 use granit_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput};
 
-use super::characters;
 use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::{characters, comments};
 
 /// The most nodes of one tree, aliases expanded.
 const NODES_MAX: usize = 20_000;
@@ -57,6 +57,19 @@ pub struct MapEntry {
 }
 
 impl YamlNode {
+    /// The entries of a map. Any other value has none.
+    pub fn entries(&self) -> &[MapEntry] {
+        match &self.value {
+            YamlValue::Map(entries) => entries,
+            _ => &[],
+        }
+    }
+
+    /// The entry of a map that has this key.
+    pub fn entry(&self, key: &str) -> Option<&MapEntry> {
+        self.entries().iter().find(|entry| entry.key == key)
+    }
+
     /// Names the kind of this value, for "expected a duration, not a list".
     pub fn kind(&self) -> &'static str {
         match self.value {
@@ -70,8 +83,14 @@ impl YamlNode {
 
 /// Reads a file; `None` if it is no tree at all, with the reason in `out`.
 pub fn parse(source: &str, out: &mut Diagnostics) -> Option<YamlNode> {
-    let mut builder =
-        Builder { source, parser: Parser::new_from_str(source), anchors: BTreeMap::new(), nodes: 0, out };
+    let mut builder = Builder {
+        source,
+        parser: Parser::new_from_str(source),
+        anchors: BTreeMap::new(),
+        nodes: 0,
+        key: String::new(),
+        out,
+    };
     match builder.document() {
         Ok(node) => node,
         Err(stop) => {
@@ -96,6 +115,8 @@ struct Builder<'s, 'o> {
     /// The finished nodes that an alias can repeat.
     anchors: BTreeMap<usize, YamlNode>,
     nodes: usize,
+    /// The key that was read last.
+    key: String,
     out: &'o mut Diagnostics,
 }
 
@@ -181,7 +202,12 @@ impl<'s> Builder<'s, '_> {
             self.out.push(Diagnostic::new(tag, "a suite has no tags").label("remove this"));
         }
         let node = match event {
-            Event::Scalar(text, style, ..) => scalar(place, &text, style),
+            Event::Scalar(text, style, ..) => {
+                if style == ScalarStyle::Plain {
+                    comments::warn_if_cut(self.source, self.bytes(&span), &self.key, self.out);
+                }
+                scalar(place, &text, style)
+            }
             Event::SequenceStart(..) => self.list(place, depth)?,
             Event::MappingStart(..) => self.map(place, depth)?,
             Event::Alias(anchor) => return self.alias(anchor, place),
@@ -219,6 +245,9 @@ impl<'s> Builder<'s, '_> {
             }
             let merge = matches!(&event, Event::Scalar(text, ScalarStyle::Plain, ..) if text == "<<");
             let key = self.node((event, span), depth + 1)?;
+            if let YamlValue::Scalar(name) = &key.value {
+                self.key.clone_from(&name.text);
+            }
             let next = self.event()?;
             let mut value = self.node(next, depth + 1)?;
             if value.value == YamlValue::Null && value.place.range.is_empty() {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value as Json;
 
-use super::calls::{fill_own, is_as_wanted, said, take};
+use super::calls::{fill_own, is_as_wanted, meaning, said, take};
 use super::fill::{Escaping, PlaceholderValues, fill, placeholders};
 use super::members::{apply, membership};
 use super::node::Described;
@@ -200,7 +200,7 @@ impl Doing<'_> {
         let is_refusal =
             answer.code.parse().is_ok_and(|status: u16| (300..500).contains(&status) && status != 408)
                 || matches!(step.request.how, Transport::Resp(_));
-        match step.meanings.of(&answer, &self.values) {
+        match meaning(step, &answer, &self.values) {
             Meaning::Ok if is_as_wanted(step, &answer, &self.values) => {}
             Meaning::Unknown if answer.code == "202" => {}
             Meaning::Unknown if answer.good || !is_refusal => {

@@ -31,20 +31,16 @@ pub(super) fn arguments(op: &Op) -> impl Iterator<Item = (&'static str, Json)> {
 
 /// Whether the answer to this call has a value.
 pub(super) fn has_value(op: &Op) -> bool {
-    op.is_read()
-        || matches!(
-            op.name(),
-            "dequeue"
-                | "send"
-                | "poll"
-                | "txn"
-                | "acquire"
-                | "echo"
-                | "generate"
-                | "change"
-                | "erase"
-                | "watch"
-        )
+    op.is_read() || answers_with_a_value(op.name())
+}
+
+/// Whether the answer to this function of [`FUNCTIONS`] has a value.
+pub fn answers_with_a_value(function: &str) -> bool {
+    const WITH_A_VALUE: [&str; 12] = [
+        "read", "members", "dequeue", "send", "poll", "txn", "acquire", "echo", "generate", "change",
+        "erase", "watch",
+    ];
+    WITH_A_VALUE.contains(&function)
 }
 
 /// Whether "there is nothing" is a good answer to this call.

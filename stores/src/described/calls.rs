@@ -144,14 +144,8 @@ impl TemplateClient {
     /// The ending of a call whose answer is a redirect that the file wants followed, to a node of the cluster.
     fn redirect(&self, answer: &StoreAnswer) -> Option<Ending> {
         self.description.client.follow.contains(&answer.code).then_some(())?;
-        // `http://10.77.0.2:8000/kv/x`, or `MOVED 3999 10.77.0.2:6379`.
-        let place = answer.location.as_deref().or_else(|| answer.text.split_whitespace().last())?;
-        let host = place.split_once("//").map_or(place, |(_, rest)| rest).split([':', '/']).next()?;
-        let (to, _) = self
-            .addresses
-            .iter()
-            .find(|(node, address)| address.to_string() == host || node.to_string() == host)?;
-        Some(Ending::Redirect { to: *to, is_ask: answer.code == "ASK", why: said(answer) })
+        let to = redirect_target(answer, &self.addresses)?;
+        Some(Ending::Redirect { to, is_ask: answer.code == "ASK", why: said(answer) })
     }
 
     /// Carries a call out at one node, to which an `ASK` may have sent it.
@@ -296,6 +290,21 @@ impl Client for TemplateClient {
     }
 }
 
+/// The node that a redirect names, by its address or its host name: `Location: http://n2:8000/kv/x`, `MOVED 3999 10.77.0.2:6379`,
+/// or `{"leader": "n2"}`. If a text names several nodes, the last one counts.
+fn redirect_target(answer: &StoreAnswer, nodes: &[(NodeId, IpAddr)]) -> Option<NodeId> {
+    let place = match &answer.location {
+        Some(url) => url.split_once("//").map_or(url.as_str(), |(_, rest)| rest).split(['/', '?']).next()?,
+        None => &answer.text,
+    };
+    place.rsplit(|c: char| !c.is_alphanumeric() && !".-_".contains(c)).find_map(|word| {
+        let host = word.trim_end_matches('.').to_ascii_lowercase();
+        let named =
+            nodes.iter().find(|(node, address)| address.to_string() == host || node.to_string() == host);
+        named.map(|(node, _)| *node)
+    })
+}
+
 /// The revision that a `watch` asks for.
 fn watched_revision(op: &Op) -> Option<i64> {
     match op {
@@ -331,7 +340,13 @@ fn before_the_change(
         Meaning::Failed | Meaning::Unknown => return Some(Ending::NoEffect(said(answer))),
     }
     match take(step, answer, values) {
-        Ok(()) => (!is_as_wanted(step, answer, values)).then(other_value),
+        Ok(()) if is_as_wanted(step, answer, values) => None,
+        Ok(()) if found(step, answer, values).is_none() => Some(Ending::Refused(format!(
+            "{ANSWER_HAS_NO} value at `{}`: {}",
+            step.value,
+            short(&answer.text)
+        ))),
+        Ok(()) => Some(other_value()),
         Err(why) => Some(Ending::NoEffect(why)),
     }
 }
@@ -374,7 +389,7 @@ fn other_value() -> Ending {
 }
 
 /// The row that an answer fits.
-fn meaning(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Meaning {
+pub(super) fn meaning(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Meaning {
     let is_enough = |least: &String| {
         let least = values::value(&fill(least, values, Escaping::Plain));
         matches!((found(step, answer, values), least), (Some(Value::Int(found)), Value::Int(least)) if found >= least)

@@ -39,6 +39,7 @@ use serde::{Deserialize, Serialize};
 use crate::facts::CallLimits;
 pub use crate::facts::Keeps;
 use crate::logs::LogRules;
+pub use answers::answers_with_a_value;
 pub use deployment::{Image, NodeRole, Restart, Service};
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
@@ -106,6 +107,9 @@ pub struct Description {
     pub maelstrom: Option<maelstrom::Exercise>,
     /// The name of the first node for such a program.
     pub first_node: maelstrom::FirstNode,
+    /// Whether the file does not choose that name, so that raftcheck may change it to the one that the program expects.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub first_node_is_open: bool,
     /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
     /// did not send. Otherwise that is a note.
     pub crash_is_violation: bool,
@@ -337,7 +341,7 @@ pub struct Paging {
     pub first: String,
     /// Where an answer has the next value. It is the last page if that is absent, empty, or the first value again.
     pub next: String,
-    /// Where an answer says `true` unless it is the last page. Empty: `next` alone tells.
+    /// Where an answer says whether more pages follow. Empty: `next` alone tells.
     pub more: String,
 }
 

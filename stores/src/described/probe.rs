@@ -310,7 +310,15 @@ fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> 
 }
 
 pub(super) fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
-    let has = |part: &str, text: &String| part.contains(&fill(text, names, Escaping::Plain));
+    let has = |part: &str, text: &String| {
+        let filled = fill(text, names, Escaping::Plain);
+        // `n1` is not in `n12`, and `10.77.0.1` is not in `10.77.0.12`.
+        let ends_with_a_node = ["{name}", "{address}", "{target}", "{target-name}", "{target-address}"]
+            .iter()
+            .any(|name| text.ends_with(name));
+        let mut ends = part.match_indices(&filled).map(|(at, _)| &part[at + filled.len()..]);
+        ends.any(|rest| !(ends_with_a_node && rest.starts_with(|c: char| c.is_ascii_digit())))
+    };
     let fits =
         |part: String| has(&part, &probe.has) && !probe.lacks.as_ref().is_some_and(|lacks| has(&part, lacks));
     answer.good && looked_at(probe, answer, names).is_some_and(fits)
@@ -337,6 +345,20 @@ fn term(place: &str, answer: &StoreAnswer) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_leader_is_known_by_its_host_name_and_not_by_a_longer_one() {
+        let probe = Probe { value: "/leader".into(), has: "{name}".into(), ..Probe::default() };
+        let leads = |leader: &str| {
+            let answer = StoreAnswer {
+                good: true,
+                text: format!(r#"{{"leader":"{leader}"}}"#),
+                ..StoreAnswer::default()
+            };
+            says_yes(&probe, &answer, &[("name".to_owned(), "n1".to_owned())].into())
+        };
+        assert_eq!(["n1", "http://n1:80", "n12:80", "n2"].map(leads), [true, true, false, false]);
+    }
 
     #[test]
     fn a_term_is_read_from_json_and_from_text() {

@@ -8,12 +8,15 @@ use std::io::{self, Write};
 use std::net::IpAddr;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
+use std::task::{Context, Poll};
 
 use rcgen::{
     BasicConstraints, Certificate, CertificateParams, CertifiedIssuer, DnType, ExtendedKeyUsagePurpose, IsCa,
     KeyPair, KeyUsagePurpose,
 };
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -119,12 +122,45 @@ impl Tls {
     }
 
     /// Shakes hands with the node at this address, and offers the certificate of the clients.
-    pub(super) async fn secure(
-        &self,
-        stream: TcpStream,
-        address: IpAddr,
-    ) -> io::Result<TlsStream<TcpStream>> {
-        self.authority()?.connector.connect(address.into(), stream).await
+    pub(super) async fn secure(&self, stream: TcpStream, address: IpAddr) -> io::Result<SecureStream> {
+        self.authority()?.connector.connect(address.into(), stream).await.map(SecureStream)
+    }
+}
+
+/// A TLS connection that may end without `close_notify`, as those of many servers do.
+///
+/// Such an end proves as little as that of a plain TCP connection, and is treated in the same way. The protocol above notices an
+/// answer that is shorter than its length, and one without a length counts only if the node still serves.
+pub(super) struct SecureStream(TlsStream<TcpStream>);
+
+impl AsyncRead for SecureStream {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        match Pin::new(&mut self.0).poll_read(context, buffer) {
+            Poll::Ready(Err(error)) if error.kind() == io::ErrorKind::UnexpectedEof => Poll::Ready(Ok(())),
+            other => other,
+        }
+    }
+}
+
+impl AsyncWrite for SecureStream {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.0).poll_write(context, bytes)
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_flush(context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_shutdown(context)
     }
 }
 

@@ -17,9 +17,9 @@ use vocabulary::Value;
 use super::CallStep;
 use super::calls::{found, said};
 use super::exchange::{self, Exchange};
-use super::fill::PlaceholderValues;
+use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
-use super::wire::{StoreAnswer, Wire};
+use super::wire::{StoreAnswer, Wire, find_field};
 use crate::drivers::http::HttpError;
 use crate::ids::NodeId;
 use crate::obstacle::{ANSWER_HAS_NO, NO_ANSWER_IN_TIME};
@@ -171,22 +171,77 @@ fn read(document: &str, step: &CallStep, values: &PlaceholderValues) -> Result<V
     if step.meanings.of(&answer, values) == Meaning::Failed {
         return Err(said(&answer));
     }
-    let events = match answer.part(&step.events) {
+    let [events_at, revision_at, value_at] =
+        [&step.events, &step.revision, &step.value].map(|pointer| fill(pointer, values, Escaping::Pointer));
+    let events = match answer.part(&events_at) {
         Some(Json::Array(events)) => events,
-        Some(Json::Null) | None => Vec::new(),
+        Some(Json::Null) => Vec::new(),
+        None => {
+            let is_event =
+                |item: &Json| item.pointer(&revision_at).is_some() && item.pointer(&value_at).is_some();
+            let has_events = |_: &str, field: &Json| {
+                is_event(field) || field.as_array().is_some_and(|items| items.iter().any(is_event))
+            };
+            if let Some(other) = answer.json.as_ref().and_then(|json| find_field(json, &has_events)) {
+                return Err(format!("{ANSWER_HAS_NO} events at `{events_at}`, but at `{other}`"));
+            }
+            Vec::new()
+        }
         Some(event) => vec![event],
     };
     let event = |json: Json| {
         let event = StoreAnswer { text: json.to_string(), json: Some(json), ..StoreAnswer::default() };
         let revision =
-            event.part(&step.revision).and_then(|revision| super::answers::text_of(&revision).parse().ok());
+            event.part(&revision_at).and_then(|revision| super::answers::text_of(&revision).parse().ok());
         let lacks =
             |what: &str, place: &str| format!("{ANSWER_HAS_NO} {what} at `{place}`: {}", said(&event));
         let revision = revision.ok_or_else(|| lacks("revision", &step.revision))?;
-        // The event of an erased key has no value.
-        let value =
-            if event.part(&step.value).is_none() { Some(Value::Nil) } else { found(step, &event, values) };
+        let value = match event.part(&value_at) {
+            Some(_) => found(step, &event, values),
+            None if event.json.as_ref().is_some_and(|json| has_a_value_elsewhere(json, &value_at)) => None,
+            // The event of an erased key has no value.
+            None => Some(Value::Nil),
+        };
         Ok((revision, value.ok_or_else(|| lacks("value", &step.value))?))
     };
     events.into_iter().map(event).collect()
+}
+
+/// Whether an event that has nothing at `pointer` seems to have its value in another field, so that it is no erasure.
+fn has_a_value_elsewhere(event: &Json, pointer: &str) -> bool {
+    let wanted = pointer.rsplit('/').next().unwrap_or_default();
+    let is_value = |name: &str, field: &Json| {
+        let is_named_so = [wanted, "value", "val"].iter().any(|usual| name.eq_ignore_ascii_case(usual));
+        is_named_so && (field.is_number() || field.as_str().is_some_and(|text| !text.is_empty()))
+    };
+    // The event of an erasure may have the value that the key had before.
+    let is_earlier =
+        |place: &str| ["prev", "old", "before"].iter().any(|sign| place.to_ascii_lowercase().contains(sign));
+    find_field(event, &is_value).is_some_and(|place| !is_earlier(&place))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn events(document: &str, events: &str, value: &str) -> Result<Vec<(i64, Value)>, String> {
+        let step = CallStep {
+            events: events.into(),
+            revision: "/at".into(),
+            value: value.into(),
+            ..CallStep::default()
+        };
+        read(document, &step, &[("key".to_owned(), "k".to_owned())].into())
+    }
+
+    #[test]
+    fn a_wrong_pointer_makes_neither_a_quiet_stream_nor_an_erasure() {
+        let change = r#"{"batch": [{"at": 4, "value": 7}]}"#;
+        assert_eq!(events(change, "/batch", "/value"), Ok(vec![(4, Value::Int(7))]));
+        assert!(events(change, "/bacth", "/value").unwrap_err().contains("but at `/batch`"));
+        assert!(events(change, "/batch", "/vaule").unwrap_err().contains("no value at `/vaule`"));
+        assert_eq!(events(r#"{"header": {"at": 4}}"#, "/batch", "/value"), Ok(Vec::new()));
+        assert_eq!(events(r#"{"at": 5, "prev": {"value": 7}}"#, "", "/value"), Ok(vec![(5, Value::Nil)]));
+        assert_eq!(events(r#"{"at": 6, "k": 8}"#, "", "/{key}"), Ok(vec![(6, Value::Int(8))]));
+    }
 }

@@ -94,6 +94,16 @@ fn point(json: &Json, pointer: &str) -> Option<Json> {
     }
 }
 
+/// The pointer to the first field that `fits`, by its name and its value. It looks into objects, and not into lists.
+pub(super) fn find_field(json: &Json, fits: &dyn Fn(&str, &Json) -> bool) -> Option<String> {
+    json.as_object()?.iter().find_map(|(name, value)| {
+        if fits(name, value) {
+            return Some(format!("/{name}"));
+        }
+        find_field(value, fits).map(|rest| format!("/{name}{rest}"))
+    })
+}
+
 /// Connects to a node until `deadline`, from this address if one is given.
 pub(super) async fn connect(
     node: SocketAddr,
@@ -329,11 +339,7 @@ impl Wire {
         stream.write_all(format!("{line}\n").as_bytes()).await.map_err(unclear)?;
         let mut answer = Vec::new();
         stream.flush().await.map_err(unclear)?;
-        // Many servers end TLS without a word. Such an answer is as sure as one that ends with its TCP connection.
-        let read = stream.take(LINE_ANSWER_MAX).read_to_end(&mut answer).await;
-        read.err()
-            .filter(|error| error.kind() != std::io::ErrorKind::UnexpectedEof)
-            .map_or(Ok(()), |error| Err(unclear(error)))?;
+        stream.take(LINE_ANSWER_MAX).read_to_end(&mut answer).await.map_err(unclear)?;
         if answer.len() as u64 == LINE_ANSWER_MAX {
             return Err(HttpError::Unclear("the answer has a megabyte or more".to_owned()));
         }

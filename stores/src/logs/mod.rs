@@ -110,6 +110,25 @@ impl LogRules {
         self.sets.iter().flat_map(|set| &set.events)
     }
 
+    /// These rules with only the patterns of events that match one of these lines, with all their captures.
+    #[must_use]
+    pub fn seen_in(&self, lines: &[&[u8]]) -> Self {
+        let is_seen = |pattern: &str| {
+            let Ok(regex) = compile(pattern) else { return false };
+            lines.iter().any(|line| {
+                let line = without_colours(line);
+                regex.captures(&line).is_some_and(|found| {
+                    regex.capture_names().flatten().all(|name| found.name(name).is_some())
+                })
+            })
+        };
+        let mut seen = self.clone();
+        for set in &mut seen.sets {
+            set.events.retain(|(_, pattern)| is_seen(pattern));
+        }
+        seen
+    }
+
     /// Whether a pattern of such an event captures all of these.
     pub fn tells(&self, fits: impl Fn(LogEvent) -> bool, names: &[&str]) -> bool {
         let has = |pattern: &str, name| pattern.contains(&format!("<{name}>"));

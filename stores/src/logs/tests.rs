@@ -49,6 +49,65 @@ fn each_log_is_recognised_as_its_own_and_no_other() {
 }
 
 #[test]
+fn other_versions_and_formats_give_the_right_event_and_no_stray_number() {
+    use LogEvent::*;
+    let json = |message: &str, fields: &str| {
+        format!(
+            r#"{{"@level":"info","@message":"{message}","@module":"raft","@timestamp":"2031-04-05T06:07:08Z",{fields}}}"#
+        )
+    };
+    for (name, line, expected) in [
+        ("hashicorp-raft", r#"[ERROR] raft: failed to send snapshot to: peer="{Voter n2 10.0.0.2:1}""#, None),
+        ("hashicorp-raft", "[ERR] raft: Failed to send snapshot to {Voter n2}: EOF", None),
+        ("hashicorp-raft", "[INFO] raft: starting snapshot up to: index=40", None),
+        ("hashicorp-raft", "[INFO] raft: Snapshot to 41 complete", Some((Snapshot, Some(41)))),
+        ("hashicorp-raft", "[WARN] raft: Clearing log suffix from 7 to 9", Some((Truncate, Some(7)))),
+        ("hashicorp-raft", "[INFO] raft: election won: term=6 tally=2", Some((Leader, Some(6)))),
+        ("hashicorp-raft", &json("clearing log suffix", r#""from":7,"to":9"#), Some((Truncate, Some(7)))),
+        ("hashicorp-raft", &json("snapshot complete up to", r#""index":41"#), Some((Snapshot, Some(41)))),
+        ("hashicorp-raft", &json("election won", r#""tally":2,"term":6"#), Some((Leader, Some(6)))),
+        ("hashicorp-raft", &json("election won", r#""tally":2"#), Some((Leader, None))),
+        ("etcd-raft", "I | etcdserver: saved snapshot at index 41", Some((Snapshot, Some(41)))),
+        (
+            "etcd-raft",
+            r#"{"msg":"saved snapshot","member":"n2","snapshot-index":41}"#,
+            Some((Snapshot, Some(41))),
+        ),
+        ("openraft", "INFO server_state_handler: become leader id=1", Some((Leader, None))),
+        ("openraft", r#"{"fields":{"message":"become leader","id":"1"}}"#, Some((Leader, None))),
+        ("openraft", "DEBUG vote_handler: become leader: node-1, my vote: T1-N1:committed", None),
+        ("openraft", "INFO server_state_handler: quit leader id=1", Some((Follower, None))),
+        (
+            "openraft",
+            "INFO engine_impl: handle vote request result req=T2-N3 result=Ok(())",
+            Some((Vote, None)),
+        ),
+        ("openraft", "INFO engine_impl: handle vote request result req=T2-N3 result=Err(ByVote)", None),
+        (
+            "openraft",
+            "INFO following_handler: install_full_snapshot: meta:SnapshotMeta",
+            Some((Install, None)),
+        ),
+    ] {
+        let found = events(&LogRules::of(shipped::find(name).unwrap()), line.as_bytes());
+        let found: Vec<_> = found.iter().map(|one| (one.ev, one.term.or(one.index))).collect();
+        assert_eq!(found, Vec::from_iter(expected), "{line}");
+    }
+}
+
+#[test]
+fn only_patterns_that_matched_with_their_captures_count_as_seen() {
+    let tells_terms = |name: &str, line: &str| {
+        LogRules::of(shipped::find(name).unwrap())
+            .seen_in(&[line.as_bytes()])
+            .tells(LogEvent::has_own_term, &["term"])
+    };
+    assert!(!tells_terms("redis", "* MASTER MODE enabled"));
+    assert!(tells_terms("redis", "* configEpoch set to 3 after successful failover"));
+    assert!(!tells_terms("hashicorp-raft", "election won: tally=2"));
+}
+
+#[test]
 fn a_pre_vote_is_no_vote() {
     for name in ["etcd-raft", "raft-rs"] {
         let text = String::from_utf8(log(name)).unwrap();

@@ -67,77 +67,18 @@ fn mistakes_are_shown_with_their_places_and_a_way_out() {
 }
 
 #[test]
-fn a_row_that_cannot_decide_is_refused_with_its_cure() {
-    let read = r#"{ get: "/kv/{key}", missing: 404 }"#;
+fn a_request_that_can_never_work_is_refused_with_its_fix() {
     for (old, new, said) in [
-        ("missing: 404", "missing: 4xx", "list each one"),
-        ("failed: 421", "failed: not leader", r#"{ has: "not leader" }"#),
-        ("failed: 421", "failed: [421, 404]", "`failed` takes its answers"),
-        ("failed: 421", "failed: 202\n  ok: [200, 202]", "`failed` takes its answers"),
         ("failed: 421", "failed: { has: '' }", "fits every answer"),
-        ("missing: 404", "missing: { has: not found, lacks: found }", "fits no answer"),
-        (read, "{ resp: GET k, missing: 404 }", "a status of HTTP"),
-        (read, "{ resp: GET k, missing: (nil) }", "write `nil`"),
-        (read, "{ resp: GET k, failed: -LOADING }", "write `LOADING`"),
-        (read, "{ resp: GET k, failed: ERR no leader }", "only the first word"),
-        (read, "{ line: get, missing: none }", "has no status"),
-        (read, "{ resp: GET k, body: x }", "sends no `body`"),
-        (read, "[MULTI, GET k]", "add `EXEC`"),
-        (read, "[MULTI, { resp: GET k, missing: nil }, EXEC]", "only `QUEUED`"),
-        (read, "[{ get: /a, value: /v }, { get: /b }]", "from request 2"),
-        ("missing: 404", "equals: 1", "would hide"),
+        (r#"{ get: "/kv/{key}", missing: 404 }"#, "[MULTI, GET k]", "add `EXEC`"),
         ("missing: 404", "at-least: two", "whole number"),
         ("missing: 404", "value: doc.data", "`/doc/data`"),
         ("missing: 404", "value: '$.rows[0].v'", "`/rows/0/v`"),
-        ("missing: 404", "value: '/rows[0]'", "`/rows/0`"),
         ("get: /status, has", "get: /status, value: raft.role, has", "`/raft/role`"),
-    ] {
-        let problems = wrong(old, new);
-        assert!(problems.contains(said), "{new}: {problems}");
-    }
-    let program = "name: a\nstart: b\nclient: { port: 1, program: c, failed: 421 }";
-    let problems = read_store("a.yaml", program.as_bytes(), Path::new("/")).unwrap_err().to_string();
-    assert!(problems.contains("a program speaks"), "{problems}");
-}
-
-#[test]
-fn what_nobody_would_fill_is_refused() {
-    for (old, new, said) in [
-        ("missing: 404", "value: '/{kye}'", "did you mean `key`?"),
-        ("missing: 404", "missing: { has: '{value}' }", "stands for nothing"),
-        ("missing: 404", "take: { Version: /v }", "would not be filled"),
         ("missing: 404", "headers: { 'X-{key}': a }", "cannot name a header"),
-        ("missing: 404", "headers: { A: 'Bearer ${TOKEN}' }", "`${TOKEN}` is not filled"),
-        ("  port: 8000", "  port: 8000\n  headers: { A: Bearer $TOKEN }", "`$TOKEN` is not filled"),
-        ("-id {name}", "-token ${TOKEN}", "`${TOKEN}` is not filled"),
-        ("-id {name}", "-log=$HOME/log", "`$HOME` is not filled"),
-        ("-data {data}", "-data ${data}", "keeps its `$`"),
-        ("/kv/{key}", "/kv/{KEY}", "did you mean `{key}`?"),
-        ("/kv/{key}", "/kv#{key}", "`%23`"),
-        ("{value}", "{valeu:base64}", "stands for nothing"),
-        ("[verify, local]", "[verify, '{data}/x']", "value of a setting"),
-        ("node.conf:", "'{nmae}.conf':", "did you mean `name`?"),
-        ("ready: ", "lists: { all: { between: '{port},' } }\nready: ", "no placeholder is filled here"),
-        ("ready: ", "environment: { PATH: '/opt:${PATH}' }\nready: ", "`${PATH}` is not filled"),
     ] {
         let problems = wrong(old, new);
         assert!(problems.contains(said), "{new}: {problems}");
-    }
-}
-
-#[test]
-fn dollars_and_rows_that_somebody_reads_are_taken() {
-    for (old, new) in [
-        ("./kv -id {name}", "sh -c 'exec ./kv ${TOKEN} $HOME'"),
-        ("./kv -id {name}", "perl -e 'print ${X}'"),
-        ("own {address}", "log ${LOG_DIR}"),
-        ("/kv/{key}", "/$SYS/{key}"),
-        ("missing: 404", "missing: 404, ok: [200, 404]"),
-        ("missing: 404", "missing: { has: '{undefined}', lacks: '{key}' }"),
-        ("body: \"{value}\"", "body: \"{value}\", mismatch: 421"),
-    ] {
-        let read = read_store("my-kv.yaml", MY_KV.replacen(old, new, 1).as_bytes(), Path::new("/here"));
-        read.unwrap_or_else(|problems| panic!("{problems}"));
     }
 }
 
@@ -212,6 +153,42 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
             && notes.iter().any(|note| note.contains("mix: { read: 5, write: 4 }")),
         "{notes:?}"
     );
+}
+
+#[test]
+fn every_general_suite_fits_other_sizes_and_other_stores() {
+    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let folder = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites")).unwrap();
+    let suites: Vec<_> =
+        folder.map(|entry| entry.unwrap().path()).filter(|path| crate::is_suite(path)).collect();
+    assert!(suites.len() > 20);
+    for path in suites {
+        let bytes = std::fs::read(&path).unwrap();
+        // These two damage one node, which must be a minority.
+        let needs_three = path.ends_with("replaced-disk.yaml") || path.ends_with("forgetful-disk.yaml");
+        for nodes in [2, 3, 4, 7].into_iter().filter(|nodes| *nodes > 2 || !needs_three) {
+            for store in [None, Some("my-kv.yaml"), Some("etcd-gateway")] {
+                let replaced = crate::Replaced { store, workload: None, nodes: Some(nodes) };
+                if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &vocabulary) {
+                    panic!("{} on {nodes} nodes of {store:?}: {problems}", path.display());
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn fewer_nodes_keep_the_last_node_as_a_target_and_the_overlap_of_quorums() {
+    let suite = "version: 1\nname: a\nsystem: { use: raftkv, nodes: 7, rules: { quorum: 'election=4,replication=5' } }\n\
+                 workload: { kind: register }\nduration: 9s\nfaults: { every: 2s, mix: [{ kill: { target: n7, for: 1s } }] }\n";
+    let read = |suite: &str| {
+        let replaced = crate::Replaced { nodes: Some(3), ..Default::default() };
+        read_file_for(replaced, "a.yaml", suite.as_bytes(), &[], &vocabulary())
+    };
+    let (file, notes) = read(suite).unwrap();
+    assert_eq!(file.suites[0].system.rules.as_ref().unwrap().set["quorum"], "election=2,replication=3");
+    assert!(notes.iter().any(|note| note.contains("n3, in place of n7")), "{notes:?}");
+    assert!(read(&suite.replace("n7", "n6")).unwrap_err().to_string().contains("no node `n6`"));
 }
 
 #[test]

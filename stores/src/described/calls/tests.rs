@@ -262,6 +262,79 @@ async fn a_set_in_pages_is_read_until_two_passes_agree() {
     assert!(matches!(by_resp(members, [step], &[&replies[0], "-LOADING"]).await, Outcome::Failed(_)));
 }
 
+/// Reads a set whose server gives these pages, twice if it is asked again.
+async fn paged(next: &str, more: &str, pages: &[&str]) -> Outcome {
+    let page = Some(crate::described::Paging { first: "0".into(), next: next.into(), more: more.into() });
+    let responses: Vec<String> = pages.iter().chain(pages).map(|page| whole(page)).collect();
+    let responses: Vec<&str> = responses.iter().map(String::as_str).collect();
+    by_http(
+        Op::Members { key: Key::new("s") },
+        [CallStep { value: "/all".into(), page, ..http("GET") }],
+        &responses,
+    )
+    .await
+}
+
+fn elements(count: i64) -> Outcome {
+    Outcome::Ok(Reply::Value(Value::List((1..=count).map(Value::Int).collect())))
+}
+
+#[tokio::test]
+async fn pages_go_on_in_every_spelling_of_more() {
+    for (yes, no) in [
+        ("true", "false"),
+        ("1", "0"),
+        (r#""true""#, r#""False""#),
+        ("17", "0"),
+        ("true", "null"),
+        ("null", "false"),
+    ] {
+        let pages =
+            [format!(r#"{{"all":[1],"at":1,"go":{yes}}}"#), format!(r#"{{"all":[2],"at":2,"go":{no}}}"#)];
+        assert_eq!(paged("/at", "/go", &[&pages[0], &pages[1]]).await, elements(2), "{yes} {no}");
+    }
+    let pages = [r#"{"all":[1],"at":1,"go":true}"#, r#"{"all":[2],"at":2}"#, r#"{"all":[],"at":3}"#];
+    assert_eq!(paged("/at", "/og", &pages).await, elements(2), "a wrong pointer ends nothing");
+    assert_eq!(paged("/at", "/go", &[r#"{"all":[1],"at":1}"#; 2]).await, elements(1), "`false` is left out");
+    assert_eq!(paged("/at", "", &[r#"{"all":[1],"cursor":"0","more":false}"#]).await, elements(1));
+}
+
+#[tokio::test]
+async fn a_page_that_is_not_understood_is_not_the_last_one() {
+    for (more, page, named) in [
+        ("/go", r#"{"all":[1],"at":1,"go":"later"}"#, "`more: /go`"),
+        ("/go", r#"{"all":[1],"at":1,"go":{}}"#, "`more: /go`"),
+        ("/go", r#"{"all":[1],"go":1}"#, "`next: /at`"),
+        ("/go", r#"{"all":[1],"at":0,"go":1}"#, "circle"),
+        ("", r#"{"all":[1],"at":true}"#, "`next: /at`"),
+        ("", r#"{"all":[1],"meta":{"next_cursor":"b"}}"#, "`/meta/next_cursor`"),
+    ] {
+        let outcome = paged("/at", more, &[page]).await;
+        assert!(matches!(&outcome, Outcome::Failed(why) if why.contains(named)), "{page}: {outcome:?}");
+    }
+}
+
+#[test]
+fn a_redirect_may_name_its_node_by_host_name() {
+    let nodes = [1, 2, 12].map(|number| (NodeId(number.into()), IpAddr::from([10, 77, 0, number])));
+    for (location, text, node) in [
+        (Some("http://n2:8000/kv/n1"), "", Some(2)),
+        (Some("https://me@N12./?from=n1"), "", Some(12)),
+        (Some("/kv/n1"), "", None),
+        (Some("http://n2.example.org/"), "", None),
+        (None, "MOVED 1 n2:6379", Some(2)),
+        (None, "MOVED 1 10.77.0.12:6379", Some(12)),
+        (None, r#"{"leader": "n2:8000", "term": 1}"#, Some(2)),
+    ] {
+        let answer = StoreAnswer {
+            location: location.map(str::to_owned),
+            text: text.to_owned(),
+            ..StoreAnswer::default()
+        };
+        assert_eq!(redirect_target(&answer, &nodes), node.map(NodeId), "{location:?} {text}");
+    }
+}
+
 #[tokio::test]
 async fn a_redirect_is_followed_to_a_node_of_the_cluster_and_nowhere_else() {
     let ask = |address: &str| lines(&[&format!("-ASK 5 {address}:1")]);

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::process::{Command, Stdio};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::spawn;
@@ -17,7 +17,10 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use super::raw::Object;
-use super::{CLIENT_PORT, Exercise, FirstNode, PEER_PORT, STRIDE, client_name, services};
+use super::{
+    CLIENT_PORT, COUNT_FROM_N1, COUNTS_FROM_N1_FILE, Exercise, FirstNode, PEER_PORT, STRIDE, client_name,
+    services,
+};
 use crate::ids::{CONTROL, NodeId};
 
 /// Messages are lost if the kernel of their receiver has not acknowledged them for this long.
@@ -44,6 +47,8 @@ struct Router {
     program: Outbox,
     /// The number of messages that the program has got.
     delivered: AtomicU64,
+    /// Whether the program has answered a client, beyond `init` and `topology`.
+    has_served: AtomicBool,
     /// The other nodes and the services, by name.
     peers: BTreeMap<String, Outbox>,
     /// The clients of this node, by name.
@@ -70,8 +75,14 @@ pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
     });
     let routes = others.chain(services::NAMES.map(|name| (name.to_owned(), to_services.clone())));
     let (routes, program) = (routes.collect(), outbox(input));
-    let router =
-        Arc::new(Router { settings, program, delivered: 0.into(), peers: routes, clients: Mutex::default() });
+    let router = Arc::new(Router {
+        settings,
+        program,
+        delivered: 0.into(),
+        has_served: false.into(),
+        peers: routes,
+        clients: Mutex::default(),
+    });
     router.receive_from(services);
     let starting = Arc::clone(&router);
     spawn(move || {
@@ -86,7 +97,12 @@ pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
             return Err(io::Error::other(why));
         }
     }
-    Err(io::Error::other(format!("{name} has ended ({})", child.wait()?)))
+    let ended = format!("{name} has ended ({})", child.wait()?);
+    // Only the first node has a name that a program for the other numbering does not know.
+    if router.name() == "n0" && !router.has_served.load(Ordering::Relaxed) {
+        eprintln!("note: this node is `n0` for the program. {COUNT_FROM_N1}");
+    }
+    Err(io::Error::other(ended))
 }
 
 impl Router {
@@ -146,6 +162,7 @@ impl Router {
             format!("the program printed a line that is no message (log to standard error): {}", shown(line))
         })?;
         if let Some(number) = dest.strip_prefix('c').and_then(|number| number.parse::<u64>().ok()) {
+            self.has_served.fetch_or(number >= STRIDE, Ordering::Relaxed);
             let host = self.settings.first_node.name(NodeId((number % STRIDE) as u16));
             if let Some(outbox) =
                 self.clients().get(&dest).or_else(|| self.peers.get(&host).filter(|_| number % STRIDE > 0))
@@ -157,6 +174,10 @@ impl Router {
         } else if dest == self.name() {
             self.deliver(message);
         } else {
+            if self.settings.members.iter().any(|(node, _)| FirstNode::N1.name(*node) == dest) {
+                // Without this file the run is not repeated, and the error below names the fix.
+                let _ = std::fs::write(COUNTS_FROM_N1_FILE, "");
+            }
             return Err(self.no_such_node(&dest, line));
         }
         Ok(())

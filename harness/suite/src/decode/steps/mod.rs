@@ -316,6 +316,14 @@ impl<'r, 'n> Reader<'r, 'n> {
             events: entry.map_or(EventKinds::of(EventKind::ALL), |entry| {
                 entry.facts.events.visible().and(entry.facts.events.reported)
             }),
+            logged: match entry {
+                // Only the store's own program, whose patterns come first, makes events.
+                Some(entry) => (entry.facts.roles.iter())
+                    .filter_map(|role| role.logs.sets.first())
+                    .flat_map(|set| set.events.iter().map(|(event, _)| *event))
+                    .collect(),
+                None => stores::logs::LogEvent::ALL.to_vec(),
+            },
             system: entry.map_or("the system", |entry| entry.entry.name),
         }
     }
