@@ -1,4 +1,6 @@
-//! The one line in which a program says why it ends.
+//! The one line in which a program says why it exits, and the place in its code.
+//!
+//! Invariant: ids in users' files were made from the line that [`of`] chooses, so that choice must not change.
 
 /// Only so many of its last messages can be the reason. Earlier errors were survived.
 const MESSAGES: usize = 8;
@@ -23,6 +25,133 @@ pub fn of(streams: &[Vec<String>]) -> Option<String> {
     let mut reason = reasons.max_by_key(|message| rank(message))?;
     reason.truncate(reason.floor_char_boundary(LENGTH_MAX));
     Some(reason)
+}
+
+/// All that tells one crash from another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Crash {
+    /// The whole message, with the causes that follow it.
+    pub message: String,
+    /// The innermost frame of its stack trace. It has no line number if the trace names a function, so that it survives edits.
+    pub location: Option<String>,
+}
+
+/// Finds the crash in a log whose reason [`of`] has given as `words`.
+pub fn in_full(lines: &[String], words: &str) -> Option<Crash> {
+    let message_at = |at: usize| {
+        let line = &lines[at];
+        if at > 0 && is_rust_panic(&lines[at - 1]) {
+            return format!("panic: {line}");
+        }
+        of_json(line).unwrap_or_else(|| line.trim_end().to_owned())
+    };
+    let is_reason = |at: &usize| {
+        let message = message_at(*at);
+        message[..message.floor_char_boundary(LENGTH_MAX)] == *words
+    };
+    let mut at = (0..lines.len()).rev().find(is_reason)?;
+    // `rank` knows only English, so it may have chosen a farewell, or an earlier error that was survived.
+    let nearby = match rank(words) {
+        0 => at.saturating_sub(MESSAGES)..at + 1,
+        1 => at..lines.len().min(at + MESSAGES),
+        _ => at..at,
+    };
+    at = nearby.rev().find(|at| is_foreign_alarm(&lines[*at])).unwrap_or(at);
+    let (before, after) = (&lines[..at], &lines[at + 1..]);
+    let mut message = message_at(at);
+    let json: serde_json::Value = serde_json::from_str(&lines[at]).unwrap_or_default();
+    let fields = ["reason", "cause", "panic", "exception"].iter().filter_map(|key| json[key].as_str());
+    for cause in fields.chain(causes(after)) {
+        message.push_str(": ");
+        message.push_str(cause);
+    }
+    let location = json["caller"].as_str().map(source_location);
+    Some(Crash {
+        message,
+        location: location.or_else(|| frame_before(before)).or_else(|| frame_after(after)),
+    })
+}
+
+fn is_foreign_alarm(line: &str) -> bool {
+    const ALARMS: [&str; 18] = [
+        "错误",
+        "錯誤",
+        "致命",
+        "失败",
+        "失敗",
+        "崩溃",
+        "エラー",
+        "오류",
+        "실패",
+        "ошибка",
+        "сбой",
+        "помилка",
+        "fehler",
+        "erreur",
+        "erro:",
+        "błąd",
+        "خطأ",
+        "त्रुटि",
+    ];
+    let lower = line.to_lowercase();
+    !is_frame(line) && ALARMS.iter().any(|alarm| lower.contains(alarm))
+}
+
+/// The indented causes that C++ and Rust print below a message.
+fn causes(after: &[String]) -> Vec<&str> {
+    match after {
+        [first, ..] if first.trim_start().starts_with("what():") => vec![first.trim()],
+        [first, rest @ ..] if first == "Caused by:" => {
+            rest.iter().take_while(|line| line.starts_with(' ')).map(|line| line.trim()).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// A place such as `src/log.rs:12`, without the directories of an absolute path.
+pub fn source_location(place: &str) -> String {
+    match place.rsplit_once('/') {
+        Some((_, name)) if place.starts_with('/') => name.to_owned(),
+        _ => place.to_owned(),
+    }
+}
+
+fn is_rust_panic(line: &str) -> bool {
+    line.contains("panicked at") && line.trim_end().ends_with(':')
+}
+
+/// Rust and Python print the place before the message.
+fn frame_before(before: &[String]) -> Option<String> {
+    if let Some(last) = before.last().filter(|line| is_rust_panic(line)) {
+        let (_, place) = last.split_once("panicked at ")?;
+        let (without_column, _) = place.trim_end().trim_end_matches(':').rsplit_once(':')?;
+        return Some(source_location(without_column));
+    }
+    let frames = before.iter().rev().take_while(|line| line.starts_with(' ')).map(|line| line.trim());
+    let mut code = "";
+    for line in frames {
+        if let Some((file, rest)) = line.strip_prefix("File \"").and_then(|rest| rest.split_once('"')) {
+            let (_, function) = rest.split_once(", in ")?;
+            return Some(format!("{} in {function}: {code}", file.rsplit('/').next()?));
+        }
+        code = line;
+    }
+    None
+}
+
+/// Go and Java print it after the message.
+fn frame_after(after: &[String]) -> Option<String> {
+    let function = |line: &str| Some(line.rsplit_once('(')?.0.trim().to_owned());
+    if let Some(frame) = after.first()?.strip_prefix("\tat ") {
+        return function(frame);
+    }
+    let start = after.iter().take(MESSAGES).position(|line| line.starts_with("goroutine "))?;
+    // The runtime and the logger are in every trace.
+    let is_own = |line: &&String| {
+        !["\t", "runtime.", "panic(", "log.", "go.uber.org/zap"].iter().any(|start| line.starts_with(start))
+    };
+    function(after[start + 1..].iter().find(is_own)?)
 }
 
 /// Where the reason is among the lines of one life: at the head of a report of its death, or the most alarming last message.
@@ -76,9 +205,7 @@ fn messages(lines: &[String]) -> Vec<String> {
         match messages.last_mut() {
             _ if is_frame(line) => {}
             // Rust has the message of a panic in the next line.
-            Some(last) if last.contains("panicked at") && last.ends_with(':') => {
-                *last = format!("panic: {line}")
-            }
+            Some(last) if is_rust_panic(last) => *last = format!("panic: {line}"),
             _ => messages.push(of_json(line).unwrap_or_else(|| line.trim_end().to_owned())),
         }
     }
@@ -139,6 +266,41 @@ mod tests {
             assert_eq!(of(&[lines]).as_deref(), Some(reason));
         }
         assert_eq!(of(&[Vec::new()]), None);
+    }
+
+    #[test]
+    fn a_crash_has_its_whole_message_and_its_place() {
+        let long = format!("fatal: {} end", "and so on ".repeat(50));
+        for (log, message, location) in [
+            (long.as_str(), long.as_str(), None),
+            (
+                "thread 'a' panicked at src/a.rs:10:2:\nno log\nnote: run with it",
+                "panic: no log",
+                Some("src/a.rs:10"),
+            ),
+            (
+                "Traceback (most recent call last):\n  File \"/x/a.py\", line 9, in run\n    go()\n  File \"/x/a.py\", line 3, in go\n    assert ok\n           ^^\nAssertionError",
+                "AssertionError",
+                Some("a.py in go: assert ok"),
+            ),
+            (
+                "panic: nil map\ngoroutine 1 [running]:\npanic({0x1})\n\t/go/panic.go:1\nmain.(*s).run(0x1)\n\t/a.go:1",
+                "panic: nil map",
+                Some("main.(*s).run"),
+            ),
+            (
+                "java.lang.NullPointerException\n\tat a.B.c(B.java:7)",
+                "java.lang.NullPointerException",
+                Some("a.B.c"),
+            ),
+            ("Error: no start\nCaused by:\n    no log", "Error: no start: no log", None),
+            ("ошибка: нет журнала\nдо свидания", "ошибка: нет журнала", None),
+            ("error: no peer\nエラー：ログなし", "エラー：ログなし", None),
+        ] {
+            let lines: Vec<String> = log.lines().map(str::to_owned).collect();
+            let crash = in_full(&lines, &of(std::slice::from_ref(&lines)).unwrap()).unwrap();
+            assert_eq!((crash.message.as_str(), crash.location.as_deref()), (message, location));
+        }
     }
 
     #[test]

@@ -12,8 +12,11 @@ use report::story::{self, Focus, Story};
 
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// The directory of a run
+    /// The directory of a run, or the id of a finding
     run: PathBuf,
+    /// The --out folder of the hunt, to look for an id in
+    #[arg(long, value_name = "DIR", default_value = super::finding::OUT)]
+    out: PathBuf,
     /// The violated check to tell of [default: the first one]
     #[arg(long, value_name = "NAME")]
     check: Option<String>,
@@ -44,7 +47,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
         return Err(Failure::usage("--from lies after --to"));
     }
-    let (dir, judgement) = read(&args.run)?;
+    let (dir, judgement) = read(&super::finding::run_of(&args.run, &args.out)?)?;
     let story = match &args.check {
         None => Story::read(&dir, &judgement),
         Some(name) => {

@@ -13,6 +13,7 @@ mod demo;
 mod doctor;
 mod explain;
 mod failure;
+mod finding;
 mod generate;
 mod help;
 mod hunt;

@@ -4,9 +4,11 @@ use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
 use basics::stdout;
+use hunt::earlier::is_gone;
 use report::ci;
 
 use super::overview::folder::Results;
+use super::overview::hunts::is_run_of;
 
 /// The arguments of `raftcheck summary`.
 #[derive(Clone, Debug, clap::Args)]
@@ -32,8 +34,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let Results { hunts, runs: stored, left_out } = results;
     let mut runs = Vec::new();
     let mut earlier = Vec::new();
+    let mut gone = Vec::new();
+    for hunt in &hunts {
+        gone.extend(hunt.summary.findings.iter().filter(|finding| is_gone(finding, hunt, &hunts)));
+    }
     for run in stored {
-        if run.is_earlier && !args.all {
+        let is_earlier = run.is_earlier || gone.iter().any(|finding| is_run_of(finding, &run));
+        if is_earlier && !args.all {
             earlier.push(run.judged);
         } else {
             runs.push(run.judged);
@@ -54,9 +61,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         stdout::print(&ci::annotate(of_unread, &unread, args.file.as_deref()).unwrap_or_default());
         return Ok(Exit::AsExpected);
     }
-    for hunt in &hunts {
+    for hunt in hunts.iter().filter(|hunt| args.all || !hunt.is_resolved(&hunts)) {
         let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
-        let reminder = hunt.reminder().map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
+        let reminder =
+            hunt.reminder(&hunts).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
         stdout::print(&format!("### {title}\n\n{}", ci::code_block(&(hunt.summary.text() + &reminder))));
     }
     if !runs.is_empty() {

@@ -1,1 +1,153 @@
 //! The findings of a hunt: their ids, accepting them, and what becomes of them after a fix.
+
+use std::fs;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use serde_json::Value;
+
+use crate::support::{self, Done, finish, raftcheck, slot, until};
+
+const STORE: &str = "name: files\nnodes: 1\nstart: python3 store.py {address} {data}\nready: { get: / }\nrecovery: 1s\n\
+    client:\n  port: 8000\n  read: { get: '/{key}', missing: 404 }\n  write: { put: '/{key}', body: '{value}' }\n";
+const KILL: &str = "kill: { target: all, limit: none, for: 50ms }";
+const RESULT: &str = "raftcheck-runs/hunt-1-of-1.json";
+
+/// A folder with the store, and the suite `s.yaml` that restarts it.
+struct Project(tempfile::TempDir);
+
+impl Project {
+    fn new(mode: &str) -> Self {
+        let project = Self(tempfile::tempdir().unwrap());
+        project.write("store.py", include_str!("store.py"));
+        project.write("files.yaml", STORE);
+        project.write("s.yaml", &suite("s", "./files.yaml", KILL));
+        project.write("mode", mode);
+        project
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        fs::create_dir_all(self.file(name).parent().unwrap()).unwrap();
+        fs::write(self.file(name), text).unwrap();
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let mut command = raftcheck(&Vec::from_iter(line.split(' ')));
+        command.current_dir(self.0.path());
+        command
+    }
+
+    fn run(&self, line: &str) -> Done {
+        finish(&mut self.command(line))
+    }
+
+    /// Starts a long hunt, and stops it with a signal as soon as `is_far_enough`.
+    fn hunt_until(&self, line: &str, signal: Signal, is_far_enough: impl Fn(&Value) -> bool) -> Value {
+        let mut hunt = self.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        let result =
+            || serde_json::from_slice(&fs::read(self.file(RESULT)).ok()?).ok().filter(&is_far_enough);
+        let reached = until(Duration::from_secs(100), result);
+        kill(Pid::from_raw(hunt.id() as i32), signal).unwrap();
+        support::ended(&mut hunt);
+        reached.unwrap_or_else(|| panic!("{}", support::json(&self.file(RESULT))))
+    }
+}
+
+fn suite(name: &str, store: &str, fault: &str) -> String {
+    format!(
+        "version: 1\nname: {name}\nsystem: {{ use: {store}, nodes: 1, data: memory }}\n\
+         workload: {{ kind: register, clients: 2, rate: 40/s, op-timeout: 500ms, mix: {{ read: 1, write: 1 }} }}\n\
+         warm-up: 0s\nduration: 2s\nfaults: {{ steps: [wait: write, {fault}, wait: 300ms] }}\nquiesce: 2s\nchecks: [linearizable]\n"
+    )
+}
+
+#[test]
+fn a_killed_hunt_has_saved_its_finding_and_only_one_run_of_it() {
+    let (project, _slot) = (Project::new("crash FATAL журнал повреждён"), slot());
+    let hunt = "hunt files.yaml --keep-going --jobs 1 --speed 1x --without power-failure,disk-error,disk-slow,disk-full";
+    project.write("raftcheck-found/files/mine.yaml", &suite("mine", "../../files.yaml", KILL));
+    let has_repeats = |result: &Value| result["findings"][0]["cause"]["count"].as_u64() >= Some(3);
+    let result = project.hunt_until(hunt, Signal::SIGKILL, has_repeats);
+    let id = result["findings"][0]["cause"]["id"].as_str().unwrap();
+
+    project.run("hunt --merge raftcheck-runs").exits(1).prints(id);
+    let runs = fs::read_dir(project.file("raftcheck-runs/mine")).unwrap().flatten();
+    let judged = runs.filter(|run| !run.path().is_symlink() && run.path().join("verdict.json").exists());
+    assert!(judged.count() <= 2, "the example stays, and perhaps the run that was just being removed");
+    project.run(&format!("explain {}", id.to_uppercase())).exits(0).prints("журнал повреждён");
+    project.run(&format!("report {id} --format markdown")).exits(0).prints("nodes-stay-up");
+    project.run("explain fatal-other").exits(64).complains(id);
+}
+
+#[test]
+fn accepting_a_crash_hides_no_other_and_a_fix_clears_the_overview() {
+    let (project, _slot) = (Project::new("crash 致命：索引损坏"), slot());
+    let first = project.run("hunt s.yaml --jobs 1 --format json").exits(1);
+    let first: Value = serde_json::from_str(&first.stdout).unwrap();
+    let id = first["findings"][0]["cause"]["id"].as_str().unwrap();
+    project.write("raftcheck-found/files+s/accepted.txt", &format!("`{id}`: known\r"));
+
+    project.write("mode", "crash 致命：快照损坏");
+    let hunt = "hunt s.yaml --jobs 1 --keep-going";
+    let has_finding =
+        |result: &Value| result["kept_going"].is_object() && result["episodes"].as_u64() > Some(0);
+    let second = project.hunt_until(hunt, Signal::SIGKILL, has_finding);
+    assert_eq!(second["findings"][0]["cause"]["message"], "致命：快照损坏");
+
+    project.write("mode", "good");
+    let is_pass = |time| Some(project.run(&format!("{hunt} --for {time}"))).filter(|done| done.code() != 4);
+    let third = ["3s", "30s"].into_iter().find_map(is_pass).expect("an episode ends in time");
+    third.exits(0).prints("did not come back in").prints("on the changed store");
+    let page = fs::read_to_string(project.file("raftcheck-runs/index.html")).unwrap();
+    assert!(page.contains("Findings of earlier hunts") && page.contains(id));
+    project.run("hunt --merge raftcheck-runs").exits(0);
+}
+
+#[test]
+fn a_kept_suite_passes_with_a_note_when_its_crash_point_is_gone() {
+    let (project, _slot) = (Project::new("good"), slot());
+    let gone = "crash-at: { target: all, point: truncate journal, how: kill, during: run }";
+    project
+        .write("raftcheck-found/files/torn+kill.yaml", &suite("nodes-stay-up-7", "../../files.yaml", gone));
+    project.write("raftcheck-found/files/accepted.txt", "panic-*: all of them");
+    project.write("own.yaml", &suite("own", "./files.yaml", gone));
+    let gate = project.run("run s.yaml --jobs 2 --junit gate.xml").exits(0).prints("torn+kill");
+    gate.prints("`truncate journal` seems to be gone").complains("accepted.txt:1: `panic-*` accepts nothing");
+    assert!(fs::read_to_string(project.file("gate.xml")).unwrap().contains("never reached the crash point"));
+    project.run("check raftcheck-runs/torn+kill/latest").exits(0);
+    project.run("run own.yaml --no-found").exits(4);
+}
+
+#[test]
+fn a_violation_that_only_the_speed_causes_is_no_finding() {
+    let (project, _slot) = (Project::new("file-times"), slot());
+    let has_slowed = |result: &Value| result["remarks"].to_string().contains("went on at 1x");
+    let result = project.hunt_until("hunt files.yaml --jobs 1", Signal::SIGTERM, has_slowed);
+    assert_eq!(result["findings"], serde_json::json!([]), "{result}");
+}
+
+#[test]
+fn a_store_that_cannot_start_is_an_error_of_its_file() {
+    let (project, _slot) = (Project::new("no-start no licence"), slot());
+    for subject in ["files.yaml", "s.yaml"] {
+        project.run(&format!("hunt {subject} --jobs 1")).exits(64).complains("no licence");
+        assert!(!project.file(RESULT).exists());
+    }
+}
+
+#[test]
+fn the_calibration_keeps_to_the_time_of_the_hunt() {
+    let (project, _slot) = (Project::new("shared"), slot());
+    let store = format!("{STORE}leader: {{ get: /, has: 'true' }}\n");
+    project.write("files.yaml", &store.replace("nodes: 1", "nodes: 3"));
+    let begun = Instant::now();
+    project.run("hunt files.yaml --jobs 1 --speed 1x --for 2s").exits(4).prints("too short to measure");
+    assert!(begun.elapsed() < Duration::from_secs(30), "the wait for a failover alone takes 40 s");
+}

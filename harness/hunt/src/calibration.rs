@@ -1,9 +1,10 @@
 //! Measures a store before its first episode: its beat, the time of a call, the speed that the host can bear, and its start.
 //!
-//! Invariant: a measurement is a run like any other. A violation in it is a finding.
+//! Invariant: a measurement is a run like any other. A violation in it is a finding. No run goes on after the deadline of the hunt.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use basics::exit::{Exit, Failure};
@@ -41,6 +42,8 @@ const CALL_PATIENCE_NS: u64 = 10 * SECOND;
 const SAMPLES: usize = 3;
 /// No further sample is begun after this time.
 const SAMPLING: Duration = Duration::from_secs(5);
+/// A measurement waits for a failover for at most this fraction of the time that is left.
+const SHARE_OF_TIME: u32 = 3;
 /// Above this share of the processors, a beat at a higher speed may be the time of the host and not that of the store.
 const SATURATED: f64 = 0.85;
 /// A copy of the files is tried if a start takes longer than this, in true time. It must save a third.
@@ -58,7 +61,7 @@ pub struct Pace {
     /// From the start to a cluster that works, in true time. 0 if a copy of its files does not shorten that.
     start_ns: u64,
     /// The highest speed at which the host keeps up.
-    speed: u32,
+    pub(super) speed: u32,
 }
 
 /// A run of the calibration, which the search takes as its first episode.
@@ -69,9 +72,24 @@ pub(super) struct FirstRun {
     pub(super) judged: Judged,
 }
 
+/// The result of some runs of the calibration.
+struct Measurement {
+    pace: Pace,
+    /// The runs that came to their end.
+    runs: u32,
+    /// False if more time might have given another result.
+    is_complete: bool,
+}
+
 impl Subject {
     /// Measures the beat unless it is known, and chooses a speed unless one is given.
-    pub fn calibrate(&mut self, speed: Option<u32>, known: Option<&Pace>, lab: &Lab) -> Result<(), Failure> {
+    pub fn calibrate(
+        &mut self,
+        speed: Option<u32>,
+        known: Option<&Pace>,
+        lab: &Lab,
+        deadline: Instant,
+    ) -> Result<(), Failure> {
         let keeps_speed = self.faults != FaultSource::Storms || self.profile.keeps_speed;
         let given = speed.or(keeps_speed.then_some(self.suite().system.speed));
         self.has_given_speed = given.is_some_and(|given| given > 1);
@@ -80,18 +98,20 @@ impl Subject {
             let mut hasher = DefaultHasher::new();
             (format!("{:?}", self.suite().system), &lab.version, self.sizes[0], given).hash(&mut hasher);
             let of = format!("{:016x}", hasher.finish());
-            let mut pace = match known.filter(|known| known.of == of) {
-                Some(known) => known.clone(),
-                None => Pace { of, ..self.find_pace(given, lab)? },
+            let known = known.filter(|known| known.of == of);
+            self.pace_key = Some(of);
+            let mut measured = match known {
+                Some(known) => Measurement { pace: known.clone(), runs: 0, is_complete: true },
+                None => self.find_pace(given, lab, deadline)?,
             };
-            (self.fails_over, self.call_ns, speed) = (pace.failover_ns.is_some(), pace.call_ns, pace.speed);
-            self.beat_ns = storms::round(pace.failover_ns.unwrap_or(USUAL_BEAT_NS).max(BEAT_NS_MIN) as f64);
-            if pace.start_ns > SLOW_START_NS && !self.copy_files(pace.start_ns, given.unwrap_or(1), lab)? {
-                pace.start_ns = 0;
+            let start_ns = measured.pace.start_ns;
+            let wants_copy = start_ns > SLOW_START_NS && self.violated_run().is_none();
+            if wants_copy && !self.copy_files(start_ns, given.unwrap_or(1), lab, deadline)? {
+                measured.pace.start_ns = 0;
+                measured.is_complete &= Instant::now() < deadline;
             }
-            // A store that has crashed was not measured.
-            self.pace =
-                Some(pace).filter(|_| self.first_run.as_ref().is_none_or(|run| !is_violated(&run.judged)));
+            speed = measured.pace.speed;
+            self.adopt(measured);
         }
         self.set_speed(
             given.unwrap_or((self.beat_ns / TRUE_BEAT_NS).clamp(1, speed.clamp(1, SPEED_MAX).into()) as u32),
@@ -99,40 +119,97 @@ impl Subject {
         Ok(())
     }
 
-    fn find_pace(&mut self, given: Option<u32>, lab: &Lab) -> Result<Pace, Failure> {
+    /// Measures again at 1x, after a violation at a higher speed has spoilt the measurement. Returns the number of runs.
+    pub(super) fn recalibrate(&mut self, lab: &Lab, deadline: Instant) -> Result<u32, Failure> {
+        self.remarks.clear();
+        let measured = self.measure(1, lab, deadline)?;
+        let runs = measured.runs;
+        self.adopt(measured);
+        Ok(runs)
+    }
+
+    fn adopt(&mut self, Measurement { pace, is_complete, .. }: Measurement) {
+        (self.fails_over, self.call_ns) = (pace.failover_ns.is_some(), pace.call_ns);
+        self.beat_ns = storms::round(pace.failover_ns.unwrap_or(USUAL_BEAT_NS).max(BEAT_NS_MIN) as f64);
+        // A store that has crashed was not measured.
+        if self.violated_run().is_some() {
+            return;
+        }
+        if is_complete {
+            self.pace = Some(pace);
+        } else if !self.fails_over {
+            self.remarks.push(
+                "--for was too short to measure the failover time of the store, so the hunt assumed 1s"
+                    .to_owned(),
+            );
+        }
+    }
+
+    /// The run of the calibration, if it has a violation.
+    pub(super) fn violated_run(&self) -> Option<&FirstRun> {
+        self.first_run.as_ref().filter(|run| is_violated(&run.judged))
+    }
+
+    fn find_pace(
+        &mut self,
+        given: Option<u32>,
+        lab: &Lab,
+        deadline: Instant,
+    ) -> Result<Measurement, Failure> {
         let (load, speed) = (Load::from_now(), given.unwrap_or(SPEED_MAX));
-        let measured = self.measure(speed, lab);
+        let measured = self.measure(speed, lab, deadline);
         let is_free = given.is_none() && !lab.is_interrupted();
         match measured {
             Err(failure) if is_free => {
                 // This host, or this store, does not work with faster clocks.
-                self.speed_refused = Some(refusal(speed, &failure.message));
-                self.measure(1, lab)
+                self.remarks.push(refusal(speed, &failure.message));
+                self.measure(1, lab, deadline)
             }
-            Ok(fast) if is_free && load.share() > SATURATED && fast.failover_ns.is_some() => {
-                let slow = self.measure(1, lab)?;
-                let bearable = slow
-                    .failover_ns
-                    .zip(fast.failover_ns)
+            // The search saves a violation first, and then tries it at 1x.
+            Ok(fast) if self.violated_run().is_some() => Ok(fast),
+            Ok(fast) if is_free && load.share() > SATURATED && fast.pace.failover_ns.is_some() => {
+                let mut slow = self.measure(1, lab, deadline)?;
+                if !slow.is_complete && slow.pace.failover_ns.is_none() {
+                    return Ok(Measurement { is_complete: false, ..fast });
+                }
+                let bearable = (slow.pace.failover_ns.zip(fast.pace.failover_ns))
                     .map_or(1.0, |(slow, fast)| 1.3 * slow as f64 / fast.max(1) as f64);
-                Ok(Pace { speed: (f64::from(speed) * bearable.min(1.0)).round() as u32, ..slow })
+                slow.pace.speed = (f64::from(speed) * bearable.min(1.0)).round() as u32;
+                Ok(slow)
             }
             measured => measured,
         }
     }
 
     /// Pauses the leader of a few clusters side by side, as episodes will run, and takes the medians.
-    fn measure(&mut self, speed: u32, lab: &Lab) -> Result<Pace, Failure> {
-        let (suite, begun) = (self.measuring_suite(speed), Instant::now());
+    fn measure(&mut self, speed: u32, lab: &Lab, deadline: Instant) -> Result<Measurement, Failure> {
+        let (mut suite, begun) = (self.measuring_suite(speed), Instant::now());
+        // Most of the time is for the episodes.
+        let share = deadline.saturating_duration_since(begun) / SHARE_OF_TIME;
+        let share_ns =
+            u64::try_from(share.as_nanos() * u128::from(speed)).unwrap_or(u64::MAX).max(MILLISECOND);
+        let is_shortened = suite.faults.is_some() && share_ns < suite.duration_ns;
+        if is_shortened {
+            suite.duration_ns = share_ns.next_multiple_of(MILLISECOND);
+            suite.faults = Some(failover::faults(pause_of_actor(), suite.duration_ns));
+        }
         let text = write::suite(&suite, &self.store.word);
+        let has_violation = AtomicBool::new(false);
         let work = |_, seed: &u64, _: &dyn Fn(String)| {
-            if *seed > lab.jobs as u64 && begun.elapsed() > SAMPLING {
+            let has_enough = begun.elapsed() > SAMPLING.min(share) || has_violation.load(Ordering::Relaxed);
+            if Instant::now() >= deadline || (*seed > lab.jobs as u64 && has_enough) {
                 return Ok(None);
             }
             let demands = Demands { crash_points: self.faults == FaultSource::Storms, ..Demands::default() };
             let request =
                 RunRequest { version: &lab.version, demands, ..RunRequest::new(&suite, &text, "", *seed) };
-            Ok(Some((request.plan()?, failover::measure(&lab.runner, &request, &lab.out, None)?)))
+            let run = failover::measure(&lab.runner, &request, &lab.out, None, Some(deadline))?;
+            if Instant::now() >= deadline && run_files::record(&run.judged).is_none() {
+                lab::discard(&run.judged);
+                return Ok(None);
+            }
+            has_violation.fetch_or(is_violated(&run.judged), Ordering::Relaxed);
+            Ok(Some((request.plan()?, run)))
         };
         let seeds: Vec<u64> = (1..=SAMPLES as u64).collect();
         let runs: Result<Vec<_>, Failure> =
@@ -146,29 +223,34 @@ impl Subject {
             median(runs.iter().flat_map(|(_, run)| of(&run.judged)).collect()).unwrap_or(0) / u64::from(speed)
         };
         let pace = Pace {
-            of: String::new(),
+            of: self.pace_key.clone().unwrap_or_default(),
             failover_ns: median(runs.iter().filter_map(|(_, run)| run.failover_ns.ok()).collect()),
             call_ns: true_median(call_times),
             start_ns: true_median(|judged| Vec::from_iter(start_ns(judged))),
             speed,
         };
+        let is_complete = !runs.is_empty() && (pace.failover_ns.is_some() || !is_shortened);
+        let has_ended =
+            |judged: &Judged| judged.harness_failure.is_none() && judged.exit != Exit::Interrupted;
+        let ended = runs.iter().filter(|(_, run)| has_ended(&run.judged)).count() as u32;
+        let measured = Measurement { pace, runs: ended, is_complete };
         // One run stays: that with a violation, or else one that has worked.
         runs.sort_by_key(|(_, run)| (!is_violated(&run.judged), run.judged.harness_failure.is_some()));
         runs.iter().skip(1).for_each(|(_, run)| lab::discard(&run.judged));
         let Some((plan, failover::Measured { judged, .. })) = runs.into_iter().next() else {
-            return Ok(pace);
+            return Ok(measured);
         };
-        match (&judged.unavailable, &judged.harness_failure) {
+        match (&judged.unavailable, lab::failure(&judged)) {
             (Some(why), _) => {
                 lab::discard(&judged);
                 return Err(Failure::new(Exit::Unavailable, why));
             }
             // A store that breaks down at a higher speed gets another chance.
-            (_, Some(why)) if !is_violated(&judged) || (speed > 1 && !self.has_given_speed) => {
-                return Err(Failure::harness(format!(
-                    "{why}\n  the run is in {}",
-                    judged.directory.display()
-                )));
+            (_, Some(failure)) if !is_violated(&judged) || (speed > 1 && !self.has_given_speed) => {
+                if speed > 1 && !self.has_given_speed {
+                    lab::discard(&judged);
+                }
+                return Err(failure);
             }
             _ => {}
         }
@@ -180,11 +262,17 @@ impl Subject {
                 .iter()
                 .for_each(|run| lab::discard(&run.judged)),
         }
-        Ok(pace)
+        Ok(measured)
     }
 
     /// Starts and prepares one cluster, and keeps its files if a cluster starts much sooner from them.
-    fn copy_files(&mut self, start_ns_before: u64, speed: u32, lab: &Lab) -> Result<bool, Failure> {
+    fn copy_files(
+        &mut self,
+        start_ns_before: u64,
+        speed: u32,
+        lab: &Lab,
+        deadline: Instant,
+    ) -> Result<bool, Failure> {
         if self.suite().system.facts().keeps == Keeps::Nothing || !self.varied.is_empty() {
             return Ok(false);
         }
@@ -193,7 +281,8 @@ impl Subject {
         let suite = Suite { faults: None, duration_ns: MILLISECOND, ..self.measuring_suite(speed) };
         let (text, plan) = (write::suite(&suite, &self.store.word), lab::plan(suite, 1)?);
         let run = |copy| {
-            let supervision = Supervision { is_cancelled: &|| false, is_sought: &|_| false };
+            let is_late = || Instant::now() >= deadline;
+            let supervision = Supervision { is_cancelled: &is_late, is_sought: &|_| false };
             let judged = lab.run(&Plan { copy: Some(copy), ..plan.clone() }, &text, supervision, &Silent)?;
             let is_complete =
                 run_files::record(&judged).is_some_and(|record| record.end == EndRecord::Complete);

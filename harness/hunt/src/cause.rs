@@ -11,11 +11,12 @@ use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
 use nemesis::target::Effect;
 use records::plan::Plan;
 use records::rundir::RunDir;
-use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord, last_words, without_numbers};
+use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord};
 use serde::{Deserialize, Serialize};
 use suite::{EvidenceSource, FaultUse, Suite};
 
 use super::run_files;
+use super::said::Said;
 use super::subject::Subject;
 
 /// One lost write or old value fails any of these, so they have one symptom.
@@ -28,9 +29,13 @@ const VALUE_CHECKS: [&str; 7] = [
     "exactly-once",
     "converges",
 ];
-const SYMPTOM_LENGTH_MAX: usize = 160;
-/// Stands in an id for the events of a finding that needs none.
-pub(super) const NO_FAULT: &str = "no-fault";
+pub(super) const WRONG_VALUE: &str = "wrong-value";
+/// The most failures with different messages that are taken from one run.
+const MESSAGES_MAX: usize = 8;
+
+pub(super) fn is_value_check(name: &str) -> bool {
+    VALUE_CHECKS.contains(&name)
+}
 
 /// The real events that several faults stand for. Every other fault, and each action, is an event of its own name.
 const EVENTS: [(&str, &str, &[&str]); 9] = [
@@ -73,8 +78,14 @@ pub struct Cause {
     /// The name of the group, for the file of accepted findings.
     pub id: String,
     pub weight: Weight,
-    /// The kind of violation, or the last words of a node without their numbers.
+    /// The kind of violation, or the beginning of the store's message without its numbers.
     pub symptom: String,
+    /// The whole message, without what differs between runs. Results of release 0.1.1 have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// The place in the store's code that the message came from, or else how the process exited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
     /// Whether the symptom alone tells this cause from others.
     pub is_telling: bool,
     /// The real events before the violation of the example, each with its words.
@@ -160,8 +171,9 @@ impl Violated<'_> {
         }
     }
 
-    /// The cause of these violations, of which the worst comes first.
-    pub(super) fn cause(&self, violated: &[&Check], after_seconds: f64) -> Option<Cause> {
+    /// The causes of these violations, of which the worst comes first. Each different message of its check is a cause, so that an
+    /// accepted one hides no other.
+    pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
         let weight = self.weight(violated.first()?);
         // A node that has ended says more about an outage than the outage does.
         let exit = violated.iter().find(|check| check.name == NODES_STAY_UP && weight != Weight::WrongAnswer);
@@ -195,14 +207,17 @@ impl Violated<'_> {
         }
         events.extend(self.subject.varied_in(&self.plan.suite).map(|set| (set.clone(), format!("`{set}`"))));
         let events: BTreeMap<String, String> = events.into_iter().collect();
-        let (symptom, is_telling) = match first_exit {
-            Some(exit) => (plain(exit.words.as_deref().unwrap_or(&exit.status)), exit.words.is_some()),
-            None => self.symptom(check, found, weight),
+        let (symptom, is_telling) = match check.name.as_str() {
+            name if is_value_check(name) => (WRONG_VALUE, false),
+            RECOVERS if self.record.unformed.is_some() => ("never-forms", false),
+            name => (name, weight == Weight::BrokenRule),
         };
         let mut cause = Cause {
             id: String::new(),
             weight,
-            symptom,
+            symptom: symptom.to_owned(),
+            message: None,
+            location: None,
             is_telling,
             needs: events.keys().cloned().collect(),
             events,
@@ -214,16 +229,35 @@ impl Violated<'_> {
             first_after_seconds: after_seconds,
         };
         cause.name();
-        Some(cause)
+        let mut causes: Vec<Cause> = Vec::new();
+        for Said { symptom, message, location, is_distinctive } in self.messages(check, found) {
+            let mut one = Cause {
+                symptom,
+                message: Some(message),
+                location,
+                is_telling: is_distinctive,
+                ..cause.clone()
+            };
+            one.name();
+            if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
+                causes.push(one);
+            }
+        }
+        Some(if causes.is_empty() { vec![cause] } else { causes })
     }
 
-    fn symptom(&self, check: &Check, found: &Counterexample, weight: Weight) -> (String, bool) {
+    /// What the store said, if this check is about that.
+    fn messages(&self, check: &Check, found: &Counterexample) -> Vec<Said> {
+        let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
+        let exits = &self.record.unexpected_exits;
         match check.name.as_str() {
-            name if VALUE_CHECKS.contains(&name) => ("wrong-value".to_owned(), false),
-            RECOVERS if self.record.unformed.is_some() => ("never-forms".to_owned(), false),
-            "assertions" => (plain(&found.summary), true),
-            "never" | NODES_STAY_UP => (plain(found.evidence.first().map_or("", |first| &first.what)), true),
-            name => (name.to_owned(), weight == Weight::BrokenRule),
+            NODES_STAY_UP if exits.is_empty() => {
+                found.evidence.iter().map(|death| Said::of_line(dir.path(), &death.what)).collect()
+            }
+            NODES_STAY_UP => exits.iter().map(|exit| Said::of_exit(dir.path(), exit)).collect(),
+            "never" => Said::of_never_lines(&dir),
+            "assertions" => Said::of_assertions(&dir),
+            _ => Vec::new(),
         }
     }
 
@@ -299,52 +333,17 @@ fn in_words(used: &FaultUse) -> String {
     }
 }
 
-/// A line without what differs between runs: numbers, folders, quoted data, and the time at its start.
-pub(super) fn plain(line: &str) -> String {
-    let word = |word: &str| match word.split_once('/').zip(word.rsplit_once('/')) {
-        Some(((before, _), (_, name))) if !before.ends_with(char::is_alphanumeric) => {
-            format!("{before}{name}")
-        }
-        _ => word.to_owned(),
-    };
-    let words = last_words::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
-    let text = words.collect::<Vec<_>>().join(" ");
-    let text = before_data(&text);
-    let text = text.trim_start_matches(|c: char| !c.is_alphabetic());
-    let text = text.strip_prefix("Caused by: ").unwrap_or(text);
-    visible(&text[..text.floor_char_boundary(SYMPTOM_LENGTH_MAX)]).into_owned()
-}
-
-/// The text before a closing quotation of data, such as the damaged line of a file. Data has numbers, or goes on in the next line.
-fn before_data(text: &str) -> &str {
-    const WORDS_MIN: usize = 4;
-    let Some((before, quoted)) = text.split_once(" \"") else { return text };
-    let is_data = match quoted.split_once('"') {
-        None => true,
-        Some((data, after)) => {
-            after.len() <= 1 && (data.matches('#').count() >= 3 || !data.contains(char::is_alphabetic))
-        }
-    };
-    let is_telling = before.split(' ').filter(|word| word.contains(char::is_alphabetic)).count() >= WORDS_MIN;
-    if is_data && is_telling { before } else { text }
-}
-
 impl Cause {
-    /// Gives it the id of its symptom and its needs.
-    pub(super) fn name(&mut self) {
-        const WORDS_MAX: usize = 10;
-        let slug = |text: &str| {
-            let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-            words.take(WORDS_MAX).collect::<Vec<_>>().join("-").to_lowercase()
-        };
-        let needs = match (self.is_telling, self.needs.is_empty()) {
-            (true, _) => Vec::new(),
-            (false, true) => vec![NO_FAULT.to_owned()],
-            (false, false) => self.needs.iter().map(|event| slug(event)).collect(),
-        };
-        let symptom =
-            Some(slug(&self.symptom)).filter(|slug| !slug.is_empty()).unwrap_or_else(|| "ended".to_owned());
-        self.id = [vec![symptom], needs].concat().join("+");
+    /// What the store said, if the finding is known by that.
+    pub fn quote(&self) -> Option<&str> {
+        let is_check = self.weight == Weight::BrokenRule && self.symptom == self.id;
+        (self.is_telling && !is_check).then(|| self.message.as_ref().unwrap_or(&self.symptom).as_str())
+    }
+
+    /// That, with its place, as a sentence.
+    pub fn said(&self) -> Option<String> {
+        let place = self.location.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
+        Some(visible(&format!("The store said: {}{place}", report::cut::lines(self.quote()?))).into_owned())
     }
 
     /// The real events in one sentence.
@@ -356,30 +355,5 @@ impl Cause {
             _ => format!("It came after: {}. Not all of them may be needed.", words.join("; ")),
         };
         visible(&sentence).into_owned()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn last_words_are_the_same_in_every_run() {
-        for (line, plain) in [
-            (
-                "2026-01-02 10:11:12.5 FATAL cannot open /tmp/run-7/n2/data/log.1a: EOF",
-                "FATAL cannot open log.#: EOF",
-            ),
-            (
-                "Caused by: java.io.IOException: read/write of '/a/b' failed",
-                "java.io.IOException: read/write of 'b' failed",
-            ),
-            (
-                "7:M 27 Dec 2026 11:20:25.1 # corrupted cluster config file \"vars epoch 6",
-                "corrupted cluster config file",
-            ),
-            ("corrupted cluster config file \"63ab 10.0.0.3:6379 master\".", "corrupted cluster config file"),
-            ("unwrap on an error: \"index 7 is gone\"", "unwrap on an error: \"index # is gone\""),
-        ] {
-            assert_eq!(super::plain(line), plain);
-        }
     }
 }

@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
 
 use basics::exit::Failure;
 use events::moment::Moment;
@@ -42,16 +43,19 @@ pub fn faults(fault: FaultUse, patience_ns: u64) -> FaultPlan {
     FaultPlan { within_ns: Some(patience_ns), ..FaultPlan::of_steps(steps) }
 }
 
-/// Runs a suite with such [`faults`] below `out`. With `leaderless_ns_max`, it gives up if no first leader is seen for so long.
+/// Runs a suite with such [`faults`] below `out`. With `leaderless_ns_max`, it gives up if no first leader is seen for that long.
+/// The run is killed at the `deadline`.
 pub fn measure(
     runner: &Runner,
     request: &RunRequest<'_>,
     out: &Path,
     leaderless_ns_max: Option<u64>,
+    deadline: Option<Instant>,
 ) -> Result<Measured, Failure> {
     let watch = LeaderlessWatch { leaderless_ns_max, ..LeaderlessWatch::default() };
     let is_hopeless = || watch.is_hopeless.load(Ordering::Relaxed);
-    let supervision = Supervision { is_cancelled: &is_hopeless, is_sought: &|_| false };
+    let is_cancelled = || is_hopeless() || deadline.is_some_and(|deadline| Instant::now() >= deadline);
+    let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &|_| false };
     let judged = runner.execute_plan(request, &request.plan()?, Some(supervision), out, &watch)?;
     let failover_ns = match failover_ns(&judged) {
         Some(ns) => Ok(ns),

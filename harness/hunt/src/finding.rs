@@ -44,6 +44,17 @@ impl Finding {
         self.moved_to.as_deref().unwrap_or(Path::new(&self.directory))
     }
 
+    /// Results of release 0.1.0 have no ids, so the first violated check stands in.
+    pub fn id(&self) -> String {
+        let check = self.violated.first().map(|(check, _)| check);
+        self.cause.as_ref().map(|cause| &cause.id).or(check).cloned().unwrap_or_default()
+    }
+
+    /// Whether no fault came before the violation.
+    pub(super) fn needs_no_fault(&self) -> bool {
+        self.cause.as_ref().is_some_and(|cause| cause.faults == 0)
+    }
+
     /// The only finding of a hunt, with its steps and what to do next.
     pub(super) fn text(&self) -> String {
         let mut text = format!(
@@ -69,11 +80,10 @@ impl Finding {
         let Some(cause) = &self.cause else { return self.text() };
         let times = if cause.count == 1 { "once".to_owned() } else { counted(cause.count, "times") };
         format!(
-            "{number}. {} ({times}, first after {:.0} s)\n{}  id         {}\n{}\n",
+            "{number}. {} ({times}, first after {:.0} s)\n{}{}\n",
             cause.weight.text(),
             cause.first_after_seconds,
             self.what(1),
-            visible(&cause.id),
             self.files()
         )
     }
@@ -87,9 +97,7 @@ impl Finding {
             .map(|(check, sentence)| format!("{check}: {}", cut::lines(sentence)))
             .collect();
         if let Some(cause) = &self.cause {
-            let is_quoted =
-                cause.is_telling && self.violated.iter().all(|(check, _)| *check != cause.symptom);
-            lines.extend(is_quoted.then(|| format!("The store said: {}", visible(&cause.symptom))));
+            lines.extend(cause.said());
             lines.push(cause.sentence());
         }
         lines.extend(self.true_speed.as_ref().map(TrueSpeed::text));
@@ -100,6 +108,11 @@ impl Finding {
     fn files(&self) -> String {
         let suite = self.file.as_ref().map(|file| format!("  suite      {file}\n")).unwrap_or_default();
         let (page, run) = (self.directory().join("report.html"), shell::path(self.directory()));
-        format!("  page       {}\n{suite}  to see why: raftcheck explain {run}\n", page.display())
+        let id = self
+            .cause
+            .as_ref()
+            .map(|cause| format!("  id         {}\n", visible(&cause.id)))
+            .unwrap_or_default();
+        format!("{id}  page       {}\n{suite}  to see why: raftcheck explain {run}\n", page.display())
     }
 }

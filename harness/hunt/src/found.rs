@@ -8,6 +8,7 @@ use std::{fs, io};
 use basics::files;
 use basics::files::named;
 use suite::{Expect, Suite};
+use yaml::diagnostics::Diagnostics;
 
 use super::store::Store;
 
@@ -37,14 +38,81 @@ pub fn files(folder: &Path) -> Vec<PathBuf> {
 
 /// A file for a new suite of this name. A file that is there may have been shrunk or edited.
 pub fn free_file(folder: &Path, name: &str) -> PathBuf {
+    numbered_file(folder, name, '-')
+}
+
+/// A file for another suite of a finding. No id has a dot, so the number does not change the id.
+pub(super) fn free_file_for_id(folder: &Path, id: &str) -> PathBuf {
+    numbered_file(folder, id, '.')
+}
+
+fn numbered_file(folder: &Path, name: &str, separator: char) -> PathBuf {
     let mut file = folder.join(format!("{name}.yaml"));
     for number in 2.. {
         if file.symlink_metadata().is_err() {
             break;
         }
-        file = folder.join(format!("{name}-{number}.yaml"));
+        file = folder.join(format!("{name}{separator}{number}.yaml"));
     }
     file
+}
+
+/// The id of the finding that a kept suite is named after.
+pub fn id_of(file: &Path) -> String {
+    let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+    match stem.rsplit_once('.') {
+        Some((id, number)) if number.parse::<u32>().is_ok() => id.to_owned(),
+        _ => stem.into_owned(),
+    }
+}
+
+/// The nearest thing to an id that `name:` in a suite file may be.
+pub(super) fn suite_name(id: &str) -> String {
+    const NAME_BYTES_MAX: usize = 64;
+    id[..id.floor_char_boundary(NAME_BYTES_MAX)].replace('+', ".")
+}
+
+/// Calls a kept suite by the id of its finding, unless its user has named it.
+pub fn name_by_id(suite: &mut Suite, file: &Path) {
+    let id = id_of(file);
+    // `shrink` and release 0.1.1 name a suite by its check and its seed.
+    let has_seed = suite.name.rsplit_once('-').is_some_and(|(_, seed)| seed.parse::<u64>().is_ok());
+    if (has_seed || suite.name == suite_name(&id)) && yaml::words::names_a_directory(&suite_name(&id)) {
+        suite.name = id;
+    }
+}
+
+/// The fields in the comment at the top of a kept suite.
+#[derive(Debug, Default)]
+pub struct Header {
+    /// The fingerprint of the store that had the bug.
+    pub store: Option<String>,
+    pub(super) message: Option<String>,
+    /// The id of release 0.1.1, if a line with it in `accepted.txt` stands for this finding.
+    pub(super) old_id: Option<String>,
+    /// The sentence of the check `assertions`. It is the only message that release 0.1.1 wrote here.
+    pub(super) assertion: Option<String>,
+}
+
+impl Header {
+    pub fn read(file: &Path) -> Self {
+        let text = yaml::encoding::text(&fs::read(file).unwrap_or_default(), &mut Diagnostics::default());
+        let field = |name: &str| {
+            let mut comment = text.lines().map_while(|line| line.strip_prefix("# "));
+            comment.find_map(|line| line.strip_prefix(name)?.strip_prefix(": ")).map(str::to_owned)
+        };
+        Self {
+            store: field("store"),
+            message: field("message"),
+            old_id: field("old-id"),
+            assertion: field("assertions"),
+        }
+    }
+
+    pub(super) fn lines(&self) -> Vec<String> {
+        let fields = [("message", &self.message), ("old-id", &self.old_id), ("store", &self.store)];
+        fields.into_iter().filter_map(|(name, value)| Some(format!("{name}: {}", value.as_ref()?))).collect()
+    }
 }
 
 /// Writes a suite below these lines of comment. `text` makes the suite from the word after `use:`.

@@ -12,7 +12,9 @@ pub(super) fn of(mut findings: Vec<Finding>) -> Vec<Finding> {
             .cause
             .as_ref()
             .map(|cause| (cause.events.len(), rarity(cause), finding.true_speed.is_some(), cause.faults));
-        (size, (finding.after_seconds * 1e3) as u64)
+        // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
+        let lacks_message = finding.cause.as_ref().is_none_or(|cause| cause.message.is_none());
+        (lacks_message, size, (finding.after_seconds * 1e3) as u64)
     });
     let mut groups: Vec<Finding> = Vec::new();
     for finding in findings {
@@ -37,6 +39,16 @@ fn rarity(cause: &Cause) -> [bool; 2] {
     ["disk-error", "power-failure"].map(|event| cause.events.contains_key(event))
 }
 
+impl Finding {
+    /// Whether a finding belongs to this group.
+    pub(super) fn has_member(&self, other: &Finding) -> bool {
+        match (&self.cause, &other.cause) {
+            (Some(group), Some(other)) => group.explains(other),
+            _ => other.directory == self.directory,
+        }
+    }
+}
+
 impl Cause {
     /// Whether a finding that is no simpler may have this cause.
     pub(super) fn explains(&self, other: &Cause) -> bool {
@@ -46,7 +58,11 @@ impl Cause {
             (true, false) => !self.workloads.is_disjoint(&other.workloads),
             (false, _) => !self.needs.is_disjoint(&other.needs),
         };
-        self.symptom == other.symptom && (self.is_telling || shares_events)
+        let is_same_symptom = match (&self.message, &other.message) {
+            (Some(mine), Some(theirs)) => mine == theirs && self.location == other.location,
+            _ => self.symptom == other.symptom,
+        };
+        is_same_symptom && (self.is_telling || shares_events)
     }
 
     fn add(&mut self, other: &Cause) {

@@ -16,12 +16,14 @@ use super::subject::Subject;
 use super::traps::Traps;
 use super::{groups, steering};
 
-fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding {
+pub(super) fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding {
     let is_telling = symptom != "wrong-value";
     let mut cause = Cause {
         id: String::new(),
         weight: if is_telling { Weight::NodeDown } else { Weight::WrongAnswer },
         symptom: symptom.to_owned(),
+        message: None,
+        location: None,
         is_telling,
         events: events.iter().map(|event| ((*event).to_owned(), String::new())).collect(),
         needs: events.iter().map(|event| (*event).to_owned()).collect(),

@@ -1,6 +1,6 @@
 //! Runs suites quietly, and counts how often they fail. Directories of runs that show nothing are removed.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::{fmt, fs};
 
@@ -145,11 +145,21 @@ impl Lab {
 
 /// Removes the directory of a run that nobody needs. A directory that stays does no harm.
 pub fn discard(judged: &Judged) {
-    let _ = fs::remove_dir_all(&judged.directory);
-    let latest = judged.directory.with_file_name(records::rundir::LATEST);
+    remove_run(&judged.directory);
+}
+
+pub(super) fn remove_run(directory: &Path) {
+    let _ = fs::remove_dir_all(directory);
+    let latest = directory.with_file_name(records::rundir::LATEST);
     if !latest.exists() {
         let _ = fs::remove_file(latest);
     }
+}
+
+/// Why a run could not be carried out, and where its files are.
+pub(super) fn failure(judged: &Judged) -> Option<Failure> {
+    let Failure { exit, message, .. } = judged.failure()?;
+    Some(Failure::new(exit, format!("{message}\n  the run is in {}", judged.directory.display())))
 }
 
 /// The violated checks of a run. Unexpected violations come first, and otherwise the order is that of the suite.

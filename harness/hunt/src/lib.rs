@@ -7,21 +7,28 @@ pub mod accepted;
 pub mod calibration;
 pub mod cause;
 mod coverage;
+pub mod earlier;
 mod episode;
 pub mod failover;
 pub mod finding;
 pub mod found;
 mod groups;
+pub mod id;
+#[cfg(test)]
+mod identity_tests;
 #[cfg(test)]
 mod keep_going_tests;
+mod keeper;
 pub mod lab;
 mod load;
 pub mod memory;
+mod message;
 mod profile;
 mod progress;
 pub mod replay;
 pub mod results;
 pub mod run_files;
+mod said;
 pub mod search;
 pub mod shrink;
 mod steering;

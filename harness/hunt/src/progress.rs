@@ -1,6 +1,6 @@
 //! What a search knows so far, and what follows from that for its next episode. It starts no run.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use basics::exit::{Exit, Failure};
 use basics::files::shown;
@@ -10,9 +10,12 @@ use rand_chacha::ChaCha12Rng;
 use records::{Lack, Stage};
 use suite::{FaultPlan, Suite};
 
+use super::coverage::DRAWN_EPISODES_MIN;
+use super::earlier::SuiteRuns;
 use super::episode::Guide;
 use super::finding::Finding;
 use super::memory::Memory;
+use super::search::Kept;
 use super::subject::{FaultSource, Subject};
 use super::summary::Summary;
 use super::traps::Traps;
@@ -37,6 +40,14 @@ pub(super) struct State {
     pub(super) summary: Summary,
     /// Every finding by itself.
     pub(super) findings: Vec<Finding>,
+    /// The directories of the findings that were tried at 1x.
+    pub(super) tried: BTreeSet<String>,
+    /// The runs of kept suites that have not begun, each as the position of its suite.
+    pub(super) kept_queue: VecDeque<usize>,
+    /// The runs of each kept suite, by its file.
+    pub(super) kept_runs: BTreeMap<String, SuiteRuns>,
+    /// The runs of a hunted suite that runs as it is.
+    pub(super) own_runs: SuiteRuns,
     /// The memory of earlier hunts and of this one.
     pub(super) memory: Memory,
     /// Simpler suites, each with the directory of the finding that it comes from.
@@ -50,6 +61,8 @@ pub(super) struct State {
     pub(super) is_slowed: bool,
     pub(super) failures_in_a_row: u32,
     pub(super) failure: Option<Failure>,
+    /// The first episode whose store did not come up without a fault.
+    pub(super) start_failure: Option<Failure>,
 }
 
 impl State {
@@ -108,6 +121,54 @@ impl State {
         }
     }
 
+    /// Forgets the sped-up findings of a group that is blamed on the speed. Their episodes have tested nothing.
+    pub(super) fn retract(&mut self, blamed: &Finding) {
+        let is_blamed = |one: &mut Finding| one.true_speed.is_some() && blamed.has_member(one);
+        for finding in self.findings.extract_if(.., is_blamed) {
+            if let Some(coverage) = &mut self.summary.exercised {
+                coverage.counting = coverage.counting.saturating_sub(1);
+            }
+            if let Some(runs) = finding.file.and_then(|file| self.kept_runs.get_mut(&file)) {
+                runs.failed = runs.failed.saturating_sub(1);
+            }
+        }
+        self.summary.findings = groups::of(self.findings.clone());
+        self.is_slowed = true;
+    }
+
+    /// Whether a run at 1x has shown the finding of this group.
+    pub(super) fn is_confirmed(&self, group: &Finding) -> bool {
+        let mut members = self.findings.iter().filter(|one| group.has_member(one));
+        members.any(|one| one.true_speed.as_ref().is_none_or(|trial| trial.failed > 0))
+    }
+
+    /// The kept suite to run next. One whose crash point seems to be gone waits until the hunt has tested enough for a pass.
+    pub(super) fn next_kept<'k>(&mut self, kept: &'k [Kept]) -> Option<&'k Kept> {
+        let has_tested =
+            self.summary.exercised.as_ref().is_some_and(|all| all.counting >= DRAWN_EPISODES_MIN);
+        let is_due = |number: &usize| {
+            has_tested || self.kept_runs.get(&kept[*number].file).is_none_or(|runs| runs.unreached == 0)
+        };
+        let at = self.kept_queue.iter().position(is_due)?;
+        kept.get(self.kept_queue.remove(at)?)
+    }
+
+    /// Counts a run of the kept suite in this file, or of a hunted suite that runs as it is.
+    pub(super) fn count_run(&mut self, file: Option<&str>, judged: &Judged) {
+        let runs = match file {
+            Some(file) => self.kept_runs.entry(file.to_owned()).or_default(),
+            None => &mut self.own_runs,
+        };
+        match judged.exit {
+            Exit::Differs => runs.failed += 1,
+            Exit::AsExpected | Exit::Thresholds => {
+                runs.passed += 1;
+                runs.unreached += u64::from(judged.exercised.unreached.is_some());
+            }
+            _ => {}
+        }
+    }
+
     pub(super) fn is_example(&self, directory: &str) -> bool {
         self.summary.findings.iter().any(|group| group.directory == directory)
     }
@@ -123,13 +184,27 @@ impl State {
     }
 
     pub(super) fn count_failure(&mut self, judged: &Judged) {
-        self.failures_in_a_row = judged.harness_failure.as_ref().map_or(0, |_| self.failures_in_a_row + 1);
-        if let Some(why) = judged.harness_failure.as_ref().filter(|_| self.failures_in_a_row >= FAILURES_MAX)
-        {
-            self.failure = Some(Failure::harness(format!(
-                "{FAILURES_MAX} episodes in a row could not be run. The last one said: {why}"
-            )));
+        let Some(failure) = judged.failure() else {
+            self.failures_in_a_row = 0;
+            return;
+        };
+        self.failures_in_a_row += 1;
+        if self.failures_in_a_row >= FAILURES_MAX {
+            let why =
+                format!("{FAILURES_MAX} episodes in a row could not be run. The last one said: {failure}");
+            self.failure = Some(Failure::new(failure.exit, why));
         }
+        if failure.exit == Exit::Usage && self.start_failure.is_none() {
+            self.start_failure = lab::failure(judged);
+        }
+    }
+
+    /// Why the hunt could not go on. A store that has started in no episode has an error in its file.
+    pub(super) fn take_failure(&mut self) -> Option<Failure> {
+        if u64::from(self.failures_in_a_row) == self.summary.episodes && self.start_failure.is_some() {
+            return self.start_failure.take();
+        }
+        self.failure.take()
     }
 
     pub(super) fn add_undecided(&mut self, why: &str, judged: &Judged) {

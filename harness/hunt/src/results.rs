@@ -1,7 +1,7 @@
 //! The files with the results of hunts, and how several of them become one result.
 //!
 //! `hunt-I-of-N.json` is the newest result of its part. Each result before it stays as `hunt-I-of-N.earlier-K.json`.
-//! Invariant: no hunt replaces a result, and no merge drops a finding or counts an episode twice.
+//! Invariant: no hunt replaces a result, and no merge counts an episode twice, or drops a finding that is not shown to be gone.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -13,6 +13,8 @@ use basics::exit::Exit;
 use basics::files::named;
 use basics::{files, shell};
 
+use super::earlier;
+use super::finding::Finding;
 use super::memory::Memory;
 use super::summary::{FORMAT, Summary};
 
@@ -30,27 +32,85 @@ pub fn is_result(path: &Path) -> bool {
     name.starts_with("hunt-") && name.ends_with(".json")
 }
 
-/// Writes the result of a hunt into its folder.
-pub fn save(folder: &Path, summary: &Summary) -> io::Result<()> {
-    fs::create_dir_all(folder).map_err(|error| named(folder, error))?;
-    let _lock = lock(folder);
-    let (part, all) = summary.parts.first().copied().unwrap_or((1, 1));
-    let newest = folder.join(format!("hunt-{part}-of-{all}.json"));
-    let mut names = (1..).map(|number| folder.join(format!("hunt-{part}-of-{all}{EARLIER}{number}.json")));
-    if let Some(earlier) = names.find(|name| name.symlink_metadata().is_err()).filter(|_| newest.is_file()) {
-        fs::rename(&newest, earlier).map_err(|error| named(&newest, error))?;
-    }
-    files::replace(&newest, text(summary).as_bytes())
+/// The result of a running hunt. It is on disk from the start, so a hunt that is killed never leaves an older pass as the newest result.
+pub struct ResultFile {
+    folder: PathBuf,
+    /// Another hunt may give the file an earlier name at any time, so it is known by its content.
+    written: Option<String>,
+    error: Option<io::Error>,
 }
 
-/// Replaces a saved result by a more complete one. Another hunt may have given it an earlier name since.
-pub fn update(folder: &Path, saved: &Summary, summary: &Summary) -> io::Result<()> {
-    let (_lock, saved) = (lock(folder), text(saved));
-    let mut results = in_folder(folder).into_iter();
-    match results.find(|file| fs::read(file).is_ok_and(|bytes| bytes == saved.as_bytes())) {
-        Some(file) => files::replace(&file, text(summary).as_bytes()),
-        None => Ok(()),
+impl ResultFile {
+    pub fn begin(folder: &Path, subject: &str, part: (u64, u64), seed: u64) -> Self {
+        let mut file = Self { folder: folder.to_owned(), written: None, error: None };
+        file.write(&Summary {
+            format: FORMAT,
+            subject: subject.to_owned(),
+            parts: vec![part],
+            seed: Some(seed),
+            next_seed: seed,
+            interrupted: true,
+            unfinished: true,
+            ..Summary::default()
+        });
+        file
     }
+
+    /// Replaces the result. A hunt goes on if that fails, and [`Self::finish`] has the error.
+    pub(super) fn write(&mut self, summary: &Summary) {
+        self.error = self.replace(summary).err();
+    }
+
+    fn replace(&mut self, summary: &Summary) -> io::Result<()> {
+        fs::create_dir_all(&self.folder).map_err(|error| named(&self.folder, error))?;
+        let _lock = lock(&self.folder);
+        let file = match self.own_file() {
+            Some(file) => file,
+            None => make_room(&self.folder, summary.parts.first().copied().unwrap_or((1, 1)))?,
+        };
+        let text = text(summary);
+        files::replace(&file, text.as_bytes())?;
+        self.written = Some(text);
+        Ok(())
+    }
+
+    fn own_file(&self) -> Option<PathBuf> {
+        let written = self.written.as_ref()?;
+        // The newest comes last. A killed hunt may have left the same content under an earlier name.
+        let is_own = |file: &PathBuf| fs::read(file).is_ok_and(|bytes| bytes == written.as_bytes());
+        in_folder(&self.folder).into_iter().rfind(is_own)
+    }
+
+    /// Fails if the last state of the result is not on disk.
+    pub fn finish(self) -> io::Result<()> {
+        self.error.map_or(Ok(()), Err)
+    }
+
+    /// Removes the result of a hunt that could not run. The result before it is the newest one again.
+    pub fn abandon(self) {
+        let _lock = lock(&self.folder);
+        let Some(file) = self.own_file() else { return };
+        let _ = fs::remove_file(&file);
+        if let Some(before) = earlier_names(&file).take_while(|name| name.is_file()).last() {
+            let _ = fs::rename(before, file);
+        }
+    }
+}
+
+fn earlier_names(newest: &Path) -> impl Iterator<Item = PathBuf> {
+    let stem = newest.file_stem().unwrap_or_default().to_string_lossy();
+    (1..).map(move |number| newest.with_file_name(format!("{stem}{EARLIER}{number}.json")))
+}
+
+/// Gives the newest result of a part an earlier name, and returns the name that is free now.
+fn make_room(folder: &Path, (part, all): (u64, u64)) -> io::Result<PathBuf> {
+    let newest = folder.join(format!("hunt-{part}-of-{all}.json"));
+    if newest.is_file()
+        && let Some(earlier) = earlier_names(&newest).find(|name| name.symlink_metadata().is_err())
+    {
+        fs::rename(&newest, earlier).map_err(|error| named(&newest, error))?;
+    }
+    Ok(newest)
 }
 
 /// The files of results that lie directly in a folder, sorted by name.
@@ -73,14 +133,23 @@ pub fn below(folder: &Path, depth: usize) -> Vec<PathBuf> {
     files
 }
 
+/// The results among these files that can be read, the oldest first.
+pub fn read_all(mut files: Vec<PathBuf>) -> Vec<Stored> {
+    files.sort_by_key(|file| file.metadata().and_then(|file| file.modified()).ok());
+    files.iter().filter_map(|file| Stored::read(file).ok()).collect()
+}
+
+/// The results in an `--out` folder, in the working directory, and directly below both. The oldest comes first.
+pub fn near(out: &Path) -> Vec<Stored> {
+    let files = [out, Path::new(".")].into_iter().flat_map(|folder| below(folder, 1));
+    let distinct: BTreeSet<PathBuf> = files.filter_map(|file| file.canonicalize().ok()).collect();
+    read_all(distinct.into_iter().collect())
+}
+
 /// What the hunts of this subject have tried whose results lie in this folder. The newest pace counts.
 pub fn memory(folder: &Path, subject: &str) -> Memory {
-    let mut files = below(folder, 1);
-    files.sort_by_key(|file| file.metadata().and_then(|file| file.modified()).ok());
     let mut memory = Memory::default();
-    for stored in
-        files.iter().filter_map(|file| Stored::read(file).ok()).filter(|one| one.summary.subject == subject)
-    {
+    for stored in read_all(below(folder, 1)).into_iter().filter(|one| one.summary.subject == subject) {
         memory.add(stored.summary.memory);
     }
     memory
@@ -105,7 +174,8 @@ impl Stored {
             return Err("a newer raftcheck wrote it; read it with that release".to_owned());
         }
         let mut summary: Summary = serde_json::from_value(json).map_err(no_result)?;
-        for finding in &mut summary.findings {
+        let accepted = summary.kept_going.iter_mut().flat_map(|part| &mut part.accepted);
+        for finding in summary.findings.iter_mut().chain(accepted) {
             finding.moved_to = beside(file, &finding.directory);
         }
         Ok(Self { file: file.to_owned(), summary })
@@ -116,9 +186,19 @@ impl Stored {
         self.file.file_name().is_some_and(|name| name.to_string_lossy().contains(EARLIER))
     }
 
+    /// Its findings, without those that a later hunt among `results` has shown to be gone.
+    pub fn open_findings(&self, results: &[Stored]) -> Vec<Finding> {
+        self.summary.findings.iter().filter(|one| !earlier::is_gone(one, self, results)).cloned().collect()
+    }
+
+    /// Whether it had findings, and all of them are gone.
+    pub fn is_resolved(&self, results: &[Stored]) -> bool {
+        !self.summary.findings.is_empty() && self.open_findings(results).is_empty()
+    }
+
     /// Tells that an earlier finding still counts, and how to be rid of it.
-    pub fn reminder(&self) -> Option<String> {
-        (self.is_earlier() && !self.summary.findings.is_empty()).then(|| {
+    pub fn reminder(&self, results: &[Stored]) -> Option<String> {
+        (self.is_earlier() && !self.open_findings(results).is_empty()).then(|| {
             format!(
                 "an earlier hunt of {} found a violation, and `hunt --merge` and `summary` still report it. If you have fixed \
                  the bug, hunt with a new --out folder, or remove that result:\n  rm {}",
@@ -160,17 +240,21 @@ pub fn merge(results: &[Stored]) -> Result<Summary, Vec<String>> {
         Summary { format: FORMAT, subject: subject.clone(), seed: first.summary.seed, ..Summary::default() };
     for (one, left_out) in results.iter().zip(left_out(results, first)) {
         match left_out {
-            // The later hunt went on where this one was interrupted.
-            None => all.add(Summary {
-                interrupted: one.summary.interrupted && !one.is_earlier(),
+            // The later hunt went on where this one was interrupted, and has reviewed the same findings.
+            None if one.is_earlier() => all.add(Summary {
+                interrupted: false,
+                unfinished: one.summary.unfinished && first.is_earlier(),
+                earlier: Vec::new(),
+                findings: one.open_findings(results),
                 ..one.summary.clone()
             }),
+            None => all.add(one.summary.clone()),
             Some(why) => {
-                all.add_findings(one.summary.findings.clone());
+                all.add_findings(one.open_findings(results));
                 all.remarks.push(format!("the episodes of {} are not counted: {why}", one.file.display()));
             }
         }
-        all.remarks.extend(one.reminder());
+        all.remarks.extend(one.reminder(results));
     }
     all.regroup();
     all.missing = all.missing_parts();
@@ -180,13 +264,16 @@ pub fn merge(results: &[Stored]) -> Result<Summary, Vec<String>> {
 /// For each result, why its episodes do not count. Of two with the same episodes, the newer or else the longer one counts.
 fn left_out(results: &[Stored], first: &Stored) -> Vec<Option<String>> {
     let mut order: Vec<(usize, &Stored)> = results.iter().enumerate().collect();
-    order
-        .sort_by_key(|(_, one)| (one.is_earlier(), Reverse((one.summary.parts.len(), one.summary.episodes))));
+    order.sort_by_key(|(_, one)| {
+        (one.is_earlier(), one.summary.unfinished, Reverse((one.summary.parts.len(), one.summary.episodes)))
+    });
     let (mut reasons, mut counted) = (vec![None; results.len()], BTreeSet::new());
     for (at, one) in order {
         let is_outdated = one.is_earlier() && !first.is_earlier();
         reasons[at] = if one.summary.subject != first.summary.subject {
             Some(format!("that earlier hunt was about {}", one.summary.subject))
+        } else if one.is_resolved(results) {
+            Some("the store has changed since, and the findings of that hunt did not come back".to_owned())
         } else if is_outdated && matches!(one.summary.exit(), Exit::Inconclusive | Exit::Vacuous) {
             Some("that earlier hunt came to no verdict".to_owned())
         } else if one.shares().next().is_some() && one.shares().all(|share| counted.contains(&share)) {

@@ -1,8 +1,8 @@
 //! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
 //!
-//! Invariant: an episode that was cut off counts only if its closed files prove a violation.
+//! Invariant: an episode that was cut off counts only if its closed files prove a violation. A finding is on disk before anything
+//! else is done about it.
 
-use std::fs;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
@@ -13,8 +13,8 @@ use basics::files::shown;
 use checker::verdict::Verdict;
 use judge::{Check, Judged, RECOVERS};
 use records::plan::{Plan, StartCopy};
-use records::{Lack, OutageEnd, Phase, RunEvent, RunRecord, rundir};
-use report::Reporter;
+use records::{Lack, OutageEnd, Phase, RunEvent, RunRecord};
+use report::{Reporter, terminal};
 use runs::Supervision;
 use suite::Suite;
 
@@ -22,17 +22,20 @@ use super::accepted::Accepted;
 use super::calibration::FirstRun;
 use super::cause::Violated;
 use super::coverage::Coverage;
+use super::earlier::Evidence;
 use super::episode::{self, Episode, Guide};
 use super::finding::Finding;
+use super::keeper::Keeper;
 use super::lab::{self, Lab, Rate};
 use super::load::{self, Load};
 use super::memory::Memory;
 use super::progress::State;
+use super::results::{ResultFile, Stored};
 use super::subject::{FaultSource, Subject};
 use super::summary::{FORMAT, KeptGoing, Summary};
 use super::tally::Finished;
-use super::true_speed::TrueSpeed;
-use super::{found, run_files};
+use super::true_speed::{self, Trial, TrueSpeed};
+use super::{groups, run_files};
 
 /// How often each suite that has failed before is tried.
 const KEPT_RUNS: usize = 3;
@@ -40,6 +43,8 @@ const KEPT_RUNS: usize = 3;
 const STALL_RUNS: usize = 3;
 /// The most episodes for each processor, while it has time to spare.
 const JOBS_PER_CORE_MAX: usize = 5;
+/// A sped-up finding that ends most episodes is tried at 1x when it has been found this often.
+const DOMINANT_COUNT_MIN: u64 = 3;
 /// One storm in so many is watched for new crash points.
 const WATCHED_EVERY: u64 = 4;
 
@@ -48,11 +53,21 @@ pub struct Kept {
     pub file: String,
     pub suite: Suite,
     pub text: String,
+    /// Whether `accepted.txt` accepts its finding.
+    pub is_accepted: bool,
+    /// The fingerprint of the store that it has failed on, if it tells.
+    pub found_in: Option<String>,
 }
 
 /// What one search looks at, and for how long.
 pub struct Search<'a> {
     pub subject: &'a Subject,
+    /// The name of the subject in the result.
+    pub name: &'a str,
+    /// The fingerprint of the store.
+    pub fingerprint: String,
+    /// The earlier results of the subject, the oldest first.
+    pub earlier: &'a [Stored],
     pub lab: &'a Lab,
     /// The limit counts from here.
     pub start: Instant,
@@ -78,6 +93,8 @@ struct Searching<'a> {
     /// The subject at 1x.
     slowed: Subject,
     state: Mutex<State>,
+    /// It is locked only while `state` is.
+    keeper: Mutex<Keeper<'a>>,
     load: Mutex<Load>,
 }
 
@@ -98,49 +115,49 @@ impl Reporter for HealingWatch {
 }
 
 impl Search<'_> {
-    /// Searches. `progress` hears the state a few times a second. `Err` if no episode can be run.
-    pub fn run(&self, mut progress: impl FnMut(&Summary)) -> Result<Summary, Failure> {
-        let mut slowed = self.subject.clone();
+    /// Searches, and keeps `result` up to date. `progress` hears the state a few times a second. `Err` if no episode can be run.
+    pub fn run(
+        &self,
+        result: Option<&mut ResultFile>,
+        mut progress: impl FnMut(&Summary),
+    ) -> Result<Summary, Failure> {
+        let mut slowed = Subject { first_run: None, ..self.subject.clone() };
         slowed.set_speed(1);
-        let state = State { summary: self.empty_summary(), memory: self.memory.clone(), ..State::default() };
-        let searching =
-            &Searching { search: self, slowed, state: Mutex::new(state), load: Mutex::new(Load::from_now()) };
+        let state = State {
+            summary: self.empty_summary(),
+            memory: self.memory.clone(),
+            kept_queue: (0..self.kept.len()).cycle().take(self.kept.len() * KEPT_RUNS).collect(),
+            ..State::default()
+        };
+        let mut searching = Searching {
+            search: self,
+            slowed,
+            state: Mutex::new(state),
+            keeper: Mutex::new(Keeper::new(self, result)),
+            load: Mutex::new(Load::from_now()),
+        };
+        searching.save_progress(&searching.state());
         if let Some(first) = &self.subject.first_run {
             searching.take_first_run(first)?;
         }
-        let summary = || Summary {
-            seconds: self.start.elapsed().as_secs_f64(),
-            interrupted: self.lab.is_interrupted(),
-            ..searching.state().summary.clone()
-        };
-        let most = if self.fills_host {
-            self.lab.jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(128))
-        } else {
-            self.lab.jobs
-        };
-        std::thread::scope(|scope| {
-            let (working, all_done) = mpsc::channel::<()>();
-            for (number, working) in vec![working; most].into_iter().enumerate() {
-                scope.spawn(move || {
-                    searching.work(number >= self.lab.jobs);
-                    drop(working);
-                });
+        loop {
+            searching.run_workers(&mut progress);
+            let deadline = Instant::now() + true_speed::LIMIT;
+            while let Some(finding) = searching.next_to_try(deadline) {
+                searching.try_at_true_speed(&finding, deadline);
             }
-            while all_done.recv_timeout(Duration::from_millis(250)) == Err(mpsc::RecvTimeoutError::Timeout) {
-                progress(&summary());
+            if searching.is_over() || self.lab.is_interrupted() {
+                break;
             }
-        });
-        let mut summary = summary();
-        let mut state = searching.state();
-        for finding in state.findings.iter().filter(|finding| !state.is_example(&finding.directory)) {
-            let _ = fs::remove_dir_all(&finding.directory);
         }
-        self.conclude(&mut summary);
-        match state.failure.take() {
+        let mut state = searching.state();
+        let mut summary = Summary { interrupted: self.lab.is_interrupted(), ..searching.snapshot(&state) };
+        match state.take_failure() {
             Some(failure) if summary.findings.is_empty() => return Err(failure),
             Some(failure) => summary.remarks.push(format!("the hunt ended early: {}", failure.message)),
             None => {}
         }
+        searching.keeper().save(&mut summary, &state.findings);
         Ok(summary)
     }
 
@@ -154,77 +171,186 @@ impl Search<'_> {
             .then(|| format!("--without left out {}", self.subject.without.join(", ")));
         Summary {
             format: FORMAT,
+            subject: self.name.to_owned(),
+            fingerprint: Some(self.fingerprint.clone()),
             parts: vec![self.part],
             reached: self.subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect(),
             next_seed: self.seed,
             seed: Some(self.seed),
             exercised: Some(Coverage { needs: self.subject.needs(), ..Coverage::default() }),
-            remarks: self.subject.speed_refused.iter().cloned().chain(without).collect(),
+            remarks: self.subject.remarks.iter().cloned().chain(without).collect(),
             memory: Memory { pace: self.subject.pace.clone(), ..Memory::default() },
             kept_going,
             ..Summary::default()
         }
     }
-
-    /// Keeps the suite of each group, and sets the accepted ones aside.
-    fn conclude(&self, summary: &mut Summary) {
-        for group in &mut summary.findings {
-            let cause = group.cause.as_ref().zip(self.keep_going);
-            group.reason = cause.and_then(|(cause, accepted)| accepted.reason(&cause.id)).map(str::to_owned);
-            if let Err(error) = self.keep(group) {
-                summary
-                    .remarks
-                    .push(format!("the suite could not be kept, and is in the run directory only: {error}"));
-            }
-        }
-        summary.findings.first().inspect(|worst| rundir::make_latest(worst.directory()));
-        if let Some(kept_going) = &mut summary.kept_going {
-            kept_going.accepted = summary.findings.extract_if(.., |group| group.reason.is_some()).collect();
-        }
-    }
-
-    /// Writes the suite of a new finding to the folder. That of a group has its id as its name, and is written once.
-    fn keep(&self, finding: &mut Finding) -> std::io::Result<()> {
-        let is_new = finding.file.is_none() && self.subject.faults != FaultSource::AsWritten;
-        let (Some(folder), Some((check, sentence))) =
-            (self.keep_in.as_ref().filter(|_| is_new), finding.violated.first())
-        else {
-            return Ok(());
-        };
-        let name = format!("{check}-{}", finding.seed);
-        let path = match finding.cause.as_ref().filter(|_| self.keep_going.is_some()) {
-            Some(cause) => folder.join(format!("{}.yaml", cause.id)),
-            None => found::free_file(folder, &name),
-        };
-        if path.symlink_metadata().is_ok() {
-            return Ok(());
-        }
-        let mut suite = Suite {
-            name,
-            ..self.subject.store.read(&finding.suite).map_err(|why| std::io::Error::other(why.to_string()))?
-        };
-        found::narrow_checks(
-            &mut suite,
-            &finding.violated.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>(),
-        );
-        let comment = [
-            format!("`raftcheck hunt` found this with seed {}.", finding.seed),
-            format!("{check}: {sentence}"),
-        ];
-        found::save(&path, &comment, &|store| suite::write::suite(&suite, store), &self.subject.store)?;
-        finding.file = Some(path.display().to_string());
-        Ok(())
-    }
 }
 
-impl Searching<'_> {
+impl<'a> Searching<'a> {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn keeper(&self) -> MutexGuard<'_, Keeper<'a>> {
+        self.keeper.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The result so far. Accepted findings are still among its findings.
+    fn snapshot(&self, state: &State) -> Summary {
+        let evidence = Evidence {
+            fingerprint: &self.search.fingerprint,
+            findings: &state.findings,
+            kept: self.search.kept,
+            kept_runs: &state.kept_runs,
+            own_runs: state.own_runs,
+        };
+        Summary {
+            seconds: self.search.start.elapsed().as_secs_f64(),
+            earlier: evidence.review(self.search.earlier),
+            ..state.summary.clone()
+        }
+    }
+
+    fn save_progress(&self, state: &State) {
+        let mut summary = Summary { interrupted: true, unfinished: true, ..self.snapshot(state) };
+        self.keeper().save(&mut summary, &state.findings);
+    }
+
+    /// Runs episodes until the search is over, or until a finding must be tried at 1x first.
+    fn run_workers(&self, progress: &mut dyn FnMut(&Summary)) {
+        let jobs = self.search.lab.jobs;
+        let most = if self.search.fills_host {
+            jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(128))
+        } else {
+            jobs
+        };
+        std::thread::scope(|scope| {
+            let (working, all_done) = mpsc::channel::<()>();
+            for (number, working) in vec![working; most].into_iter().enumerate() {
+                scope.spawn(move || {
+                    self.work(number >= jobs);
+                    drop(working);
+                });
+            }
+            while all_done.recv_timeout(Duration::from_millis(250)) == Err(mpsc::RecvTimeoutError::Timeout) {
+                let summary = self.state().summary.clone();
+                progress(&Summary { seconds: self.search.start.elapsed().as_secs_f64(), ..summary });
+            }
+        });
+    }
+
+    /// The groups that only sped-up runs have shown, and that were not tried at 1x.
+    fn untried<'s>(state: &'s State) -> impl Iterator<Item = &'s Finding> {
+        let groups = state.summary.findings.iter().filter(|group| group.true_speed.is_some());
+        groups.filter(|group| !state.tried.contains(&group.directory) && !state.is_confirmed(group))
+    }
+
+    fn is_accepted(&self, group: &Finding, state: &State) -> bool {
+        let file = self.search.keep_going.zip(group.cause.as_ref());
+        file.is_some_and(|(file, cause)| file.decide(cause, &state.summary.findings).reason.is_some())
+    }
+
+    /// A finding that may come from the speed that the hunt chose, and would spoil the further episodes: it needs no fault, or it has
+    /// ended most episodes so far.
+    fn urgent<'s>(&self, state: &'s State) -> Option<&'s Finding> {
+        if self.search.subject.has_given_speed {
+            return None;
+        }
+        let is_dominant = |group: &Finding| {
+            let count = group.cause.as_ref().map_or(0, |cause| cause.count);
+            count >= DOMINANT_COUNT_MIN && count * 2 > state.summary.episodes
+        };
+        Self::untried(state)
+            .find(|group| (group.needs_no_fault() || is_dominant(group)) && !self.is_accepted(group, state))
+    }
+
+    /// The next finding to try at 1x. When the time is over, a hunt that keeps going tries only what can change its verdict.
+    fn next_to_try(&self, deadline: Instant) -> Option<Finding> {
+        if self.search.lab.is_interrupted() || Instant::now() >= deadline {
+            return None;
+        }
+        let state = self.state();
+        if self.search.keep_going.is_none() {
+            return Self::untried(&state).next().cloned();
+        }
+        if self.search.start.elapsed() < self.search.limit {
+            return self.urgent(&state).cloned();
+        }
+        let fails = |group: &&Finding| !self.is_accepted(group, &state);
+        let stands = |group: &Finding| state.is_confirmed(group) || state.tried.contains(&group.directory);
+        if self.search.subject.has_given_speed || state.summary.findings.iter().filter(fails).any(stands) {
+            return None;
+        }
+        Self::untried(&state).find(fails).cloned()
+    }
+
+    /// Adds the result of the trial to the finding, or retracts the finding and goes on at 1x.
+    fn try_at_true_speed(&mut self, finding: &Finding, deadline: Instant) {
+        terminal::note(&format!(
+            "{} was found with faster clocks. Trying it at 1x for up to {}; Ctrl-C skips that",
+            finding.id(),
+            units::duration_text(true_speed::LIMIT.as_nanos() as u64)
+        ));
+        self.state().tried.insert(finding.directory.clone());
+        let trial = self.trial(finding, deadline);
+        if let Some(first) = self.slowed.first_run.take() {
+            let shows_violation = first.judged.checks.iter().any(Check::is_unexpected);
+            if shows_violation {
+                // The violation at 1x takes the place of the sped-up one, also on disk.
+                self.state().retract(finding);
+            }
+            if let Err(failure) = self.take_first_run(&first) {
+                self.state().failure.get_or_insert(failure);
+            }
+            if shows_violation {
+                return;
+            }
+        }
+        let mut state = self.state();
+        match trial {
+            Ok((trial, true)) => {
+                state.summary.remarks.push(trial.remark(finding));
+                state.retract(finding);
+                // The next hunt of this store begins at 1x.
+                state.summary.memory.pace = self.slowed.pace.clone();
+                state.summary.memory.pace.iter_mut().for_each(|pace| pace.speed = 1);
+            }
+            Ok((trial, false)) => {
+                for one in state.findings.iter_mut().filter(|one| one.directory == finding.directory) {
+                    one.true_speed = Some(trial.clone());
+                }
+                state.summary.findings = groups::of(state.findings.clone());
+            }
+            Err(why) => state.summary.remarks.push(format!("the finding could not be tried at 1x: {why}")),
+        }
+        self.save_progress(&state);
+    }
+
+    /// What happens at 1x, and whether the speed is to blame.
+    fn trial(&mut self, finding: &Finding, deadline: Instant) -> Result<(TrueSpeed, bool), Failure> {
+        let Search { subject, lab, start, limit, .. } = *self.search;
+        if subject.has_given_speed {
+            return Ok((Trial::of(finding, lab, deadline)?.inform()?, false));
+        }
+        let spoilt = subject.violated_run().filter(|run| shown(&run.judged.directory) == finding.directory);
+        let Some(spoilt) = spoilt else { return Trial::of(finding, lab, deadline)?.decide() };
+        // The store must be measured at 1x anyway, and those runs are a trial too.
+        let runs = self.slowed.recalibrate(lab, start + limit)?;
+        let found_at = spoilt.plan.suite.system.speed;
+        if self.slowed.violated_run().is_some() {
+            return Ok((TrueSpeed { found_at, runs, failed: 1 }, false));
+        }
+        if runs > 0 && finding.needs_no_fault() {
+            return Ok((TrueSpeed { found_at, runs, failed: 0 }, true));
+        }
+        Trial::of(finding, lab, deadline)?.decide()
+    }
+
     fn is_decided(&self) -> bool {
         let state = self.state();
-        (self.search.keep_going.is_none() && !state.findings.is_empty()) || state.failure.is_some()
+        (self.search.keep_going.is_none() && !state.findings.is_empty())
+            || state.failure.is_some()
+            || self.urgent(&state).is_some()
     }
 
     fn is_over(&self) -> bool {
@@ -253,8 +379,7 @@ impl Searching<'_> {
             suite
         };
         let own_seed = seed.wrapping_add(number as u64);
-        if number < kept.len() * KEPT_RUNS {
-            let Kept { file, suite, text } = &kept[number % kept.len()];
+        if let Some(Kept { file, suite, text, .. }) = state.next_kept(kept) {
             return Ok((
                 Episode { suite: at_usable_speed(suite.clone()), text: text.clone() },
                 own_seed,
@@ -291,6 +416,7 @@ impl Searching<'_> {
         let subject = self.search.subject;
         let mut plan = lab::plan(suite, seed)?;
         plan.demands.every_fault = subject.faults == FaultSource::AsWritten && file.is_none();
+        plan.demands.is_kept_suite = file.is_some();
         plan.demands.crash_points = subject.faults == FaultSource::Storms
             && (seed.is_multiple_of(WATCHED_EVERY) || self.state().memory.points.is_empty());
         let fits_copy = file.is_none()
@@ -340,6 +466,12 @@ impl Searching<'_> {
             lab::discard(judged);
             return Ok(());
         }
+        if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
+            // The store may need more true time to start.
+            lab::discard(judged);
+            state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
+            return Ok(());
+        }
         if let Some(why) = &judged.unavailable {
             lab::discard(judged);
             state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
@@ -349,6 +481,9 @@ impl Searching<'_> {
             .add_to(&mut state.summary);
         if let Some(record) = record.as_ref().filter(|_| subject.faults != FaultSource::AsWritten) {
             state.remember(Memory::of_run(plan, record, &run_files::fault_lines(judged)));
+        }
+        if doubt.is_none() && (file.is_some() || subject.faults == FaultSource::AsWritten) {
+            state.count_run(file.as_deref(), judged);
         }
         if violated.is_empty() {
             state.count_failure(judged);
@@ -365,12 +500,26 @@ impl Searching<'_> {
                 suite: text,
                 file,
                 true_speed: TrueSpeed::untried(plan.suite.system.speed),
-                cause: run.and_then(|run| run.cause(&violated, after_seconds)),
+                cause: None,
                 reason: None,
                 moved_to: None,
             };
-            state.add_finding(finding, plan.suite.clone(), subject);
-        } else if matches!(judged.exit, Exit::Harness | Exit::Inconclusive | Exit::Interrupted) {
+            self.keeper().add_run(&finding.directory);
+            match run.and_then(|run| run.causes(&violated, after_seconds)) {
+                None => state.add_finding(finding, plan.suite.clone(), subject),
+                Some(mut causes) => {
+                    if self.search.keep_going.is_none() {
+                        causes.truncate(1);
+                    }
+                    for cause in causes {
+                        let finding = Finding { cause: Some(cause), ..finding.clone() };
+                        state.add_finding(finding, plan.suite.clone(), subject);
+                    }
+                }
+            }
+            self.save_progress(&state);
+        } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
+        {
             state.add_undecided(&judged.headline, judged);
         } else {
             lab::discard(judged);

@@ -67,8 +67,10 @@ pub struct Subject {
     pub(super) calm_timers: Option<Timers>,
     /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
     pub(super) has_given_speed: bool,
-    /// Why the store did not run at the speed that the hunt tried first.
-    pub(super) speed_refused: Option<String>,
+    /// What the calibration has to tell, such as why the store did not run at the speed that it tried first.
+    pub(super) remarks: Vec<String>,
+    /// Identifies what the calibration measured. `None` if it measured nothing.
+    pub(super) pace_key: Option<String>,
     /// The usual time of a call, in true time. 0 if it was not measured.
     pub(super) call_ns: u64,
     pub(super) pace: Option<Pace>,
@@ -148,7 +150,8 @@ impl Subject {
             fails_over: false,
             calm_timers: None,
             has_given_speed: false,
-            speed_refused: None,
+            remarks: Vec::new(),
+            pace_key: None,
             call_ns: 0,
             pace: None,
             first_run: None,

@@ -9,6 +9,7 @@ use events::moment::Moment;
 use serde::{Deserialize, Serialize};
 
 use super::coverage::{self, Coverage, add_counts};
+use super::earlier::Earlier;
 use super::finding::Finding;
 use super::memory::Memory;
 use super::{accepted, groups};
@@ -58,6 +59,15 @@ pub struct Summary {
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
     pub interrupted: bool,
+    /// Whether the hunt was still running when it wrote this. Such a result is also `interrupted`, for readers that do not know this field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unfinished: bool,
+    /// The fingerprint of the store. It changes when the store does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fingerprint: Option<String>,
+    /// What has become of the findings of earlier hunts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier: Vec<Earlier>,
     /// The `--seed` with which the same share goes on.
     pub next_seed: u64,
     /// The `--seed` with which it began. Hunts of one part with one seed draw the same episodes.
@@ -91,12 +101,20 @@ impl KeptGoing {
     /// The accepted ids that no group has.
     fn unseen(&self) -> Vec<String> {
         let seen = || self.accepted.iter().filter_map(|group| group.cause.as_ref());
-        let unseen = self.ids.iter().filter(|id| !seen().any(|cause| accepted::covers(id, &cause.id)));
+        let is_seen = |id: &str| {
+            seen().any(|cause| accepted::covers(id, &cause.id) || accepted::covers(id, &cause.old_id()))
+        };
+        let unseen = self.ids.iter().filter(|id| !is_seen(id));
         unseen.map(|id| checker::history::visible(id).into_owned()).collect()
     }
 }
 
 impl Summary {
+    /// The findings that `accepted.txt` accepts.
+    pub fn accepted(&self) -> &[Finding] {
+        self.kept_going.as_ref().map_or(&[], |part| &part.accepted)
+    }
+
     /// Adds the result of another part.
     pub fn add(&mut self, other: Summary) {
         add_counts(&mut self.undecided, other.undecided);
@@ -118,6 +136,8 @@ impl Summary {
         self.episodes = self.episodes.saturating_add(other.episodes);
         self.calls = self.calls.saturating_add(other.calls);
         self.interrupted |= other.interrupted;
+        self.unfinished |= other.unfinished;
+        add_new(&mut self.earlier, other.earlier);
         self.next_seed = self.next_seed.max(other.next_seed);
         add_new(&mut self.parts, other.parts);
         self.memory.add(other.memory);
@@ -136,7 +156,8 @@ impl Summary {
     pub(super) fn add_findings(&mut self, findings: Vec<Finding>) {
         for finding in findings {
             let is_same = |known: &Finding| {
-                (&known.directory, known.after_seconds) == (&finding.directory, finding.after_seconds)
+                (&known.directory, known.after_seconds, known.id())
+                    == (&finding.directory, finding.after_seconds, finding.id())
             };
             if !self.findings.iter().any(is_same) {
                 self.findings.push(finding);
@@ -177,6 +198,8 @@ impl Summary {
     pub fn exit(&self) -> Exit {
         if !self.findings.is_empty() {
             Exit::Differs
+        } else if self.unfinished {
+            Exit::Inconclusive
         } else if self.interrupted {
             Exit::Interrupted
         } else if !self.missing.is_empty() || sum(&self.undecided) > self.episodes / 4 {
@@ -237,7 +260,7 @@ impl Summary {
         let entries: String =
             self.findings.iter().zip(1..).map(|(group, number)| group.entry(number)).collect();
         format!(
-            "{entries}`raftcheck shrink RUN` makes a finding small, and `raftcheck replay RUN` repeats it.\n\
+            "{entries}`raftcheck shrink ID` makes a finding small, and `raftcheck replay ID` repeats it.\n\
              To accept a finding, add the line `ID: your reason` to {}\n\n",
             kept_going.file
         )
@@ -264,6 +287,7 @@ impl Summary {
             unstruck.push(format!("and {more} more, which `memory` in the JSON result names"));
         }
         let lists = [
+            ("Findings of earlier hunts".to_owned(), self.earlier.iter().map(Earlier::line).collect()),
             ("Accepted".to_owned(), kept_going.lines()),
             ("Accepted, and not found this time".to_owned(), kept_going.unseen()),
             ("Crash points that were not struck".to_owned(), unstruck),
@@ -310,6 +334,7 @@ impl Summary {
             }
             Exit::Differs => "FAIL  found a violation",
             Exit::Interrupted => "INTERRUPTED  no violation so far",
+            Exit::Inconclusive if self.unfinished => "INCONCLUSIVE  a hunt was killed, or is still running",
             Exit::Inconclusive if !self.missing.is_empty() => "INCONCLUSIVE  a part is missing",
             Exit::Inconclusive => {
                 "INCONCLUSIVE  too many episodes have no verdict; try fewer --jobs or --speed 1x"

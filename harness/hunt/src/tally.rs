@@ -65,6 +65,8 @@ impl Finished<'_> {
         };
         if matches!(self.judged.exit, Exit::AsExpected | Exit::Thresholds | Exit::Vacuous | Exit::Differs) {
             match self.vacuity() {
+                // The suite of a fixed bug says nothing about how well the hunt went.
+                Some(_) if self.judged.exercised.unreached.is_some() => {}
                 Some(why) => coverage.vacuous.extend([(why, 1)]),
                 None => coverage.counting = 1,
             }

@@ -10,7 +10,7 @@ use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 use super::coverage::{Coverage, Needs, Skipped, calls_needed};
 use super::episode::{Episode, Guide};
 use super::finding::Finding;
-use super::results::{self, Stored};
+use super::results::{self, ResultFile, Stored};
 use super::subject::Subject;
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
@@ -139,7 +139,7 @@ fn a_moment_is_unreached_only_if_no_part_reached_it() {
 }
 
 /// A hunt that has earned its pass.
-fn clean(seed: u64) -> Summary {
+pub(super) fn clean(seed: u64) -> Summary {
     let needs = Needs { calls: 400, ..subject("etcd", &[]).needs() };
     Summary {
         subject: "etcd".to_owned(),
@@ -174,7 +174,13 @@ fn failed(subject: &str, directory: &str) -> Summary {
     Summary { subject: subject.to_owned(), findings: vec![finding], ..clean(1) }
 }
 
-fn merged(folder: &Path) -> Summary {
+pub(super) fn save(folder: &Path, summary: &Summary) -> ResultFile {
+    let mut file = ResultFile::begin(folder, &summary.subject, summary.parts[0], 1);
+    file.write(summary);
+    file
+}
+
+pub(super) fn merged(folder: &Path) -> Summary {
     let stored: Vec<Stored> =
         results::in_folder(folder).iter().map(|file| Stored::read(file).unwrap()).collect();
     results::merge(&stored).unwrap()
@@ -234,9 +240,9 @@ fn a_later_hunt_hides_no_finding_and_tells_how_to_be_rid_of_it() {
     for subject in ["etcd", "etcd+reads=local"] {
         let folder = tempfile::tempdir().unwrap();
         let first = failed(subject, "elsewhere/hunt/run-1");
-        results::save(folder.path(), &first).unwrap();
-        results::save(folder.path(), &clean(1)).unwrap();
-        results::update(folder.path(), &first, &Summary { calls: 7, ..first.clone() }).unwrap();
+        let mut file = save(folder.path(), &first);
+        save(folder.path(), &clean(1));
+        file.write(&Summary { calls: 7, ..first.clone() });
         std::fs::create_dir_all(folder.path().join("hunt/run-1")).unwrap();
 
         let (all, earlier) = (merged(folder.path()), folder.path().join("hunt-1-of-1.earlier-1.json"));
@@ -257,7 +263,7 @@ fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
     let folder = tempfile::tempdir().unwrap();
     let undecided = Summary { undecided: [("busy".to_owned(), 4)].into(), ..clean(2) };
     for summary in [Summary { interrupted: true, ..clean(1) }, undecided, clean(3)] {
-        results::save(folder.path(), &summary).unwrap();
+        save(folder.path(), &summary);
     }
     let all = merged(folder.path());
     assert_eq!((all.exit(), all.episodes, all.parts), (Exit::AsExpected, 8, vec![(1, 1)]));
@@ -278,4 +284,22 @@ fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
     summary.findings[0].true_speed = Some(TrueSpeed { found_at: 5, runs: 5, failed: 0 });
     assert!(summary.text().contains("did not come again in 5 runs. It may be an effect of the speed"));
     assert_eq!(summary.exit(), Exit::Differs);
+}
+
+#[test]
+fn a_killed_hunt_never_merges_into_a_pass_and_one_that_could_not_run_leaves_no_result() {
+    let folder = tempfile::tempdir().unwrap();
+    save(folder.path(), &clean(1));
+    let mut running = ResultFile::begin(folder.path(), "etcd", (1, 1), 2);
+    assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
+    running.write(&Summary { unfinished: true, interrupted: true, ..clean(2) });
+    assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
+    running.write(&Summary { unfinished: true, interrupted: true, ..failed("etcd", "x") });
+    assert_eq!(merged(folder.path()).exit(), Exit::Differs);
+    running.abandon();
+    assert_eq!(results::in_folder(folder.path()), [folder.path().join("hunt-1-of-1.json")]);
+
+    ResultFile::begin(folder.path(), "etcd", (1, 1), 3);
+    save(folder.path(), &clean(4));
+    assert_eq!(merged(folder.path()).exit(), Exit::AsExpected, "a later hunt has come to its end");
 }

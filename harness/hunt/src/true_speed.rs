@@ -1,19 +1,30 @@
-//! Tries a finding from a higher speed at 1x.
+//! Tries a finding from a higher speed at 1x, and decides whether the speed is to blame.
 //!
-//! Invariant: the trial only informs. A violation is proved by its recorded run, and may be too rare for a few more runs.
+//! A store may read a clock that raftcheck does not speed up. Invariant: a violation is blamed on the speed only if runs at 1x have
+//! passed, and it either needs no fault or comes in every run at the higher speed. Any other one may just be rare.
 
 use std::time::{Duration, Instant};
 
-use basics::exit::Failure;
+use basics::exit::{Exit, Failure};
+use checker::verdict::counted;
+use judge::{Check, Judged};
+use records::Phase;
+use records::plan::Plan;
 use serde::{Deserialize, Serialize};
+use suite::Suite;
 
-use super::lab::{Lab, Rate};
+use super::cause::is_value_check;
+use super::finding::Finding;
+use super::lab::{self, Lab, Rate};
 use super::replay::Recorded;
 
-/// The trial ends at the first violation, or after so many runs.
-pub const RUNS: usize = 5;
-/// The trial takes this long at most.
-pub const LIMIT: Duration = Duration::from_secs(120);
+/// The trial at 1x ends at the first violation, or after this many runs.
+const RUNS: usize = 5;
+/// The number of runs for a violation that needs no fault, and for showing that one always comes at the higher speed.
+const FEW_RUNS: usize = 3;
+/// The trials after a hunt take this long at most.
+pub(super) const LIMIT: Duration = Duration::from_secs(120);
+const SECOND: u64 = 1_000_000_000;
 
 /// What happened at 1x.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -26,37 +37,111 @@ pub struct TrueSpeed {
     pub failed: u32,
 }
 
+/// The trial of one finding.
+pub(super) struct Trial<'a> {
+    lab: &'a Lab,
+    recorded: Recorded,
+    check: &'a str,
+    had_faults: bool,
+    deadline: Instant,
+}
+
+impl<'a> Trial<'a> {
+    pub(super) fn of(finding: &'a Finding, lab: &'a Lab, deadline: Instant) -> Result<Self, Failure> {
+        let check = finding.violated.first().map_or("", |(check, _)| check);
+        let recorded = Recorded::read(finding.directory())?;
+        Ok(Self { lab, recorded, check, had_faults: !finding.needs_no_fault(), deadline })
+    }
+
+    /// Only tells how the finding fares at 1x.
+    pub(super) fn inform(&self) -> Result<TrueSpeed, Failure> {
+        self.at_true_speed(self.recorded.replay(), RUNS)
+    }
+
+    /// Also tells whether the speed is to blame.
+    pub(super) fn decide(&self) -> Result<(TrueSpeed, bool), Failure> {
+        let calm = self.without_faults()?;
+        if !self.had_faults || self.count(&calm, 1, &|_| false)?.failed > 0 {
+            let slow = self.at_true_speed(calm, FEW_RUNS)?;
+            let is_blamed = slow.runs > 0 && slow.failed == 0;
+            return Ok((slow, is_blamed));
+        }
+        let slow = self.inform()?;
+        if slow.failed > 0 || (slow.runs as usize) < FEW_RUNS {
+            return Ok((slow, false));
+        }
+        let fast = self.count(&self.recorded.replay(), FEW_RUNS, &|rate| rate.failed < rate.runs)?;
+        Ok((slow, fast.failed as usize == FEW_RUNS))
+    }
+
+    /// The run without its faults, until well after the time of its violation.
+    fn without_faults(&self) -> Result<Plan, Failure> {
+        let Recorded { plan, judged, .. } = &self.recorded;
+        let violation = judged.first_violation.or(self.recorded.start_of(Phase::Healing)).unwrap_or(0);
+        let lasted = violation.saturating_sub(self.recorded.start_of(Phase::Faults).unwrap_or(violation));
+        let duration_ns = lasted.saturating_mul(2).saturating_add(SECOND).min(plan.suite.duration_ns);
+        let suite = Suite { faults: None, duration_ns, thresholds: Vec::new(), ..plan.suite.clone() };
+        lab::plan(suite, plan.seed)
+    }
+
+    fn at_true_speed(&self, mut plan: Plan, runs: usize) -> Result<TrueSpeed, Failure> {
+        let found_at = std::mem::replace(&mut plan.suite.system.speed, 1);
+        let rate = self.count(&plan, runs, &|rate| rate.failed + rate.failed_otherwise > 0)?;
+        Ok(TrueSpeed { found_at, runs: rate.runs, failed: rate.failed })
+    }
+
+    /// Counts the runs that show the violation or pass.
+    fn count(
+        &self,
+        plan: &Plan,
+        runs: usize,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+    ) -> Result<Rate, Failure> {
+        let (plans, deadline) = (vec![plan.clone(); runs], self.deadline);
+        let is_late = || Instant::now() >= deadline;
+        let runs = self.lab.repeat_until(&plans, &self.recorded.text, self.check, enough, &is_late)?;
+        // A lost write may show as a stale read this time.
+        let is_alike = |check: &Check| {
+            check.name == self.check || (is_value_check(&check.name) && is_value_check(self.check))
+        };
+        let has_failed =
+            |run: &&Judged| run.checks.iter().any(|check| check.is_unexpected() && is_alike(check));
+        let has_passed =
+            |run: &&Judged| matches!(run.exit, Exit::AsExpected | Exit::Thresholds | Exit::Vacuous);
+        let failed = runs.iter().filter(has_failed).count() as u32;
+        Ok(Rate { failed, runs: failed + runs.iter().filter(has_passed).count() as u32, ..Rate::default() })
+    }
+}
+
 impl TrueSpeed {
     /// The state before any run at 1x. `None` for a finding at 1x.
     pub(super) fn untried(speed: u32) -> Option<Self> {
         (speed > 1).then_some(Self { found_at: speed, runs: 0, failed: 0 })
     }
 
-    /// Replays a run that violated `check` at 1x.
-    pub fn measure(&mut self, recorded: &Recorded, check: &str, lab: &Lab) -> Result<(), Failure> {
-        let (mut plan, deadline) = (recorded.replay(), Instant::now() + LIMIT);
-        plan.suite.system.speed = 1;
-        // A lost write may show as a stale read this time.
-        let failed = |rate: &Rate| rate.failed + rate.failed_otherwise;
-        let enough = |rate: &Rate| failed(rate) > 0;
-        let runs = lab.repeat_until(&vec![plan; RUNS], &recorded.text, check, &enough, &|| {
-            Instant::now() >= deadline
-        })?;
-        let rate = Rate::of(check, &runs);
-        (self.runs, self.failed) = (rate.runs - rate.undecided, failed(&rate));
-        Ok(())
-    }
-
     pub(super) fn text(&self) -> String {
         let Self { found_at, runs, failed } = *self;
-        let counted = checker::verdict::counted(runs.into(), "runs");
+        let counted = counted(runs.into(), "runs");
         let result = match (runs, failed) {
-            (0, _) => "It was not seen at 1x, so it may be an effect of the speed".to_owned(),
+            (0, _) => "No run at 1x has confirmed or refuted it".to_owned(),
             (_, 0) => format!(
                 "At 1x it did not come again in {counted}. It may be an effect of the speed, or only rare"
             ),
             _ => format!("At 1x a violation came again in {failed} of {counted}"),
         };
         format!("It was found at {found_at}x. {result}.")
+    }
+
+    /// The remark for a violation that is blamed on the speed.
+    pub(super) fn remark(&self, finding: &Finding) -> String {
+        let check = finding.violated.first().map_or("", |(check, _)| check);
+        let quote = finding.cause.as_ref().and_then(|cause| cause.quote());
+        let said = quote.map(|quote| format!(" ({})", report::cut::lines(quote))).unwrap_or_default();
+        format!(
+            "the hunt went on at 1x: `{check}` was violated at {}x{said}, but not in {} at 1x, so that is no finding. The store \
+             may read a clock that raftcheck does not speed up. --speed 1x skips this test",
+            self.found_at,
+            counted(self.runs.into(), "runs")
+        )
     }
 }

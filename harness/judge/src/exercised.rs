@@ -45,6 +45,9 @@ pub struct Exercised {
     /// Lines of the logs that look like trouble, although no fault explains them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub logged: Vec<String>,
+    /// The crash point or the moment that a kept suite aims at, if the run never reached it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unreached: Option<String>,
 }
 
 /// Faults of one kind that were skipped for one reason.
@@ -73,6 +76,7 @@ impl Exercised {
             skipped: skipped(&recorded.faults.lines),
             assertions: recorded.assertions.reached.clone(),
             logged: Vec::new(),
+            unreached: None,
         }
     }
 

@@ -11,6 +11,7 @@ mod expectation;
 mod guests;
 mod implied;
 mod judged;
+mod kept;
 mod limits;
 mod measures;
 mod processes;
@@ -33,6 +34,7 @@ pub use limits::{JudgeLimits, MemoryCeiling};
 use records::plan::Plan;
 use records::rundir::RunDir;
 use records::{EndRecord, Lack, StepFailure};
+pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::lanes::reported_lanes;
 pub use reported::reports;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
@@ -138,7 +140,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     );
     let logged =
         troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
-    let exercised = Exercised { logged, ..Exercised::of(&recorded) };
+    let exercised =
+        Exercised { logged, unreached: kept::unreached(&plan, &recorded), ..Exercised::of(&recorded) };
     let vacuous =
         exercised::vacuity(&plan, &recorded, &exercised).or_else(|| guests::vacuity(suite, &recorded));
     let untested = recovery::untested_nodes(&plan, &recorded)
@@ -153,7 +156,11 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of true time", seconds / f64::from(speed)));
     }
     implied::mark(&mut checks, suite);
-    let thresholds = measures::thresholds(suite, &recorded);
+    let mut thresholds = measures::thresholds(suite, &recorded);
+    if let Some(unreached) = &exercised.unreached {
+        thresholds.retain(|threshold| threshold.measure != "faults_installed");
+        recorded.remarks.push(kept::remark(unreached));
+    }
     // A run that the host does not allow leaves nothing to read. That is not a separate failure.
     let end = recorded.record.as_ref().map(|record| record.end);
     // A user who kills a run gets what was written until then. One that had left its record was over.
@@ -188,6 +195,11 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
             vacuous: vacuous.as_deref(),
         },
     );
+    // A list of runs shows only the headline of a pass.
+    let headline = match &exercised.unreached {
+        Some(unreached) if exit == Exit::AsExpected => format!("{headline}; {unreached} seems to be gone"),
+        _ => headline,
+    };
     let counts = recorded.history.counts().all();
     let judged = Judged {
         format: records::rundir::FORMAT,

@@ -14,6 +14,8 @@ use stores::system::{NodeId, View};
 
 /// How many bytes of a line are kept.
 const TEXT_BYTES_MAX: usize = 400;
+/// A `never` line is the identity of its finding, so it is kept whole.
+const NEVER_BYTES_MAX: usize = 64 << 10;
 /// How many lines of trouble are kept of each node, so that a flood of notes never crowds out a line of `never`.
 const TROUBLE_MAX: u32 = 200;
 
@@ -60,7 +62,8 @@ impl Reporter {
         });
         let report = |finding| {
             let text = without_colours(line.text.trim_ascii());
-            let text = String::from_utf8_lossy(&text[..text.len().min(TEXT_BYTES_MAX)]).into_owned();
+            let most = if finding == Finding::Never { NEVER_BYTES_MAX } else { TEXT_BYTES_MAX };
+            let text = String::from_utf8_lossy(&text[..text.len().min(most)]).into_owned();
             let what =
                 Reported::Line(LogLine { finding, file: line.file, is_excused: line.is_excused, text });
             Report { t: now, node: line.node, life: line.life, what }

@@ -86,6 +86,9 @@ pub struct Demands {
     /// The record lists the crash points, also if no fault needs them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub crash_points: bool,
+    /// `hunt` has kept the suite. The run is not vacuous if a fix has removed its crash point or its moment.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_kept_suite: bool,
 }
 
 /// Whether the packets on the network are written down.

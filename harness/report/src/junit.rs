@@ -52,7 +52,9 @@ fn judged_case(judged: &Judged) -> TestCase {
     let mut case = TestCase::new("", status(judged));
     let (seed, directory) = (judged.seed.to_string(), judged.directory.display().to_string());
     case.set_time(Duration::from_nanos(judged.lasted));
-    case.set_system_out(format!("seed {seed}\n{}\nrun directory {directory}\n", judged.reproduce));
+    let notes: String =
+        judged.remarks.iter().map(|remark| format!("note: {}\n", cut::lines(remark))).collect();
+    case.set_system_out(format!("seed {seed}\n{}\nrun directory {directory}\n{notes}", judged.reproduce));
     case.add_properties([Property::new("seed", seed), Property::new("run-directory", directory)]);
     case
 }

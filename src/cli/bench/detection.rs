@@ -115,7 +115,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
         jobs: args.jobs.unwrap_or_else(|| Subject::usual_jobs(subject.suite())),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     };
-    subject.calibrate(None, None, &lab)?;
+    subject.calibrate(None, None, &lab, std::time::Instant::now() + args.limit)?;
     let mut found = Vec::new();
     for done in 0..args.searches {
         // If half of the searches have failed, the median and the worst time are known.
@@ -124,6 +124,9 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
         }
         let search = Search {
             subject: &subject,
+            name: "raftkv",
+            fingerprint: String::new(),
+            earlier: &[],
             lab: &lab,
             limit: args.limit,
             seed: runs::random_seed(),
@@ -135,7 +138,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
             memory: Default::default(),
             fills_host: args.jobs.is_none(),
         };
-        let summary = search.run(|_| ())?;
+        let summary = search.run(None, |_| ())?;
         if summary.interrupted {
             return Err(Failure::new(Exit::Interrupted, ""));
         }

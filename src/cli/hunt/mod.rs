@@ -13,14 +13,12 @@ use super::run::sources::{self, Source};
 use super::{amount, carried, failure, stores};
 use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
-use crate::hunt::finding::Finding;
+use crate::hunt::found;
 use crate::hunt::lab::Lab;
-use crate::hunt::replay::Recorded;
-use crate::hunt::results::{self, Stored};
+use crate::hunt::results::{self, ResultFile, Stored};
 use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::Summary;
-use crate::hunt::{found, true_speed};
 use crate::interrupt::runner;
 use crate::report::terminal::{self, note};
 use crate::suite::{self, Replaced, Suite};
@@ -162,14 +160,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     subject.vary(&args.vary)?;
     args.upgrade_from.iter().try_for_each(|program| subject.upgrade_from(program))?;
     let folder = args.found.join(&key);
-    let accepted = args.keep_going.then(|| Accepted::read(&folder)).transpose()?;
-    let files: Vec<Source> =
-        found::files(&folder).into_iter().filter(|_| !args.no_found).map(Source::File).collect();
-    let kept = sources::load(&files, &[], None, Replaced::default())?;
-    let kept: Vec<Kept> = kept
-        .into_iter()
-        .map(|one| Kept { file: one.file, suite: one.suite, text: one.text.to_string() })
-        .collect();
+    let accepted = args.keep_going.then(|| accepted(&folder, &key, &args.common.out)).transpose()?;
+    let kept = if args.no_found { Vec::new() } else { kept(&folder, accepted.as_ref())? };
     let lab = args.common.lab(subject.suite())?;
     let seed = args.seed.unwrap_or_else(runs::random_seed);
     note(&format!(
@@ -183,9 +175,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     kept.iter().for_each(|one| note(&format!("first: {}", one.file)));
     let start = Instant::now();
     let memory = if args.forget { Default::default() } else { results::memory(&lab.out, &key) };
+    let mut result = ResultFile::begin(&lab.out, &key, args.part, seed);
     let measuring = terminal::busy("measuring how fast the store starts and replaces its leader");
-    subject.calibrate(args.speed, memory.pace.as_ref(), &lab)?;
+    let calibrated = subject.calibrate(args.speed, memory.pace.as_ref(), &lab, start + args.limit);
     drop(measuring);
+    if let Err(failure) = calibrated {
+        result.abandon();
+        return Err(failure);
+    }
     if subject.beat_ns > 0 {
         note(&format!(
             "faults go by a beat of {}, and time runs at {}x",
@@ -194,8 +191,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         ));
     }
 
+    let mut earlier = results::read_all(results::in_folder(&lab.out));
+    earlier.retain(|one| one.is_earlier() && one.summary.subject == key);
     let search = Search {
         subject: &subject,
+        name: &key,
+        fingerprint: lab.runner.fingerprint(&subject.suite().system),
+        earlier: &earlier,
         lab: &lab,
         limit: args.limit,
         seed,
@@ -207,40 +209,48 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         memory,
         fills_host: args.common.jobs.is_none(),
     };
-    let mut summary = Summary { subject: key, ..with_status_line(&search)? };
-    let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(Failure::harness);
+    let summary = match with_status_line(&search, &mut result) {
+        Ok(summary) => summary,
+        Err(failure) => {
+            result.abandon();
+            return Err(failure);
+        }
+    };
+    let stored = results::read_all(results::in_folder(&lab.out));
+    for reminder in stored.iter().filter_map(|one| one.reminder(&stored)) {
+        note(&format!("note: {reminder}"));
+    }
+    let saved = result.finish().map(|()| Exit::AsExpected).map_err(Failure::harness);
     let ending = exit(saved).worst(report(args, &summary, &kept, &lab));
     super::overview::announce(&lab.out);
     Ok(ending)
 }
 
-/// Saves the result, and again when its finding was tried at 1x. So nothing is lost if the hunt is killed meanwhile.
-fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
-    let first = summary.clone();
-    let saved = results::save(&lab.out, &first);
-    // A hunt that keeps going has tried that within its time.
-    let untried = summary.findings.first_mut().filter(|_| first.kept_going.is_none());
-    if let Some(Err(why)) = untried.map(|finding| try_at_true_speed(finding, lab)) {
-        summary.remarks.push(format!("the finding could not be tried at 1x: {why}"));
-    }
-    let stored = results::in_folder(&lab.out).into_iter().filter_map(|file| Stored::read(&file).ok());
-    stored.filter_map(|one| one.reminder()).for_each(|reminder| note(&format!("note: {reminder}")));
-    saved.and_then(|()| if *summary == first { Ok(()) } else { results::update(&lab.out, &first, summary) })
+/// Reads `accepted.txt`, and what earlier hunts tell about its ids.
+fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failure> {
+    let mut accepted = Accepted::read(folder)?;
+    accepted.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+    let earlier: Vec<Stored> =
+        results::near(out).into_iter().filter(|one| one.summary.subject == subject).collect();
+    accepted.learn_origins(&earlier, &found::files(folder));
+    Ok(accepted)
 }
 
-fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), Failure> {
-    let (Some(trial), Some((check, _))) = (&mut finding.true_speed, finding.violated.first()) else {
-        return Ok(());
-    };
-    note(&format!(
-        "`{check}` was violated at {}x. Trying that at 1x, for up to {} runs or {}; Ctrl-C skips it",
-        trial.found_at,
-        true_speed::RUNS,
-        units::duration_text(true_speed::LIMIT.as_nanos() as u64)
-    ));
-    let _busy = terminal::busy("trying the finding at 1x");
-    let recorded = Recorded::read(Path::new(&finding.directory))?;
-    trial.measure(&recorded, check, lab)
+fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<Kept>, Failure> {
+    let files: Vec<Source> = found::files(folder).into_iter().map(Source::File).collect();
+    let mut kept = Vec::new();
+    for mut one in sources::load(&files, &[], None, Replaced::default())? {
+        let path = Path::new(&one.file);
+        found::name_by_id(&mut one.suite, path);
+        kept.push(Kept {
+            is_accepted: accepted.is_some_and(|accepted| accepted.has_suite(path)),
+            found_in: found::Header::read(path).store,
+            text: one.text.to_string(),
+            suite: one.suite,
+            file: one.file,
+        });
+    }
+    Ok(kept)
 }
 
 /// Prints the result, and shrinks its finding if that is wanted.
@@ -301,9 +311,9 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
 }
 
 /// Searches. A terminal shows one line that lives, and a log gets one line a minute.
-fn with_status_line(search: &Search<'_>) -> Result<Summary, Failure> {
+fn with_status_line(search: &Search<'_>, result: &mut ResultFile) -> Result<Summary, Failure> {
     let (busy, is_log, mut minutes) = (terminal::busy("hunting"), !std::io::stderr().is_terminal(), 1.0);
-    search.run(|summary| {
+    search.run(Some(result), |summary| {
         let groups = Some(summary.findings.len() as u64).filter(|groups| *groups > 0);
         let found = groups.map(|groups| format!("{} found; ", checker::verdict::counted(groups, "groups")));
         let line = found.unwrap_or_default() + &summary.line();

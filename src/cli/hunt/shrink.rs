@@ -28,7 +28,7 @@ const RESULT: &str = "shrunk.json";
 /// The arguments of `raftcheck shrink`.
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Args {
-    /// The directory of a run with a violation
+    /// The directory of a run with a violation, or the id of a finding
     run: PathBuf,
     #[command(flatten)]
     options: Options,
@@ -56,7 +56,8 @@ struct Options {
 
 /// Shrinks. The exit code is 0 if a suite was written, and 2 if the violation did not come back.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let task = Task::new(Instant::now(), args.store.read(&args.run)?, &args.options)?;
+    let run = crate::cli::finding::run_of(&args.run, &args.common.out)?;
+    let task = Task::new(Instant::now(), args.store.read(&run)?, &args.options)?;
     let (text, json) = task.carry_out(&again::lab(&task.recorded, &args.common)?, &args.common)?;
     args.common.print(&text, &json);
     Ok(if interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected })

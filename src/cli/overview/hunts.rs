@@ -1,15 +1,16 @@
 //! The results of hunts as parts of an overview: one for each store, merged as `hunt --merge` does it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use basics::exit::Exit;
 use checker::verdict::counted;
+use hunt::earlier::{self, Earlier};
 use hunt::finding::Finding;
 use hunt::memory::PointMemory;
 use hunt::results::{self, Stored};
 use hunt::summary::Summary;
-use report::html::overview::{Group, Part, Reach, Run};
+use report::html::overview::{EarlierFinding, Group, Part, Reach, Run};
 
 use super::folder::StoredRun;
 
@@ -19,12 +20,20 @@ pub(super) fn parts(folder: &Path, hunts: Vec<Stored>, runs: &mut Vec<StoredRun>
     for hunt in hunts {
         subjects.entry(hunt.summary.subject.clone()).or_default().push(hunt);
     }
-    // The folder may have moved. The name of a run has its time and its seed.
+    let mut taken = BTreeSet::new();
     let mut take = |finding: &Finding| {
-        let name = Path::new(&finding.directory).file_name();
-        Some(runs.remove(runs.iter().position(|run| run.directory.file_name() == name)?).link(folder))
+        let run = runs.iter().find(|run| is_run_of(finding, run))?;
+        taken.insert(run.directory.clone());
+        Some(run.link(folder))
     };
-    subjects.values().map(|results| part(results, &mut take)).collect()
+    let parts = subjects.values().map(|results| part(results, &mut take)).collect();
+    runs.retain(|run| !taken.contains(&run.directory));
+    parts
+}
+
+/// The folder may have moved. The name of a run has its time and its seed.
+pub(in crate::cli) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
+    run.directory.file_name() == Path::new(&finding.directory).file_name()
 }
 
 fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {
@@ -35,10 +44,26 @@ fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Pa
     };
     let mut groups: Vec<Group> = findings(&summary).map(|finding| group(finding, take(finding))).collect();
     // A merge keeps one example of each group. The examples of the other parts are linked beside it.
-    for finding in results.iter().flat_map(|one| findings(&one.summary)) {
-        let is_its = |group: &&mut Group| finding.cause.as_ref().is_some_and(|cause| cause.id == group.name);
-        if let Some(group) = groups.iter_mut().find(is_its) {
-            group.runs.extend(take(finding));
+    let listed = |review: &Earlier| EarlierFinding {
+        name: review.id.clone(),
+        sentence: review.sentence(),
+        runs: Vec::new(),
+    };
+    let mut earlier: Vec<EarlierFinding> = summary.earlier.iter().map(listed).collect();
+    for result in results {
+        for finding in findings(&result.summary) {
+            let Some(run) = take(finding) else { continue };
+            let runs = if earlier::is_gone(finding, result, results) {
+                let at = summary.earlier.iter().position(|review| review.is_about(finding, result));
+                at.map(|at| &mut earlier[at].runs)
+            } else {
+                groups.iter_mut().find(|group| group.name == finding.id()).map(|group| &mut group.runs)
+            };
+            if let Some(runs) = runs
+                && runs.iter().all(|known| known.link != run.link)
+            {
+                runs.push(run);
+            }
         }
     }
     let verdict = summary.verdict();
@@ -48,6 +73,7 @@ fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Pa
         result: Some((summary.exit(), headline.to_owned())),
         facts: facts(&summary),
         groups,
+        earlier,
         suites: Vec::new(),
         reach: reach(&summary),
         notes: notes(&summary),
@@ -58,17 +84,14 @@ fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Pa
 fn findings(summary: &Summary) -> impl Iterator<Item = &Finding> {
     let mut failing: Vec<&Finding> = summary.findings.iter().collect();
     failing.sort_by_key(|finding| finding.cause.as_ref().map(|cause| cause.weight));
-    failing.into_iter().chain(summary.kept_going.iter().flat_map(|part| &part.accepted))
+    failing.into_iter().chain(summary.accepted())
 }
 
 fn group(finding: &Finding, run: Option<Run>) -> Group {
     let (cause, first) = (finding.cause.as_ref(), finding.violated.first());
-    let is_quoted = |symptom: &String| finding.violated.iter().all(|(check, _)| check != symptom);
     let sentences = [
         first.map(|(check, sentence)| format!("{check}: {sentence}")),
-        cause
-            .filter(|cause| cause.is_telling && is_quoted(&cause.symptom))
-            .map(|cause| format!("The store said: {}", cause.symptom)),
+        cause.and_then(|cause| cause.said()),
         cause.map(|cause| {
             format!("{} The first one was found after {:.0} s.", cause.sentence(), cause.first_after_seconds)
         }),
@@ -77,7 +100,7 @@ fn group(finding: &Finding, run: Option<Run>) -> Group {
     Group {
         weight: cause.map_or("A violation", |cause| cause.weight.text()),
         is_accepted: finding.reason.is_some(),
-        name: cause.map(|cause| &cause.id).or(first.map(|(check, _)| check)).cloned().unwrap_or_default(),
+        name: finding.id(),
         count: cause.map_or(1, |cause| cause.count),
         sentences: sentences.into_iter().flatten().collect(),
         runs: Vec::from_iter(run),

@@ -3,7 +3,7 @@
 //! Invariant: an overview shows stored results. Nothing is judged again for it.
 
 pub(super) mod folder;
-mod hunts;
+pub(super) mod hunts;
 mod replaced;
 mod runs;
 
@@ -22,7 +22,7 @@ use report::{html, terminal};
 /// The arguments of `raftcheck report`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// A folder of runs or hunts, or the directory of one run
+    /// A folder of runs or hunts, the directory of one run, or the id of a finding
     #[arg(default_value = "raftcheck-runs", value_name = "DIR|RUN")]
     path: PathBuf,
     /// What to make
@@ -40,7 +40,8 @@ enum Format {
 
 /// Its exit code does not depend on the verdicts.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let path = &args.path;
+    let out = Path::new(super::finding::OUT);
+    let path = &if args.path == out { args.path.clone() } else { super::finding::run_of(&args.path, out)? };
     let is_run = path.join(rundir::PLAN).is_file();
     let text = match args.format {
         Format::Markdown if is_run || !path.is_dir() => super::explain::draft(path)?,

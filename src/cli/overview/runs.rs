@@ -41,6 +41,7 @@ pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
         result: Some((exit, format!("{passed} of {} as expected", counted(runs.len() as u64, "runs")))),
         facts,
         groups: groups(folder, &runs),
+        earlier: Vec::new(),
         suites: suites(folder, all),
         reach: reach(&runs),
         notes: Vec::new(),

@@ -130,7 +130,7 @@ fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judge
         ..job.run(args)
     };
     let Measured { judged, failover_ns } =
-        failover::measure(runner(), &request, &args.out, Some(PATIENCE_NS_MIN / 2))
+        failover::measure(runner(), &request, &args.out, Some(PATIENCE_NS_MIN / 2), None)
             .map_err(|failure| failure.to_string())?;
     let failover_ns = failover_ns.map_err(|why| match why {
         NoFailover::NoLeader => "no node said that it leads".to_owned(),

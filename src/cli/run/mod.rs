@@ -203,6 +203,9 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
     loaded.iter_mut().try_for_each(|one| load::replace(args, one))?;
     failover::fit_to_stated(args, &mut loaded);
     loaded.splice(..0, found_before(args, &loaded)?);
+    for one in loaded.iter_mut().filter(|one| is_kept(args, one)) {
+        found::name_by_id(&mut one.suite, one.file.as_ref());
+    }
     Ok(loaded)
 }
 
@@ -222,6 +225,7 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
     let mut files = Vec::new();
     for folder in keys.iter().map(|key| args.found.join(key)) {
         let accepted = Accepted::read(&folder)?;
+        accepted.warnings.iter().for_each(|warning| terminal::note(&format!("warning: {warning}")));
         files.extend(
             found::files(&folder)
                 .into_iter()
@@ -322,6 +326,7 @@ impl Job<'_> {
             every_fault: !is_kept(args, self.loaded),
             leader_change: failover::applies(args, self.loaded),
             crash_points: false,
+            is_kept_suite: is_kept(args, self.loaded),
         };
         if *is_found {
             return RunRequest {

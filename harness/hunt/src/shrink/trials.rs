@@ -24,8 +24,9 @@ use super::kills::{self, Hit};
 use crate::lab::{self, Lab, Rate};
 use crate::load::{self, Load};
 use crate::replay::{self, Recorded};
+use crate::run_files;
+use crate::said::Said;
 use crate::store::Store;
-use crate::{cause, run_files};
 
 /// The most runs for each processor, while it has time to spare.
 const JOBS_PER_CORE_MAX: usize = 3;
@@ -75,8 +76,8 @@ pub trait Trials {
 #[derive(Clone)]
 struct Sought {
     check: String,
-    /// The last words of the node that ended. Other words are another bug.
-    words: Option<String>,
+    /// The crash message of the node that exited. Another message is another bug.
+    message: Option<String>,
     /// Whether a node that ends makes the rest of a run useless.
     ends_at_exit: bool,
 }
@@ -109,9 +110,10 @@ impl<'a> RealTrials<'a> {
     pub fn new(lab: &'a Lab, store: &'a Store, recorded: &Recorded, check: &str, start: Instant) -> Self {
         let has_exit =
             recorded.judged.checks.iter().any(|one| one.name == NODES_STAY_UP && one.is_violated());
+        let messages = crash_messages(&recorded.judged, recorded.record.as_ref());
         let sought = Sought {
             check: check.to_owned(),
-            words: recorded.record.iter().flat_map(last_words).next().filter(|_| check == NODES_STAY_UP),
+            message: if check == NODES_STAY_UP { messages.into_iter().next() } else { None },
             ends_at_exit: !has_exit && check != RECOVERS,
         };
         let (open, examples) = Default::default();
@@ -212,8 +214,9 @@ fn remove(directory: Option<PathBuf>) {
     let _ = directory.map(std::fs::remove_dir_all);
 }
 
-fn last_words(record: &RunRecord) -> impl Iterator<Item = String> {
-    record.unexpected_exits.iter().filter_map(|exit| exit.words.as_deref().map(cause::plain))
+fn crash_messages(judged: &Judged, record: Option<&RunRecord>) -> Vec<String> {
+    let exits = record.iter().flat_map(|record| &record.unexpected_exits).filter(|exit| exit.words.is_some());
+    exits.map(|exit| Said::of_exit(&judged.directory, exit).message).collect()
 }
 
 impl Sought {
@@ -231,7 +234,7 @@ impl Sought {
             lab.run(&plan, text, Supervision { is_cancelled: &|| false, is_sought: &is_sought }, &Silent)?;
         let record = run_files::record(&judged);
         let unavailable = judged.unavailable.as_ref().map(|why| Failure::new(Exit::Unavailable, why));
-        let trouble = unavailable.or(judged.harness_failure.as_ref().map(Failure::harness));
+        let trouble = unavailable.or(judged.failure());
         let mut outcome = Outcome {
             rate: self.rate(&judged, record.as_ref()),
             took: begun.elapsed(),
@@ -251,11 +254,11 @@ impl Sought {
 
     fn rate(&self, judged: &Judged, record: Option<&RunRecord>) -> Rate {
         let (rate, one_run) = (Rate::of(&self.check, [judged]), Rate { runs: 1, ..Rate::default() });
-        let has_words = |words: &String| record.into_iter().flat_map(last_words).any(|last| last == *words);
+        let has_message = |message: &String| crash_messages(judged, record).contains(message);
         match rate {
             // Without its record the run was killed, and its nodes may still have been writing.
             _ if record.is_none() => Rate { undecided: 1, ..one_run },
-            Rate { failed: 1, .. } if !self.words.as_ref().is_none_or(has_words) => {
+            Rate { failed: 1, .. } if !self.message.as_ref().is_none_or(has_message) => {
                 Rate { failed_otherwise: 1, ..one_run }
             }
             // These steps do not lead to the violation.

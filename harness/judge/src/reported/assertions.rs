@@ -19,6 +19,8 @@ use crate::violated;
 
 /// The most characters of the details of an assertion.
 const DETAILS_MAX: usize = 300;
+/// The most different failures that are remembered. A store may put a counter into a message.
+const FAILURES_MAX: usize = 256;
 
 #[derive(Deserialize)]
 struct Line {
@@ -45,8 +47,23 @@ pub struct Assertions {
     examined: u64,
     /// The message and the evidence of the first ones that have failed. Their lines have no times.
     failed: Vec<(String, Evidence)>,
+    /// Each different assertion that has failed.
+    failures: Vec<FailedAssertion>,
     /// Each assertion that wants to be reached, and whether it was.
     pub reached: BTreeMap<String, bool>,
+}
+
+/// What identifies an assertion that has failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailedAssertion {
+    pub message: String,
+    /// Its file and its line, if the store tells them.
+    pub location: Option<String>,
+}
+
+/// The different assertions that have failed in a run.
+pub fn failed_assertions(dir: &RunDir) -> Vec<FailedAssertion> {
+    Assertions::read(dir).failures
 }
 
 impl Assertions {
@@ -85,6 +102,13 @@ impl Assertions {
             u64::from(hit && assert_type == "always" || !must_hit && assert_type == "reachability");
         if must_hit {
             *self.reached.entry(message.clone()).or_default() |= is_reached;
+        }
+        if has_failed && self.failures.len() < FAILURES_MAX {
+            let location = location["file"].as_str().map(|file| format!("{file}:{}", location["begin_line"]));
+            let failure = FailedAssertion { message: message.clone(), location };
+            if !self.failures.contains(&failure) {
+                self.failures.push(failure);
+            }
         }
         if has_failed && self.failed.len() < SHOWN_MAX {
             let place = location["file"]

@@ -43,6 +43,7 @@ pub struct Part {
     pub facts: Vec<(&'static str, String)>,
     /// The worst comes first.
     pub groups: Vec<Group>,
+    pub earlier: Vec<EarlierFinding>,
     pub suites: Vec<SuiteRuns>,
     pub reach: Vec<Reach>,
     pub notes: Vec<String>,
@@ -59,6 +60,16 @@ pub struct Group {
     /// What happened in the example, a sentence each.
     pub sentences: Vec<String>,
     /// The example comes first. Empty if its run is not in this folder.
+    pub runs: Vec<Run>,
+}
+
+/// A finding of an earlier hunt.
+#[derive(Debug)]
+pub struct EarlierFinding {
+    pub name: String,
+    /// Whether it came back, with the evidence.
+    pub sentence: String,
+    /// Its runs, unless they are linked among the findings that still count.
     pub runs: Vec<Run>,
 }
 
@@ -181,6 +192,7 @@ fn part(text: &mut String, part: &Part) {
         text.push_str("</section>\n");
     }
     more(text, part.groups.len(), "groups");
+    earlier_findings(text, &part.earlier);
     suites(text, &part.suites);
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
@@ -189,6 +201,29 @@ fn part(text: &mut String, part: &Part) {
         text.push_str("</section>\n");
     }
     notes(text, &part.notes);
+}
+
+fn earlier_findings(text: &mut String, findings: &[EarlierFinding]) {
+    if findings.is_empty() {
+        return;
+    }
+    text.push_str("<section><h2>Findings of earlier hunts</h2>\n");
+    for EarlierFinding { name, sentence, runs } in findings.iter().take(LISTED) {
+        let _ = write!(
+            text,
+            "<div class=\"group\"><h3>{}</h3><p>{}</p>",
+            html(&clip(name, LONG)),
+            short(sentence)
+        );
+        if !runs.is_empty() {
+            text.push_str("<details class=\"earlier\"><summary>Its run on the earlier store</summary>");
+            links(text, &runs.iter().collect::<Vec<_>>());
+            text.push_str("</details>");
+        }
+        text.push_str("</div>\n");
+    }
+    more(text, findings.len(), "findings");
+    text.push_str("</section>\n");
 }
 
 /// Counts what a list leaves out.

@@ -1,0 +1,169 @@
+//! The id of a finding, and the id that release 0.1.1 gave to the same finding.
+//!
+//! Invariant: the id of a message ends in a hash of all of it, so two messages never share one. An id is lower-case ASCII, because it
+//! is also the name of a file.
+
+use checker::history::visible;
+use records::{last_words, without_numbers};
+
+use super::cause::Cause;
+
+/// Stands in an id for the events of a finding that needs none.
+pub(super) const NO_FAULT: &str = "no-fault";
+/// Stands in an id for a message that has no ASCII word.
+pub(super) const WITHOUT_WORDS: &str = "message";
+const WORDS_MAX: usize = 10;
+/// With the hash, this makes the 64 bytes that the name of a suite may have.
+const SLUG_BYTES_MAX: usize = 55;
+const SYMPTOM_BYTES_MAX: usize = 160;
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+fn slug(text: &str) -> String {
+    words(text).take(WORDS_MAX).collect::<Vec<_>>().join("-").to_lowercase()
+}
+
+/// The first words of a message, and a hash of the message and its location.
+fn of_message(message: &str, location: Option<&str>) -> String {
+    let mut readable = slug(message);
+    while readable.len() > SLUG_BYTES_MAX {
+        readable.truncate(readable.rfind('-').unwrap_or(SLUG_BYTES_MAX));
+    }
+    if readable.is_empty() {
+        readable.push_str(WITHOUT_WORDS);
+    }
+    let hash = hmac_sha256::Hash::hash(format!("{message}\n{}", location.unwrap_or_default()).as_bytes());
+    format!("{readable}-{:08x}", u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]))
+}
+
+impl Cause {
+    /// Gives it the id of its message or symptom, and of its needs.
+    pub(super) fn name(&mut self) {
+        self.id = match &self.message {
+            Some(message) => self.with_needs(of_message(message, self.location.as_deref())),
+            None => self.old_id(),
+        };
+    }
+
+    /// The id in release 0.1.1: the first ten ASCII words of the symptom. Different messages may share it.
+    pub fn old_id(&self) -> String {
+        let symptom = slug(&self.symptom);
+        self.with_needs(if symptom.is_empty() { "ended".to_owned() } else { symptom })
+    }
+
+    /// Whether the old id spells out the whole message, so that a line with it was hardly written for another one.
+    pub(super) fn is_old_id_complete(&self) -> bool {
+        let Some(message) = &self.message else { return true };
+        let is_plain = |sign: char| sign.is_ascii_alphanumeric() || " #:;.,'\"`()[]/_-".contains(sign);
+        message.chars().all(is_plain)
+            && words(message).count() < WORDS_MAX
+            && slug(message) == slug(&self.symptom)
+    }
+
+    fn with_needs(&self, mut id: String) -> String {
+        if self.is_telling {
+            return id;
+        }
+        if self.needs.is_empty() {
+            return format!("{id}+{NO_FAULT}");
+        }
+        for event in &self.needs {
+            id.push('+');
+            id.push_str(&slug(event));
+        }
+        id
+    }
+}
+
+/// The id without its events and its hash. `None` if it has no hash.
+pub(super) fn readable_part(id: &str) -> Option<&str> {
+    let (readable, hash) = id.split('+').next()?.rsplit_once('-')?;
+    (hash.len() == 8 && hash.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(readable)
+}
+
+/// An id as people type or paste it: in capitals, in quotes, in full-width letters, or as the name of its file.
+pub fn as_typed(text: &str) -> String {
+    let ascii = |sign: char| match sign {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(sign) - 0xfee0).unwrap_or(sign),
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => '-',
+        _ => sign,
+    };
+    let is_decoration =
+        |sign: &char| "\"'`´‘’‚“”„«»「」\u{ad}\u{200b}\u{200e}\u{200f}\u{2060}\u{feff}".contains(*sign);
+    let text: String = text.chars().map(ascii).filter(|sign| !is_decoration(sign)).collect();
+    let id = text.to_lowercase().split('+').map(str::trim).collect::<Vec<_>>().join("+");
+    id.strip_suffix(".yaml").unwrap_or(&id).to_owned()
+}
+
+/// The symptom of a message. Ids in users' files were made from it, so it must never change.
+pub(super) fn symptom(line: &str) -> String {
+    let word = |word: &str| match word.split_once('/').zip(word.rsplit_once('/')) {
+        Some(((before, _), (_, name))) if !before.ends_with(char::is_alphanumeric) => {
+            format!("{before}{name}")
+        }
+        _ => word.to_owned(),
+    };
+    let words = last_words::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
+    let text = words.collect::<Vec<_>>().join(" ");
+    let text = symptom_before_data(&text);
+    let text = text.trim_start_matches(|c: char| !c.is_alphabetic());
+    let text = text.strip_prefix("Caused by: ").unwrap_or(text);
+    visible(&text[..text.floor_char_boundary(SYMPTOM_BYTES_MAX)]).into_owned()
+}
+
+fn symptom_before_data(text: &str) -> &str {
+    const WORDS_MIN: usize = 4;
+    let Some((before, quoted)) = text.split_once(" \"") else { return text };
+    let is_data = match quoted.split_once('"') {
+        None => true,
+        Some((data, after)) => {
+            after.len() <= 1 && (data.matches('#').count() >= 3 || !data.contains(char::is_alphabetic))
+        }
+    };
+    let is_telling = before.split(' ').filter(|word| word.contains(char::is_alphabetic)).count() >= WORDS_MIN;
+    if is_data && is_telling { before } else { text }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_is_bounded_and_depends_on_all_of_the_message() {
+        assert_eq!(of_message("panic: no log", None), "panic-no-log-d6106276");
+        let long = "x".repeat(5000);
+        let ids = [
+            of_message(&long, None),
+            of_message(&format!("{long}y"), None),
+            of_message(&long, Some("a.rs:1")),
+            of_message("ディスクが壊れた", None),
+            of_message("ログが壊れた", None),
+        ];
+        assert_eq!(std::collections::BTreeSet::from_iter(&ids).len(), ids.len());
+        assert!(ids.iter().all(|id| yaml::words::names_a_directory(id)), "{ids:?}");
+    }
+
+    #[test]
+    fn symptoms_are_those_of_the_previous_release() {
+        for (line, expected) in [
+            (
+                "2026-01-02 10:11:12.5 FATAL cannot open /tmp/run-7/n2/data/log.1a: EOF",
+                "FATAL cannot open log.#: EOF",
+            ),
+            (
+                "Caused by: java.io.IOException: read/write of '/a/b' failed",
+                "java.io.IOException: read/write of 'b' failed",
+            ),
+            (
+                "7:M 27 Dec 2026 11:20:25.1 # corrupted cluster config file \"vars epoch 6",
+                "corrupted cluster config file",
+            ),
+            ("corrupted cluster config file \"63ab 10.0.0.3:6379 master\".", "corrupted cluster config file"),
+            ("unwrap on an error: \"index 7 is gone\"", "unwrap on an error: \"index # is gone\""),
+        ] {
+            assert_eq!(symptom(line), expected);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! Tests of ids, of `accepted.txt`, and of what becomes of earlier findings, without processes.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use basics::exit::Exit;
+
+use super::accepted::{Accepted, Decision};
+use super::earlier::{Evidence, Outcome, SuiteRuns};
+use super::finding::Finding;
+use super::keep_going_tests::finding;
+use super::results::{self, Stored};
+use super::said::Said;
+use super::summary::Summary;
+use super::tests::{clean, merged, save};
+use super::{groups, id};
+
+const PREFIX: &str = "panic: this replica has to stop now, and nobody can help it:";
+const OLD_ID: &str = "panic-this-replica-has-to-stop-now-and-nobody-can";
+
+fn crash(line: &str) -> Finding {
+    let mut finding = old_crash(line);
+    let cause = finding.cause.as_mut().unwrap();
+    cause.message = Some(Said::of_line(Path::new("/nowhere"), line).message);
+    cause.name();
+    finding
+}
+
+/// A finding as release 0.1.1 stored it.
+fn old_crash(line: &str) -> Finding {
+    finding(&id::symptom(line), &["kill"], "set")
+}
+
+fn accepted(bytes: impl AsRef<[u8]>) -> Accepted {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("accepted.txt"), bytes).unwrap();
+    Accepted::read(folder.path()).unwrap()
+}
+
+fn decide(accepted: &Accepted, findings: &[Finding]) -> Vec<Decision> {
+    findings.iter().map(|one| accepted.decide(one.cause.as_ref().unwrap(), findings)).collect()
+}
+
+fn accepts(accepted: &Accepted, findings: &[Finding]) -> Vec<bool> {
+    decide(accepted, findings).iter().map(|decision| decision.reason.is_some()).collect()
+}
+
+#[test]
+fn an_id_accepts_its_own_message_and_no_other() {
+    for (own, other) in [
+        (format!("{PREFIX} no term"), format!("{PREFIX} no vote")),
+        ("디스크가 가득 참".to_owned(), "로그가 없음".to_owned()),
+        ("assert: sorted".to_owned(), "assert: !sorted".to_owned()),
+    ] {
+        let (own, other) = (crash(&own), crash(&other));
+        let file = accepted(format!("{}: known", own.id()));
+        assert_eq!(accepts(&file, std::slice::from_ref(&other)), [false]);
+        assert_eq!(accepts(&file, &[other, own]), [false, true]);
+    }
+}
+
+#[test]
+fn an_old_id_accepts_one_message_and_names_the_new_id() {
+    let both = [crash(&format!("{PREFIX} no term")), crash(&format!("{PREFIX} no vote"))];
+    let file = accepted(format!("{OLD_ID}: known\nended: known\npanic-no-log: known"));
+    for finding in [both[1].clone(), crash("로그가 없음")] {
+        let decision = decide(&file, std::slice::from_ref(&finding)).remove(0);
+        assert!(decision.reason.is_some() && decision.warning.unwrap().contains(&finding.id()));
+    }
+    assert_eq!(accepts(&file, &both), [true, false]);
+    let short = decide(&file, &[crash("panic: no log 17")]).remove(0);
+    assert_eq!((short.reason.as_deref(), short.warning), (Some("known"), None));
+}
+
+#[test]
+fn an_old_id_accepts_only_the_message_that_an_earlier_result_or_a_kept_suite_records() {
+    let (own, other) = (format!("{PREFIX} no vote"), format!("{PREFIX} no term"));
+    let result = Stored {
+        file: "hunt-1-of-1.json".into(),
+        summary: Summary { findings: vec![old_crash(&own)], ..clean(1) },
+    };
+    let folder = tempfile::tempdir().unwrap();
+    let suite = folder.path().join(format!("{}.yaml", crash(&own).id()));
+    fs::write(&suite, format!("# message: {own}\n# old-id: {OLD_ID}\nversion: 1\n")).unwrap();
+    for (results, kept) in [(vec![result], vec![]), (vec![], vec![suite.clone()])] {
+        let mut file = accepted(format!("{OLD_ID}: known"));
+        file.learn_origins(&results, &kept);
+        assert_eq!(accepts(&file, &[crash(&other)]), [false]);
+        assert_eq!(accepts(&file, &[crash(&other), crash(&own)]), [false, true]);
+        assert!(file.has_suite(&suite));
+    }
+}
+
+#[test]
+fn an_old_finding_does_not_join_two_new_ones() {
+    let lines = ["fatal: errno 5", "fatal: errno 28"];
+    let groups = groups::of(vec![old_crash(lines[0]), crash(lines[0]), crash(lines[1])]);
+    assert_eq!(Vec::from_iter(groups.iter().map(Finding::id)), lines.map(|line| crash(line).id()));
+}
+
+#[test]
+fn the_file_is_read_as_people_save_it() {
+    let text = "# ours\r\nrecovers+clock: why\r\nwrong-value+kill: why\r\n";
+    let utf16 = |text: &str| Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+    let mut files = vec![
+        utf16(text),
+        utf16(&format!("\u{feff}{text}")),
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        [b"# ours\r\n".to_vec(), utf16("wrong-value+kill: why\r\n")].concat(),
+        text.replace("\r\n", "\r").into_bytes(),
+        b"wrong-value+kill: caf\xe9".to_vec(),
+    ];
+    for line in [
+        "WRONG-VALUE+KILL: why",
+        "`wrong-value+kill`: why",
+        "\"wrong-value+kill\": why",
+        "“wrong-value+kill” : why",
+        "wrong-value+kill：理由",
+        "- wrong\u{2011}value + kill.yaml:\twhy",
+        "\u{a0}ｗｒｏｎｇ-value＋kill\u{200b}: why",
+    ] {
+        files.push(line.into());
+    }
+    for bytes in files {
+        let file = accepted(&bytes);
+        let findings = [finding("wrong-value", &["kill"], "set"), finding("wrong-value", &["pause"], "set")];
+        assert_eq!((accepts(&file, &findings), file.warnings), (vec![true, false], vec![]), "{bytes:?}");
+    }
+}
+
+#[test]
+fn a_line_that_can_match_nothing_gets_a_warning() {
+    for id in ["*", "panic-*", "wrong-value", "linearizable+kill", "nodes-stay-up", "崩溃", "recovers+"] {
+        let warnings = accepted(format!("# ours\r{id}: why")).warnings;
+        assert!(warnings.len() == 1 && warnings[0].contains("accepted.txt:2: "), "{id}: {warnings:?}");
+    }
+}
+
+#[test]
+fn an_earlier_finding_stops_counting_only_if_its_suite_passes_on_a_changed_store() {
+    let (old, again) = (crash("panic: no log"), [crash("panic: no log")]);
+    let passed = SuiteRuns { passed: 3, ..SuiteRuns::default() };
+    for (found_in, runs, findings, outcome) in [
+        (Some("before"), passed, &[][..], Outcome::Gone),
+        (Some("before"), passed, &again[..], Outcome::CameBack),
+        (Some("before"), SuiteRuns::default(), &[], Outcome::NotSeen),
+        (Some("before"), SuiteRuns { failed: 1, ..passed }, &[], Outcome::NotSeen),
+        (Some("now"), passed, &[], Outcome::NotSeen),
+        (None, passed, &[], Outcome::NotSeen),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let fingerprint = found_in.map(str::to_owned);
+        save(folder.path(), &Summary { findings: vec![old.clone()], fingerprint, ..clean(1) });
+        let evidence =
+            Evidence { fingerprint: "now", findings, kept: &[], kept_runs: &BTreeMap::new(), own_runs: runs };
+        let earlier = evidence.review(&results::read_all(results::in_folder(folder.path())));
+        assert_eq!(earlier[0].outcome, outcome);
+        save(folder.path(), &Summary { earlier, ..clean(2) });
+        let exit = if outcome == Outcome::Gone { Exit::AsExpected } else { Exit::Differs };
+        assert_eq!(merged(folder.path()).exit(), exit, "{found_in:?} {runs:?}");
+    }
+}

@@ -1,0 +1,164 @@
+//! Keeps the files of a hunt up to date while it runs: its result, the suites of its findings, and their run directories.
+//!
+//! Invariant: a file is removed only after the result that no longer names it was written. So a kill at any moment loses no finding.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use records::rundir;
+use suite::Suite;
+
+use super::accepted::Decision;
+use super::finding::Finding;
+use super::found::{self, Header};
+use super::results::ResultFile;
+use super::search::Search;
+use super::subject::FaultSource;
+use super::summary::Summary;
+
+/// The most run directories of findings that a hunt keeps. The suites of all findings stay.
+const RUNS_MAX: usize = 40;
+/// The most runs that stay because they may still become the example of a finding.
+const SPARE_RUNS_MAX: usize = 8;
+
+pub(super) struct Keeper<'a> {
+    search: &'a Search<'a>,
+    result: Option<&'a mut ResultFile>,
+    /// The suites that this hunt has written, each with the run and the decision that it was written for.
+    suites: BTreeMap<PathBuf, (String, Decision)>,
+    /// The run directories of findings that are on disk.
+    runs: BTreeSet<String>,
+}
+
+impl<'a> Keeper<'a> {
+    pub(super) fn new(search: &'a Search<'a>, result: Option<&'a mut ResultFile>) -> Self {
+        Self { search, result, suites: BTreeMap::new(), runs: BTreeSet::new() }
+    }
+
+    pub(super) fn add_run(&mut self, directory: &str) {
+        self.runs.insert(directory.to_owned());
+    }
+
+    /// Sets the accepted findings aside, writes everything, and removes what is not needed any more. `occurrences` are the findings
+    /// before they were grouped.
+    pub(super) fn save(&mut self, summary: &mut Summary, occurrences: &[Finding]) {
+        let groups = summary.findings.clone();
+        let mut current = BTreeSet::new();
+        for group in &mut summary.findings {
+            let decision = match (&group.cause, self.search.keep_going) {
+                (Some(cause), Some(accepted)) => accepted.decide(cause, &groups),
+                (cause, _) => {
+                    let owns_old_id = cause.as_ref().is_some_and(|cause| cause.is_old_id_complete());
+                    Decision { owns_old_id, ..Decision::default() }
+                }
+            };
+            group.reason.clone_from(&decision.reason);
+            summary.remarks.extend(decision.warning.iter().map(|warning| format!("warning: {warning}")));
+            match self.keep_suite(group, &decision) {
+                Ok(file) => current.extend(file),
+                Err(error) => summary
+                    .remarks
+                    .push(format!("the suite could not be kept, and is in the run directory only: {error}")),
+            }
+            if !self.runs.contains(&group.directory) {
+                summary.remarks.push(format!("the run of {} was removed to save disk space", group.id()));
+            }
+        }
+        if let Some(kept_going) = &mut summary.kept_going {
+            kept_going.accepted = summary.findings.extract_if(.., |group| group.reason.is_some()).collect();
+        }
+        if let Some(result) = &mut self.result {
+            result.write(summary);
+        }
+        for (outdated, _) in self.suites.extract_if(.., |file, _| !current.contains(file)) {
+            let _ = fs::remove_file(outdated);
+        }
+        self.remove_runs(summary, occurrences);
+    }
+
+    fn remove_runs(&mut self, summary: &Summary, occurrences: &[Finding]) {
+        let examples: Vec<&Finding> = summary.findings.iter().chain(summary.accepted()).collect();
+        let is_spare = |one: &&Finding| summary.unfinished && may_become_example(one, &examples);
+        let is_on_disk = |one: &&Finding| self.runs.contains(&one.directory);
+        let spares = occurrences.iter().filter(is_on_disk).filter(is_spare).take(SPARE_RUNS_MAX);
+        let needed: Vec<&Finding> =
+            examples.iter().copied().filter(is_on_disk).take(RUNS_MAX).chain(spares).collect();
+        for run in self.runs.extract_if(.., |run| needed.iter().all(|one| one.directory != *run)) {
+            super::lab::remove_run(Path::new(&run));
+        }
+        if let Some(worst) = needed.first() {
+            rundir::make_latest(worst.directory());
+        }
+    }
+
+    /// Writes the suite of a finding, unless an earlier hunt has. Returns the file if this hunt wrote it.
+    fn keep_suite(&mut self, finding: &mut Finding, decision: &Decision) -> io::Result<Option<PathBuf>> {
+        let Some(folder) = &self.search.keep_in else { return Ok(None) };
+        if self.search.subject.faults == FaultSource::AsWritten && finding.file.is_none() {
+            return Ok(None);
+        }
+        if let Some(file) = &finding.file {
+            // `run` leaves out the suite of an accepted finding, so another finding in it needs a copy.
+            let is_left_out = self.search.kept.iter().any(|kept| kept.file == *file && kept.is_accepted);
+            if !is_left_out || finding.reason.is_some() {
+                return Ok(None);
+            }
+        }
+        let Some(path) = self.file_for(folder, finding, decision) else { return Ok(None) };
+        let source = (finding.directory.clone(), decision.clone());
+        if self.suites.get(&path) != Some(&source) {
+            self.write_suite(&path, finding, decision)?;
+            self.suites.insert(path.clone(), source);
+        }
+        finding.file = Some(path.display().to_string());
+        Ok(Some(path))
+    }
+
+    /// `None` if the finding has a suite from an earlier hunt. That may have been shrunk or edited.
+    fn file_for(&self, folder: &Path, finding: &Finding, decision: &Decision) -> Option<PathBuf> {
+        let id = finding.id();
+        if let Some(own) = self.suites.keys().find(|file| found::id_of(file) == id) {
+            return Some(own.clone());
+        }
+        let has_file = |id: &str| folder.join(format!("{id}.yaml")).symlink_metadata().is_ok();
+        let has_old_file =
+            decision.owns_old_id && finding.cause.as_ref().is_some_and(|cause| has_file(&cause.old_id()));
+        if self.search.keep_going.is_some() && (has_file(&id) || has_old_file) {
+            return None;
+        }
+        Some(found::free_file_for_id(folder, &id))
+    }
+
+    fn write_suite(&self, path: &Path, finding: &Finding, decision: &Decision) -> io::Result<()> {
+        let store = &self.search.subject.store;
+        // The text of a kept suite names its store by a relative path.
+        let kept = self.search.kept.iter().find(|kept| finding.file.as_ref() == Some(&kept.file));
+        let episode = match kept {
+            Some(kept) => kept.suite.clone(),
+            None => store.read(&finding.suite).map_err(|why| io::Error::other(why.to_string()))?,
+        };
+        let mut suite = Suite { name: found::suite_name(&finding.id()), ..episode };
+        let checks: Vec<&str> = finding.violated.iter().map(|(name, _)| name.as_str()).collect();
+        found::narrow_checks(&mut suite, &checks);
+        let mut header = Header { store: Some(self.search.fingerprint.clone()), ..Header::default() };
+        if let Some(cause) = &finding.cause {
+            header.message.clone_from(&cause.message);
+            header.old_id = (decision.owns_old_id && cause.message.is_some()).then(|| cause.old_id());
+        }
+        let mut comment = vec![format!("`raftcheck hunt` found this with seed {}.", finding.seed)];
+        comment.extend(finding.violated.first().map(|(check, sentence)| format!("{check}: {sentence}")));
+        comment.extend(header.lines());
+        found::save(path, &comment, &|store| suite::write::suite(&suite, store), store)
+    }
+}
+
+/// Whether a simpler finding may still split it from its group. That cannot happen while it has all events of an example.
+fn may_become_example(finding: &Finding, examples: &[&Finding]) -> bool {
+    let Some(cause) = &finding.cause else { return false };
+    let mut known = examples.iter().filter_map(|example| example.cause.as_ref());
+    !cause.is_telling
+        && !known.any(|example| {
+            example.explains(cause) && example.events.keys().all(|event| cause.events.contains_key(event))
+        })
+}

@@ -1,0 +1,98 @@
+//! Reads from the files of a run what the store said when it failed: crash messages, `never` lines and assertions.
+
+use std::fs::File;
+use std::io::{self, Read, Seek, SeekFrom};
+use std::path::Path;
+
+use events::checks::is_forbidden;
+use events::reported::Reported;
+use records::rundir::RunDir;
+use records::{ExitRecord, last_words};
+
+use super::{id, message};
+
+/// A crash message is looked for in this much of the end of a log.
+const LOG_TAIL_BYTES: u64 = 4 << 20;
+
+/// One failure in the words of the store.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Said {
+    pub(super) symptom: String,
+    pub(super) message: String,
+    pub(super) location: Option<String>,
+    /// False for a node that exited without a word.
+    pub(super) is_distinctive: bool,
+}
+
+impl Said {
+    /// `line` is what release 0.1.1 made the id from, and `whole` is the complete message.
+    fn new(run: &Path, line: &str, whole: &str, location: Option<String>) -> Self {
+        // The name of the run directory may have any character, so no rule for paths would find its end.
+        let whole = whole.replace(&*run.to_string_lossy(), "/run");
+        Self {
+            symptom: id::symptom(line),
+            message: message::normalise(&whole),
+            location,
+            is_distinctive: true,
+        }
+    }
+
+    pub(super) fn of_line(run: &Path, line: &str) -> Self {
+        Self::new(run, line, line, None)
+    }
+
+    pub(super) fn of_exit(run: &Path, exit: &ExitRecord) -> Self {
+        // Whether a core is dumped depends on the host.
+        let status = exit.status.trim_end_matches(" (core dumped)");
+        let Some(words) = &exit.words else {
+            return Self {
+                symptom: id::symptom(&exit.status),
+                message: status.to_owned(),
+                location: None,
+                is_distinctive: false,
+            };
+        };
+        let node = run.join("nodes").join(&exit.node);
+        let mut logs =
+            ["stderr.log", "stdout.log"].into_iter().filter_map(|name| tail(&node.join(name)).ok());
+        let Some(crash) = logs.find_map(|lines| last_words::in_full(&lines, words)) else {
+            return Self::of_line(run, words);
+        };
+        // An ordinary last line says little, so the way in which the process exited counts too.
+        let is_ordinary = last_words::rank(words) == 0;
+        let location = crash.location.or_else(|| is_ordinary.then(|| status.to_owned()));
+        Self::new(run, words, &crash.message, location)
+    }
+
+    pub(super) fn of_never_lines(dir: &RunDir) -> Vec<Self> {
+        let mut all = Vec::new();
+        for report in judge::reports(dir).filter(is_forbidden) {
+            if let Reported::Line(line) = &report.what {
+                all.push(Self::new(dir.path(), &events::checks::evidence(&report).what, &line.text, None));
+            }
+        }
+        all
+    }
+
+    pub(super) fn of_assertions(dir: &RunDir) -> Vec<Self> {
+        let said = |failed: judge::FailedAssertion| {
+            let line = format!(
+                "an assertion of the store has failed: {}",
+                checker::history::visible(&failed.message)
+            );
+            let location = failed.location.as_deref().map(last_words::source_location);
+            Self::new(dir.path(), &line, &format!("assertion: {}", failed.message), location)
+        };
+        judge::failed_assertions(dir).into_iter().map(said).collect()
+    }
+}
+
+/// The last lines of a log that are not blank.
+fn tail(path: &Path) -> io::Result<Vec<String>> {
+    let mut file = File::open(path)?;
+    file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(LOG_TAIL_BYTES)))?;
+    let mut bytes = Vec::new();
+    file.take(LOG_TAIL_BYTES).read_to_end(&mut bytes)?;
+    let text = String::from_utf8_lossy(&bytes);
+    Ok(text.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect())
+}

@@ -1,0 +1,67 @@
+//! Finds the run of a finding by its id, for every command that takes a run directory.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use basics::exit::Failure;
+use basics::{shell, suggest};
+use checker::history::visible;
+use hunt::finding::Finding;
+use hunt::results::{self, Stored};
+use records::rundir::{LATEST, PLAN};
+use report::terminal;
+
+/// The usual `--out` folder.
+pub(super) const OUT: &str = "raftcheck-runs";
+/// An error names at most this many ids.
+const IDS_SHOWN: usize = 5;
+
+/// The run that a word of the command line stands for. A path stands for itself, and an id for the newest run of its finding.
+pub(super) fn run_of(word: &Path, out: &Path) -> Result<PathBuf, Failure> {
+    if word.symlink_metadata().is_ok() || word.components().count() != 1 {
+        return Ok(word.to_owned());
+    }
+    let id = hunt::id::as_typed(&word.to_string_lossy());
+    let results = results::near(out);
+    let findings: Vec<&Finding> = results.iter().rev().flat_map(findings_of).collect();
+    let mut named: Vec<&Finding> = findings.iter().copied().filter(|one| one.id() == id).collect();
+    if named.is_empty() {
+        let had_id = |one: &&Finding| one.cause.as_ref().is_some_and(|cause| cause.old_id() == id);
+        named = findings.iter().copied().filter(had_id).collect();
+    }
+    let ids: BTreeSet<String> = named.iter().map(|one| one.id()).collect();
+    if ids.len() > 1 {
+        return Err(Failure::usage(format!("several findings had the id `{id}`. Name {}", listed(&ids))));
+    }
+    // `run` leaves the runs of a kept suite in a folder that has the id as its name.
+    let of_kept_suite = out.join(&id).join(LATEST);
+    let mut runs = named.iter().map(|one| one.directory()).chain([of_kept_suite.as_path()]);
+    if let Some(run) = runs.find(|run| run.join(PLAN).is_file()) {
+        terminal::note(&format!("note: the run of this finding is {}", shell::near(run)));
+        return Ok(run.to_owned());
+    }
+    let shown = visible(&word.to_string_lossy()).into_owned();
+    let known: BTreeSet<String> = findings.iter().map(|one| one.id()).collect();
+    Err(Failure::usage(match named.first() {
+        Some(finding) => format!(
+            "{shown}: the run of this finding, {}, is not here any more. Run its kept suite, or hunt again",
+            visible(&finding.directory)
+        ),
+        None if known.is_empty() => {
+            format!("{shown}: No such file or directory, and {} has no finding with this id", out.display())
+        }
+        None => {
+            format!("{shown}: No such file or directory, and no finding has this id. Name {}", listed(&known))
+        }
+    }))
+}
+
+fn findings_of(result: &Stored) -> impl Iterator<Item = &Finding> {
+    result.summary.findings.iter().chain(result.summary.accepted())
+}
+
+fn listed(ids: &BTreeSet<String>) -> String {
+    let first: Vec<&str> = ids.iter().take(IDS_SHOWN).map(String::as_str).collect();
+    let more = if ids.len() > IDS_SHOWN { ", among others" } else { "" };
+    format!("{}{more}", visible(&suggest::one_of(&first)))
+}

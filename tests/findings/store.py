@@ -1,0 +1,58 @@
+"""A store of one file for each key. The file `mode` beside it chooses a bug, so an edit of that file is a new release."""
+
+import http.server
+import os
+import socketserver
+import sys
+import threading
+import time
+from pathlib import Path
+
+address, data = sys.argv[1], Path(sys.argv[2])
+mode, _, message = (Path(__file__).parent / "mode").read_text(encoding="utf-8").partition(" ")
+if mode == "no-start" or (mode == "crash" and (data / "started").exists()):
+    sys.exit(message)
+(data / "started").touch()
+# The nodes of a cluster agree because they share their files.
+keys = Path(__file__).parent / "keys" / data.parents[2].name if mode == "shared" else data
+keys.mkdir(parents=True, exist_ok=True)
+
+
+def watch_file_times():
+    """Exits if its clock runs ahead of the times that the kernel gives to files."""
+
+    def lead():
+        (data / "tick").write_text("x")
+        return time.monotonic() - (data / "tick").stat().st_mtime
+
+    first = min(lead() for _ in range(5))
+    while min(lead() for _ in range(5)) - first < 0.2:
+        time.sleep(0.02)
+    os.write(2, b"FATAL the clock has jumped\n")
+    os._exit(1)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def say(self, status, body=b""):
+        self.wfile.write(b"HTTP/1.0 %d X\r\ncontent-length: %d\r\n\r\n%s" % (status, len(body), body))
+
+    def do_GET(self):
+        file = keys / f"key-{self.path[1:]}"
+        if self.path == "/":
+            self.say(200, b'{"leads": %s}' % (b"true" if data.parent.name == "n1" else b"false"))
+        elif file.exists():
+            self.say(200, file.read_bytes())
+        else:
+            self.say(404)
+
+    def do_PUT(self):
+        new = keys / f"new-{address}"
+        new.write_bytes(self.rfile.read(int(self.headers["content-length"])))
+        new.rename(keys / f"key-{self.path[1:]}")
+        self.say(200)
+
+
+if mode == "file-times":
+    threading.Thread(target=watch_file_times, daemon=True).start()
+socketserver.TCPServer.allow_reuse_address = True
+socketserver.TCPServer((address, 8000), Handler).serve_forever()
