@@ -1,4 +1,4 @@
-//! What the tracer of a node does for its clocks: it patches each program, translates waits, and answers readings.
+//! What the tracer of a node does for its clocks: it patches each program, translates waits and results, and answers readings.
 //!
 //! Invariant: it allocates nothing and takes no lock (see [`crate::tracer`]).
 
@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use super::page::{ClockPage, TracerCounter, now};
 use super::patch::{PatchData, PatchError, patch, registers};
 use super::waits::Waits;
-use super::{filter, readings};
+use super::{filter, readings, results};
 use crate::tracer::calls::{go_on, trace};
 use crate::tracer::{Duties, Tracing};
 
@@ -15,13 +15,14 @@ pub(super) struct ClockDuties<'a> {
     data: PatchData,
     page: &'a ClockPage,
     waits: Waits,
+    filter: &'static [libc::sock_filter],
 }
 
 impl<'a> ClockDuties<'a> {
     pub(super) fn new(data: PatchData, page: &'a ClockPage) -> Self {
         // The filter is made here, before the fork.
-        filter::filter();
-        Self { data, page, waits: Waits::new() }
+        let filter = if page.is_sped_up() { filter::faster_filter() } else { filter::filter() };
+        Self { data, page, waits: Waits::new(), filter }
     }
 
     fn count(&self, counter: TracerCounter) {
@@ -31,7 +32,7 @@ impl<'a> ClockDuties<'a> {
 
 impl Duties for ClockDuties<'_> {
     fn filter(&self) -> Option<&'static [libc::sock_filter]> {
-        Some(filter::filter())
+        Some(self.filter)
     }
 
     fn executed(&mut self, process: i32) -> Tracing {
@@ -53,6 +54,11 @@ impl Duties for ClockDuties<'_> {
 
     fn call_begins(&mut self, thread: i32) {
         let Ok(call) = registers(thread) else { return };
+        if results::has_time(&call, self.page) {
+            self.waits.forget(thread);
+            let _ = trace(libc::PTRACE_SYSCALL, thread, 0, 0);
+            return;
+        }
         let is_answered = readings::answer(thread, &call, &self.data.vdso, self.page).is_some();
         if !is_answered && self.waits.begin(thread, &call, self.page).is_some() {
             self.count(TracerCounter::Waits);
@@ -63,7 +69,9 @@ impl Duties for ClockDuties<'_> {
     }
 
     fn call_ends(&mut self, thread: i32) {
-        self.waits.end(thread);
+        if self.waits.end(thread).is_none() {
+            results::translate(thread, self.page);
+        }
     }
 
     fn forget(&mut self, thread: i32) {

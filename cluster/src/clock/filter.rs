@@ -5,7 +5,7 @@
 
 use std::sync::LazyLock;
 
-use super::times::{SOCKET_TIMEOUTS, SYS_FUTEX_WAIT, SYS_IO_PGETEVENTS, TIMED_FUTEXES};
+use super::times::{SOCKET_OPTIONS, SYS_FUTEX_WAIT, SYS_IO_PGETEVENTS, TIMED_FUTEXES};
 use crate::seccomp::{AND, ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, jump, op};
 
 const AT_LEAST: u16 = (libc::BPF_JMP | libc::BPF_JGE | libc::BPF_K) as u16;
@@ -64,26 +64,52 @@ const CALLS: &[(libc::c_long, &[Test])] = &[
     (libc::SYS_alarm, &[]),
     (
         libc::SYS_setsockopt,
-        &[Test::OneOf(1, ALL_BITS, &[libc::SOL_SOCKET]), Test::OneOf(2, ALL_BITS, &SOCKET_TIMEOUTS)],
+        &[Test::OneOf(1, ALL_BITS, &[libc::SOL_SOCKET]), Test::OneOf(2, ALL_BITS, &SOCKET_OPTIONS)],
     ),
     (libc::SYS_clock_gettime, &[Test::OneOf(0, ALL_BITS, &READ_CLOCKS)]),
     (libc::SYS_gettimeofday, &[]),
     (libc::SYS_time, &[]),
+    (libc::SYS_times, &[]),
+    (libc::SYS_sysinfo, &[]),
+    (libc::SYS_adjtimex, &[]),
+    (libc::SYS_clock_adjtime, &[Test::OneOf(0, ALL_BITS, &[libc::CLOCK_REALTIME])]),
+    (libc::SYS_getitimer, &[Test::OneOf(0, ALL_BITS, &[libc::ITIMER_REAL])]),
+    (libc::SYS_timer_gettime, &[]),
+    (libc::SYS_timerfd_gettime, &[]),
 ];
 
-/// The filter. The first call allocates it.
+/// The calls with the times of files. Only a faster run changes those.
+const FILE_CALLS: &[(libc::c_long, &[Test])] = &[
+    (libc::SYS_newfstatat, &[]),
+    (libc::SYS_fstat, &[]),
+    (libc::SYS_statx, &[]),
+    (libc::SYS_stat, &[]),
+    (libc::SYS_lstat, &[]),
+    (libc::SYS_utimensat, &[Test::Pointer(2)]),
+];
+
+/// The filter for a run in true time. The first call allocates it.
 pub(super) fn filter() -> &'static [libc::sock_filter] {
-    static FILTER: LazyLock<Vec<libc::sock_filter>> = LazyLock::new(|| {
-        let mut filter = vec![LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 1, 0), ALLOW, LOAD_CALL];
-        for (call, tests) in CALLS {
-            let tests: Vec<_> = tests.iter().flat_map(|test| test.code()).collect();
-            filter.push(jump(EQUAL, *call as u32, 0, tests.len() as u8 + 1));
-            filter.extend(tests.into_iter().chain([HAND_OVER]));
-        }
-        filter.push(ALLOW);
-        filter
-    });
+    static FILTER: LazyLock<Vec<libc::sock_filter>> = LazyLock::new(|| handing_over(CALLS));
     &FILTER
+}
+
+/// The filter for a faster run. The first call allocates it.
+pub(super) fn faster_filter() -> &'static [libc::sock_filter] {
+    static FILTER: LazyLock<Vec<libc::sock_filter>> =
+        LazyLock::new(|| handing_over(&[CALLS, FILE_CALLS].concat()));
+    &FILTER
+}
+
+fn handing_over(calls: &[(libc::c_long, &[Test])]) -> Vec<libc::sock_filter> {
+    let mut filter = vec![LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 1, 0), ALLOW, LOAD_CALL];
+    for (call, tests) in calls {
+        let tests: Vec<_> = tests.iter().flat_map(|test| test.code()).collect();
+        filter.push(jump(EQUAL, *call as u32, 0, tests.len() as u8 + 1));
+        filter.extend(tests.into_iter().chain([HAND_OVER]));
+    }
+    filter.push(ALLOW);
+    filter
 }
 
 impl Test {

@@ -7,7 +7,7 @@
 //! whose programs could not all be given clocks is never reported as having them.
 //!
 //! Lacks: the clocks of CPU time and the processor's own counter, which stay true;
-//! 32-bit programs; file times, which the kernel writes; TCP's timers; other architectures than
+//! 32-bit programs; faults in the times of files; TCP's timers; other architectures than
 //! x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for what the kernel itself can and cannot do.
 
 #[cfg(target_arch = "x86_64")]
@@ -26,6 +26,8 @@ mod page;
 mod patch;
 #[cfg(target_arch = "x86_64")]
 mod readings;
+#[cfg(target_arch = "x86_64")]
+mod results;
 #[cfg(target_arch = "x86_64")]
 mod times;
 #[cfg(target_arch = "x86_64")]

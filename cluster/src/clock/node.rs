@@ -74,6 +74,7 @@ impl NodeClock {
         }
         for clock in clocks {
             clock.page.set_run_speed(base[MONOTONIC].speed_after);
+            clock.page.set_run_origin(base[WALL].boundary);
             let mut current = clock.current.lock().unwrap_or_else(PoisonError::into_inner);
             (current.base, current.records) = (base, base);
             clock.page.publish(&base);

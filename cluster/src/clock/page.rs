@@ -33,6 +33,7 @@ pub(super) const SPEED_ONE: u64 = 1 << 32;
 const RECORDS: usize = 64;
 const SLOT: usize = 512;
 const RUN_SPEED: usize = 16;
+const RUN_ORIGIN: usize = 24;
 const SEEN: usize = 2048;
 const TRACER: usize = 2048 + 64;
 /// Tells the page from a segment with the same id in another IPC namespace.
@@ -246,6 +247,17 @@ impl ClockPage {
 
     pub(super) fn set_run_speed(&self, speed: u64) {
         self.word(RUN_SPEED).store(speed, Ordering::Relaxed);
+    }
+
+    /// Sets the true time of day from which the run goes faster.
+    pub(super) fn set_run_origin(&self, origin: u64) {
+        self.word(RUN_ORIGIN).store(origin, Ordering::Relaxed);
+    }
+
+    /// The wall clock without any fault. It holds from its boundary on.
+    pub(super) fn file_clock(&self) -> ClockRecord {
+        let origin = self.word(RUN_ORIGIN).load(Ordering::Relaxed);
+        ClockRecord { boundary: origin, after: origin, speed_after: self.run_speed(), ..ClockRecord::TRUE }
     }
 
     pub(super) fn is_sped_up(&self) -> bool {

@@ -20,7 +20,9 @@ pub(super) const TIMED_FUTEXES: [i32; 5] = [
     libc::FUTEX_WAIT_REQUEUE_PI,
 ];
 /// SO_RCVTIMEO and SO_SNDTIMEO, by their old and their new numbers.
-pub(super) const SOCKET_TIMEOUTS: [i32; 4] = [20, 21, 66, 67];
+const SOCKET_TIMEOUTS: [i32; 4] = [20, 21, 66, 67];
+/// Those, and SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING by both their numbers.
+pub(super) const SOCKET_OPTIONS: [i32; 10] = [20, 21, 66, 67, 29, 35, 37, 63, 64, 65];
 
 /// How a system call says until when it waits. A number is the record of a clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,6 +43,8 @@ pub(super) enum Time {
     Alarm,
     /// A `struct io_uring_getevents_arg`, which points to a length.
     RingWait,
+    /// The two timespecs that a file is to get.
+    FileTimes,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,7 +116,14 @@ pub(super) fn time_of(
         }
         libc::SYS_setitimer => (Time::Timer(Until::Length(MONOTONIC), Unit::Micros), Argument::Rsi),
         libc::SYS_alarm => (Time::Alarm, Argument::Rdi),
-        libc::SYS_setsockopt => (Time::SocketTimeout, Argument::R10),
+        libc::SYS_setsockopt if SOCKET_TIMEOUTS.contains(&(call.rdx as i32)) => {
+            (Time::SocketTimeout, Argument::R10)
+        }
+        libc::SYS_setsockopt => {
+            unscaled::look_at_timestamps(thread, call, page);
+            return None;
+        }
+        libc::SYS_utimensat => (Time::FileTimes, Argument::Rdx),
         libc::SYS_io_uring_enter if unscaled::look_at_entry(thread, call, page) => {
             (Time::RingWait, Argument::R8)
         }
@@ -157,6 +168,11 @@ fn descriptor_clock(thread: i32, fd: i32) -> Option<libc::clockid_t> {
     let mut text = [0; 512];
     let text = read_file(format_args!("/proc/{thread}/fdinfo/{fd}"), &mut text)?;
     text.split(|byte| *byte == b'\n').find_map(|line| number_after(line, b"clockid:"))
+}
+
+/// Whether a timer that `timer_create` has made goes by a clock of the node, and not by CPU time.
+pub(super) fn is_real_time_timer(thread: i32, timer: i32, page: &ClockPage) -> bool {
+    posix_timer_clock(thread, timer, page).and_then(record_of).is_some()
 }
 
 /// The clock of a timer that `timer_create` has made. Not every kernel shows it.

@@ -27,6 +27,7 @@ pub(super) enum Unscaled {
     RingTimeout = 1,
     HiddenRing,
     PosixTimer,
+    SocketTimestamps,
 }
 
 impl Unscaled {
@@ -38,7 +39,9 @@ impl Unscaled {
 
     pub(super) fn noted(page: &ClockPage) -> Option<Self> {
         let noted = page.counter(TracerCounter::Unscaled).load(Ordering::Relaxed);
-        [Self::RingTimeout, Self::HiddenRing, Self::PosixTimer].into_iter().find(|one| *one as u64 == noted)
+        [Self::RingTimeout, Self::HiddenRing, Self::PosixTimer, Self::SocketTimestamps]
+            .into_iter()
+            .find(|one| *one as u64 == noted)
     }
 
     pub(super) fn in_words(self) -> &'static str {
@@ -46,6 +49,7 @@ impl Unscaled {
             Self::RingTimeout => "uses a timeout of io_uring, which keeps the true time",
             Self::HiddenRing => "uses an io_uring whose timeouts cannot be seen, and they keep the true time",
             Self::PosixTimer => "calls timer_settime, and this kernel does not show the clock of that timer",
+            Self::SocketTimestamps => "asks for the timestamps of packets, which keep the true time",
         }
     }
 }
@@ -56,6 +60,14 @@ pub(super) fn look_at_setup(thread: i32, call: &libc::user_regs_struct, page: &C
     let is_read = page.is_sped_up() && read(thread, call.rsi.wrapping_add(8), &mut flags);
     if is_read && u32::from_le_bytes(flags) & SETUP_SQPOLL != 0 {
         Unscaled::HiddenRing.note(page);
+    }
+}
+
+/// Notes a call of `setsockopt` that switches the timestamps of packets on.
+pub(super) fn look_at_timestamps(thread: i32, call: &libc::user_regs_struct, page: &ClockPage) {
+    let mut value = [0; 4];
+    if page.is_sped_up() && read(thread, call.r10, &mut value) && value != [0; 4] {
+        Unscaled::SocketTimestamps.note(page);
     }
 }
 

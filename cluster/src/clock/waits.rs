@@ -7,7 +7,7 @@
 //! Invariants: a call whose time the kernel would refuse is left alone; a clock that is true costs one stop and changes nothing;
 //! what outlasts a fault (the interval of a timer, the timeout of a socket) follows only the speed of the run; allocates nothing.
 //!
-//! Lacks: waits that had begun before the clock changed, which end as they would have; the time left of a timer. A clock that
+//! Lacks: waits that had begun before the clock changed, which end as they would have. A clock that
 //! stands still counts as one of a hundredth of the true speed, so that a wait that begins meanwhile does end.
 //! Reference: ptrace(2), restart_syscall(2).
 
@@ -143,6 +143,7 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
         Time::SocketTimeout => (one(Unit::Micros, &|length| scaled(length, page.run_speed()))?, Left::Untold),
         Time::Timer(until, unit) => (put(&timer(thread, value, until, unit, page)?)?, Left::Untold),
         Time::RingWait => (put(&ring_wait(thread, value, place, speed)?)?, Left::Untold),
+        Time::FileTimes => (put(&file_times(thread, value, page)?)?, Left::Untold),
         Time::Alarm => {
             // Only `setitimer` takes less than a second. It writes the old timer behind the new one.
             let length = scaled(u64::from(value as u32) * SECOND, speed)?;
@@ -163,6 +164,20 @@ fn timer(thread: i32, address: u64, until: Until, unit: Unit, page: &ClockPage) 
     let changed = [scaled(interval, page.run_speed()), in_true_time(expiry, until, page)];
     let times = [changed[0].unwrap_or(interval), changed[1].unwrap_or(expiry)];
     (changed != [None; 2]).then(|| times.map(|time| encode(time, unit)))
+}
+
+/// The two times that a file is to get, in true time. [`super::results`] translates them back.
+fn file_times(thread: i32, address: u64, page: &ClockPage) -> Option<[[u8; 16]; 2]> {
+    let mut times = [[0; 16]; 2];
+    read(thread, address, times.as_flattened_mut()).then_some(())?;
+    let clock = page.file_clock();
+    for time in &mut times {
+        // UTIME_NOW and UTIME_OMIT are no valid times, and stay.
+        if let Some(shown) = decode(*time, Unit::Nanos).filter(|shown| *shown > clock.boundary) {
+            *time = encode(clock.when(shown)?, Unit::Nanos);
+        }
+    }
+    Some(times)
 }
 
 /// A copy of a `struct io_uring_getevents_arg` for `place`, and the changed length to which its third word points.
@@ -195,7 +210,7 @@ fn scaled(length: u64, speed: u64) -> Option<u64> {
 }
 
 /// A true length by a clock of this speed.
-fn unscaled(length: u64, speed: u64) -> u64 {
+pub(super) fn unscaled(length: u64, speed: u64) -> u64 {
     u64::try_from((u128::from(length) * moving(speed)) >> 32).unwrap_or(u64::MAX)
 }
 
@@ -212,19 +227,19 @@ fn when(shown: u64, record: &ClockRecord) -> Option<u64> {
 }
 
 /// The nanoseconds of a timespec or a timeval in the memory of a thread; `None` if the kernel would refuse it.
-fn load(thread: i32, address: u64, unit: Unit) -> Option<u64> {
+pub(super) fn load(thread: i32, address: u64, unit: Unit) -> Option<u64> {
     let mut pair = [0; 16];
     (address != 0 && read(thread, address, &mut pair)).then_some(pair).and_then(|pair| decode(pair, unit))
 }
 
-fn decode(pair: [u8; 16], unit: Unit) -> Option<u64> {
+pub(super) fn decode(pair: [u8; 16], unit: Unit) -> Option<u64> {
     let word = |bytes: &[u8; 8]| u64::try_from(i64::from_le_bytes(*bytes)).ok();
     let (seconds, fraction) = (word(pair.first_chunk()?)?, word(pair.last_chunk()?)?);
     (fraction < SECOND / unit as u64)
         .then(|| seconds.saturating_mul(SECOND).saturating_add(fraction * unit as u64))
 }
 
-fn encode(nanos: u64, unit: Unit) -> [u8; 16] {
+pub(super) fn encode(nanos: u64, unit: Unit) -> [u8; 16] {
     let (units, per_second) = (nanos.min(i64::MAX as u64).div_ceil(unit as u64), SECOND / unit as u64);
     (u128::from(units % per_second) << 64 | u128::from(units / per_second)).to_le_bytes()
 }

@@ -71,12 +71,12 @@ pub(super) fn mount_queues() -> io::Result<()> {
     mount_queues_at(Path::new("/dev/mqueue")).map(drop)
 }
 
-/// Returns false if there is no such directory, or if the kernel has no message queues.
+/// Returns false if there is no such directory, or if this host has or allows no such file system.
 fn mount_queues_at(directory: &Path) -> io::Result<bool> {
     let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV | MsFlags::MS_NOEXEC;
     match mount(Some("mqueue"), directory, Some("mqueue"), flags, None::<&str>) {
         Ok(()) => Ok(true),
-        Err(Errno::ENOENT | Errno::ENODEV) => Ok(false),
+        Err(Errno::ENOENT | Errno::ENODEV | Errno::EPERM | Errno::EACCES) => Ok(false),
         Err(error) => Err(error.into()),
     }
 }
