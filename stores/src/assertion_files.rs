@@ -5,6 +5,7 @@
 //! it for writing waits in `open`, until its file has got a name of its own and a new one is at the path.
 //!
 //! Invariant: all files begin with the name of the path, and an assertion is in one of them at every moment, even if this is killed.
+//! Limit: processes that come to `open` before the first of them is served get the same file.
 //! Reference: "Leases" in fcntl(2), and `RENAME_EXCHANGE` in rename(2).
 
 use std::collections::VecDeque;
@@ -79,26 +80,33 @@ struct Files {
 
 impl Files {
     fn serve(mut self, signals: &libc::sigset_t, is_over: &AtomicBool) {
-        while !is_over.load(Ordering::SeqCst) {
-            if is_leased(&self.current) {
-                // SAFETY: the set is valid, and no details are asked for.
-                unsafe { libc::sigwaitinfo(signals, std::ptr::null_mut()) };
-            } else if self.hand_out().is_err() {
-                // From here on the path is an ordinary file.
-                break;
-            }
-        }
+        // After an error the path is an ordinary file.
+        let _ = self.hand_out_until(signals, is_over);
         if is_leased(&self.current) {
             let _ = fs::remove_file(&self.path);
         }
         release(&self.current);
     }
 
-    /// Lets the waiting process have the current file.
-    fn hand_out(&mut self) -> io::Result<()> {
-        self.count += 1;
-        let own_name = with_suffix(&self.path, &format!("{:06}", self.count));
-        let next = leased(&own_name)?;
+    fn hand_out_until(&mut self, signals: &libc::sigset_t, is_over: &AtomicBool) -> io::Result<()> {
+        loop {
+            // The next file is made in advance, because a second process must not find the current one at the path.
+            self.count += 1;
+            let own_name = with_suffix(&self.path, &format!("{:06}", self.count));
+            let next = leased(&own_name)?;
+            while is_leased(&self.current) {
+                if is_over.load(Ordering::SeqCst) {
+                    return fs::remove_file(own_name);
+                }
+                // SAFETY: the set is valid, and no details are asked for.
+                unsafe { libc::sigwaitinfo(signals, std::ptr::null_mut()) };
+            }
+            self.hand_out(own_name, next)?;
+        }
+    }
+
+    /// Lets the waiting process have the current file, which changes names with the next one.
+    fn hand_out(&mut self, own_name: PathBuf, next: File) -> io::Result<()> {
         exchange(&own_name, &self.path)?;
         release(&std::mem::replace(&mut self.current, next));
         self.handed_out.push_back((Instant::now(), own_name));
