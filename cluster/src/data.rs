@@ -5,7 +5,7 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 use rand::{RngExt, SeedableRng};
@@ -97,6 +97,10 @@ fn restore_file(data: &Path, copy: &Path, name: &str, pattern: &str) -> Result<S
     }
     let (file, source) = one_file(copy, pattern)?;
     let target = data.join(&file);
+    // The target of a link in a volume is a path of the container. Here it would be one of the host.
+    if target.ancestors().take_while(|part| *part != data).any(Path::is_symlink) {
+        return Err(DataError::Nothing(format!("{file} is behind a symbolic link now")));
+    }
     let old = fs::read(&source).map_err(failed("read", &source))?;
     let now = match fs::read(&target) {
         Ok(now) => Some(now),
@@ -227,20 +231,31 @@ fn clear(directory: &Path) -> Result<(), DataError> {
     sync_directory(directory)
 }
 
-/// Copies all files, and makes the copies durable. Returns their number.
+/// Copies all files, directories and symbolic links, and makes the copies durable. Returns the number of files.
 fn copy_files(from: &Path, to: &Path) -> Result<usize, DataError> {
     fs::create_dir_all(to).map_err(failed("create", to))?;
-    let files = files(from)?;
-    for file in &files {
-        let (source, target) = (from.join(file), to.join(file));
-        let parent = target.parent().unwrap_or(to);
-        fs::create_dir_all(parent).map_err(failed("create", parent))?;
-        fs::copy(&source, &target).map_err(failed("copy", &source))?;
-        File::open(&target).and_then(|file| file.sync_all()).map_err(failed("sync", &target))?;
-        sync_directory(parent)?;
+    let mut count = 0;
+    for entry in fs::read_dir(from).map_err(failed("list", from))? {
+        let entry = entry.map_err(failed("list", from))?;
+        let (source, target) = (entry.path(), to.join(entry.file_name()));
+        let about = entry.metadata().map_err(failed("look at", &source))?;
+        if about.is_dir() {
+            count += copy_files(&source, &target)?;
+            // Some stores check the mode of a directory. The user must be able to remove the copy.
+            let mode = fs::Permissions::from_mode(about.permissions().mode() | 0o700);
+            fs::set_permissions(&target, mode).map_err(failed("copy", &source))?;
+        } else if about.is_symlink() {
+            fs::read_link(&source)
+                .and_then(|link| symlink(link, &target))
+                .map_err(failed("copy", &source))?;
+        } else if about.is_file() {
+            fs::copy(&source, &target).map_err(failed("copy", &source))?;
+            File::open(&target).and_then(|file| file.sync_all()).map_err(failed("sync", &target))?;
+            count += 1;
+        }
     }
     sync_directory(to)?;
-    Ok(files.len())
+    Ok(count)
 }
 
 fn sync_directory(path: &Path) -> Result<(), DataError> {
@@ -289,6 +304,24 @@ mod tests {
             assert!(matches!(refused, Err(DataError::Nothing(_))), "{name}: {refused:?}");
         }
         assert_eq!(content(&paths), before);
+    }
+
+    #[test]
+    fn a_copy_keeps_links_and_empty_directories_and_follows_no_link() {
+        let (directory, paths) = paths();
+        let name = || "before".to_owned();
+        fs::create_dir(paths.data.join("empty")).unwrap();
+        fs::set_permissions(paths.data.join("empty"), fs::Permissions::from_mode(0o700)).unwrap();
+        symlink("wal", paths.data.join("current")).unwrap();
+        done(&paths, DataEdit::Save { name: name() });
+        done(&paths, DataEdit::Restore { name: name(), of: None });
+        assert_eq!(fs::read_link(paths.data.join("current")).unwrap(), Path::new("wal"));
+        assert_eq!(fs::metadata(paths.data.join("empty")).unwrap().permissions().mode() & 0o777, 0o700);
+        let outside = directory.path().join("other/identity");
+        fs::remove_file(paths.data.join("identity")).unwrap();
+        symlink(&outside, paths.data.join("identity")).unwrap();
+        assert!(edit(&paths, &DataEdit::RestoreFile { name: name(), file: "identity".into() }).is_err());
+        assert_eq!(fs::read_to_string(outside).unwrap(), "n2");
     }
 
     #[test]

@@ -5,6 +5,7 @@
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// A socket that listens, in `/proc/net/tcp`.
@@ -52,7 +53,10 @@ pub(crate) fn writes_outside(process: i32, directory: &Path) -> Vec<PathBuf> {
         let flags = i32::from_str_radix(flags.trim(), 8).ok()?;
         let path = fs::read_link(entry.path()).ok()?;
         let writes = flags & libc::O_ACCMODE != libc::O_RDONLY;
-        (writes && path.is_file() && !path.starts_with(directory)).then_some(path)
+        // A process in a container has other files under the same paths, and no other node sees those.
+        let (opened, at_path) = (fs::metadata(entry.path()).ok()?, fs::metadata(&path).ok()?);
+        let is_shared = opened.is_file() && opened.dev() == at_path.dev() && opened.ino() == at_path.ino();
+        (writes && is_shared && !path.starts_with(directory)).then_some(path)
     });
     let mut written: Vec<PathBuf> = written.collect();
     written.sort();

@@ -119,6 +119,40 @@ fn a_node_that_cannot_start_after_a_strike_in_its_first_start_is_a_violation() {
 }
 
 #[test]
+fn the_less_common_system_calls_are_points_too() {
+    let blows: &[&str] =
+        if lacks_fuse("O_TMPFILE on the FUSE disk") { &["kill"] } else { &["kill", "power-failure"] };
+    for how in blows {
+        let place = place();
+        place.write("calls.py", include_str!("calls.py"));
+        place.write(
+            "keeper.yaml",
+            STORE.replace("python3 keeper.py", "python3 calls.py {data} {folder}/keeper.py"),
+        );
+        let steps =
+            format!("crash-at: {{ target: n1, point: rename snap.tmp, how: {how}, down: 10ms }}, wait: 1s");
+        run(&place, &steps, &[]).exits(0);
+        let points = support::json(&place.only_run().join("run.json"))["points"].to_string();
+        for point in [
+            "create opened",
+            "write sent following create",
+            "write copied following create",
+            "write spliced following create",
+            "write submitted following create",
+            "sync submitted following write",
+            "symlink pointer",
+            "mkdir behind",
+            "create (unnamed)",
+            "write (unnamed) following create",
+            "sync (unnamed) following write",
+            "link published",
+        ] {
+            assert!(points.contains(&format!("\"{point}\"")), "{point} is not among {points}");
+        }
+    }
+}
+
+#[test]
 fn mistakes_in_a_point_are_told_with_their_place() {
     for (settings, words) in [
         ("point: renmae snap.tmp", "such as `rename snap.tmp`"),

@@ -1,17 +1,18 @@
-//! A node that runs from a container image. The image is made here, of the bundled node and its libraries.
+//! Nodes that run from a container image. The image is made here, of the bundled node, a shell and their libraries.
 
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Command;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::support::{Place, finish, raftcheck, slot};
+use crate::support::{self, Done, Place, finish, lacks_fuse, raftcheck, slot};
 
 const STORE: &str = r#"name: boxed
-image: IMAGE
+image: ./layout
 members: "{name}={address}"
-environment: { NAME: "{name}", MEMBERS: "{members}" }
+environment: { NAME: "{name}", MEMBERS: "{members}", FOLDER: "{folder}" }
 ready: { get: /status }
 leader: { get: /status, value: /role, has: leader, term: /term }
 client:
@@ -21,25 +22,25 @@ client:
   failed: 421
 "#;
 
-/// It ends unless it is the image's user, sees no file of the host, and finds nothing that an earlier start wrote beside the volume.
-const ENTRY: &str = r#"test -e /usr/share -o -e /scratch -o -e /gone -o "$GREETING $NAME" = "hello nobody" && exit 9
-read inside rest < /proc/self/uid_map; test $inside = 70 || exit 8
-echo > /scratch; test -e /var/db/identity.json || first=--bootstrap
-exec /bin/node node --id $NAME --members $MEMBERS --data-dir /var/db $first
+/// It exits unless its container is as it should be, at each start.
+const ENTRY: &str = r#"set -eux
+test ! -e /usr/share -a ! -e /scratch -a ! -e /gone -a ! -e /dev/shm/left -a ! -e /dev/fuse
+echo > /scratch; echo > /dev/shm/left; echo > /dev/null; echo starting >> /dev/stdout
+test -c /dev/urandom -a -c /dev/ptmx
+test "$GREETING $HOME" = "hello /var/db" -a $NAME != nobody
+read inside rest < /proc/self/uid_map; test $inside = 70
+read name < /etc/hostname; test $name = $HOSTNAME -a ! -L /etc/hosts
+read seed < /var/db/seed; test $seed = planted
+read note < $FOLDER/note; test $note = mine
+test $PWD = $FOLDER/new-directory; echo > /spool/left
+test -e /var/db/state/identity.json || first=--bootstrap
+exec /bin/node node --id $NAME --members $MEMBERS --data-dir /var/db/state ${first-}
 "#;
 
-fn tar(folder: &Path, flags: &str, archive: &Path) {
-    assert!(
-        Command::new("tar")
-            .arg(flags)
-            .arg(archive)
-            .arg("-C")
-            .arg(folder)
-            .arg(".")
-            .status()
-            .unwrap()
-            .success()
-    );
+fn output(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stdout).unwrap()
 }
 
 fn put(root: &Path, path: &str, bytes: impl AsRef<[u8]>) {
@@ -47,61 +48,127 @@ fn put(root: &Path, path: &str, bytes: impl AsRef<[u8]>) {
     fs::create_dir_all(path.parent().unwrap()).and_then(|()| fs::write(path, bytes)).unwrap();
 }
 
-/// Writes an OCI layout to `layout`, and returns the paths of its configuration and its layers.
-fn make(place: &Path, layout: &Path) -> [String; 3] {
-    let (lower, upper) = (place.join("lower"), place.join("upper"));
+/// Moves a file to the blobs of the layout, and returns its descriptor.
+fn blob(place: &Place, kind: &str, file: &Path) -> Value {
+    let (hex, size) =
+        (output(Command::new("sha256sum").arg(file))[..64].to_owned(), file.metadata().unwrap().len());
+    let blobs = place.path().join("layout/blobs/sha256");
+    fs::create_dir_all(&blobs).and_then(|()| fs::rename(file, blobs.join(&hex))).unwrap();
+    json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": format!("sha256:{hex}"), "size": size })
+}
+
+/// A store file and its OCI layout. Some links of the image lead into the folder of the store file.
+fn place() -> Place {
+    let place = Place::new();
+    let folder = place.path().canonicalize().unwrap();
+    let (lower, upper) = (folder.join("lower"), folder.join("upper"));
     for (program, path) in [(env!("CARGO_BIN_EXE_raftcheck"), "bin/node"), ("/bin/sh", "bin/sh")] {
-        let libraries = String::from_utf8(Command::new("ldd").arg(program).output().unwrap().stdout).unwrap();
-        for (from, to) in libraries
-            .split_whitespace()
-            .filter(|word| word.starts_with('/'))
-            .map(|path| (path, path))
-            .chain([(program, path)])
-        {
+        let libraries = output(Command::new("ldd").arg(program));
+        let libraries = libraries.split_whitespace().filter(|word| word.starts_with('/'));
+        for (from, to) in libraries.map(|path| (path, path)).chain([(program, path)]) {
             put(&lower, to, "");
             fs::copy(from, lower.join(to.trim_start_matches('/'))).unwrap();
         }
     }
     put(&lower, "gone", "");
-    [(".wh.gone", ""), ("entry", ENTRY), ("etc/passwd", "db:x:70:70::/:/bin/sh\n")]
-        .iter()
-        .for_each(|(path, text)| put(&upper, path, text));
-    let digests = ["a", "b", "c", "d"].map(|digit| digit.repeat(64));
-    let [config, first, second, manifest] = digests.each_ref().map(|digest| format!("blobs/sha256/{digest}"));
-    let run = json!({ "Entrypoint": ["sh"], "Cmd": ["/entry"], "User": "db", "Env": ["GREETING=hello", "NAME=nobody"], "Volumes": { "/var/db": {} } });
-    let architecture = std::env::consts::ARCH.replace("x86_64", "amd64").replace("aarch64", "arm64");
-    put(layout, &config, json!({ "architecture": architecture, "os": "linux", "config": run, "rootfs": { "type": "layers", "diff_ids": [] } }).to_string());
-    tar(&lower, "-cf", &layout.join(&first));
-    tar(&upper, "-czf", &layout.join(&second));
-    let named = |kind: &str, at: usize| json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": format!("sha256:{}", digests[at]), "size": 1 });
-    put(layout, &manifest, json!({ "schemaVersion": 2, "config": named("config.v1+json", 0), "layers": [named("layer.v1.tar", 1), named("layer.v1.tar+gzip", 2)] }).to_string());
-    put(
-        layout,
-        "index.json",
-        json!({ "schemaVersion": 2, "manifests": [named("manifest.v1+json", 3)] }).to_string(),
+    put(&upper, ".wh.gone", "");
+    put(&upper, "entry", ENTRY);
+    put(&upper, "etc/passwd", "db:x:70:70::/var/db:/bin/sh\n");
+    put(&upper, "var/db/seed", "planted\n");
+    for (link, target) in [("etc/hosts", "note"), ("work", "new-directory"), ("spool", "new-volume")] {
+        symlink(folder.join(target), upper.join(link)).unwrap();
+    }
+    let layers = [lower, upper].map(|files| {
+        let archive = files.with_extension("tar");
+        output(Command::new("tar").arg("-cf").arg(&archive).arg("-C").arg(&files).arg("."));
+        blob(&place, "layer.v1.tar", &archive)
+    });
+    let config = json!({
+        "architecture": std::env::consts::ARCH.replace("x86_64", "amd64").replace("aarch64", "arm64"),
+        "os": "linux",
+        "rootfs": { "type": "layers", "diff_ids": [layers[0]["digest"], layers[1]["digest"]] },
+        "config": {
+            "Entrypoint": ["sh"], "Cmd": ["/entry"], "User": "db", "Env": ["GREETING=hello", "NAME=nobody"],
+            "WorkingDir": "/work", "Volumes": { "/var/db": {}, "/var/db/state": {}, "/spool": {} },
+        },
+    });
+    let config = blob(&place, "config.v1+json", &place.write("config", config.to_string()));
+    let manifest = json!({ "schemaVersion": 2, "config": config, "layers": layers });
+    let manifest = blob(&place, "manifest.v1+json", &place.write("manifest", manifest.to_string()));
+    place.write("layout/index.json", json!({ "schemaVersion": 2, "manifests": [manifest] }).to_string());
+    place.write("boxed.yaml", STORE);
+    place.write("note", "mine\n");
+    place
+}
+
+fn command(place: &Place, arguments: &[&str]) -> Done {
+    let _slot = slot();
+    finish(raftcheck(arguments).current_dir(place.path()).env("XDG_CACHE_HOME", place.path().join("cache")))
+}
+
+fn run(place: &Place, steps: &str) -> Done {
+    let suite = format!(
+        "version: 1
+name: boxed
+system: {{ use: ./boxed.yaml, nodes: 3 }}
+workload: {{ kind: register, clients: 3, rate: 40/s, mix: {{ read: 1, write: 1 }} }}
+duration: 20s
+faults: {{ within: 10s, steps: [{steps}] }}
+quiesce: 30s
+"
     );
-    [config, first, second]
+    place.write("suite.yaml", suite);
+    let _ = fs::remove_dir_all(place.out());
+    command(place, &["run", "suite.yaml", "--out", place.out().to_str().unwrap()])
 }
 
 #[test]
-fn a_node_runs_from_an_oci_layout_and_from_a_saved_image() {
+fn faults_reach_the_volumes_of_an_image_and_nothing_else_is_written() {
+    let place = place();
+    let point = "crash-at: { target: n1, point: sync, down: 10ms }";
+    let slow = "disk-slow: { target: all, for: 1s }, wait: healed";
+    run(&place, &format!("{point}, {slow}, wait: 1s")).exits(0);
+    let faults = support::json_lines(&place.only_run().join("faults.jsonl"));
+    assert!(
+        faults.iter().any(|line| line["fault"] == "disk-slow" && line["effect"]["seen"].is_string()),
+        "{faults:?}"
+    );
+    let recorded = support::json(&place.only_run().join("run.json"));
+    assert!(recorded["strikes"][0]["point"].as_str().unwrap().starts_with("sync volume-var-db-state/"));
+    assert!(!recorded["points"].to_string().contains("seed"), "filling a volume is no point of the store");
+    let data = place.only_run().join("nodes/n1/data");
+    assert!(
+        data.join("volume-var-db-state/identity.json").exists() && data.join("volume-spool/left").exists()
+    );
+
+    if !lacks_fuse("a power failure in an image") {
+        run(&place, "power-failure: { target: all, limit: none, for: 100ms }, wait: 1s").exits(0);
+    }
+    assert_eq!(fs::read_to_string(place.path().join("note")).unwrap(), "mine\n");
+    assert!(!place.path().join("new-directory").exists() && !place.path().join("new-volume").exists());
+}
+
+#[test]
+fn services_share_their_memory_and_the_build_may_write_the_image() {
+    let place = place();
+    let services = r#"image: ./built.tar
+build: tar -cf built.tar -C layout .
+services:
+  first: sh -c 'echo > /dev/shm/greeting; exec sh /entry'
+  second: sh -c 'until test -e /dev/shm/greeting; do :; done; echo > /spool/greeted; exec 3<>/dev/ptmx; read never <&3'"#;
+    place.write("boxed.yaml", STORE.replace("image: ./layout", services));
+    command(&place, &["try", "boxed.yaml"]).exits(0).prints("the last acknowledged write is there");
+    assert!(place.path().join("raftcheck-runs/try/boxed/nodes/n1/data/volume-spool/greeted").exists());
+}
+
+#[test]
+fn a_damaged_image_is_bad_input_and_a_missing_one_is_not() {
     let place = Place::new();
-    let tried = |image: &str| {
-        place.write("boxed.yaml", STORE.replace("IMAGE", image));
-        let _slot = slot();
-        finish(
-            raftcheck(&["try", "boxed.yaml"])
-                .current_dir(place.path())
-                .env("XDG_CACHE_HOME", place.path().join("cache")),
-        )
-    };
-    let layout = place.path().join("layout");
-    let [config, first, second] = make(place.path(), &layout);
-    tried("./layout").exits(0).prints("the last acknowledged write is there");
-    assert!(place.path().join("raftcheck-runs/try/boxed/nodes/n1/data/volume-var-db/identity.json").exists());
-    fs::remove_file(layout.join("index.json")).unwrap();
-    put(&layout, "manifest.json", json!([{ "Config": config, "Layers": [first, second] }]).to_string());
-    tar(&layout, "-cf", &place.path().join("saved.tar"));
-    tried("./saved.tar").exits(0).prints("the last acknowledged write is there");
-    tried("./boxed.yaml").exits(77).complains("it is no whole tar archive");
+    place.write("boxed.yaml", STORE);
+    command(&place, &["try", "boxed.yaml"]).exits(77).complains("cannot be unpacked");
+    place.write("layout", "no archive");
+    command(&place, &["try", "boxed.yaml"])
+        .exits(64)
+        .complains("it is no whole tar archive")
+        .complains("download it again");
 }

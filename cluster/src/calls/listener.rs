@@ -26,22 +26,23 @@ use crate::seccomp::{
 const SET_FLAGS: u32 = 0x4008_2104;
 const WAKE_ON_SAME_PROCESSOR: u64 = 1;
 
-const HAND_OVER: u8 = 10;
-const ALLOW: u8 = 11;
+const HAND_OVER: u8 = 11;
+const ALLOW: u8 = 12;
 
-/// Hands over syncs only. `sync` names no file and cannot fail, and `sync_file_range` promises nothing: both go on unseen.
-pub(super) static SYNCS: [libc::sock_filter; 12] = [
+/// Hands over the calls that may sync. `sync` names no file and cannot fail, and `sync_file_range` promises nothing: both go on unseen.
+pub(super) static SYNCS: [libc::sock_filter; 13] = [
     LOAD_ARCHITECTURE,
     jump(EQUAL, ARCHITECTURE, 0, ALLOW - 2),
     LOAD_CALL,
     call(3, libc::SYS_fdatasync, HAND_OVER),
     call(4, libc::SYS_fsync, HAND_OVER),
     call(5, libc::SYS_syncfs, HAND_OVER),
-    jump(EQUAL, libc::SYS_msync as u32, 0, ALLOW - 7),
+    call(6, libc::SYS_io_submit, HAND_OVER),
+    jump(EQUAL, libc::SYS_msync as u32, 0, ALLOW - 8),
     // Only one that waits until the disk has it.
     argument(2),
     op(AND, libc::MS_SYNC as u32),
-    jump(EQUAL, 0, ALLOW - 10, 0),
+    jump(EQUAL, 0, ALLOW - 11, 0),
     op(RETURN, libc::SECCOMP_RET_USER_NOTIF),
     op(RETURN, libc::SECCOMP_RET_ALLOW),
 ];

@@ -5,6 +5,7 @@
 
 mod files;
 mod listener;
+mod view;
 
 use std::io;
 use std::sync::{Arc, mpsc};
@@ -14,6 +15,7 @@ use crate::spawn;
 pub(crate) use files::{FileCall, Operation};
 pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeout_until};
 use listener::{CallFilter, ListenerEvent};
+pub(crate) use view::DataView;
 
 /// Somebody who hears of the calls of one start of a node.
 pub(crate) trait Hearer: Send {
@@ -59,8 +61,11 @@ fn serve(mut hearers: Vec<Box<dyn Hearer>>, listener: &Arc<Listener>) {
     loop {
         match listener.next_event(hearers.iter().filter_map(|hearer| hearer.answer_due()).min()) {
             ListenerEvent::Call(call) => {
-                let is_taken = |file| hearers.iter_mut().any(|hearer| hearer.takes(listener, &call, &file));
-                if !FileCall::of(&call).is_some_and(is_taken) {
+                let files = FileCall::all_of(&call);
+                let is_taken = hearers
+                    .iter_mut()
+                    .any(|hearer| files.iter().any(|file| hearer.takes(listener, &call, file)));
+                if !is_taken {
                     listener.answer(call.id(), Reply::GoOn);
                 }
             }

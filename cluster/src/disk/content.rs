@@ -229,6 +229,10 @@ impl File {
         }
     }
 
+    pub(crate) fn has_unsynced_pages(&self) -> bool {
+        !self.dirty.is_empty()
+    }
+
     /// Whether the length differs from the durable one.
     pub(crate) fn length_is_new(&self) -> bool {
         self.now.size != self.durable.size || self.lengths.is_some()

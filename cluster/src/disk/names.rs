@@ -18,8 +18,8 @@ use super::content::{Lost, Survival, chance};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Metadata {
-    /// As on ext4 and XFS: changes of names get to the disk in their order, and any sync takes all earlier ones along, and the
-    /// lengths that files were given.
+    /// As on ext4 and XFS: changes of names get to the disk in their order, and the sync of a directory or of a changed
+    /// file takes all earlier ones along, and the lengths that files were given.
     #[default]
     Journal,
     /// As little as POSIX promises: an entry is durable once its directory was synced.

@@ -247,6 +247,11 @@ impl Core {
                 // The reply to an open follows the entry. It has no handle and no flags.
                 self.make(node, body.name()?, kind, mode, creator).map(|entry| entry.zeros(16))
             }
+            op::TMPFILE => {
+                body.skip(4)?;
+                let number = self.store.make_unnamed(body.u32()?, creator);
+                self.entry(number).map(|entry| entry.zeros(16))
+            }
             op::FALLOCATE => {
                 body.skip(8)?;
                 let range = (body.u64()?, body.u64()?);

@@ -80,7 +80,9 @@ pub(crate) struct DiskStore {
     full: bool,
     /// Files without a durable name: a sync of data alone has to write their names too.
     fresh: BTreeSet<u64>,
-    /// Files that lost their last name.
+    /// Files whose inode has changed since the journal was last committed. Only their fsync commits it.
+    uncommitted: BTreeSet<u64>,
+    /// Files without a name.
     orphans: BTreeSet<u64>,
 }
 
@@ -98,6 +100,7 @@ impl DiskStore {
             used: 0,
             full: false,
             fresh: BTreeSet::new(),
+            uncommitted: BTreeSet::new(),
             orphans: BTreeSet::new(),
         };
         store.inodes.insert(ROOT, inode(InodeKind::Directory, 0o700, creator));
@@ -157,6 +160,17 @@ impl DiskStore {
         Ok(number)
     }
 
+    /// A file that has no name until it is linked (`O_TMPFILE`).
+    pub(crate) fn make_unnamed(&mut self, mode: u32, creator: FileCreator) -> u64 {
+        let number = self.next;
+        self.next += 1;
+        let file = inode(InodeKind::File(File::default()), mode & 0o7777, creator);
+        self.inodes.insert(number, Inode { names: 0, ..file });
+        self.orphans.insert(number);
+        self.uncommitted.insert(number);
+        number
+    }
+
     pub(crate) fn link(&mut self, number: u64, directory: u64, name: &OsStr, now: SystemTime) -> Result<()> {
         self.living_directory(directory)?;
         if self.names.find(directory, name).is_some() {
@@ -168,7 +182,10 @@ impl DiskStore {
         }
         inode.names += 1;
         inode.changed = now;
-        self.orphans.remove(&number);
+        if self.orphans.remove(&number) {
+            self.fresh.insert(number);
+        }
+        self.uncommitted.insert(number);
         self.names.change(vec![change(directory, name, Some(number))]);
         self.touch(directory, now);
         Ok(())
@@ -222,6 +239,8 @@ impl DiskStore {
                 }
             }
         }
+        self.uncommitted.insert(moved);
+        self.uncommitted.extend(target);
         self.touch(from.0, now);
         self.touch(to.0, now);
         Ok(())
@@ -263,6 +282,7 @@ impl DiskStore {
 
     fn drop_name(&mut self, number: u64, now: SystemTime) {
         if let Some(inode) = self.inodes.get_mut(&number) {
+            self.uncommitted.insert(number);
             inode.names -= 1;
             inode.changed = now;
             if inode.names == 0 {
@@ -293,6 +313,7 @@ impl DiskStore {
         let before = file.pages();
         let result = act(file);
         self.used = self.used + file.pages() - before;
+        self.uncommitted.insert(number);
         inode.modified = now;
         inode.changed = now;
         Ok(result)
@@ -309,6 +330,7 @@ impl DiskStore {
         let InodeKind::File(file) = &mut inode.kind else { return Err(Errno::EINVAL) };
         file.write(offset, data);
         self.used += growth;
+        self.uncommitted.insert(number);
         inode.modified = now;
         inode.changed = now;
         Ok(())
@@ -350,19 +372,25 @@ impl DiskStore {
     }
 
     pub(crate) fn change_inode(&mut self, number: u64, act: impl FnOnce(&mut Inode)) -> Result<()> {
+        self.uncommitted.insert(number);
         self.inodes.get_mut(&number).map(act).ok_or(Errno::ENOENT)
     }
 
     // ---- what is durable -------------------------------------------------------------------------------------------
 
-    /// fsync or fdatasync of a file.
+    /// fsync or fdatasync of a file. ext4 and XFS commit their journal only up to the last change of that file's inode.
     pub(crate) fn sync(&mut self, number: u64, kind: SyncKind) -> Result<()> {
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
-        let mut names = kind == SyncKind::Full || self.fresh.contains(&number);
+        let mut names = self.fresh.contains(&number);
         if let InodeKind::File(file) = &mut inode.kind {
+            // Writing pages back may allocate blocks, which changes the inode.
+            if file.has_unsynced_pages() {
+                self.uncommitted.insert(number);
+            }
             names |= file.length_is_new();
             file.sync();
         }
+        names |= kind == SyncKind::Full && self.uncommitted.contains(&number);
         if names && self.model == Metadata::Journal {
             self.commit();
         }
@@ -463,6 +491,7 @@ impl DiskStore {
             }
         }
         self.fresh.clear();
+        self.uncommitted.clear();
         self.collect();
     }
 
@@ -518,6 +547,7 @@ impl DiskStore {
             inode.names = reachable.get(number).copied().unwrap_or(0);
         }
         self.orphans.clear();
+        self.uncommitted.clear();
         self.fresh.clear();
     }
 
@@ -561,6 +591,7 @@ impl DiskStore {
         for number in gone {
             self.orphans.remove(&number);
             self.fresh.remove(&number);
+            self.uncommitted.remove(&number);
             if let Some(Inode { kind: InodeKind::File(file), .. }) = self.inodes.remove(&number) {
                 self.used -= file.pages();
             }

@@ -1,6 +1,6 @@
 //! Disks against a deliberately dumb twin that remembers every state a file and the names ever had.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::time::UNIX_EPOCH;
 
@@ -65,6 +65,9 @@ struct Twin {
     names: Vec<Names>,
     /// Files whose names have never been durable.
     fresh: Vec<u64>,
+    /// Files that were changed in any way since the last commit, and those with writes since their last sync.
+    changed: BTreeSet<u64>,
+    written: BTreeSet<u64>,
 }
 
 impl Twin {
@@ -74,7 +77,16 @@ impl Twin {
             store.make(ROOT, OsStr::new("directory"), InodeKind::Directory, 0o755, MAKER).unwrap();
         store.sync_directory(ROOT);
         let (files, journal) = (BTreeMap::new(), BTreeMap::new());
-        Self { store, directory, files, journal, names: vec![Names::new()], fresh: Vec::new() }
+        Self {
+            store,
+            directory,
+            files,
+            journal,
+            names: vec![Names::new()],
+            fresh: Vec::new(),
+            changed: BTreeSet::new(),
+            written: BTreeSet::new(),
+        }
     }
 
     fn place(&self, name: Name) -> (u64, &'static OsStr) {
@@ -98,13 +110,34 @@ impl Twin {
     fn commit(&mut self) {
         self.names = self.names.split_off(self.names.len() - 1);
         self.fresh.clear();
+        self.changed.clear();
         for (file, states) in self.files.iter_mut().filter(|(_, states)| states.len() > 1) {
             // Data that was truncated in between never comes back.
             *states = vec![self.journal[file].clone(), states.pop().unwrap()];
         }
     }
 
+    fn note_change(&mut self, step: &Step) {
+        let files = match *step {
+            Step::Write(name, ..) | Step::Clear(name, ..) => {
+                self.written.extend(self.find(name));
+                [self.find(name), None]
+            }
+            Step::Truncate(name, _) | Step::Unlink(name) => [self.find(name), None],
+            Step::Link(from, to) if self.find(to).is_none() => [self.find(from), None],
+            Step::Rename(from, to) if self.find(from).is_some() && self.find(from) != self.find(to) => {
+                [self.find(from), self.find(to)]
+            }
+            Step::Exchange(from, to) if self.find(from).is_some() && self.find(to).is_some() => {
+                [self.find(from), self.find(to)]
+            }
+            _ => [None, None],
+        };
+        self.changed.extend(files.into_iter().flatten());
+    }
+
     fn play(&mut self, step: &Step) {
+        self.note_change(step);
         match *step {
             Step::Create(name) => {
                 let (directory, text) = self.place(name);
@@ -159,10 +192,12 @@ impl Twin {
                 let content = self.content(file);
                 self.journal.insert(file, content.clone());
                 self.files.insert(file, vec![content]);
-                let commits = !data_only || resized || self.fresh.contains(&file);
-                if commits && !(data_only && back && !self.fresh.contains(&file)) {
+                // The same holds for writes before the last commit: they may have left no page to write back.
+                let was_written = self.written.remove(&file) && !self.changed.contains(&file);
+                let is_changed = !data_only && self.changed.contains(&file);
+                if is_changed || (resized && !back) || self.fresh.contains(&file) {
                     self.commit();
-                } else if back {
+                } else if back || was_written {
                     // Settle it for both sides.
                     self.store.sync_directory(ROOT);
                     self.commit();
@@ -269,6 +304,8 @@ impl Twin {
         self.files = contents.into_iter().map(|(file, content)| (file, vec![content])).collect();
         self.names = vec![names];
         self.fresh.clear();
+        self.changed.clear();
+        self.written.clear();
     }
 }
 
@@ -420,11 +457,61 @@ fn a_sync_of_another_file_takes_lengths_along_and_nothing_that_was_written() {
         store.truncate(file, 2, UNIX_EPOCH).unwrap();
         store.truncate(file, 4, UNIX_EPOCH).unwrap();
         store.write(file, 1, b"other", UNIX_EPOCH).unwrap();
+        store.write(other, 0, b"x", UNIX_EPOCH).unwrap();
         store.sync(other, SyncKind::Full).unwrap();
         assert_eq!(store.read(file, 0, 9).unwrap(), b"fother");
         fail(&mut store);
         assert_eq!(store.read(file, 0, 9).unwrap(), left, "{model:?}");
     }
+}
+
+#[test]
+fn only_the_fsync_of_a_changed_file_makes_names_durable() {
+    type Change = fn(&mut DiskStore, u64);
+    let changes: [(Change, bool); 5] = [
+        (|_, _| {}, false),
+        (|store, file| store.write(file, 0, b"y", UNIX_EPOCH).unwrap(), true),
+        (|store, file| store.change_inode(file, |inode| inode.mode = 0o600).unwrap(), true),
+        (|store, file| store.link(file, ROOT, OsStr::new("second"), UNIX_EPOCH).unwrap(), true),
+        (
+            |store, _| {
+                let (from, to) = ((ROOT, OsStr::new("log")), (ROOT, OsStr::new("moved")));
+                store.rename(from, to, Existing::Replace, UNIX_EPOCH).unwrap();
+            },
+            true,
+        ),
+    ];
+    for (position, (change, is_durable)) in changes.into_iter().enumerate() {
+        let mut store = DiskStore::new(Metadata::Journal, 1 << 20, MAKER);
+        let file = make(&mut store, ROOT, "log");
+        store.write(file, 0, b"x", UNIX_EPOCH).unwrap();
+        store.sync(file, SyncKind::Full).unwrap();
+        make(&mut store, ROOT, "new");
+        change(&mut store, file);
+        store.sync(file, SyncKind::Full).unwrap();
+        fail(&mut store);
+        assert_eq!(store.lookup(ROOT, OsStr::new("new")).is_ok(), is_durable, "change {position}");
+    }
+}
+
+#[test]
+fn an_unnamed_file_survives_only_with_a_durable_link() {
+    let mut store = DiskStore::new(Metadata::Journal, 1 << 20, MAKER);
+    let [kept, late, unlinked] = [(); 3].map(|()| store.make_unnamed(0o600, MAKER));
+    for file in [kept, late, unlinked] {
+        store.reference(file);
+    }
+    for file in [kept, late, unlinked] {
+        store.write(file, 0, b"x", UNIX_EPOCH).unwrap();
+        store.sync(file, SyncKind::Full).unwrap();
+    }
+    store.link(kept, ROOT, OsStr::new("kept"), UNIX_EPOCH).unwrap();
+    store.sync(kept, SyncKind::Full).unwrap();
+    store.link(late, ROOT, OsStr::new("late"), UNIX_EPOCH).unwrap();
+    fail(&mut store);
+    assert_eq!(names(&store, ROOT), ["kept"]);
+    assert_eq!(store.read(kept, 0, 9).unwrap(), b"x");
+    assert_eq!(store.space().1, PAGE);
 }
 
 #[test]

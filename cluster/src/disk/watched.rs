@@ -9,7 +9,7 @@
 //! `O_DSYNC`) and those of io_uring.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -18,17 +18,17 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use crate::calls::{self, Call, FileCall, Hearer, Listener, Operation, Reply, ReplyDelivery};
+use crate::calls::{self, Call, DataView, FileCall, Hearer, Listener, Operation, Reply, ReplyDelivery};
 
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
 pub struct WatchedDirectory {
-    directory: PathBuf,
     state: Mutex<WatchState>,
 }
 
 #[derive(Debug)]
 struct WatchState {
+    directory: DataView,
     fault: DiskFault,
     stats: DiskStats,
     errors: Errors,
@@ -50,13 +50,14 @@ impl WatchedDirectory {
     /// This directory, sound.
     pub(crate) fn of(directory: &Path, seed: u64) -> Arc<Self> {
         let state = WatchState {
+            directory: DataView::of(directory.to_owned()),
             fault: DiskFault::default(),
             stats: DiskStats::default(),
             errors: Errors::default(),
             rng: ChaCha12Rng::seed_from_u64(seed),
             held: Vec::new(),
         };
-        Arc::new(Self { directory: directory.to_owned(), state: Mutex::new(state) })
+        Arc::new(Self { state: Mutex::new(state) })
     }
 
     pub(crate) fn state(&self) -> DiskState {
@@ -85,7 +86,7 @@ impl WatchedDirectory {
 
 impl Hearer for Arc<WatchedDirectory> {
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
-        let is_ours = file.operation == Operation::Sync && file.path.starts_with(&self.directory);
+        let is_ours = file.operation == Operation::Sync && self.locked().directory.find(file).is_some();
         if is_ours {
             self.locked().decide(listener, call.id());
         }

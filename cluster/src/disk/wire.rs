@@ -54,9 +54,12 @@ pub(crate) mod op {
     pub(crate) const BATCH_FORGET: u32 = 42;
     pub(crate) const FALLOCATE: u32 = 43;
     pub(crate) const RENAME2: u32 = 45;
+    pub(crate) const TMPFILE: u32 = 51;
     /// The requests that a read-only disk refuses.
-    pub(crate) const CHANGES: [u32; 12] =
-        [SETATTR, SYMLINK, MKNOD, MKDIR, UNLINK, RMDIR, RENAME, LINK, WRITE, CREATE, FALLOCATE, RENAME2];
+    pub(crate) const CHANGES: [u32; 13] = [
+        SETATTR, SYMLINK, MKNOD, MKDIR, UNLINK, RMDIR, RENAME, LINK, WRITE, CREATE, FALLOCATE, RENAME2,
+        TMPFILE,
+    ];
 }
 
 #[derive(Clone, Copy, Debug)]

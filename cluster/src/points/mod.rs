@@ -15,7 +15,7 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
-use crate::calls::{Call, FileCall, Hearer, Listener, Operation};
+use crate::calls::{Call, DataView, FileCall, Hearer, Listener, Operation};
 use crate::system::NodeId;
 pub(crate) use held::HeldCall;
 pub use name::{ANY, advice, is_pattern, without_numbers};
@@ -252,7 +252,7 @@ impl PointBook {
 pub struct LifeWatch {
     book: Arc<PointBook>,
     node: NodeId,
-    data: PathBuf,
+    data: DataView,
     is_recovering: Arc<AtomicBool>,
     last: HashMap<PathBuf, Operation>,
 }
@@ -264,7 +264,7 @@ impl LifeWatch {
         data: PathBuf,
         is_recovering: Arc<AtomicBool>,
     ) -> Self {
-        Self { book, node, data, is_recovering, last: HashMap::new() }
+        Self { book, node, data: DataView::of(data), is_recovering, last: HashMap::new() }
     }
 }
 
@@ -275,12 +275,12 @@ impl Hearer for LifeWatch {
 
     /// Counts a call, and hands it to a trap that catches it.
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
-        let Ok(path) = file.path.strip_prefix(&self.data) else { return false };
-        let Some(operation) = file.change() else { return false };
+        let Some(path) = self.data.find(file) else { return false };
+        let Some(operation) = file.change(&self.data.directory().join(&path)) else { return false };
         if self.last.len() >= FILES_MAX {
             self.last.clear();
         }
-        let point = operation.point(&path.to_string_lossy(), self.last.insert(path.to_owned(), operation));
+        let point = operation.point(&path.to_string_lossy(), self.last.insert(path.clone(), operation));
         let mut pages = self.book.pages();
         let stage = match () {
             () if pages.is_first_start => Stage::FirstStart,

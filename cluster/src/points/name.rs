@@ -12,8 +12,8 @@ const OPEN: &str = "open";
 const PATH_LENGTH_MAX: usize = 160;
 
 /// In the order of [`Operation`].
-const WORDS: [&str; 9] =
-    ["create", "write", "sync", "truncate", "allocate", "rename", "link", "remove", "mkdir"];
+const WORDS: [&str; 10] =
+    ["create", "write", "sync", "truncate", "allocate", "rename", "link", "remove", "mkdir", "symlink"];
 
 impl Operation {
     fn word(self) -> &'static str {

@@ -1,178 +1,195 @@
-//! Unpacks the archives of an image, as an ordinary user can.
+//! Verifies and unpacks the archives of an image, as an ordinary user can.
 //!
-//! Invariant: every path is resolved as if the target were the root directory, also through symbolic links. All files belong to the
-//! user, who can read and remove them. Devices are left out.
+//! Invariant: an archive is read to its end and verified before any of it is written. All files belong to the user, who can read and
+//! remove them. A device becomes an empty file.
 //! Reference: the OCI Image Format Specification, "Image Layer Filesystem Changeset".
 
-use std::ffi::OsString;
+use std::collections::HashMap;
+use std::ffi::OsStr;
 use std::fs::{self, File, Permissions};
-use std::io::{self, BufRead, BufReader, Read};
-use std::os::unix::fs::PermissionsExt;
-use std::path::{Component, Path, PathBuf};
+use std::io::{self, Read};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
+use nix::sys::stat::Mode;
+use oci_spec::image::Digest;
 use tar::{Archive, Entry, EntryType};
 
-const WHITEOUT: &str = ".wh.";
-const OPAQUE: &str = ".wh..opq";
-const LINKS_MAX: usize = 40;
+use crate::digest::Verifying;
+use crate::layout::Layer;
+use crate::paths::{entry_inside, inside, is_directory, make_directory, normalized, remove};
+use crate::{UnpackError, compression};
 
-/// The place of a path below `root`. It need not exist.
-pub(crate) fn inside(root: &Path, path: &Path) -> io::Result<PathBuf> {
-    let reversed = |path: &Path| -> Vec<OsString> {
-        path.components()
-            .rev()
-            .filter(|part| *part != Component::CurDir)
-            .map(|part| part.as_os_str().to_owned())
-            .collect()
+const WHITEOUT: &[u8] = b".wh.";
+/// The name of an opaque whiteout, after [`WHITEOUT`].
+const OPAQUE: &[u8] = b".wh..opq";
+
+/// The type of each entry of an archive, by its normalized path.
+type Listing = HashMap<PathBuf, EntryType>;
+
+/// Applies a layer to the lower ones.
+pub(crate) fn apply(layer: &Layer, root: &Path) -> Result<(), UnpackError> {
+    let blob = &layer.blob;
+    blob.verify()?;
+    let listing = list(&blob.file, layer.diff_id.as_ref()).map_err(|error| blob.damaged(error))?;
+    apply_whiteouts(&listing, root)
+        .and_then(|()| extract(&blob.file, root))
+        .map_err(|error| UnpackError::while_writing(&blob.name, error))
+}
+
+/// Extracts the archive that holds a whole image.
+pub(crate) fn extract_archive(file: &Path, folder: &Path) -> Result<(), UnpackError> {
+    let name = "the archive";
+    list(file, None).map_err(|error| UnpackError::damaged(name, error))?;
+    extract(file, folder).map_err(|error| UnpackError::while_writing(name, error))
+}
+
+/// Some tools, such as `umoci insert`, write neither the padding of the last file nor the end of the archive.
+fn padded(source: impl Read) -> Archive<impl Read> {
+    Archive::new(source.chain(io::repeat(0).take(1024)))
+}
+
+/// Reads a whole archive, and compares it with its digest.
+fn list(file: &Path, digest: Option<&Digest>) -> io::Result<Listing> {
+    let mut content = Verifying::new(compression::open(file)?, digest);
+    let (mut listing, mut last, mut end) = (Listing::new(), None, 0);
+    let incomplete = |last: Option<PathBuf>, problem: &str| {
+        let place = last.map(|path| format!(" in {path:?}")).unwrap_or_default();
+        io::Error::other(format!("it is no whole tar archive: {problem}{place}"))
     };
-    let (mut found, mut left, mut links) = (PathBuf::new(), reversed(path), 0);
-    while let Some(part) = left.pop() {
-        match part.to_str() {
-            Some("/") => found.clear(),
-            Some("..") => drop(found.pop()),
-            _ => match fs::read_link(root.join(&found).join(&part)) {
-                Ok(_) if links == LINKS_MAX => {
-                    return Err(io::Error::other(format!("the links of {path:?} go round in a circle")));
-                }
-                Ok(target) => {
-                    links += 1;
-                    left.extend(reversed(&target));
-                }
-                Err(_) => found.push(part),
-            },
-        }
+    for entry in padded(&mut content).entries()? {
+        let entry = match entry {
+            Ok(entry) => entry,
+            Err(error) => {
+                let problem: String = error.to_string().chars().take(80).collect();
+                return Err(incomplete(last, &problem));
+            }
+        };
+        let (path, kind) = (normalized(&entry.path()?), type_of(&entry));
+        let stored = if kind.is_gnu_sparse() { entry.header().entry_size()? } else { entry.size() };
+        end = entry.raw_file_position().saturating_add(stored);
+        listing.insert(path.clone(), kind);
+        last = Some(path);
     }
-    Ok(root.join(found))
+    if content.finish()? < end {
+        return Err(incomplete(last, "it ends"));
+    }
+    Ok(listing)
 }
 
-/// Like [`inside`], but the last part of the path is not followed. `None` for the root itself.
-fn entry_inside(root: &Path, path: &Path) -> io::Result<Option<PathBuf>> {
-    path.parent().zip(path.file_name()).map(|(parent, name)| Ok(inside(root, parent)?.join(name))).transpose()
-}
-
-fn open(file: &Path) -> io::Result<Archive<Box<dyn Read>>> {
-    let mut bytes = BufReader::new(File::open(file).map_err(|error| basics::files::named(file, error))?);
-    Ok(Archive::new(match bytes.fill_buf()? {
-        [0x1f, 0x8b, ..] => Box::new(flate2::bufread::MultiGzDecoder::new(bytes)),
-        [0x28, 0xb5, 0x2f, 0xfd, ..] => {
-            Box::new(ruzstd::decoding::StreamingDecoder::new(bytes).map_err(io::Error::other)?)
-        }
-        _ => Box::new(bytes),
-    }))
-}
-
-fn remove(path: &Path) -> io::Result<()> {
-    match fs::symlink_metadata(path) {
-        Ok(there) if there.is_dir() => fs::remove_dir_all(path),
-        Ok(_) => fs::remove_file(path),
-        Err(_) => Ok(()),
+fn type_of(entry: &Entry<'_, impl Read>) -> EntryType {
+    match entry.header().entry_type() {
+        // The oldest format has no type for directories.
+        EntryType::Regular if entry.path_bytes().ends_with(b"/") => EntryType::Directory,
+        kind => kind,
     }
 }
 
 /// What a whiteout of this name hides.
-fn hidden(path: &Path) -> Option<&str> {
-    path.file_name()?.to_str()?.strip_prefix(WHITEOUT)
+fn hidden(path: &Path) -> Option<&[u8]> {
+    path.file_name()?.as_bytes().strip_prefix(WHITEOUT)
 }
 
-/// Lays a layer over the lower ones. Its whiteouts hide only their files, wherever they stand in the archive.
-pub(crate) fn apply(layer: &Path, root: &Path) -> io::Result<()> {
-    for entry in open(layer)?.entries()? {
-        let path = entry?.path()?.into_owned();
-        let (Some(name), Some(parent)) = (hidden(&path), path.parent()) else { continue };
-        let directory = inside(root, parent)?;
+/// Removes what the whiteouts of a layer hide. This comes before all its other entries, so it reaches only the lower layers.
+fn apply_whiteouts(listing: &Listing, root: &Path) -> io::Result<()> {
+    let mut whiteouts: Vec<(&Path, &[u8])> =
+        listing.keys().filter_map(|path| path.parent().zip(hidden(path))).collect();
+    // An outer whiteout may remove a link that an inner one would otherwise follow.
+    whiteouts.sort_by_key(|(parent, name)| (parent.components().count(), *parent, *name));
+    for (parent, name) in whiteouts {
+        remove_replaced(listing, root, parent)?;
         match name {
             OPAQUE => {
-                fs::read_dir(directory).into_iter().flatten().try_for_each(|entry| remove(&entry?.path()))?
+                // It stands for a new directory, also if the layer has no entry for that.
+                let directory = entry_inside(root, parent)?.unwrap_or_else(|| root.to_owned());
+                make_directory(&directory)?;
+                fs::read_dir(directory)?.try_for_each(|entry| remove(&entry?.path()))?;
             }
-            "" | "." | ".." => {}
-            name => remove(&directory.join(name))?,
-        }
-    }
-    extract(layer, root)
-}
-
-pub(crate) fn extract(archive: &Path, root: &Path) -> io::Result<()> {
-    let unreadable = |error: io::Error| {
-        io::Error::other(format!(
-            "it is no whole tar archive: {}",
-            error.to_string().escape_debug().take(80).collect::<String>()
-        ))
-    };
-    for entry in open(archive)?.entries()? {
-        let mut entry = entry.map_err(unreadable)?;
-        let path = entry.path()?.into_owned();
-        if let Some(place) = entry_inside(root, &path)?.filter(|_| hidden(&path).is_none()) {
-            write(&mut entry, &place, root)
-                .map_err(|error| io::Error::new(error.kind(), format!("{path:?}: {error}")))?;
+            b"" | b"." | b".." => {}
+            name => remove(&inside(root, parent)?.join(OsStr::from_bytes(name)))?,
         }
     }
     Ok(())
 }
 
-fn write(entry: &mut Entry<'_, Box<dyn Read>>, place: &Path, root: &Path) -> io::Result<()> {
-    let (kind, mode) = (entry.header().entry_type(), entry.header().mode().unwrap_or(0o644) & 0o1777);
-    fs::create_dir_all(place.parent().unwrap_or(root))?;
-    if !(kind.is_dir() && fs::symlink_metadata(place).is_ok_and(|there| there.is_dir())) {
-        remove(place)?;
-    }
-    match kind {
-        EntryType::Directory => fs::create_dir_all(place)
-            .and_then(|()| fs::set_permissions(place, Permissions::from_mode(mode | 0o700))),
-        EntryType::Link => {
-            let target = entry.link_name()?.unwrap_or_default();
-            fs::hard_link(entry_inside(root, &target)?.ok_or(io::ErrorKind::InvalidData)?, place)
+/// Removes the parts of a path that the layer replaces. A whiteout must not reach the target of a link that is replaced.
+fn remove_replaced(listing: &Listing, root: &Path, path: &Path) -> io::Result<()> {
+    let mut part = PathBuf::new();
+    for name in path {
+        part.push(name);
+        if let Some(kind) = listing.get(&part)
+            && let Some(place) = entry_inside(root, &part)?
+            && !(kind.is_dir() && is_directory(&place))
+        {
+            remove(&place)?;
         }
-        EntryType::Symlink => entry.unpack(place).map(drop),
-        EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
-            entry.unpack(place).and_then(|_| fs::set_permissions(place, Permissions::from_mode(mode | 0o400)))
-        }
-        _ => Ok(()),
     }
+    Ok(())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A layer of files with texts, and of links whose text begins with `->`.
-    fn lay(root: &Path, entries: &[(&str, &str)]) {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        let mut archive = tar::Builder::new(file.reopen().unwrap());
-        for (path, text) in entries {
-            let (mut header, link) = (tar::Header::new_gnu(), text.strip_prefix("->"));
-            // The builder itself refuses `..`.
-            header.as_old_mut().name[..path.len()].copy_from_slice(path.as_bytes());
-            header.set_entry_type(if link.is_some() { EntryType::Symlink } else { EntryType::Regular });
-            link.inspect(|target| header.set_link_name(target).unwrap());
-            let text = if link.is_some() { "" } else { text };
-            header.set_size(text.len() as u64);
-            header.set_cksum();
-            archive.append(&header, text.as_bytes()).unwrap();
+fn extract(archive: &Path, root: &Path) -> io::Result<()> {
+    let mut directories = Vec::new();
+    for entry in padded(compression::open(archive)?).entries()? {
+        let mut entry = entry?;
+        let (path, kind) = (normalized(&entry.path()?), type_of(&entry));
+        if hidden(&path).is_some() || kind.is_pax_global_extensions() {
+            continue;
         }
-        archive.finish().unwrap();
-        apply(file.path(), root).unwrap();
+        write(&mut entry, &path, root)
+            .map_err(|error| io::Error::new(error.kind(), format!("{path:?}: {error}")))?;
+        if kind.is_dir() {
+            directories.push((path, modified(&entry)));
+        }
     }
-
-    #[test]
-    fn whiteouts_hide_only_lower_layers() {
-        let root = tempfile::tempdir().unwrap();
-        lay(root.path(), &[("a/old", "1"), ("b/gone", "1"), ("b/stays", "1")]);
-        lay(root.path(), &[("a/new", "2"), ("a/.wh..wh..opq", ""), ("b/.wh.gone", "")]);
-        let there =
-            ["a/old", "a/new", "b/gone", "b/stays", "b/.wh.gone"].map(|path| root.path().join(path).exists());
-        assert_eq!(there, [false, true, false, true, false]);
+    // Each entry has changed the time of its directory.
+    for (path, time) in directories {
+        if let Some(place) = entry_inside(root, &path)?
+            && is_directory(&place)
+        {
+            File::open(place)?.set_modified(time)?;
+        }
     }
+    Ok(())
+}
 
-    #[test]
-    fn no_path_and_no_link_leads_out_of_the_root() {
-        let (outside, inner) = (tempfile::tempdir().unwrap(), "root");
-        let root = outside.path().join(inner);
-        fs::create_dir(&root).unwrap();
-        fs::write(outside.path().join("mine"), "mine").unwrap();
-        let link = format!("->{}", outside.path().display());
-        lay(&root, &[("../mine", "1"), ("up", "->.."), ("up/mine", "2"), ("out", &link), ("out/mine", "3")]);
-        assert_eq!(fs::read_to_string(root.join("mine")).unwrap(), "2");
-        lay(&root, &[("out/.wh.mine", ""), ("up/.wh...", ""), ("../.wh..wh..opq", "")]);
-        assert_eq!(fs::read_to_string(outside.path().join("mine")).unwrap(), "mine");
+fn modified(entry: &Entry<'_, impl Read>) -> SystemTime {
+    let seconds = Duration::from_secs(entry.header().mtime().unwrap_or(0));
+    SystemTime::UNIX_EPOCH.checked_add(seconds).unwrap_or(SystemTime::UNIX_EPOCH)
+}
+
+fn write(entry: &mut Entry<'_, impl Read>, path: &Path, root: &Path) -> io::Result<()> {
+    let Some(place) = entry_inside(root, path)? else { return Ok(()) };
+    let mode = entry.header().mode().unwrap_or(0o644) & 0o1777;
+    let set_mode = |of_owner: u32| fs::set_permissions(&place, Permissions::from_mode(mode | of_owner));
+    let target = entry.link_name()?.unwrap_or_default().into_owned();
+    make_directory(place.parent().unwrap_or(root))?;
+    match type_of(entry) {
+        EntryType::Directory => make_directory(&place).and_then(|()| set_mode(0o700)),
+        EntryType::Link => {
+            let original = entry_inside(root, &normalized(&target))?;
+            match original {
+                // tar writes this for a file that it was given twice.
+                Some(original) if original == place => Ok(()),
+                Some(original) if !is_directory(&original) => {
+                    remove(&place).and_then(|()| fs::hard_link(original, &place))
+                }
+                _ => Err(io::Error::other("it is a hard link to a directory")),
+            }
+        }
+        EntryType::Symlink => remove(&place).and_then(|()| symlink(target, &place)),
+        EntryType::Fifo => {
+            remove(&place)?;
+            nix::unistd::mkfifo(&place, Mode::S_IRUSR)?;
+            set_mode(0o400)
+        }
+        _ => {
+            remove(&place)?;
+            let mut file = File::create_new(&place)?;
+            io::copy(entry, &mut file)?;
+            file.set_modified(modified(entry))?;
+            set_mode(0o400)
+        }
     }
 }

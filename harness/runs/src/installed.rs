@@ -7,7 +7,7 @@ mod carried;
 mod fingerprint;
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -66,6 +66,8 @@ impl Runner {
             if let Some(command) = system.host_command(Purpose::Build)? {
                 self.build(suite, &command)?;
             }
+            // The build may have written them.
+            suite.system.images().iter().try_for_each(|file| unpack_image(file))?;
             let known = system.probe()?;
             let told = system
                 .host_command(Purpose::Version)?
@@ -164,6 +166,14 @@ impl Runner {
             std::thread::sleep(Duration::from_millis(5));
         }
     }
+}
+
+fn unpack_image(file: &Path) -> Result<(), ProbeError> {
+    image::unpack(file).map_err(|error| {
+        let what = format!("the image {} cannot be unpacked: {error}", file.display());
+        let problem = Unavailable { what, fix: error.fix() };
+        if error.is_bad_input() { ProbeError::Mistake(problem) } else { ProbeError::Missing(problem) }
+    })
 }
 
 fn cannot_run(command: &HostCommand, error: &std::io::Error) -> ProbeError {

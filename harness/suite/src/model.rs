@@ -339,7 +339,7 @@ impl SystemUse {
         let mut description = self.described.as_deref().cloned();
         let files = self.images();
         for (image, file) in description.iter_mut().flat_map(Description::images_mut).zip(files) {
-            // `unpack` tells of a file that is missing.
+            // `image::unpack` reports a file that is missing.
             image.unpacked = image::place(&file).unwrap_or_default();
         }
         if let Some(Description { folder, .. }) = &mut description {
@@ -365,21 +365,14 @@ impl SystemUse {
     }
 
     /// The files of the store's images.
-    fn images(&self) -> Vec<PathBuf> {
+    pub fn images(&self) -> Vec<PathBuf> {
         let chosen: Vec<(String, String)> = self.options().rules;
         self.described.as_deref().map(|description| description.image_files(&chosen)).unwrap_or_default()
     }
 
-    /// Writes the files of a store that comes with raftcheck to its folder, and unpacks its images.
+    /// Writes the files of a store that comes with raftcheck to its folder.
     pub fn unpack(&self) -> Result<(), Unavailable> {
-        self.described.as_deref().map_or(Ok(()), super::shipped::unpack)?;
-        self.images().iter().try_for_each(|file| {
-            image::unpack(file).map_err(|error| Unavailable {
-                what: format!("the image {} cannot be unpacked: {error}", file.display()),
-                fix: "write it with `docker save -o FILE IMAGE`, or `skopeo copy docker://IMAGE oci:FOLDER`"
-                    .to_owned(),
-            })
-        })
+        self.described.as_deref().map_or(Ok(()), super::shipped::unpack)
     }
 
     pub fn options(&self) -> SystemOptions {

@@ -6,7 +6,7 @@
 use std::ffi::OsString;
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use super::commands::{AS_ORDINARY_USER, resolve};
@@ -18,6 +18,8 @@ use crate::system::{JoinMode, NodeCommand, NodeSpec};
 
 /// The hidden command that runs a program inside an image.
 const IN_IMAGE: &str = "in-image";
+/// The directory in `{data}` in which the new volumes of an image are filled.
+const VOLUME_STAGING: &str = ".new-volumes";
 /// The first arguments of the programs that start another one. Their own arguments end with `--`.
 const WRAPPERS: [&str; 4] = [services::COMMAND, IN_IMAGE, "maelstrom-host", AS_ORDINARY_USER[1]];
 
@@ -28,6 +30,11 @@ pub(super) fn home_of(node: &NodeSpec) -> &Path {
 
 fn this_program() -> String {
     std::env::current_exe().map_or_else(|_| "raftcheck".to_owned(), |path| path.display().to_string())
+}
+
+/// The wrapper that hands a request to `image::enter`.
+fn in_image(request: &serde_json::Value) -> [String; 4] {
+    [this_program(), IN_IMAGE.to_owned(), request.to_string(), "--".to_owned()]
 }
 
 /// The command with another program in the place of the store's own, which comes after all wrappers.
@@ -56,7 +63,7 @@ impl Described {
         let described =
             |name: OsString| files.iter().any(|file| Path::new(&file.path).iter().next() == Some(&name));
         let Ok(entries) = fs::read_dir(&node.data_dir) else { return true };
-        entries.flatten().all(|entry| described(entry.file_name()))
+        entries.flatten().all(|entry| entry.file_name() == VOLUME_STAGING || described(entry.file_name()))
     }
 
     /// Whether a node is no first member, or was added again.
@@ -151,6 +158,9 @@ impl Described {
             }
             let headers = serde_json::to_string(&headers).unwrap_or_default();
             words.splice(..0, [this_program(), services::COMMAND.to_owned(), headers, "--".to_owned()]);
+            if let Some(directory) = self.shared_memory(node) {
+                words.splice(..0, in_image(&serde_json::json!({ "shared_memory": directory })));
+            }
         }
         // Each start empties its file of assertions.
         let assertions =
@@ -165,6 +175,12 @@ impl Described {
             args: words.map(Into::into).collect(),
             env,
         }
+    }
+
+    /// Each service of an image has a container of its own. They share this directory as their `/dev/shm`.
+    fn shared_memory(&self, node: &NodeSpec) -> Option<PathBuf> {
+        let part = self.description.of(node.id);
+        (part.image.is_some() && !part.services.is_empty()).then(|| home_of(node).join("container-shm"))
     }
 
     /// The command of one program of a node, with its wrappers. `environment` has the variables that the file sets for it.
@@ -186,9 +202,15 @@ impl Described {
             let user = if image.user.is_empty() && part.ordinary_user { "1000" } else { &image.user };
             let own: Vec<&str> = environment.iter().map(|(name, _)| name.as_str()).collect();
             let settings = serde_json::json!({
-                "unpacked": image.unpacked, "user": user, "data": node.data_dir, "shared": [folder, home_of(node)], "own_variables": own,
+                "unpacked": image.unpacked,
+                "user": user,
+                "data": node.data_dir,
+                "staging": VOLUME_STAGING,
+                "shared": [folder, home_of(node)],
+                "shared_memory": self.shared_memory(node),
+                "own_variables": own,
             });
-            words.splice(..0, [this_program(), IN_IMAGE.to_owned(), settings.to_string(), "--".to_owned()]);
+            words.splice(..0, in_image(&serde_json::json!({ "container": settings })));
             return words;
         }
         let mut words = resolve(folder, words);

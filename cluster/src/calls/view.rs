@@ -1,0 +1,175 @@
+//! Finds the file of a call in the data directory, also if the process reaches it by another path: through a link, or through a
+//! volume of its container.
+//!
+//! Invariant: the mounts of a container are complete when it gets its root, so they are read once for each root.
+//! Reference: `/proc/PID/mountinfo` in proc(5); openat2(2).
+
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::os::fd::AsRawFd;
+use std::os::unix::ffi::OsStringExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Component, Path, PathBuf};
+
+use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+
+use super::FileCall;
+
+/// The volumes are kept for this many roots. Each service of a node has its own.
+const ROOTS_MAX: usize = 32;
+
+/// The device and the inode of a root directory.
+type RootId = (u64, u64);
+
+/// A data directory, as the processes of a node see it.
+#[derive(Clone, Debug)]
+pub(crate) struct DataView {
+    directory: PathBuf,
+    own_root: Option<RootId>,
+    containers: Vec<(RootId, Vec<MountPoint>)>,
+}
+
+/// A mount point of a container.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct MountPoint {
+    path: PathBuf,
+    /// The part of the data directory that is mounted there, if any.
+    in_data: Option<PathBuf>,
+}
+
+impl DataView {
+    pub(crate) fn of(directory: PathBuf) -> Self {
+        Self { directory, own_root: root_id("/"), containers: Vec::new() }
+    }
+
+    pub(crate) fn directory(&self) -> &Path {
+        &self.directory
+    }
+
+    /// The path of the file relative to the data directory. `None` if it lies elsewhere.
+    pub(crate) fn find(&mut self, file: &FileCall) -> Option<PathBuf> {
+        self.find_path(file.thread, &file.path).or_else(|| self.find_path(file.thread, &file.resolved()?))
+    }
+
+    fn find_path(&mut self, thread: i32, path: &Path) -> Option<PathBuf> {
+        if let Ok(below) = path.strip_prefix(&self.directory) {
+            return Some(below.to_owned());
+        }
+        let root = root_id(&format!("/proc/{thread}/root"))?;
+        if Some(root) == self.own_root {
+            return None;
+        }
+        if self.containers.iter().all(|(known, _)| *known != root) {
+            let (own, theirs) =
+                (fs::read("/proc/self/mountinfo").ok()?, fs::read(format!("/proc/{thread}/mountinfo")).ok()?);
+            if self.containers.len() == ROOTS_MAX {
+                self.containers.clear();
+            }
+            self.containers.push((root, mount_points(&self.directory, &own, &theirs)?));
+        }
+        let (_, points) = self.containers.iter().find(|(known, _)| *known == root)?;
+        below_data(points, path)
+    }
+}
+
+fn root_id(path: &str) -> Option<RootId> {
+    fs::metadata(path).ok().map(|root| (root.dev(), root.ino()))
+}
+
+fn below_data(points: &[MountPoint], path: &Path) -> Option<PathBuf> {
+    // A later mount covers an earlier one.
+    let point = points
+        .iter()
+        .filter(|point| path.starts_with(&point.path))
+        .max_by_key(|point| point.path.as_os_str().len())?;
+    Some(point.in_data.as_ref()?.iter().chain(path.strip_prefix(&point.path).ok()?).collect())
+}
+
+/// The mount points of a container, from the `mountinfo` of the harness and from that of the container.
+fn mount_points(data: &Path, own: &[u8], theirs: &[u8]) -> Option<Vec<MountPoint>> {
+    let holder = mounts(own)
+        .filter(|mount| data.starts_with(&mount.point))
+        .max_by_key(|mount| mount.point.as_os_str().len())?;
+    let data_on_device = holder.source.join(data.strip_prefix(&holder.point).ok()?);
+    let points = mounts(theirs).map(|mount| {
+        let in_data = match mount.source.strip_prefix(&data_on_device) {
+            Ok(below) if mount.device == holder.device => Some(below.to_owned()),
+            _ => None,
+        };
+        MountPoint { path: mount.point, in_data }
+    });
+    Some(points.collect())
+}
+
+/// A line of `mountinfo`.
+struct Mount<'a> {
+    device: &'a [u8],
+    /// The directory of the device that is mounted.
+    source: PathBuf,
+    point: PathBuf,
+}
+
+fn mounts(table: &[u8]) -> impl Iterator<Item = Mount<'_>> {
+    table.split(|byte| *byte == b'\n').filter_map(|line| {
+        let mut fields = line.split(|byte| *byte == b' ').skip(2);
+        Some(Mount {
+            device: fields.next()?,
+            source: unescaped(fields.next()?),
+            point: unescaped(fields.next()?),
+        })
+    })
+}
+
+/// The kernel writes white space and the backslash as three octal digits, such as `\040`.
+fn unescaped(field: &[u8]) -> PathBuf {
+    let mut pieces = field.split(|byte| *byte == b'\\');
+    let mut bytes = pieces.next().unwrap_or_default().to_vec();
+    for piece in pieces {
+        let (digits, rest) = piece.split_at(piece.len().min(3));
+        bytes.extend(str::from_utf8(digits).ok().and_then(|digits| u8::from_str_radix(digits, 8).ok()));
+        bytes.extend(rest);
+    }
+    OsString::from_vec(bytes).into()
+}
+
+/// The path with the links among its directories resolved, as this thread would resolve them. Needs Linux 5.6.
+pub(super) fn resolve_directories(thread: i32, path: &Path) -> Option<PathBuf> {
+    let root = File::open(format!("/proc/{thread}/root")).ok()?;
+    let how = OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
+    let directory = openat2(root, path.parent()?, how).ok()?;
+    Some(fs::read_link(format!("/proc/self/fd/{}", directory.as_raw_fd())).ok()?.join(path.file_name()?))
+}
+
+/// The path without `.` and `..`.
+pub(super) fn plain(path: &Path) -> PathBuf {
+    let mut plain = PathBuf::new();
+    for part in path.components() {
+        if part == Component::ParentDir {
+            plain.pop();
+        } else {
+            plain.push(part);
+        }
+    }
+    plain
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_in_a_volume_is_found_in_the_data_directory() {
+        let own = b"1 0 8:1 / / rw\n2 1 8:1 /my\\040runs /srv/run rw\n";
+        let theirs = b"5 4 0:40 / / rw\n\
+            6 5 8:1 /my\\040runs/data/volume-db /db rw\n\
+            7 6 8:1 /my\\040runs/data/volume-db-log /db/log rw\n\
+            8 6 0:41 /my\\040runs/data/volume-db /db/other rw\n\
+            9 5 8:1 /my\\040runs/database /base rw\n";
+        let points = mount_points("/srv/run/data".as_ref(), own, theirs).unwrap();
+        let found = |path: &str| below_data(&points, path.as_ref()).map(|path| path.display().to_string());
+        assert_eq!(found("/db").unwrap(), "volume-db");
+        assert_eq!(found("/db/logs").unwrap(), "volume-db/logs");
+        assert_eq!(found("/db/log/1").unwrap(), "volume-db-log/1");
+        assert_eq!(["/db/other/a", "/base/a", "/dbx"].map(found), [None, None, None]);
+    }
+}
