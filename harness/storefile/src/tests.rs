@@ -107,7 +107,6 @@ fn a_key_without_its_companion_gets_a_warning() {
         ("lists: { peers: { of: others } }", "`peers` has no effect"),
         ("members: '{name}'", "`members` has no effect"),
         ("isolation: serializable", "`isolation` has no effect"),
-        ("converges: 5s", "`converges` has no effect"),
         ("recovery: 0s", "as if the key were absent"),
         ("trace: all", "`trace` has no effect"),
         ("environment: { T: '{trace}' }", "no check reads that trace"),
@@ -127,6 +126,10 @@ fn a_key_without_its_companion_gets_a_warning() {
         warnings("name: a\nstart: b\nclient: { port: 1, program: c, headers: { A: b } }")
             .contains("`headers`")
     );
+    assert!(
+        warnings("name: a\nstart: b\nmaelstrom: echo\nconverges: 5s").contains("`converges` has no effect")
+    );
+    assert_eq!(warnings(&format!("{STORE}converges: 5s\n")), "");
     let maelstrom = "name: a\nstart: b\nmaelstrom: lin-kv\nstatus: { get: /s, term: /t }";
     assert!(warnings(maelstrom).contains("`status` has no effect"));
     assert_eq!(warnings(&maelstrom.replace("/s,", "/s, port: 81,")), "");

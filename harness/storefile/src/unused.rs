@@ -208,9 +208,10 @@ fn of_promises(root: &YamlNode, store: &Description, used: &BTreeSet<&str>, out:
             out,
         );
     }
-    if store.converges_ns.is_some() && !["add", "increment", "send"].into_iter().any(|call| store.has(call)) {
-        let help =
-            "only sets, counters and logs have a check of convergence: describe `add`, `increment` or `send`";
+    if store.converges_ns.is_some()
+        && !["write", "append", "add", "increment", "send"].into_iter().any(|call| store.has(call))
+    {
+        let help = "only registers, lists, sets, counters and logs have a check of convergence: describe such calls, or remove the key";
         warn(root.entry("converges"), "on any check of this store's calls", help, out);
     }
     if !used.contains("trace") {
