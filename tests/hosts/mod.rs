@@ -173,9 +173,9 @@ fn timestamps_of_packets_leave_a_faster_run_without_a_verdict() {
 
 #[test]
 fn a_node_with_a_preloaded_leak_sanitizer_exits_normally() {
-    let library = format!("/usr/lib/{}-linux-gnu/liblsan.so.0", std::env::consts::ARCH);
+    let library = format!("/usr/lib/{}-linux-gnu/libasan.so.8", std::env::consts::ARCH);
     if !Path::new(&library).exists() {
         return not_tested(format!("a sanitizer in LD_PRELOAD ({library} is not installed)"));
     }
-    Store::new(&format!("env LD_PRELOAD={library} true")).run("nodes: 1", CALM).exits(0);
+    Store::new(&format!("env LD_PRELOAD={library} cat /dev/null")).run("nodes: 1", CALM).exits(0);
 }
