@@ -30,6 +30,7 @@ mod reactions;
 mod releases;
 mod replay;
 mod runs;
+mod saved_runs;
 mod shrink;
 mod side_by_side;
 mod steps;

@@ -1,0 +1,12 @@
+# Writes are acknowledged before they are synced, so a power failure loses them.
+version: 1
+name: nats-unsynced-writes
+system: { use: nats, nodes: 3 }
+workload: { kind: register, clients: 3, rate: 20/s, keys: 10, mix: { read: 1, write: 1 } }
+duration: 1m
+faults:
+  steps:
+    - wait: write
+    - wait: 1s
+    - power-failure: { target: all, unsynced: lost, for: 300ms }
+    - wait: 2s
