@@ -24,18 +24,37 @@ pub struct RoleFacts {
     /// The fields that its `status` names.
     pub fields: Vec<ViewField>,
     pub judged: JudgedStatus,
+    pub from_commands: FromCommands,
     pub orders: Vec<OrderKind>,
     pub actions: Vec<ActionFacts>,
     /// `None` unless members can be removed and added.
     pub rejoin: Option<Rejoin>,
 }
 
-/// The fields of a view that are evidence. The store file has stated their meaning, and each answer belongs to its question.
+/// The fields of a view that are evidence. The store file has stated their meaning.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct JudgedStatus {
     pub term: bool,
     pub commit: bool,
+}
+
+/// The fields of a view that commands supply. An ordinary view has their last answers, which may be of an earlier start of the
+/// node. So they are evidence only in a view of [`crate::system::System::observe_fresh`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FromCommands {
+    pub role: bool,
+    pub term: bool,
+    pub commit: bool,
+}
+
+impl RoleFacts {
+    /// Whether the checks of its status need views that wait for commands.
+    pub fn needs_fresh_views(&self) -> bool {
+        let FromCommands { role, term, commit } = self.from_commands;
+        term || commit || (role && self.judged.term)
+    }
 }
 
 /// The place of a node's role among roles of these sizes.

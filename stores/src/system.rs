@@ -317,6 +317,12 @@ pub trait System: Send + Sync {
     /// `timeout`.
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>>;
 
+    /// Like [`System::observe`], but every part of the view was asked for after this call began, and the role after the term. It
+    /// may take longer than `timeout`, because it waits for commands whose last answer `observe` would reuse.
+    fn observe_fresh<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
+        self.observe(node, timeout)
+    }
+
     /// Why [`System::observe`] gets no answer from a node that runs, and listens at these addresses.
     fn why_unready<'a>(
         &'a self,

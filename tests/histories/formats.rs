@@ -86,9 +86,9 @@ fn what_could_not_have_shown_anything_is_no_success() {
     judge("h.edn", &(write + &calls(&[("0", "read", "nil", "nil")])), &["--nil-reads", "any"]).exits(HOLDS);
 }
 
-/// Maelstrom's counters and sets: a read before the last one may show anything.
+/// Maelstrom's counters and sets.
 #[test]
-fn where_last_reads_are_marked_only_they_are_judged() {
+fn where_last_reads_are_marked_the_others_may_lag() {
     let last = |process: &str, value: &str| {
         calls(&[(process, "read", "nil", value)]).replace("}\n", ", :final? true}\n")
     };
@@ -97,7 +97,8 @@ fn where_last_reads_are_marked_only_they_are_judged() {
     let both = format!("{text}{}{}", last("1", "13"), last("2", "3"));
     judge("h.edn", &both, &[])
         .exits(HOLDS)
-        .prints("and 1 read before them was not; --model counter judges all reads");
+        .prints("may lag (1 read); --model counter allows no read to lag")
+        .prints("not checked: whether the replicas converge");
     judge("h.edn", &both, &["--model", "counter"]).exits(VIOLATED);
     judge("h.edn", &(text.clone() + &last("1", "10")), &[]).exits(VIOLATED).prints("read x -> 10");
     judge("h.edn", &(text.clone() + &last("1", "0")), &["--initial", "-3"]).exits(HOLDS);
@@ -108,6 +109,33 @@ fn where_last_reads_are_marked_only_they_are_judged() {
     let broadcast = set.replace(":add", ":broadcast").replace("#{}", "[]");
     judge("h.edn", &broadcast.replace("#{3}", "[3]"), &[]).exits(HOLDS);
     judge("h.edn", &broadcast.replace("#{3}", "[]"), &[]).exits(VIOLATED);
+}
+
+#[test]
+fn a_final_read_does_not_cancel_what_earlier_reads_saw() {
+    let last = |value| calls(&[("7", "read", "nil", value)]).replace("}\n", ", :final? true}\n");
+    let read = |value| calls(&[("1", "read", "nil", value)]);
+    let add = |value, end| calls(&[("2", "add", value, value)]).replace(":type :ok", end);
+    let (done, failed) = (add("4", ":type :ok"), add("6", ":type :fail"));
+    let unknown = add("6", ":type :info").replace(":process 2", ":process 3");
+    for (parts, exit, words) in [
+        ([&done, &unknown, &read("#{6}"), &last("#{4 6}")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("#{4}"), &last("#{4}")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("#{6}"), &last("#{4}")], VIOLATED, "lost element"),
+        ([&done, &unknown, &read("#{5}"), &last("#{4}")], VIOLATED, "no client added it"),
+        ([&done, &failed, &read("#{6}"), &last("#{4}")], VIOLATED, "its add failed"),
+        ([&done, &read("#{6}"), &unknown, &last("#{4 6}")], VIOLATED, "before its add began"),
+        ([&done, &unknown, &read("6"), &last("10")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("10"), &last("4")], VIOLATED, "lost update"),
+        ([&unknown, &read("6"), &done, &last("4")], VIOLATED, "at least 10"),
+        ([&done, &failed, &read("10"), &last("4")], VIOLATED, "only 0 to 4"),
+        ([&done, &read("10"), &unknown, &last("10")], VIOLATED, "only 0 to 4"),
+    ] {
+        judge("h.edn", &parts.map(String::as_str).concat(), &[]).exits(exit).prints(words);
+    }
+    let of_key = |text: &str, key: &str| text.replace(":f ", &format!(":key \"{key}\" :f "));
+    let two_keys = of_key(&done, "a") + &of_key(&done, "b") + &of_key(&last("#{4}"), "a");
+    judge("h.edn", &two_keys, &[]).exits(HOLDS).prints("not checked: whether updates of key b were lost");
 }
 
 #[test]

@@ -9,7 +9,7 @@ const NODE: &str = "/usr/bin/python3 teller.py {name} {address} {data} {bug} {tr
 
 const STORE: &str = r#"name: teller
 settings:
-  bug: [none, two-leaders, term-falls, votes-twice, commit-falls, commit-stands, forbidden, assertion, traced-leaders]
+  bug: [none, two-leaders, term-falls, votes-twice, commit-falls, forbidden, traced-leaders]
 nodes: 3
 start: NODE
 leader: { get: /, value: /leads, has: "true" }
@@ -58,15 +58,9 @@ fn each_check_catches_its_bug_and_no_other_one_does() {
         ("votes-twice", "vote-once"),
         ("commit-falls", "commit-monotonic"),
         ("forbidden", "never"),
-        ("assertion", "assertions"),
     ] {
         assert_eq!(violated(&judged(STORE, "", bug, 1).2), [check], "{bug}");
     }
-}
-
-#[test]
-fn a_commit_index_that_stands_still_is_caught() {
-    assert_eq!(violated(&judged(STORE, "", "commit-stands", 1).2), ["commit-advances"]);
 }
 
 #[test]

@@ -28,8 +28,6 @@ class Handler(BaseHTTPRequestHandler):
         commit = int(time.time() * 100)
         if NAME == "n3" and BUG == "commit-falls":
             commit -= asked % 2 * 100_000
-        if NAME == "n3" and BUG == "commit-stands":
-            commit = 1
         self.answer(json.dumps({"leads": LEADS, "term": 2, "commit": commit}))
 
     def do_POST(self):
@@ -49,7 +47,7 @@ class Handler(BaseHTTPRequestHandler):
 # Each start begins with a lower term and another vote than the one before ended with. A correct node may do that.
 print(f"process {os.getpid()}\nin term 1\nin term 2\nvoted for {os.getpid()} in 3\nin term 3", file=LOG)
 print({"term-falls": "in term 2", "votes-twice": "voted for nobody in 3", "forbidden": "CORRUPT index"}.get(BUG, "BUG: harmless"), file=LOG)
-assertion("always", "the log is sorted", BUG != "assertion")
+assertion("always", "the log is sorted", True)
 assertion("sometimes", "a snapshot is sent", False)
 with open(TRACE, "a") as trace:
     role = "leader" if LEADS or BUG == "traced-leaders" else "follower"

@@ -1,20 +1,29 @@
-//! `converges`: each final read of a set or a counter shows every acknowledged update.
+//! `converges`: in the end, all replicas hold the same state, and it has every update that was acknowledged or seen.
 //!
-//! This is the promise of an eventually consistent store, so earlier reads may show anything. Each final read is judged alone: two
-//! nodes may differ in an update of unknown outcome. Unlike in `lost-commits`, one node that lags is a violation.
+//! This is the promise of an eventually consistent store, so earlier reads may lag. Unlike in `lost-commits`, one replica that lags
+//! at the end is a violation. The updates of a key decide whether it is a set or a list, a counter, or a register.
 //! Reference: the workloads `g-set` and `pn-counter` of Maelstrom.
 
-use rustc_hash::FxHashSet;
+mod agreement;
+mod counter;
+mod elements;
+mod register;
 
-use super::by_key::{answer, is_final, items, judge_keys, precedes, undecided, violated};
+use rustc_hash::FxHashSet;
+use vocabulary::WRITE_ONCE_PREFIX;
+
+use super::by_key::{Examined, answer, is_final, judge_keys, undecided};
 use super::{PackedRun, PropertyInput, PropertyKind};
-use crate::history::{Op, Operation, Value, visible};
+use crate::history::{Op, Operation, Recording, Value, visible};
+use crate::model::change;
 use crate::params::Params;
+use crate::trace::PackedTrace;
 use crate::verdict::{Budget, Verdict};
+pub(super) use counter::Increments;
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "converges",
-    summary: "Each final read of a set or a counter shows every acknowledged update.",
+    summary: "In the end, all replicas agree, and have every update that was acknowledged or seen.",
     example: "checks: [converges]",
     settings: &[],
     needs: PropertyInput::HistoryAndFinalReads,
@@ -23,79 +32,151 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+    // Without a time limit, no difference lasts too long.
+    converges_within(run, u64::MAX, budget)
+}
+
+/// The property `converges` for a store whose replicas may take `within_ns` to agree.
+///
+/// An update of unknown outcome may take effect between two final reads. So a difference between replicas is a violation only if
+/// the final reads show that it lasted that long. Any other difference at the end is inconclusive.
+pub fn converges_within(run: &PackedRun<'_>, within_ns: u64, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "final reads", &|operations| {
-        let is_update = |call: &&Operation<'_>| matches!(call.op.name(), "add" | "increment");
-        let updates: Vec<&Operation<'_>> = operations.iter().filter(is_update).collect();
-        let Some(first) = updates.first() else { return Ok(0) };
-        let judge_read = if matches!(first.op, Op::Add { .. }) { of_set } else { of_counter };
-        let reads = || operations.iter().filter(|call| call.op.is_read() && is_final(run, call));
-        let (mut examined, mut answered) = (0, FxHashSet::default());
-        for (read, seen) in reads().filter_map(|read| Some((read, answer(read)?))) {
-            judge_read(&updates, read, seen)?;
-            answered.insert(read.node);
-            examined += 1;
-        }
-        let key = first.op.key();
-        match reads().find(|read| !answered.contains(&read.node)).and_then(|read| read.node) {
-            _ if updates.iter().all(|update| update.failed()) => Ok(examined),
-            Some(node) => Err(undecided(format!("{node} did not answer the final read of {key}"))),
-            None if examined == 0 => Err(undecided(format!("key {key} was never read at the end"))),
-            None => Ok(examined),
-        }
+        let Some(calls) = KeyCalls::of(operations, &|read| is_final(run, read)) else { return Ok(0) };
+        calls.final_reads_hold()?;
+        calls.earlier_reads_hold()?;
+        agreement::judge(&calls, within_ns)?;
+        every_replica_answered(run, operations, &calls)
     })
 }
 
-/// A final read in words, with its node.
-fn named(read: &Operation<'_>) -> String {
-    read.node.map_or_else(|| "a final read".to_owned(), |node| format!("a final read at {}", visible(node)))
+/// Judges the reads of sets and counters that are not final: they may lag, but what they show must be real, and must last.
+/// `finals` holds the positions of the final reads among the operations.
+pub(crate) fn judge_earlier_reads(history: &Recording, finals: &[usize], budget: &Budget<'_>) -> Verdict {
+    let starts: FxHashSet<usize> = finals.iter().map(|at| history.operation(*at).invoked.index).collect();
+    let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
+    judge_keys(&run, budget, "operations", &|operations| {
+        if let Some(calls) = KeyCalls::of(operations, &|read| starts.contains(&read.invoked.index)) {
+            calls.earlier_reads_hold()?;
+        }
+        Ok(operations.len() as u64)
+    })
 }
 
-fn of_set(updates: &[&Operation<'_>], read: &Operation<'_>, seen: &Value) -> Result<(), Verdict> {
-    let members =
-        items(seen).ok_or_else(|| undecided(format!("a final read saw {seen}, which is no set")))?;
-    let mut unexplained: FxHashSet<&Value> = members.iter().collect();
-    let shown = unexplained.clone();
-    for add in updates.iter().filter(|add| !add.failed()) {
-        let Op::Add { key, value } = add.op else { continue };
-        unexplained.remove(value);
-        if precedes(add, read) && !shown.contains(value) {
-            let summary =
-                format!("{value} was added to {key} and acknowledged, but {} does not show it", named(read));
-            return Err(violated(summary, &[add, read]));
+/// The data type of a key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum DataType {
+    Set,
+    List,
+    Counter,
+    Register,
+}
+
+impl DataType {
+    /// The type that this call changes, or that only it can read.
+    fn of(op: &Op) -> Option<Self> {
+        match op {
+            Op::Add { .. } | Op::Members { .. } => Some(Self::Set),
+            Op::Append { .. } => Some(Self::List),
+            Op::Write { .. } | Op::Cas { .. } | Op::Delete { .. } => Some(Self::Register),
+            _ => change(op).map(|_| Self::Counter),
         }
     }
-    match unexplained.into_iter().min() {
-        Some(value) => Err(violated(
-            format!("{} shows {value}, but no client added it, or its add failed", named(read)),
-            &[read],
-        )),
-        None => Ok(()),
+}
+
+/// A read that was answered.
+#[derive(Clone, Copy)]
+struct Read<'c, 'h> {
+    call: &'c Operation<'h>,
+    seen: &'h Value,
+}
+
+impl Read<'_, '_> {
+    /// The read in words, with its node. `kind` is "a read" or "a final read".
+    fn named(&self, kind: &str) -> String {
+        match self.call.node {
+            Some(node) => format!("{kind} at {}", visible(node)),
+            None => kind.to_owned(),
+        }
+    }
+
+    /// Whether it was answered before this call began.
+    fn ends_before(&self, call: &Operation<'_>) -> bool {
+        super::by_key::precedes(self.call, call)
     }
 }
 
-fn of_counter(updates: &[&Operation<'_>], read: &Operation<'_>, seen: &Value) -> Result<(), Verdict> {
-    let seen = match seen {
-        Value::Int(sum) => i128::from(*sum),
-        Value::Nil => 0,
-        other => return Err(undecided(format!("a final read saw {other}, which is no number"))),
-    };
-    let (mut certain, mut less, mut more) = (0, 0, 0);
-    for update in updates.iter().filter(|update| !update.failed()) {
-        let Op::Other { argument: Value::Int(by), .. } = update.op else { continue };
-        let sum = match by {
-            _ if precedes(update, read) => &mut certain,
-            ..0 => &mut less,
-            0.. => &mut more,
-        };
-        *sum += i128::from(*by);
+/// The calls of one key, each kind in the order of the invocations.
+struct KeyCalls<'c, 'h> {
+    data_type: DataType,
+    /// The failed ones too.
+    updates: Vec<&'c Operation<'h>>,
+    earlier: Vec<Read<'c, 'h>>,
+    finals: Vec<Read<'c, 'h>>,
+}
+
+impl<'c, 'h> KeyCalls<'c, 'h> {
+    /// `None` for a key of another type, or of several.
+    fn of(operations: &'c [Operation<'h>], is_final: &dyn Fn(&Operation<'_>) -> bool) -> Option<Self> {
+        let mut types = operations.iter().filter_map(|call| DataType::of(call.op));
+        // A key that is only read is like a register that nobody wrote.
+        let data_type = types.next().unwrap_or(DataType::Register);
+        if types.any(|other| other != data_type) {
+            return None;
+        }
+        let mut calls = Self { data_type, updates: Vec::new(), earlier: Vec::new(), finals: Vec::new() };
+        for call in operations {
+            if !call.op.is_read() {
+                DataType::of(call.op)?;
+                calls.updates.push(call);
+            } else if let Some(seen) = answer(call) {
+                let reads = if is_final(call) { &mut calls.finals } else { &mut calls.earlier };
+                reads.push(Read { call, seen });
+            }
+        }
+        Some(calls)
     }
-    let (least, most) = (certain + less, certain + more);
-    if (least..=most).contains(&seen) {
-        return Ok(());
+
+    /// The earlier reads show nothing that cannot be there, and the final reads have what they show.
+    fn earlier_reads_hold(&self) -> Result<(), Verdict> {
+        match self.data_type {
+            DataType::Set | DataType::List => elements::judge_earlier_reads(self),
+            DataType::Counter => counter::judge_earlier_reads(self),
+            DataType::Register => register::judge_earlier_reads(self),
+        }
     }
-    let mut summary = format!("the acknowledged updates add up to {certain}, but {} saw {seen}", named(read));
-    if least < most {
-        summary += &format!(". With the updates of unknown outcome, {least} to {most} is possible");
+
+    /// Each final read, by itself, fits the updates.
+    fn final_reads_hold(&self) -> Result<(), Verdict> {
+        match self.data_type {
+            DataType::Set | DataType::List => elements::judge_final_reads(self),
+            DataType::Counter => counter::judge_final_reads(self),
+            DataType::Register => register::judge_final_reads(self),
+        }
     }
-    Err(violated(summary, &[read]))
+}
+
+/// Returns the number of final reads.
+fn every_replica_answered(
+    run: &PackedRun<'_>,
+    operations: &[Operation<'_>],
+    calls: &KeyCalls<'_, '_>,
+) -> Examined {
+    if calls.updates.is_empty() {
+        return Ok(0);
+    }
+    let (key, examined) = (operations[0].op.key(), calls.finals.len() as u64);
+    if calls.updates.iter().all(|update| update.failed()) {
+        return Ok(examined);
+    }
+    let answered: FxHashSet<Option<&str>> = calls.finals.iter().map(|read| read.call.node).collect();
+    let mut asked = operations.iter().filter(|call| call.op.is_read() && is_final(run, call));
+    if let Some(node) = asked.find(|read| !answered.contains(&read.node)).and_then(|read| read.node) {
+        return Err(undecided(format!("{node} did not answer the final read of {key}")));
+    }
+    // Only a sample of the keys that are written once is read at the end.
+    if examined == 0 && !key.0.starts_with(WRITE_ONCE_PREFIX) {
+        return Err(undecided(format!("key {key} was never read at the end")));
+    }
+    Ok(examined)
 }

@@ -69,6 +69,12 @@ fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Re
                         &[enqueue, dequeue],
                     ));
                 }
+                (Some(enqueue), _) if precedes(dequeue, enqueue) => {
+                    return Err(violated(
+                        format!("{key} delivered {element} before its enqueue began"),
+                        &[dequeue, enqueue],
+                    ));
+                }
                 (_, Some(first)) if once => {
                     return Err(violated(format!("{key} delivered {element} twice"), &[first, dequeue]));
                 }

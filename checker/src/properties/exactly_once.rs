@@ -45,7 +45,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let operation = sessions.operation(read);
         let found = match value {
             // A key that was overwritten as a whole may hold any value.
-            _ if sessions.replaces(operation.op.key()) => None,
+            _ if sessions.replaces(operation.op.key()) => continue,
             Value::List(items) => repeated(&sessions, &appends, read, items),
             Value::Int(sum) => {
                 changes.get(operation.op.key()).and_then(|changes| exceeded(&sessions, changes, read, *sum))

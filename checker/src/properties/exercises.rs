@@ -66,7 +66,10 @@ impl RecordedExercise {
         params.0.extend(settings.map(|(name, word)| (name.to_owned(), Param::Text(word.to_owned()))));
         let check = |history: &Recording| {
             let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
-            (self.property().judge_packed)(&run, &params, budget)
+            match self {
+                Self::Kafka => log_order::judge_logs(&run, &params, kafka::send_start(recording), budget),
+                _ => (self.property().judge_packed)(&run, &params, budget),
+            }
         };
         let verdict = match self {
             Self::Log | Self::UniqueIds => Ok(check(recording)),

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use super::by_key::{answer, is_set, undecided, violated};
+use super::by_key::{answer, is_set, precedes, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
@@ -43,7 +43,24 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
+/// What a history tells about the start of each send.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum SendStart {
+    Recorded,
+    /// The send may have begun before its recorded call, as a step of a longer operation.
+    MayBeEarlier,
+}
+
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+    judge_logs(run, params, SendStart::Recorded, budget)
+}
+
+pub(super) fn judge_logs(
+    run: &PackedRun<'_>,
+    params: &Params,
+    starts: SendStart,
+    budget: &Budget<'_>,
+) -> Verdict {
     let logs = match calls::by_log(run.history) {
         Ok(logs) => logs,
         Err(verdict) => return verdict,
@@ -53,7 +70,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         if (budget.expired)() {
             return Verdict::Inconclusive(Cause::Time { reached: format!("key {}", visible(name)) });
         }
-        match of_log(run, params, name, calls) {
+        match of_log(run, params, starts, name, calls) {
             Ok(count) => examined += count,
             Err(verdict @ Verdict::Violated(_)) => return verdict,
             Err(verdict) => open = open.or(Some(verdict)),
@@ -66,8 +83,14 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// Returns the number of messages.
-fn of_log(run: &PackedRun<'_>, params: &Params, name: &str, calls: &LogCalls<'_>) -> Result<u64, Verdict> {
-    let log = Log::of(name, calls)?;
+fn of_log(
+    run: &PackedRun<'_>,
+    params: &Params,
+    starts: SendStart,
+    name: &str,
+    calls: &LogCalls<'_>,
+) -> Result<u64, Verdict> {
+    let log = Log::of(name, calls, starts)?;
     for poll in &calls.polls {
         log.skips_nothing(poll)?;
         // A stored plan without this setting allowed an early start.
@@ -107,7 +130,7 @@ struct Shown<'h> {
 }
 
 impl<'h> Log<'h> {
-    fn of(name: &'h str, calls: &LogCalls<'h>) -> Result<Self, Verdict> {
+    fn of(name: &'h str, calls: &LogCalls<'h>, starts: SendStart) -> Result<Self, Verdict> {
         let key = visible(name);
         let sends: FxHashMap<&Value, &Operation<'_>> =
             calls.sends.iter().map(|(message, send)| (*message, send)).collect();
@@ -125,6 +148,9 @@ impl<'h> Log<'h> {
             };
             if send.failed() {
                 return Err(violated(format!("{key} holds {message}, whose send had failed"), &[send, call]));
+            }
+            if starts == SendStart::Recorded && precedes(call, send) {
+                return Err(violated(format!("{key} holds {message} before its send began"), &[call, send]));
             }
             let first = messages.entry(offset).or_insert(Shown { message, call: *call });
             if first.message != message {

@@ -47,6 +47,8 @@ mod watch_order;
 #[cfg(test)]
 mod tests;
 
+pub use converges::converges_within;
+pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
 
 use crate::history::{History, Recording};

@@ -1,5 +1,6 @@
 //! Each property on small traces and histories that break it, and on close ones that do not.
 
+mod convergence;
 mod locks;
 mod logs;
 mod losses;

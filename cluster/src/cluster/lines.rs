@@ -228,6 +228,14 @@ impl Cluster {
         self.node(node).iter().for_each(|host| host.tail().patterns = Some(files.to_vec()));
     }
 
+    /// Those patterns of [`Self::follow_logs`] that match a file of this host now.
+    pub fn matched_log_patterns(&self, node: NodeId) -> Vec<String> {
+        let Ok(host) = self.node(node) else { return Vec::new() };
+        let mut patterns = host.tail().patterns.clone().unwrap_or_default();
+        patterns.retain(|pattern| !host.data_directory().list(std::slice::from_ref(pattern)).is_empty());
+        patterns
+    }
+
     /// Writes a timed log for each host, by a clock that starts at `origin`. Call it before the first start, and call
     /// [`Self::follow_logs`] before that too, or never.
     pub fn time_logs(&self, origin: Instant, speed: u32) -> io::Result<()> {

@@ -175,7 +175,7 @@ fn read(
 
 impl DataDirectory<'_> {
     /// The regular files that match one of the patterns.
-    fn list(self, patterns: &[String]) -> BTreeMap<u64, PathBuf> {
+    pub(super) fn list(self, patterns: &[String]) -> BTreeMap<u64, PathBuf> {
         let mut files = BTreeMap::new();
         for pattern in patterns {
             match self {

@@ -10,6 +10,7 @@ use checker::history::{Key, Op, Outcome, ProcessId, Value};
 use records::{FINAL_WRITES, Nanos, is_between_final_reads};
 use workloads::{Context, Step, Workload};
 
+use super::replicas::ReplicaAnswers;
 use super::{DirectorCommand, FinalReadMode};
 
 /// A final read that failed is tried again after this long.
@@ -43,6 +44,8 @@ struct FinalReads {
     leftover: usize,
     /// The writes between them so far.
     written: i64,
+    /// What the clients of `own` were answered.
+    answers: ReplicaAnswers,
 }
 
 impl FinalReads {
@@ -124,6 +127,9 @@ impl Clients {
             if !reads.reading.remove(&client) {
                 reads.leftover -= 1;
             } else if let Outcome::Ok(reply) = outcome {
+                if reads.own.contains_key(&client) {
+                    reads.answers.note(client, op, reply);
+                }
                 let following = self.workload.next_final_read(op, reply);
                 // An empty poll is asked again, because a log may deliver its messages a little later.
                 if op.name() == "poll" && following.as_ref() == Some(op) {
@@ -165,8 +171,24 @@ impl Clients {
             reading: BTreeSet::new(),
             leftover: self.processes.len() - self.idle.len(),
             written: 0,
+            answers: ReplicaAnswers::default(),
         });
         self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((now, client))).collect();
+    }
+
+    /// Schedules another final read at each node, at the time `at`, of the keys in which the nodes differ. Returns whether there
+    /// is any such key.
+    pub(super) fn read_differences_again(&mut self, at: Nanos) -> bool {
+        let Some(reads) = &mut self.final_reads else { return false };
+        let again = reads.answers.end_round();
+        if again.is_empty() {
+            return false;
+        }
+        for queue in reads.own.values_mut() {
+            queue.extend(again.iter().cloned());
+        }
+        self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((at, client))).collect();
+        true
     }
 
     /// Adds idle clients until there are `count`. All go on under new processes, because the step between two of them changes.

@@ -8,6 +8,7 @@ mod clients;
 mod cues;
 mod phases;
 pub mod player;
+mod replicas;
 mod settings;
 
 use checker::history::{Op, Outcome, ProcessId};
@@ -74,7 +75,8 @@ pub enum FinalReadMode {
     Plain,
     /// As `Plain`, but a read without an answer is followed by a write to a register.
     WithWrites,
-    /// For an eventually consistent store of so many nodes: it gets all of `settle_limit`, and then every node must answer.
+    /// For an eventually consistent store with this many nodes: it gets all of `settle_limit`, and then every node must answer.
+    /// Keys in which the nodes differ are read again after another `settle_limit`.
     AtEachNode(usize),
 }
 
@@ -287,6 +289,7 @@ impl Director {
                     && self.clients.called_at(client) < self.phases.since();
                 if acknowledged && !is_old {
                     self.phases.acknowledged(!workloads::is_write(&op));
+                    self.restart_convergence(now);
                 }
             }
             DirectorEvent::Moment { moment, actor, at } => {
@@ -311,7 +314,10 @@ impl Director {
             },
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
-            DirectorEvent::Released => self.is_held = false,
+            DirectorEvent::Released => {
+                self.is_held = false;
+                self.restart_convergence(now);
+            }
             DirectorEvent::Converged if self.phases.phase() == Phase::Settling && !self.is_held => {
                 self.enter(now, Phase::FinalReads, actions);
             }
@@ -336,6 +342,26 @@ impl Director {
             .chain(step)
             .chain(cue.map(|at| at.saturating_add(self.phases.since())))
             .min()
+    }
+
+    /// Replicas get their full time to agree after the last answer to a client.
+    fn restart_convergence(&mut self, now: Nanos) {
+        if self.phases.phase() == Phase::Settling
+            && matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_))
+        {
+            self.phases.restart(now);
+        }
+    }
+
+    /// Ends the run, unless the replicas differ and get more time.
+    fn after_final_reads(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        let again_at = now.saturating_add(self.settings.settle_limit);
+        if self.clients.final_reads_done() && self.clients.read_differences_again(again_at) {
+            self.phases.restart(again_at);
+        } else {
+            self.enter(now, Phase::Stopping, actions);
+            actions.push(DirectorCommand::Stop(RunEnd::Complete));
+        }
     }
 
     fn after_healing(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
@@ -483,8 +509,7 @@ impl Director {
                 if self.clients.final_reads_done()
                     || self.phases.lasted(now) >= self.settings.final_reads_limit =>
             {
-                self.enter(now, Phase::Stopping, actions);
-                actions.push(DirectorCommand::Stop(RunEnd::Complete));
+                self.after_final_reads(now, actions);
             }
             _ => {}
         }

@@ -67,6 +67,11 @@ impl Phases {
         self.acknowledged_writes = 0;
     }
 
+    /// Counts the time of the current phase from `at`, which may lie ahead.
+    pub(super) fn restart(&mut self, at: Nanos) {
+        self.since = at;
+    }
+
     /// How long the current phase has lasted.
     pub(super) fn lasted(&self, now: Nanos) -> Nanos {
         now.saturating_sub(self.since)

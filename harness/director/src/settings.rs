@@ -49,11 +49,11 @@ impl DirectorSettings {
             faults: faults.map(time_of).collect(),
             quiesce: patience(suite.quiesce_ns),
             recovery_calls: if alone { 1 } else { calls },
-            settle_limit: patience(match store.converges_ns {
+            settle_limit: match suite.convergence_ns() {
                 Some(ns) => ns,
-                None if suite.script.is_some() || plan.has_steps() => STEPS_SETTLE_LIMIT_NS,
-                None => SETTLE_LIMIT_NS,
-            }),
+                None if suite.script.is_some() || plan.has_steps() => patience(STEPS_SETTLE_LIMIT_NS),
+                None => patience(SETTLE_LIMIT_NS),
+            },
             final_reads: final_reads(suite, &store),
             final_reads_limit: patience(match store.may_be_slow {
                 // Some stores need long until a node that was killed serves again.
@@ -99,8 +99,8 @@ fn final_reads(suite: &Suite, store: &StoreFacts) -> FinalReadMode {
     // The checks of other workloads know no registers.
     let kind = workloads::find(&suite.workload.kind);
     let is_key_value = kind.is_none_or(|kind| kind.checks.contains(&"lost-commits"));
-    match store.converges_ns {
-        Some(_) => FinalReadMode::AtEachNode(suite.system.nodes.into()),
+    match suite.convergence_ns() {
+        Some(_) => FinalReadMode::AtEachNode(store.serving(suite.system.nodes).len()),
         None if store.has_registers && is_key_value => FinalReadMode::WithWrites,
         None => FinalReadMode::Plain,
     }

@@ -306,3 +306,27 @@ fn an_interruption_before_the_faults_has_nothing_to_heal() {
     assert!(faults(&log).is_empty());
     assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Interrupted)));
 }
+
+/// The times in ms, from the first one, at which key `a` is read at the end, if the n-th of those reads sees `value(n)`.
+fn final_reads_of_two_replicas(value: impl Fn(i64) -> i64) -> Vec<Nanos> {
+    let settings = DirectorSettings { final_reads: FinalReadMode::AtEachNode(2), ..settings() };
+    let (of_a, count) = (Op::Read { key: Key::new("a") }, std::cell::Cell::new(0));
+    let log = drive(settings, None, |_, op| {
+        if *op != of_a {
+            return ok(op);
+        }
+        Outcome::Ok(Reply::Value(Value::Int(value(count.replace(count.get() + 1)))))
+    });
+    let calls = calls(&log);
+    assert_eq!(calls.iter().filter(|call| call.3.key().0.as_ref() == "b").count(), 2, "they agree in b");
+    let times: Vec<Nanos> = calls.iter().filter(|call| call.3 == of_a).map(|call| call.0 / MS).collect();
+    times.iter().map(|time| time - times[0]).collect()
+}
+
+#[test]
+fn replicas_that_differ_are_read_again_after_their_time_to_agree() {
+    assert_eq!(final_reads_of_two_replicas(|_| 7), [0, 0]);
+    assert_eq!(final_reads_of_two_replicas(|read| read.min(1)), [0, 0, 102, 102], "they come to agree");
+    assert_eq!(final_reads_of_two_replicas(|read| read % 2), [0, 0, 102, 102], "the difference lasts");
+    assert_eq!(final_reads_of_two_replicas(|read| read).len(), 8, "they never stop changing");
+}

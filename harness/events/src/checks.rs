@@ -103,6 +103,11 @@ impl<'f> Groups<'f> {
     }
 }
 
+/// Whether the role in a status is as recent as its term.
+fn has_current_role(node: NodeId, status: &Status, facts: &StoreFacts) -> bool {
+    status.is_fresh || facts.role_of(node).is_none_or(|role| !role.from_commands.role)
+}
+
 fn one_leader(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
     let (mut leaders, mut last_views) = (BTreeMap::new(), BTreeMap::new());
     for report in reports() {
@@ -111,7 +116,7 @@ fn one_leader(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
                 event.term.filter(|_| event.ev == LogEvent::Leader).map(|term| (series(event), term))
             }
             // An answer may have the role of one moment and the term of the next. Two in a row enclose a moment with both.
-            (Reported::Status(status), _) => {
+            (Reported::Status(status), _) if has_current_role(report.node, status, groups.facts) => {
                 let now = (report.life, status.role, status.term);
                 let is_confirmed = last_views.insert(report.node, now) == Some(now) && report.life.is_some();
                 own_term(&report, groups.facts)
@@ -196,7 +201,11 @@ fn own_term(report: &Report, facts: &StoreFacts) -> Measure {
             .term
             .filter(|_| event.ev.has_own_term())
             .map(|term| ((series(event), line.file, None), term)),
-        (Reported::Status(status), _) if facts.role_of(report.node)?.judged.term => {
+        (Reported::Status(status), _) => {
+            let role = facts.role_of(report.node)?;
+            if !role.judged.term || (role.from_commands.term && !status.is_fresh) {
+                return None;
+            }
             status.term.map(|term| ((None, 0, status.shard.clone()), term))
         }
         _ => None,
@@ -205,10 +214,11 @@ fn own_term(report: &Report, facts: &StoreFacts) -> Measure {
 
 fn commit(report: &Report, facts: &StoreFacts) -> Measure {
     let Reported::Status(status) = &report.what else { return None };
-    status
-        .commit
-        .filter(|_| facts.role_of(report.node).is_some_and(|role| role.judged.commit))
-        .map(|commit| ((None, 0, status.shard.clone()), commit))
+    let role = facts.role_of(report.node)?;
+    if !role.judged.commit || (role.from_commands.commit && !status.is_fresh) {
+        return None;
+    }
+    status.commit.map(|commit| ((None, 0, status.shard.clone()), commit))
 }
 
 fn never_falls(what: &str, reports: Reports<'_>, measure: impl Fn(&Report) -> Measure) -> Examined {

@@ -5,7 +5,8 @@
 use checker::trace::{ConfigState, SnapshotState};
 use serde::{Deserialize, Serialize};
 use stores::logs::{Finding, LogEvent, LoggedEvent};
-use stores::system::{NodeId, Role};
+use stores::system::{NodeId, Role, View};
+use stores::view::ViewField;
 
 use crate::{EventKind, Happening, Nanos, NodeEvent, Source};
 
@@ -55,7 +56,53 @@ pub struct Status {
     pub commit: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shard: Option<String>,
+    /// Whether the harness waited for the commands that supply it. Otherwise their answers may be older than `life`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_fresh: bool,
 }
+
+/// The file of a run that lists the sources which delivered anything, one [`UsedSource`] on each line. Older runs have none.
+pub const USED_SOURCES: &str = "sources.jsonl";
+
+/// A source of reports that has delivered something at a node.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct UsedSource {
+    pub node: NodeId,
+    pub source: ReportSource,
+}
+
+/// A part of the logs or of the status.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ReportSource {
+    /// The standard output or error.
+    Output,
+    /// This pattern of `files` under `logs`.
+    LogFile(String),
+    /// A number of a view, by its key under `status`.
+    Field(String),
+    /// The node has named its shard.
+    Group,
+    /// The node has said that it leads.
+    Leader,
+}
+
+/// A number that the `status` of a store file can name.
+pub struct StatusNumber {
+    pub field: ViewField,
+    /// Its key in the store file.
+    pub key: &'static str,
+    pub of_view: fn(&View) -> Option<u64>,
+}
+
+pub const STATUS_NUMBERS: [StatusNumber; 5] = [
+    StatusNumber { field: ViewField::Term, key: "term", of_view: |view| view.term },
+    StatusNumber { field: ViewField::CommitIndex, key: "commit", of_view: |view| view.commit_index },
+    StatusNumber { field: ViewField::LastApplied, key: "applied", of_view: |view| view.last_applied },
+    StatusNumber { field: ViewField::LastLogIndex, key: "last-index", of_view: |view| view.last_log_index },
+    StatusNumber { field: ViewField::SnapshotIndex, key: "snapshot", of_view: |view| view.snapshot_index },
+];
 
 impl Report {
     /// The event of a line, with the line.

@@ -14,7 +14,7 @@ use suite::{CheckUse, Suite};
 use super::evidence::RecordedRun;
 use super::judged::Check;
 use super::limits::JudgeLimits;
-use super::{expected, reported, undecided};
+use super::{CONVERGES, expected, reported, undecided};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
 pub(super) fn judge(
@@ -106,7 +106,13 @@ fn property(
                 final_reads_from: recorded.final_reads_from(),
                 trace,
             };
-            match (kind.judge_packed)(&run, &check.settings, &budget) {
+            let verdict = match suite.convergence_ns() {
+                Some(within_ns) if kind.name == CONVERGES => {
+                    properties::converges_within(&run, within_ns, &budget)
+                }
+                _ => (kind.judge_packed)(&run, &check.settings, &budget),
+            };
+            match verdict {
                 // Incomplete evidence can still prove a violation. It can never prove that there is none.
                 Verdict::Violated(found) => Verdict::Violated(found),
                 Verdict::Inconclusive(cause) => {

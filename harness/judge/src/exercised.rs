@@ -48,6 +48,9 @@ pub struct Exercised {
     /// The crash point or the moment that a kept suite aims at, if the run never reached it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unreached: Option<String>,
+    /// The remarks on what the suite or the store file asks for, and this run could not check.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unchecked: Vec<String>,
 }
 
 /// Faults of one kind that were skipped for one reason.
@@ -77,6 +80,7 @@ impl Exercised {
             assertions: recorded.assertions.reached.clone(),
             logged: Vec::new(),
             unreached: None,
+            unchecked: Vec::new(),
         }
     }
 
@@ -97,6 +101,7 @@ impl Exercised {
             .chain(skipped)
             .chain(events)
             .chain(self.silent.iter().map(|node| format!("{node} serves nothing")))
+            .chain((!self.unchecked.is_empty()).then(|| "not all was checked".to_owned()))
             .collect::<Vec<_>>()
             .join(", ")
     }
@@ -299,6 +304,8 @@ mod tests {
         let exercised = Exercised {
             assertions: BTreeMap::new(),
             logged: Vec::new(),
+            unreached: None,
+            unchecked: vec!["not checked: never".to_owned()],
             leader_changes: Some(1),
             restarts: Some(2),
             struck: [("kill".to_owned(), 2), ("pause".to_owned(), 1)].into(),
@@ -308,7 +315,7 @@ mod tests {
         };
         assert_eq!(
             exercised.brief(FaultCounts { installed: 3, ..FaultCounts::default() }),
-            "3 faults, 1 leader change, 2 restarts, 1 death by a crash, n3 serves nothing"
+            "3 faults, 1 leader change, 2 restarts, 1 death by a crash, n3 serves nothing, not all was checked"
         );
         assert_eq!(
             exercised.line(FaultCounts { installed: 3, skipped: 2, ..FaultCounts::default() }),

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
-use checker::verdict::Verdict;
+use checker::verdict::{Coverage, Verdict};
 use records::rundir::RunDir;
 use records::{CallCounts, StoryLine};
 use serde::{Deserialize, Serialize};
@@ -116,6 +116,16 @@ pub struct Check {
 impl Check {
     pub fn is_violated(&self) -> bool {
         matches!(self.verdict, Verdict::Violated(_))
+    }
+
+    /// Whether it is a claim of the suite. A claim may be that nothing happens.
+    pub fn is_claim(&self) -> bool {
+        ["live", "stalls", "degrades", "behaviour"].contains(&self.name.as_str())
+    }
+
+    /// Whether it holds only because there was nothing to examine.
+    pub fn had_nothing_to_judge(&self) -> bool {
+        matches!(self.verdict, Verdict::Holds(Coverage { examined: 0, .. })) && !self.is_claim()
     }
 
     /// Whether it is violated although the suite expects it to hold.

@@ -18,6 +18,7 @@ mod processes;
 mod recovery;
 mod refusals;
 mod reported;
+mod unchecked;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -45,6 +46,8 @@ pub const RECOVERS: &str = "recovers";
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
 /// The check that the command beside a run ends with exit code 0.
 pub const COMMAND: &str = "command";
+/// The check that compares the replicas at the end.
+const CONVERGES: &str = "converges";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {
@@ -131,19 +134,22 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let unavailable = unavailable.or(unscaled);
     recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
     let troubles = reported::troubles(suite, dir);
-    recorded.remarks.extend(
-        troubles
-            .iter()
-            .map(reported::Trouble::remark)
-            .chain(reported::unfit_patterns(suite, dir))
-            .chain(recorded.assertions.remark()),
-    );
+    recorded
+        .remarks
+        .extend(troubles.iter().map(reported::Trouble::remark).chain(recorded.assertions.remarks()));
+    let unchecked = unchecked::remarks(suite, dir, &recorded, &checks);
+    recorded.remarks.extend(unchecked.iter().cloned());
     let logged =
         troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
-    let exercised =
-        Exercised { logged, unreached: kept::unreached(&plan, &recorded), ..Exercised::of(&recorded) };
-    let vacuous =
-        exercised::vacuity(&plan, &recorded, &exercised).or_else(|| guests::vacuity(suite, &recorded));
+    let exercised = Exercised {
+        logged,
+        unchecked,
+        unreached: kept::unreached(&plan, &recorded),
+        ..Exercised::of(&recorded)
+    };
+    let vacuous = exercised::vacuity(&plan, &recorded, &exercised)
+        .or_else(|| guests::vacuity(suite, &recorded))
+        .or_else(|| unchecked::vacuity(suite, &recorded, &checks));
     let untested = recovery::untested_nodes(&plan, &recorded)
         .into_iter()
         .chain(exercised::untested_faults(&plan, &recorded));

@@ -4,6 +4,7 @@
 
 pub(super) mod assertions;
 pub(super) mod lanes;
+pub(super) mod unused;
 
 use std::collections::BTreeMap;
 
@@ -78,10 +79,13 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
 }
 
 fn commit_advances(catch_up: Option<&CatchUp>) -> Verdict {
+    const UNIT: &str = "nodes that could be asked after the healing";
     let Some(CatchUp { from, until, examined, standing }) = catch_up else {
-        return holds(0, "nodes that could be asked after the healing");
+        return holds(0, UNIT);
     };
-    let Some(first) = standing.first() else { return holds(*examined, "nodes") };
+    let Some(first) = standing.first() else {
+        return holds(*examined, if *examined == 0 { UNIT } else { "nodes" });
+    };
     let item = |one: &records::StandingNode| Evidence {
         start: *from,
         end: Some(*until),
@@ -143,14 +147,4 @@ pub(super) fn troubles(suite: &Suite, dir: &RunDir) -> Vec<Trouble> {
     kinds.sort_by_key(|trouble| (trouble.is_excused, trouble.first.start));
     kinds.truncate(SHOWN_MAX);
     kinds
-}
-
-/// A remark on a store whose patterns have found no event.
-pub(super) fn unfit_patterns(suite: &Suite, dir: &RunDir) -> Option<String> {
-    let has_patterns = dir.file(REPORTS).exists()
-        && suite.system.facts().roles.iter().any(|role| role.logs.events().next().is_some());
-    (has_patterns && reports(dir).all(|report| report.logged().is_none())).then(|| {
-        "no line of the logs fitted an event of `logs`. `raftcheck try` shows what the patterns find"
-            .to_owned()
-    })
 }

@@ -1,16 +1,20 @@
 //! Turns the logs and the views of a running cluster into reports.
 //!
-//! Invariant: a view has a life only if that was the same before the question and after the answer.
+//! Invariant: a view has a life only if that was the same before the question and after the answer. An ordinary view may hold an old
+//! answer of a command. So a node whose status needs commands gets questions of its own, one after the other, which wait for them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use cluster::cluster::{Cluster, Life, PrintedLine};
 use cluster::control::ClusterControl;
 use events::Nanos;
 use events::reported::{LogLine, Report, Reported, Status};
 use stores::logs::{Finding, LogReader, LogRules, without_colours};
-use stores::system::{NodeId, View};
+use stores::roles::RoleFacts;
+use stores::system::{NodeId, StoreFacts, View};
+use tokio::sync::oneshot::{self, error::TryRecvError};
 
 /// How many bytes of a line are kept.
 const TEXT_BYTES_MAX: usize = 400;
@@ -18,9 +22,21 @@ const TEXT_BYTES_MAX: usize = 400;
 const NEVER_BYTES_MAX: usize = 64 << 10;
 /// How many lines of trouble are kept of each node, so that a flood of notes never crowds out a line of `never`.
 const TROUBLE_MAX: u32 = 200;
+/// How long each request of a fresh view may take, unless it is a command.
+const FRESH_VIEW_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A view that has waited for its commands.
+struct FreshView {
+    view: View,
+    /// `None` unless the node had one life from the first question to the last answer.
+    life: Option<Life>,
+}
 
 pub struct Reporter {
     cluster: Arc<Cluster>,
+    facts: StoreFacts,
+    /// The fresh view that each node was last asked for.
+    awaited: BTreeMap<NodeId, oneshot::Receiver<FreshView>>,
     readers: BTreeMap<NodeId, Arc<LogReader>>,
     trouble: BTreeMap<(NodeId, bool), u32>,
     /// The last status of each node, and whether it was reported twice.
@@ -43,7 +59,14 @@ impl Reporter {
             readers.extend(of_roles.get(role).map(|reader| (host, Arc::clone(reader))));
             cluster.follow_logs(host, &rules.files);
         }
-        Ok(Self { cluster, readers, trouble: BTreeMap::new(), last: BTreeMap::new() })
+        Ok(Self {
+            cluster,
+            facts,
+            awaited: BTreeMap::new(),
+            readers,
+            trouble: BTreeMap::new(),
+            last: BTreeMap::new(),
+        })
     }
 
     /// What a line tells.
@@ -73,19 +96,48 @@ impl Reporter {
 
     /// What a view tells, unless that is known. `life` is that of the node when it was asked.
     pub fn of_view(&mut self, node: NodeId, view: &View, life: Option<Life>, now: Nanos) -> Option<Report> {
-        let status = Status {
-            role: view.role,
-            term: view.term,
-            commit: view.commit_index,
-            shard: self.cluster.system().shard(node),
-        };
+        if self.facts.role_of(node).is_some_and(RoleFacts::needs_fresh_views) {
+            let FreshView { view, life } = self.next_fresh_view(node)?;
+            let status = Status { is_fresh: true, ..self.status(node, &view)? };
+            return self.unless_known(Report { t: now, node, life, what: Reported::Status(status) });
+        }
         let life = life.filter(|life| Some(*life) == self.cluster.life(node));
-        let report = Report {
-            t: now,
-            node,
-            life,
-            what: Reported::Status(Some(status).filter(|status| *status != Status::default())?),
+        let status = self.status(node, view)?;
+        self.unless_known(Report { t: now, node, life, what: Reported::Status(status) })
+    }
+
+    /// The fresh view of a node, if it has come. The next one is asked for then.
+    fn next_fresh_view(&mut self, node: NodeId) -> Option<FreshView> {
+        let came = match self.awaited.get_mut(&node).map(oneshot::Receiver::try_recv) {
+            Some(Err(TryRecvError::Empty)) => return None,
+            Some(Ok(view)) => Some(view),
+            Some(Err(TryRecvError::Closed)) | None => None,
         };
+        let (sender, receiver) = oneshot::channel();
+        self.awaited.insert(node, receiver);
+        let cluster = Arc::clone(&self.cluster);
+        tokio::spawn(async move {
+            let Some(spec) = cluster.spec(node) else { return };
+            let before = cluster.life(node);
+            let Some(view) = cluster.system().observe_fresh(&spec, FRESH_VIEW_TIMEOUT).await else { return };
+            let life = if cluster.life(node) == before { before } else { None };
+            // Nobody listens once the run is over.
+            let _ = sender.send(FreshView { view, life });
+        });
+        came
+    }
+
+    /// `None` if the view tells nothing.
+    fn status(&self, node: NodeId, view: &View) -> Option<Status> {
+        let shard = self.cluster.system().shard(node);
+        let status =
+            Status { role: view.role, term: view.term, commit: view.commit_index, shard, is_fresh: false };
+        (status != Status::default()).then_some(status)
+    }
+
+    /// The report of a status, unless the last two said the same.
+    fn unless_known(&mut self, report: Report) -> Option<Report> {
+        let node = report.node;
         let same =
             self.last.get(&node).filter(|(last, _)| (last.life, &last.what) == (report.life, &report.what));
         let (is_known, is_confirmed) = same.map_or((false, false), |(_, is_confirmed)| (true, *is_confirmed));

@@ -3,21 +3,22 @@
 //! Invariant: only whole lines are read, each once. What cannot be read is left for later. A kind of event that the traces have comes
 //! from them alone. All that the logs and views report is in `events.jsonl` before anybody acts on it.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use cluster::cluster::{Cluster, Life, NodeExited};
+use cluster::cluster::{Cluster, Life, NodeExited, PrintedLine};
 use cluster::control::ClusterControl;
-use events::reported::{Report, Reported};
+use events::reported::{Report, ReportSource, Reported, STATUS_NUMBERS, USED_SOURCES, UsedSource};
 use events::{
     Details, EventKind, EventKinds, Followed, Follower, Group, Happening, Nanos, NodeEvent, Source,
     TraceLines, ViewChanges,
 };
 use records::rundir::RunDir;
 use stores::facts::ToldEvents;
-use stores::system::{NodeId, View};
+use stores::system::{NodeId, Role, View};
 
 use super::clock::RunClock;
 use super::error::{Result, failed};
@@ -34,6 +35,11 @@ pub(super) struct NodeWatch {
     reporter: Option<Reporter>,
     /// `None` for a store that reports nothing.
     reports: Option<LineFile>,
+    /// The file that lists `used_sources`. `None` like `reports`.
+    sources_file: Option<LineFile>,
+    used_sources: BTreeSet<UsedSource>,
+    /// The files of each node from which a line has come.
+    read_files: BTreeSet<(NodeId, u64)>,
     pub(super) log_lines: u64,
     /// The groups that lines have named, in the order of their numbers.
     groups: Vec<String>,
@@ -66,6 +72,8 @@ impl NodeWatch {
         };
         let reports =
             (!facts.roles.is_empty()).then(|| LineFile::create(&dir.file(records::REPORTS))).transpose()?;
+        let sources_file =
+            reports.is_some().then(|| LineFile::create(&dir.file(USED_SOURCES))).transpose()?;
         let reporter = (reports.is_some() || kinds.has(EventKind::Log))
             .then(|| Reporter::new(cluster.clone()))
             .transpose()
@@ -79,6 +87,9 @@ impl NodeWatch {
             traces,
             reporter,
             reports,
+            sources_file,
+            used_sources: BTreeSet::new(),
+            read_files: BTreeSet::new(),
             log_lines,
             groups,
             views,
@@ -105,6 +116,48 @@ impl NodeWatch {
         Ok(self.reports.as_mut().map_or(Ok(()), |file| file.json(report))?)
     }
 
+    /// Records the first time that a source delivers something at a node. The judge names the sources that never did.
+    fn note_source(&mut self, node: NodeId, source: ReportSource) -> Result {
+        let used = UsedSource { node, source };
+        if let Some(file) = &mut self.sources_file
+            && !self.used_sources.contains(&used)
+        {
+            file.json(&used)?;
+            self.used_sources.insert(used);
+        }
+        Ok(())
+    }
+
+    fn note_source_of_line(&mut self, line: &PrintedLine) -> Result {
+        if !self.read_files.insert((line.node, line.file)) {
+            return Ok(());
+        }
+        // 0 and 1 are the standard output and error.
+        if line.file < 2 {
+            return self.note_source(line.node, ReportSource::Output);
+        }
+        for pattern in self.cluster.matched_log_patterns(line.node) {
+            self.note_source(line.node, ReportSource::LogFile(pattern))?;
+        }
+        Ok(())
+    }
+
+    fn note_sources_of_view(&mut self, node: NodeId, view: &View) -> Result {
+        if self.sources_file.is_none() {
+            return Ok(());
+        }
+        for number in STATUS_NUMBERS.iter().filter(|number| (number.of_view)(view).is_some()) {
+            self.note_source(node, ReportSource::Field(number.key.to_owned()))?;
+        }
+        if view.role == Some(Role::Leader) {
+            self.note_source(node, ReportSource::Leader)?;
+        }
+        if self.cluster.system().shard(node).is_some() {
+            self.note_source(node, ReportSource::Group)?;
+        }
+        Ok(())
+    }
+
     fn add_untraced(&mut self, events: impl IntoIterator<Item = NodeEvent>) {
         let traced = self.told.traced;
         self.new
@@ -113,6 +166,7 @@ impl NodeWatch {
 
     /// `life` is that of the node when it was asked.
     pub(super) fn viewed(&mut self, node: NodeId, view: &View, life: Option<Life>, at: Nanos) -> Result {
+        self.note_sources_of_view(node, view)?;
         let (change, mut grown) = (self.views.viewed(node, view, at), self.views.grown(node, view, at));
         grown.retain(|event| event.kind().is_some_and(|kind| self.told.reported.has(kind)));
         self.add_untraced(change.into_iter().chain(grown));
@@ -138,6 +192,7 @@ impl NodeWatch {
         let lines = if self.reporter.is_some() { self.cluster.new_lines() } else { Vec::new() };
         self.log_lines += lines.len() as u64;
         for line in lines {
+            self.note_source_of_line(&line)?;
             if self.asked_for.has(EventKind::Log) {
                 let text = String::from_utf8_lossy(line.text.trim_ascii_end()).into_owned();
                 self.new.push(NodeEvent::new(now, line.node, Source::Log, Happening::Line(text)));

@@ -168,7 +168,7 @@ impl Plan {
     pub fn callers(&self) -> usize {
         let Suite { system, workload, .. } = &self.suite;
         let clients = if workload.kind == SCRIPTED { 1 } else { workload.clients };
-        system.facts().converges_ns.map_or(clients, |_| clients.max(system.nodes.into()))
+        self.suite.convergence_ns().map_or(clients, |_| clients.max(system.nodes.into()))
     }
 
     /// The fault of this number.

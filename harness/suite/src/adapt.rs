@@ -322,7 +322,7 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     let YamlValue::Scalar(kind) = &given.iter().find(|entry| entry.key == "kind")?.value.value else {
         return None;
     };
-    // Only sets, counters and logs have a check for stores that agree in the end.
+    // Sets, counters and logs show more of an eventually consistent store than registers and lists do.
     let is_eventual = store.facts.converges_ns.is_some();
     let is_judged =
         |workload: &WorkloadEntry| !is_eventual || !matches!(workload.entry.name, "register" | "append");
@@ -334,7 +334,12 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     }
     match vocabulary.workloads.iter().find(|workload| fits(workload) && is_judged(workload)) {
         Some(workload) => Some(format!("kind: {}", workload.entry.name)),
-        None => has(&"acquire").then(|| "kind: lock, writes: plain".to_owned()),
+        None if has(&"acquire") => Some("kind: lock, writes: plain".to_owned()),
+        None if vocabulary.workload(&kind.text).is_some_and(fits) => None,
+        None if ["read", "write"].iter().all(has) => {
+            Some("kind: register, mix: { read: 5, write: 4 }".to_owned())
+        }
+        None => ["read", "append"].iter().all(has).then(|| "kind: append".to_owned()),
     }
 }
 

@@ -2,24 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use events::reported::STATUS_NUMBERS;
 use stores::obstacle::excerpt;
 use stores::roles::RoleFacts;
-use stores::system::{NodeId, View};
-use stores::view::ViewField;
+use stores::system::NodeId;
 
 use super::report::say;
 use super::store::{ANSWER_LIMIT, Trial};
-
-/// The number of a view.
-type Number = fn(&View) -> Option<u64>;
-
-const FIELDS: [(ViewField, &str, Number); 5] = [
-    (ViewField::Term, "term", |view| view.term),
-    (ViewField::CommitIndex, "commit", |view| view.commit_index),
-    (ViewField::LastApplied, "applied", |view| view.last_applied),
-    (ViewField::LastLogIndex, "last-index", |view| view.last_log_index),
-    (ViewField::SnapshotIndex, "snapshot", |view| view.snapshot_index),
-];
 
 /// " of `meta`", or nothing in a store without roles.
 pub(super) fn of_role(role: &RoleFacts) -> String {
@@ -42,11 +31,12 @@ impl Trial {
                 let called = if role.is_backstage { "" } else { ", which clients call" };
                 say("role", &format!("{}: {}{called}", role.name, stores::ids::list(&nodes)));
             }
-            let stated = || FIELDS.iter().filter(|(field, ..)| role.fields.contains(field));
+            let stated = || STATUS_NUMBERS.iter().filter(|number| role.fields.contains(&number.field));
             for node in nodes.into_iter().filter(|_| role.has_shards || stated().next().is_some()) {
-                let view = self.cluster.observe(node, 4 * ANSWER_LIMIT).await.unwrap_or_default();
+                let Some(spec) = self.cluster.spec(node) else { continue };
+                let view = self.system.observe_fresh(&spec, 4 * ANSWER_LIMIT).await.unwrap_or_default();
                 let numbers =
-                    stated().filter_map(|(_, name, number)| Some((*name, number(&view)?.to_string())));
+                    stated().filter_map(|number| Some((number.key, (number.of_view)(&view)?.to_string())));
                 let values: Vec<(&str, String)> =
                     numbers.chain(self.system.shard(node).map(|shard| ("group", excerpt(&shard)))).collect();
                 found.extend(values.iter().map(|(name, _)| *name));
@@ -61,7 +51,7 @@ impl Trial {
                 );
             }
             let absent = stated()
-                .map(|(_, name, _)| *name)
+                .map(|number| number.key)
                 .chain(role.has_shards.then_some("group"))
                 .filter(|name| !found.contains(name));
             mistakes.extend(absent.map(|name| {

@@ -28,7 +28,7 @@ pub(super) struct JudgedOperations<'a> {
     pub(super) added: usize,
     /// The line of the first recorded event, if each has one of its own.
     pub(super) first_line: Option<u64>,
-    /// Only the final reads were judged.
+    /// Only the final reads must be up to date.
     pub(super) finals_only: bool,
     pub(super) verdict: &'a Verdict,
     pub(super) exit: Exit,

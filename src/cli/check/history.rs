@@ -9,7 +9,7 @@ use basics::exit::{Exit, Failure};
 use checker::history::formats::{
     self, CasFailure, Clock, Format, Keys, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
-use checker::history::{ProcessId, Recording, Tally, Value};
+use checker::history::{Key, ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::transactions::Isolation;
 use checker::verdict::{Budget, Cause, Evidence, Verdict, counted};
@@ -261,7 +261,7 @@ fn judge(
         // The check begins on one core. Without room for another thread, this one counts afterwards.
         let counting = std::thread::Builder::new().spawn_scoped(scope, count);
         let verdict = match finals_only {
-            true => of_finals(recorded, check),
+            true => of_finals(recorded, &budget, check),
             false => check(&recorded.recording),
         };
         (verdict, counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
@@ -274,11 +274,13 @@ fn judge(
     remarks.extend(show::remarks(recorded.cut_off, recorded.times_back));
     if finals_only {
         remarks.push(format!(
-            "this history ends with final reads, as tests of eventually consistent stores do: only these were judged, \
-             each by itself, and {} before them {}; --model {specification} judges all reads",
+            "this history ends with final reads, as tests of eventually consistent stores do, so the reads before them may lag \
+             ({}); --model {specification} allows no read to lag",
             counted(recorded.reads_before_finals() as u64, "reads"),
-            if recorded.reads_before_finals() == 1 { "was not" } else { "were not" },
         ));
+        if matches!(verdict, Verdict::Holds(_)) {
+            remarks.extend(limits_of_finals(recorded));
+        }
     }
     remarks.extend(limits.advice(&verdict));
     let exit = match &verdict {
@@ -345,8 +347,8 @@ fn judge(
     Ok(judged)
 }
 
-/// Judges each final read by itself.
-fn of_finals(recorded: &Recorded, check: impl Fn(&Recording) -> Verdict) -> Verdict {
+/// Judges each final read by itself, and then what the earlier reads saw.
+fn of_finals(recorded: &Recorded, budget: &Budget<'_>, check: impl Fn(&Recording) -> Verdict) -> Verdict {
     let mut held = None;
     for recording in recorded.by_final_read() {
         match (check(&recording), &held) {
@@ -355,7 +357,33 @@ fn of_finals(recorded: &Recorded, check: impl Fn(&Recording) -> Verdict) -> Verd
             (verdict, _) => held = Some(verdict),
         }
     }
-    held.unwrap_or_else(|| check(&recorded.recording))
+    let of_final_reads = held.unwrap_or_else(|| check(&recorded.recording));
+    match recorded.judge_earlier_reads(budget) {
+        Verdict::Holds(_) => of_final_reads,
+        other => other,
+    }
+}
+
+/// Remarks on what the final reads leave open.
+fn limits_of_finals(recorded: &Recorded) -> Vec<String> {
+    let named = |keys: &[&Key]| match keys {
+        [] => None,
+        [only] => Some(format!("key {only}")),
+        [first, more @ ..] => Some(format!("key {first} and {} more", more.len())),
+    };
+    let mut remarks = Vec::new();
+    if let Some(keys) = named(&recorded.keys_with_different_finals()) {
+        remarks.push(format!(
+            "not checked: whether the replicas converge. The final reads of {keys} differ, and an update of unknown outcome may \
+             have taken effect between them"
+        ));
+    }
+    if let Some(keys) = named(&recorded.keys_without_finals()) {
+        remarks.push(format!(
+            "not checked: whether updates of {keys} were lost. No final read of theirs was answered"
+        ));
+    }
+    remarks
 }
 
 /// Whether there is an answer that could have contradicted the others.

@@ -8,7 +8,7 @@ use super::{Description, KnownAction, StatusField, Transport};
 use crate::action::{ActionFacts, Rejoin};
 use crate::facts::{LeaderQuestion, Speaker, StoreFacts};
 use crate::order::OrderKind;
-use crate::roles::{JudgedStatus, RoleFacts};
+use crate::roles::{FromCommands, JudgedStatus, RoleFacts};
 use crate::search::SearchProfile;
 use crate::system::Capabilities;
 use crate::view::ViewField;
@@ -75,8 +75,8 @@ impl Description {
     }
 
     fn role_facts(&self) -> RoleFacts {
-        // The last answer of a command may be seconds old, and of an earlier start of the node.
-        let is_evidence = |field| self.asks_for(field).is_some_and(|how| !matches!(how, Transport::Run(_)));
+        let is_command = |how: &Transport| matches!(how, Transport::Run(_));
+        let (term, commit) = (self.asks_for(StatusField::Term), self.asks_for(StatusField::Commit));
         let own = self.actions.iter().filter(|action| KnownAction::named(&action.name).is_none());
         let facts = |action: &super::Action| ActionFacts {
             name: action.name.clone(),
@@ -95,9 +95,11 @@ impl Description {
                 .flat_map(|question| &question.fields)
                 .filter_map(|(field, _)| field.in_views())
                 .collect(),
-            judged: JudgedStatus {
-                term: is_evidence(StatusField::Term),
-                commit: is_evidence(StatusField::Commit),
+            judged: JudgedStatus { term: term.is_some(), commit: commit.is_some() },
+            from_commands: FromCommands {
+                role: self.leader.as_ref().is_some_and(|probe| is_command(&probe.request.how)),
+                term: term.is_some_and(is_command),
+                commit: commit.is_some_and(is_command),
             },
             orders: self.orders().collect(),
             actions: own.map(facts).collect(),

@@ -299,6 +299,10 @@ impl System for Described {
         Box::pin(self.watcher.look(self.subject(node), timeout))
     }
 
+    fn observe_fresh<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
+        Box::pin(self.watcher.fresh_look(self.subject(node), timeout))
+    }
+
     fn why_unready<'a>(
         &'a self,
         node: &'a NodeSpec,

@@ -29,6 +29,8 @@ use explain::Question;
 
 /// How old the answer of a command may be.
 const FRESH: Duration = Duration::from_secs(10);
+/// How long after its answer a fresh look is expected to come again.
+const RENEWAL: Duration = Duration::from_millis(500);
 /// Between two tries to prepare a new cluster.
 const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a question may take that only explains something.
@@ -107,6 +109,8 @@ type CommandKey = (NodeId, Vec<String>);
 struct LastAnswer {
     answer: Option<(Instant, ProbeResult)>,
     running: bool,
+    /// Until then, fresh looks renew the answer, so other looks need not start the command.
+    renewed_until: Option<Instant>,
 }
 
 fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -283,16 +287,38 @@ impl Watcher {
         })
     }
 
+    /// Runs a command and waits for its answer, which then is the latest one for other looks too.
+    async fn next_answer(&self, node: NodeId, invocation: command::Invocation) -> Option<ProbeResult> {
+        let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
+        locked(&slot).renewed_until = Some(Instant::now() + command::LIMIT);
+        let (sender, receiver) = tokio::sync::oneshot::channel();
+        // The end of a run would wait for a blocking task of the runtime, but not for a thread.
+        let asking = std::thread::Builder::new().name("probe".to_owned()).spawn(move || {
+            let answer = command::run(&invocation, command::LIMIT);
+            let mut last = locked(&slot);
+            last.answer = Some((Instant::now(), answer.clone()));
+            last.renewed_until = Some(Instant::now() + RENEWAL);
+            drop(sender.send(answer));
+        });
+        asking.ok()?;
+        receiver.await.ok()
+    }
+
     /// The latest answer of a command. Starts the command again if it is not running.
     fn last_said(&self, node: NodeId, invocation: command::Invocation) -> Option<ProbeResult> {
         let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
         let mut seen = locked(&slot);
-        if !seen.running {
+        if !seen.running && seen.renewed_until < Some(Instant::now()) {
             let told = Arc::clone(&slot);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
                 let answer = command::run(&invocation, command::LIMIT);
-                *locked(&told) = LastAnswer { answer: Some((Instant::now(), answer)), running: false };
+                let mut last = locked(&told);
+                last.running = false;
+                // Otherwise a fresh look has asked later.
+                if last.answer.is_none() || last.renewed_until < Some(Instant::now()) {
+                    last.answer = Some((Instant::now(), answer));
+                }
             });
             seen.running = asked.is_ok();
         }

@@ -50,7 +50,7 @@ impl WorkloadKind {
     pub fn optional_checks(&self) -> &'static [&'static str] {
         // This is no field, because programs written for 0.1.0 may build the struct.
         match self.name {
-            "set" => &["converges"],
+            "register" | "set" | "append" => &["converges"],
             "counter" => &["converges", "lost-commits"],
             "transactions" => &["lost-commits"],
             "queue" => &["linearizable"],

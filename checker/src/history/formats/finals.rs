@@ -1,13 +1,15 @@
 //! Reads that are marked `:final? true`: a last look, once nothing changes any more.
 //!
-//! Stores that promise no more than that everything is seen in the end (Maelstrom's counters and grow-only sets) are to be
-//! asked about these reads alone, and about each by itself: two nodes may differ in what became of a call of unknown outcome.
+//! Some stores promise only that everything is seen in the end (Maelstrom's counters and grow-only sets). Each final read is then
+//! judged by itself, because a call of unknown outcome may take effect between two of them. Earlier reads may lag, but what they show
+//! must be real, and must last.
 //! Reference: the checkers in `maelstrom.workload.pn-counter`.
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Clock, Recorded, Specification};
-use crate::history::{EventBody, History, Op, Outcome, Recording};
+use crate::history::{EventBody, History, Key, Op, Outcome, Recording, Reply, Value};
+use crate::verdict::{Budget, Verdict};
 
 /// The reason for the unknown outcome that replaces the answer of a read which is not judged.
 const NOT_FINAL: &str = "a read that is not the last one";
@@ -63,6 +65,41 @@ impl Recorded {
             }
             Recording::of(history).ok()
         })
+    }
+
+    /// Judges the reads of a set or a counter that are not final. They may lag. But they must not show an update that nobody made,
+    /// that failed, or that had not begun. And an update that they show must be in the final reads.
+    pub fn judge_earlier_reads(&self, budget: &Budget<'_>) -> Verdict {
+        crate::properties::judge_earlier_reads(&self.recording, &self.finals, budget)
+    }
+
+    /// The keys whose final reads do not all give the same answer.
+    pub fn keys_with_different_finals(&self) -> Vec<&Key> {
+        let (mut firsts, mut keys) = (FxHashMap::default(), Vec::new());
+        for read in self.finals.iter().map(|at| self.recording.operation(*at)) {
+            let state = match read.reply() {
+                Some(Reply::Value(Value::List(members))) if !members.is_empty() => {
+                    Value::set(members.clone())
+                }
+                Some(Reply::Value(Value::Int(sum))) if *sum != 0 => Value::Int(*sum),
+                Some(_) => Value::Nil,
+                None => continue,
+            };
+            let key = read.op.key();
+            if *firsts.entry(key).or_insert_with(|| state.clone()) != state && !keys.contains(&key) {
+                keys.push(key);
+            }
+        }
+        keys
+    }
+
+    /// The keys that may have been changed, and that have no final read with an answer.
+    pub fn keys_without_finals(&self) -> Vec<&Key> {
+        let finals = self.finals.iter().map(|at| self.recording.operation(*at));
+        let mut known: FxHashSet<&Key> =
+            finals.filter(|read| read.reply().is_some()).map(|read| read.op.key()).collect();
+        let updates = self.recording.operations().filter(|call| !call.op.is_read() && !call.failed());
+        updates.map(|update| update.op.key()).filter(|key| known.insert(key)).collect()
     }
 
     /// How many reads were answered that are not final.

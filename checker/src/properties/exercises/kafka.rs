@@ -13,6 +13,7 @@ use super::word;
 use crate::history::{
     Event, EventBody, History, Key, Op, Operation, Outcome, ProcessId, Recording, Reply, Value, names,
 };
+use crate::properties::log_order::SendStart;
 use crate::sort;
 use crate::verdict::{Verdict, counted};
 
@@ -72,6 +73,12 @@ pub(super) fn translate(recording: &Recording) -> Result<History, Verdict> {
     }
     sort::by_number(&mut events, |(index, _)| *index);
     Ok(History { events: events.into_iter().map(|(_, event)| event).collect() })
+}
+
+/// [`translate`] keeps the start of an operation only for its first step.
+pub(super) fn send_start(recording: &Recording) -> SendStart {
+    let has_later_send = |call: Operation<'_>| steps_of(&call).iter().skip(1).any(is_send);
+    if recording.operations().any(has_later_send) { SendStart::MayBeEarlier } else { SendStart::Recorded }
 }
 
 /// The steps with their results, or as they were asked if there is no answer.

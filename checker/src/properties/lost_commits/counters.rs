@@ -3,16 +3,21 @@
 use crate::history::{Operation, Value};
 use crate::properties::PackedRun;
 use crate::properties::by_key::{answer, argument, is_final, judge_keys, precedes, undecided, violated};
+use crate::properties::converges::Increments;
 use crate::verdict::{Budget, Verdict};
 
-/// Violated if every final read of a counter lacks acknowledged updates.
+/// Violated if every final read of a counter lacks updates that were acknowledged, or that an earlier read saw.
 pub(in crate::properties) fn judge(run: &PackedRun<'_>, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "acknowledged updates", &|calls| {
         let acknowledged =
             calls.iter().filter(|call| amount(call).is_some() && call.reply().is_some()).count();
         let reads =
             calls.iter().filter(|call| call.op.is_read() && is_final(run, call) && call.reply().is_some());
-        let losses: Option<Vec<Verdict>> = reads.map(|read| loss(calls, read)).collect();
+        let earlier: Vec<&Operation<'_>> =
+            calls.iter().filter(|call| call.op.is_read() && !is_final(run, call)).collect();
+        let increments = Increments::of(calls.iter());
+        let any_loss = |read| loss(calls, read).or_else(|| increments.observed_loss(&earlier, read));
+        let losses: Option<Vec<Verdict>> = reads.map(any_loss).collect();
         match losses.map(|losses| losses.into_iter().next()) {
             Some(Some(lost)) => Err(lost),
             Some(None) if acknowledged > 0 => {

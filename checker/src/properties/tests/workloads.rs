@@ -49,6 +49,23 @@ fn a_counter_ends_between_its_bounds() {
 }
 
 #[test]
+fn an_increment_that_was_seen_is_a_commit() {
+    let ending =
+        |sum| on("lost-commits", &format!("increment 1 ok; increment 5 ?; read _ 6; final; read _ {sum}"));
+    assert_violated(&ending(1), "at least 6");
+    assert_holds(&ending(6));
+    assert_holds(&on("lost-commits", "increment 1 ok; read _ 9; final; read _ 1"));
+}
+
+#[test]
+fn a_message_is_not_polled_before_it_is_sent() {
+    assert_violated(
+        &on("log-order", "poll 0 [[0,7]]; send 7 0; final; poll 0 [[0,7]]"),
+        "before its send began",
+    );
+}
+
+#[test]
 fn counters_and_queues_are_linearizable_by_their_own_models() {
     assert_holds(&on("linearizable", "increment 1 !; read _ 0"));
     assert_holds(&on("linearizable", "read _ _; increment 2 ok; increment 1 ?; read _ 3"));
@@ -67,6 +84,7 @@ fn a_queue_delivers_at_least_once() {
         "never delivered 2",
     );
     assert_holds(&on("delivery", "final; dequeue _ _; enqueue 1 ok"));
+    assert_violated(&on("delivery", "dequeue _ 1; enqueue 1 ok"), "before its enqueue began");
     assert_undecided(&on("delivery", "enqueue 1 ok; dequeue _ _; final"));
     assert_violated(&on("delivery", "enqueue 1 !; dequeue _ 1"), "had failed");
     assert_violated(&on("delivery", "dequeue _ 1"), "nobody put");

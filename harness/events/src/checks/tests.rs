@@ -29,9 +29,30 @@ fn lines(lines: &[(u16, u64, &str)]) -> Vec<Report> {
 }
 
 fn status(node: u16, life: (u64, u64), role: Role, (term, commit): (u64, u64), shard: &str) -> Report {
-    let status =
-        Status { role: Some(role), term: Some(term), commit: Some(commit), shard: Some(shard.to_owned()) };
+    let status = Status {
+        role: Some(role),
+        term: Some(term),
+        commit: Some(commit),
+        shard: Some(shard.to_owned()),
+        is_fresh: false,
+    };
     Report { t: 0, node: NodeId(node), life: Some(life), what: Reported::Status(status) }
+}
+
+#[test]
+fn the_answer_of_a_command_counts_only_if_it_was_awaited() {
+    let mut facts = facts(false);
+    let commands = &mut facts.roles[0].from_commands;
+    (commands.role, commands.term, commands.commit) = (true, true, true);
+    let views = [(1, 9), (1, 9), (2, 9), (2, 9), (2, 4)];
+    let mut reports = views.map(|(node, number)| status(node, (1, 0), Role::Leader, (number, number), "a"));
+    assert_eq!(violated(&facts, &reports), [""; 0]);
+    for report in &mut reports {
+        if let Reported::Status(status) = &mut report.what {
+            status.is_fresh = true;
+        }
+    }
+    assert_eq!(violated(&facts, &reports), ["election-safety", "term-monotonic", "commit-monotonic"]);
 }
 
 fn violated(facts: &StoreFacts, reports: &[Report]) -> Vec<&'static str> {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use checker::history::visible;
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Evidence, Verdict, counted};
 use records::rundir::RunDir;
 use serde::Deserialize;
 use serde_json::Value as Json;
@@ -21,10 +21,12 @@ use crate::violated;
 const DETAILS_MAX: usize = 300;
 /// The most different failures that are remembered. A store may put a counter into a message.
 const FAILURES_MAX: usize = 256;
+/// The Go SDK reports this as failed if it is built without CGO. It is about the build, and the store has not made it.
+const BUILT_WITH_CGO: &str = "Go application under test compiled with CGO enabled";
 
 #[derive(Deserialize)]
 struct Line {
-    antithesis_assert: Assertion,
+    antithesis_assert: Json,
 }
 
 #[derive(Deserialize)]
@@ -51,6 +53,9 @@ pub struct Assertions {
     failures: Vec<FailedAssertion>,
     /// Each assertion that wants to be reached, and whether it was.
     pub reached: BTreeMap<String, bool>,
+    is_built_without_cgo: bool,
+    /// How many assertions lack a field, or are of an unknown type.
+    unreadable: u64,
 }
 
 /// What identifies an assertion that has failed.
@@ -82,9 +87,12 @@ impl Assertions {
                 .collect();
             files.sort();
             for line in files.iter().flat_map(|file| lines(file)) {
-                serde_json::from_slice(&line)
-                    .into_iter()
-                    .for_each(|line: Line| all.add(&node, line.antithesis_assert));
+                // The SDKs write other lines too, and a kill may cut one off.
+                let Ok(Line { antithesis_assert }) = serde_json::from_slice(&line) else { continue };
+                match serde_json::from_value(antithesis_assert) {
+                    Ok(assertion) => all.add(&node, assertion),
+                    Err(_) => all.unreadable += 1,
+                }
             }
         }
         all
@@ -92,11 +100,18 @@ impl Assertions {
 
     fn add(&mut self, node: &str, assertion: Assertion) {
         let Assertion { assert_type, hit, must_hit, condition, message, location, details } = assertion;
+        if message == BUILT_WITH_CGO {
+            self.is_built_without_cgo |= hit && !condition;
+            return;
+        }
         let (has_failed, is_reached) = match assert_type.as_str() {
             "always" => (hit && !condition, hit),
             "sometimes" => (false, hit && condition),
             "reachability" => (hit && !must_hit, hit),
-            _ => return,
+            _ => {
+                self.unreadable += 1;
+                return;
+            }
         };
         self.examined +=
             u64::from(hit && assert_type == "always" || !must_hit && assert_type == "reachability");
@@ -137,8 +152,27 @@ impl Assertions {
         }
     }
 
+    pub(crate) fn remarks(&self) -> Vec<String> {
+        let mut remarks = Vec::from_iter(self.never_reached());
+        if self.is_built_without_cgo {
+            remarks.push(
+                "the Go SDK of Antithesis reports that the store was built without CGO. That matters only to Antithesis itself, \
+                 and is no violation"
+                    .to_owned(),
+            );
+        }
+        if self.unreadable > 0 {
+            remarks.push(format!(
+                "not checked: {} in an unknown form. Each needs `message`, `hit`, `must_hit`, `condition`, and the `assert_type` \
+                 always, sometimes or reachability",
+                counted(self.unreadable, "assertions")
+            ));
+        }
+        remarks
+    }
+
     /// A remark on the assertions that want to be reached, and were not.
-    pub(crate) fn remark(&self) -> Option<String> {
+    fn never_reached(&self) -> Option<String> {
         let never: Vec<String> = self
             .reached
             .iter()

@@ -56,7 +56,10 @@ impl Aftermath<'_> {
                 (new, new_life) == (own, life)
             });
         }
+        // A node that stands still while its group hardly moves is neither cleared nor blamed.
+        let standing_still = behind.len();
         behind.retain(|node, _| advances.get(node).is_some_and(|count| *count >= ADVANCES_MIN));
+        let examined = if behind.is_empty() && standing_still > 0 { 0 } else { examined };
         let standing = behind
             .into_iter()
             .map(|(node, (index, _, highest))| StandingNode { node, index, highest })

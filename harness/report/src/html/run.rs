@@ -148,6 +148,7 @@ fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
         (Verdict::Violated(_), Expected::Violated) => ("found, as expected", Tone::Expected),
         (Verdict::Violated(_), Expected::Tolerated) => ("found", Tone::Expected),
         (Verdict::Holds(_), Expected::Violated) => ("not found", Tone::Unclear),
+        (Verdict::Holds(_), _) if check.had_nothing_to_judge() => ("nothing to judge", Tone::Unclear),
         (Verdict::Holds(_), _) => ("ok", Tone::Good),
         (Verdict::Inconclusive(_), _) => ("inconclusive", Tone::Unclear),
     };

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use checker::verdict::{Coverage, Verdict, counted, render};
+use checker::verdict::{Verdict, counted, render};
 use judge::{Check, Expected, Judged, JudgedThreshold};
 
 use super::Detail;
@@ -37,25 +37,17 @@ fn is_news(check: &Check, judged: &Judged) -> bool {
     let Verdict::Holds(coverage) = &check.verdict else { return true };
     let is_first = judged.checks.first().is_some_and(|first| first.name == check.name);
     let has_remark = coverage.power.is_some() || coverage.unit.contains(';');
-    is_claim(check) || has_remark || is_first && !has_violation(judged)
-}
-
-/// Whether a check is a claim of the suite. It may claim that nothing happens.
-fn is_claim(check: &Check) -> bool {
-    ["live", "stalls", "degrades", "behaviour"].contains(&check.name.as_str())
+    check.is_claim() || has_remark || is_first && !has_violation(judged)
 }
 
 fn has_violation(judged: &Judged) -> bool {
     judged.checks.iter().any(Check::is_violated)
 }
 
-fn had_nothing(check: &Check) -> bool {
-    matches!(check.verdict, Verdict::Holds(Coverage { examined: 0, .. })) && !is_claim(check)
-}
-
 /// The checks that have no line of their own, and the number of such thresholds.
 fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> String {
-    let (idle, held): (Vec<&Check>, Vec<&Check>) = checks.iter().partition(|check| had_nothing(check));
+    let (idle, held): (Vec<&Check>, Vec<&Check>) =
+        checks.iter().partition(|check| check.had_nothing_to_judge());
     let names =
         |checks: &[&Check]| checks.iter().map(|check| check.name.as_str()).collect::<Vec<_>>().join(", ");
     let mut parts = Vec::new();
@@ -81,7 +73,7 @@ fn line(check: &Check, judged: &Judged, style: Style) -> String {
         && judged.checks.iter().any(|other| other.name == "linearizable" && other.is_violated());
     let body = render(&check.name, &check.verdict);
     let (mark, body) = match (&check.verdict, check.expected) {
-        (Verdict::Holds(coverage), _) if had_nothing(check) => {
+        (Verdict::Holds(coverage), _) if check.had_nothing_to_judge() => {
             (style.faint("--"), format!("{}: nothing to judge: {}", check.name, counted(0, &coverage.unit)))
         }
         (Verdict::Holds(_), _) if is_contradicted => (

@@ -10,7 +10,7 @@ use super::{named, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::entries::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
 use crate::fields::{Fields, items};
-use crate::model::{CheckUse, Expect};
+use crate::model::{CheckUse, Expect, Suite};
 use crate::settings::{self, LocatedSettings, Scope};
 use crate::tree::{YamlNode, YamlValue};
 
@@ -21,9 +21,21 @@ pub(crate) const TIMEOUT: &str = "60s";
 /// that expect one certain violation.
 pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
 const CONVERGES: &str = "converges";
+/// The time that replicas get to agree if a suite names `converges`, and the store file does not.
+const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
 /// The checks of functions that no step calls.
 const NOT_FOR_STEPS: [&str; 7] =
     [CONVERGES, "watch-order", "delivery", "log-order", "isolation", "echoes", "unique-ids"];
+
+impl Suite {
+    /// How long the replicas get to agree, by the clock of the run. `None` unless each of them is read at the end.
+    pub fn convergence_ns(&self) -> Option<u64> {
+        let is_checked = self.checks.iter().any(|used| used.check == CONVERGES);
+        let stated = self.system.facts().converges_ns.or(is_checked.then_some(DEFAULT_CONVERGENCE_NS))?;
+        // A process works no faster at a higher speed.
+        Some(stated.saturating_mul(self.system.speed.into()))
+    }
+}
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
@@ -45,10 +57,9 @@ pub(super) fn read(
     let Some(entry) = suite.take("checks") else {
         if is_eventual && fits("linearizable") {
             let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
-            out.push(
-                Diagnostic::new(suite.place().clone(), message)
-                    .help("use the workload `set`, `counter` or `log`, or name the `checks`"),
-            );
+            out.push(Diagnostic::new(suite.place().clone(), message).help(
+                "use the workload `register`, `set`, `append`, `counter` or `log`, or name the `checks`",
+            ));
         }
         return all_that_fit(system, finish, &fits, vocabulary, out)
             .filter(|_| workload.is_some() || scripted == HasSteps::Yes);
@@ -249,7 +260,12 @@ fn check(
     let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
-    let LocatedSettings { params, .. } = read?;
+    let LocatedSettings { mut params, places } = read?;
+    if let Some((setting, value)) = system.entry.and_then(|store| promised(&store.facts, named.name))
+        && !places.contains_key(setting.as_str())
+    {
+        params.0.insert(setting, value);
+    }
     Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
 }
 

@@ -8,42 +8,70 @@ use super::{ProbeResult, Subject, Watcher, locked, says_yes, term, word};
 use crate::described::fill::{Escaping, fill};
 use crate::described::members::membership;
 use crate::described::wire::{StoreAnswer, connect};
-use crate::described::{KnownAction, RequestTemplate, StatusField};
+use crate::described::{KnownAction, RequestTemplate, StatusField, Transport};
 use crate::ids::CONTROL;
 use crate::order::OrderKind;
 use crate::view::{Membership, Role, View};
+
+/// How a look gets its answers.
+#[derive(Clone, Copy)]
+enum Waiting {
+    /// All requests end by this time. A command gives its last answer.
+    Until(Instant),
+    /// Each request gets this long. A command is awaited.
+    ForEach(Duration),
+}
+
+impl Waiting {
+    /// The deadline of a request that is sent now.
+    fn deadline(self) -> Instant {
+        match self {
+            Self::Until(deadline) => deadline,
+            Self::ForEach(timeout) => Instant::now() + timeout,
+        }
+    }
+}
 
 /// The answers of one look. `None`: a command has not answered lately.
 type Heard<'d> = Vec<(&'d RequestTemplate, Option<ProbeResult>)>;
 
 impl Watcher {
     /// The state that a node reports; `None` if the node does not serve.
-    pub(in crate::described) async fn look(
+    pub(in crate::described) async fn look(&self, subject: Subject<'_>, timeout: Duration) -> Option<View> {
+        self.view(subject, Waiting::Until(Instant::now() + timeout)).await
+    }
+
+    /// Like [`Self::look`], but it waits for new answers of commands, one after the other.
+    pub(in crate::described) async fn fresh_look(
         &self,
-        mut subject: Subject<'_>,
+        subject: Subject<'_>,
         timeout: Duration,
     ) -> Option<View> {
-        let (store, deadline, mut heard) = (subject.store, Instant::now() + timeout, Heard::new());
+        self.view(subject, Waiting::ForEach(timeout)).await
+    }
+
+    async fn view(&self, mut subject: Subject<'_>, waiting: Waiting) -> Option<View> {
+        let (store, mut heard) = (subject.store, Heard::new());
         match &store.ready {
             Some(probe) => {
-                let answer = self.once(&subject, &probe.request, &mut heard, deadline).await?.ok()?;
+                let answer = self.once(&subject, &probe.request, &mut heard, waiting).await?.ok()?;
                 says_yes(probe, &answer, &subject.names).then_some(())?;
             }
             // Nobody calls such a node, and its file names no port.
             None if subject.address.port() == 0 => {}
-            None => drop(connect(subject.address, Some(CONTROL.into()), deadline).await.ok()?),
+            None => drop(connect(subject.address, Some(CONTROL.into()), waiting.deadline()).await.ok()?),
         }
         let mut view = View::default();
         for question in &store.status {
             let answer =
-                self.once(&subject, &question.request, &mut heard, deadline).await.and_then(Result::ok);
+                self.once(&subject, &question.request, &mut heard, waiting).await.and_then(Result::ok);
             answer
                 .filter(|answer| answer.good)
                 .inspect(|answer| self.take_fields(&question.fields, answer, &mut subject, &mut view));
         }
         // A node that serves and does not say who leads does not lead, as far as anybody knows.
         if let Some(probe) = &store.leader
-            && let Some(answer) = self.once(&subject, &probe.request, &mut heard, deadline).await
+            && let Some(answer) = self.once(&subject, &probe.request, &mut heard, waiting).await
         {
             if let Ok(answer) = &answer {
                 let leads = says_yes(probe, answer, &subject.names);
@@ -74,7 +102,9 @@ impl Watcher {
             view.config = match changed {
                 None => Some(membership(subject.first_members.clone(), Vec::new())),
                 Some(believed) if store.membership.is_none() => Some(believed),
-                Some(_) if view.role == Some(Role::Leader) => self.members(&subject, deadline).await,
+                Some(_) if view.role == Some(Role::Leader) => {
+                    self.members(&subject, waiting.deadline()).await
+                }
                 Some(_) => None,
             };
         }
@@ -100,12 +130,17 @@ impl Watcher {
         subject: &Subject<'_>,
         request: &'d RequestTemplate,
         heard: &mut Heard<'d>,
-        deadline: Instant,
+        waiting: Waiting,
     ) -> Option<ProbeResult> {
         if let Some((_, answer)) = heard.iter().find(|(asked, _)| *asked == request) {
             return answer.clone();
         }
-        let answer = self.ask(subject, request, deadline).await;
+        let answer = match (&request.how, waiting) {
+            (Transport::Run(words), Waiting::ForEach(_)) => {
+                self.next_answer(subject.node, subject.command(words, self.hosts())).await
+            }
+            _ => self.ask(subject, request, waiting.deadline()).await,
+        };
         heard.push((request, answer.clone()));
         answer
     }

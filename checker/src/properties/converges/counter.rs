@@ -1,0 +1,154 @@
+//! The reads of a counter whose replicas may lag.
+//!
+//! Invariant: a sum does not tell which updates it holds. So every bound here allows each choice of updates that could give the sum.
+
+use super::{KeyCalls, Read};
+use crate::history::{Operation, Value};
+use crate::model::change;
+use crate::properties::by_key::{answer, precedes, undecided, violated};
+use crate::verdict::Verdict;
+
+/// The sum that a read shows. A counter that nobody has changed may be absent.
+pub(super) fn sum(seen: &Value) -> Option<i128> {
+    match seen {
+        Value::Int(sum) => Some((*sum).into()),
+        Value::Nil => Some(0),
+        _ => None,
+    }
+}
+
+fn shown(read: &Read<'_, '_>) -> Result<i128, Verdict> {
+    sum(read.seen).ok_or_else(|| undecided(format!("a read saw {}, which is no number", read.seen)))
+}
+
+/// The negative and the positive amounts of some updates, added up separately.
+#[derive(Clone, Copy, Default)]
+struct Totals {
+    down: i128,
+    up: i128,
+}
+
+impl Totals {
+    fn with(self, amount: i64) -> Self {
+        let amount = i128::from(amount);
+        Self { down: self.down + amount.min(0), up: self.up + amount.max(0) }
+    }
+}
+
+/// Running totals of updates, by the position at which each was invoked.
+struct RunningTotals(Vec<(usize, Totals)>);
+
+impl RunningTotals {
+    fn of<'c, 'h: 'c>(updates: impl Iterator<Item = &'c Operation<'h>>) -> Self {
+        let (mut all, mut totals) = (Vec::new(), Totals::default());
+        for update in updates {
+            if let Some(amount) = change(update.op) {
+                totals = totals.with(amount);
+                all.push((update.invoked.index, totals));
+            }
+        }
+        Self(all)
+    }
+
+    /// The totals of the updates that began before this call ended.
+    fn until_end_of(&self, call: &Operation<'_>) -> Totals {
+        let end = call.completed.map_or(usize::MAX, |end| end.index);
+        let count = self.0.partition_point(|(invoked, _)| *invoked < end);
+        self.0[..count].last().map_or_else(Totals::default, |(_, totals)| *totals)
+    }
+
+    fn all(&self) -> Totals {
+        self.0.last().map_or_else(Totals::default, |(_, totals)| *totals)
+    }
+}
+
+/// The updates of one counter that may have taken effect.
+pub(in crate::properties) struct Increments<'c, 'h> {
+    calls: Vec<&'c Operation<'h>>,
+    possible: RunningTotals,
+}
+
+impl<'c, 'h> Increments<'c, 'h> {
+    /// `calls` stand in the order of their invocations.
+    pub(in crate::properties) fn of(calls: impl Iterator<Item = &'c Operation<'h>>) -> Self {
+        let calls: Vec<_> = calls.filter(|call| change(call.op).is_some() && !call.failed()).collect();
+        Self { possible: RunningTotals::of(calls.iter().copied()), calls }
+    }
+
+    /// The violation, if one of the earlier reads saw an update that the final read `last` lacks.
+    pub(in crate::properties) fn observed_loss(
+        &self,
+        earlier: &[&Operation<'_>],
+        last: &Operation<'_>,
+    ) -> Option<Verdict> {
+        let final_sum = sum(answer(last)?)?;
+        let possible = self.possible.all();
+        let certain = RunningTotals::of(self.calls.iter().copied().filter(|update| precedes(update, last)));
+        earlier.iter().filter(|read| precedes(read, last)).find_map(|read| {
+            let seen = sum(answer(read)?)?;
+            let begun = self.possible.until_end_of(read);
+            if !(begun.down..=begun.up).contains(&seen) {
+                return None;
+            }
+            // The final read has the updates of this one, and all that were acknowledged since. It may have any other one too.
+            let (before, all) = (certain.until_end_of(read), certain.all());
+            let least = seen + (all.up - before.up) + possible.down;
+            let most = seen + (all.down - before.down) + possible.up;
+            if (least..=most).contains(&final_sum) {
+                return None;
+            }
+            let bound = if final_sum < least { format!("at least {least}") } else { format!("at most {most}") };
+            let summary = format!(
+                "lost update: a read of {} saw {seen}, so the final sum must be {bound}, but a final read saw {final_sum}",
+                read.op.key()
+            );
+            Some(violated(summary, &[read, last]))
+        })
+    }
+}
+
+pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
+    let increments = Increments::of(calls.updates.iter().copied());
+    for read in &calls.earlier {
+        let (seen, Totals { down, up }) = (shown(read)?, increments.possible.until_end_of(read.call));
+        if !(down..=up).contains(&seen) {
+            let summary = format!(
+                "{} saw {seen} in {}, but the updates that had begun by then, and did not fail, allow only {down} to {up}",
+                read.named("a read"),
+                read.call.op.key()
+            );
+            return Err(violated(summary, &[read.call]));
+        }
+    }
+    let earlier: Vec<&Operation<'_>> = calls.earlier.iter().map(|read| read.call).collect();
+    calls.finals.iter().find_map(|last| increments.observed_loss(&earlier, last.call)).map_or(Ok(()), Err)
+}
+
+pub(super) fn judge_final_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
+    calls.finals.iter().try_for_each(|read| fits_updates(calls, read))
+}
+
+fn fits_updates(calls: &KeyCalls<'_, '_>, read: &Read<'_, '_>) -> Result<(), Verdict> {
+    let seen = shown(read)?;
+    let (mut certain, mut unknown) = (0, Totals::default());
+    for update in calls.updates.iter().filter(|update| !update.failed()) {
+        let Some(amount) = change(update.op) else { continue };
+        if precedes(update, read.call) {
+            certain += i128::from(amount);
+        } else {
+            unknown = unknown.with(amount);
+        }
+    }
+    let (least, most) = (certain + unknown.down, certain + unknown.up);
+    if (least..=most).contains(&seen) {
+        return Ok(());
+    }
+    let mut summary = format!(
+        "the acknowledged updates add up to {certain}, but {} saw {seen}",
+        read.named("a final read")
+    );
+    if least < most {
+        summary += &format!(". With the updates of unknown outcome, {least} to {most} is possible");
+    }
+    Err(violated(summary, &[read.call]))
+}

@@ -1,0 +1,105 @@
+//! `converges` on replicas that get 3 s to agree.
+
+use super::*;
+use crate::history::Recording;
+use crate::trace::PackedTrace;
+
+/// Judges calls on one key that are a second apart. A call is `node function argument -> answer`; `final` begins the final reads,
+/// and `wait` lets the time to agree pass.
+fn on(calls: &str) -> Verdict {
+    const SECOND: u64 = 1_000_000_000;
+    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
+    for (process, call) in (0..).map(ProcessId).zip(calls.split(';').map(str::trim)) {
+        time += SECOND;
+        let Some((asked, answer)) = call.split_once(" -> ") else {
+            match call {
+                "final" => final_reads_from = Some(history.events.len()),
+                "wait" => time += 3 * SECOND,
+                _ => panic!("{call}"),
+            }
+            continue;
+        };
+        let words: Vec<&str> = asked.split(' ').collect();
+        let (key, value) = (Key::new("k"), words.get(2).map_or(Value::Nil, |word| edn(word)));
+        let op = match words[1] {
+            "write" => Op::Write { key, value },
+            "append" => Op::Append { key, value },
+            "delete" => Op::Delete { key },
+            function => op(function, "k", value),
+        };
+        for body in [EventBody::Invoke(op), EventBody::Complete(outcome(answer, edn))] {
+            history.events.push(Event { time, process, node: Some(words[0].to_owned()), body });
+        }
+    }
+    let (history, trace) = (Recording::of(history).unwrap(), PackedTrace::default());
+    converges_within(&PackedRun { history: &history, final_reads_from, trace: &trace }, 3 * SECOND, &BUDGET)
+}
+
+#[test]
+fn a_difference_counts_only_if_it_lasts() {
+    for (updates, read, one, other) in [
+        ("n1 add 1 -> ok; n1 add 2 -> ?", "members", "[2 1]", "[1]"),
+        ("n1 append 1 -> ok; n1 append 2 -> ?", "read", "[1 2]", "[1]"),
+        ("n1 append 1 -> ok; n2 append 2 -> ?", "read", "[1 2]", "[2 1]"),
+        ("n1 increment 1 -> ok; n1 increment 2 -> ?", "read", "3", "1"),
+        ("n1 write 1 -> ok; n1 write 2 -> ?", "read", "2", "1"),
+        ("n1 write 1 -> ok; n1 delete -> ?", "read", "nil", "1"),
+    ] {
+        let round = |first, second| format!("n1 {read} -> {first}; n2 {read} -> {second}");
+        let differing = format!("{updates}; wait; final; {}", round(one, other));
+        assert!(matches!(on(&differing), Verdict::Inconclusive(_)), "{differing}");
+        assert_holds(&on(&format!("{differing}; wait; {}", round(one, one))));
+        assert_violated(&on(&format!("{differing}; wait; {}", round(one, other))), "do not converge");
+    }
+}
+
+#[test]
+fn an_update_that_takes_effect_between_two_rounds_gets_its_own_time() {
+    let rounds = "n1 increment 1 -> ?; n1 increment 1 -> ?; wait; final; n1 read -> 1; n2 read -> 0; wait; n1 read -> 2; n2 read -> 1";
+    assert!(matches!(on(rounds), Verdict::Inconclusive(_)));
+    assert_holds(&on(&format!("{rounds}; wait; n1 read -> 2; n2 read -> 2")));
+}
+
+#[test]
+fn the_order_of_a_set_is_no_difference() {
+    assert_holds(&on(
+        "n1 add 1 -> ok; n2 add 2 -> ok; wait; final; n1 members -> [1 2]; n2 members -> [2 1]",
+    ));
+}
+
+#[test]
+fn without_unknown_updates_one_round_proves_a_difference() {
+    let writes = "n1 write 1 -> ok; n2 write 2 -> ok; wait; final";
+    assert_violated(&on(&format!("{writes}; n1 read -> 1; n2 read -> 2")), "they hold 1 and 2");
+    assert_holds(&on(&format!("{writes}; n1 read -> 1; n2 read -> 1")));
+}
+
+#[test]
+fn what_a_read_saw_is_real_and_lasts() {
+    for (calls, words) in [
+        ("n1 add 1 -> ?; n1 members -> [1]; final; n1 members -> []; n2 members -> []", "lost element"),
+        ("n1 add 1 -> ?; n1 members -> [1]; final; n1 members -> [1]; n2 members -> []", "do not converge"),
+        (
+            "n1 add 1 -> ?; final; n1 members -> [1]; n2 members -> []; wait; n1 members -> []; n2 members -> []",
+            "do not converge",
+        ),
+        ("n1 add 1 -> ok; n1 members -> [9]; final; n1 members -> [1]", "no client added it"),
+        ("n1 add 1 -> !; n1 members -> [1]; final; n1 members -> []", "its add failed"),
+        ("n1 members -> [1]; n1 add 1 -> ok; final; n1 members -> [1]", "before its add began"),
+        ("n1 increment -2 -> ?; n1 read -> -2; final; n1 read -> 0", "at most -2"),
+        ("n1 increment 2 -> ok; n1 read -> 4; final; n1 read -> 2", "only 0 to 2"),
+        ("n1 write 1 -> ?; n1 read -> 1; final; n1 read -> nil", "lost write"),
+        ("n1 write 1 -> ok; n1 read -> 5; final; n1 read -> 1", "no client wrote that"),
+        ("n1 read -> 1; n1 write 1 -> ok; final; n1 read -> 1", "before its write began"),
+    ] {
+        assert_violated(&on(calls), words);
+    }
+    for lagging in [
+        "n1 add 1 -> !; n1 add 1 -> ok; n1 members -> [1]; n2 members -> []; final; n2 members -> [1]",
+        "n1 increment 5 -> ok; n1 increment -2 -> ok; n2 read -> -2; n3 read -> 5; final; n2 read -> 3",
+        "n1 increment 5 -> ok; n1 read -> 5; n1 increment -2 -> ?; final; n1 read -> 3",
+        "n1 write 1 -> ok; n1 write 2 -> ok; n2 read -> nil; n2 read -> 1; final; n2 read -> 2",
+    ] {
+        assert_holds(&on(lagging));
+    }
+}

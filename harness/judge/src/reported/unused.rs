@@ -1,0 +1,110 @@
+//! The parts of `logs`, `status` and `leader` in a store file that delivered nothing in a run.
+//!
+//! Invariant: each role is looked at by itself, so that a role which reports much never hides one that reports nothing.
+
+use std::collections::BTreeSet;
+
+use checker::history::visible;
+use events::reported::{ReportSource, STATUS_NUMBERS, USED_SOURCES, UsedSource};
+use records::REPORTS;
+use records::rundir::RunDir;
+use stores::logs::{LogEvent, shipped};
+use stores::roles::RoleFacts;
+use stores::system::{NodeId, StoreFacts};
+use stores::view::ViewField;
+
+use super::reports;
+use crate::evidence::lines;
+
+/// One remark for each key of the store file that had no effect.
+pub(crate) fn remarks(facts: &StoreFacts, dir: &RunDir) -> Vec<String> {
+    if !dir.file(REPORTS).exists() {
+        return Vec::new();
+    }
+    let logged: BTreeSet<(NodeId, LogEvent)> =
+        reports(dir).filter_map(|report| Some((report.node, report.logged()?.0.ev))).collect();
+    let file = dir.file(USED_SOURCES);
+    let used: Vec<UsedSource> = lines(&file).filter_map(|line| serde_json::from_slice(&line).ok()).collect();
+    let mut remarks = Vec::new();
+    for role in &facts.roles {
+        let has_role = |node: NodeId| facts.role_of(node).is_some_and(|own| own.name == role.name);
+        let events: Vec<LogEvent> =
+            logged.iter().filter(|(node, _)| has_role(*node)).map(|(_, event)| *event).collect();
+        remarks.extend(of_patterns(role, &events));
+        if file.exists() {
+            let sources: Vec<&ReportSource> =
+                used.iter().filter(|one| has_role(one.node)).map(|one| &one.source).collect();
+            remarks.extend(of_logs(role, &sources));
+            remarks.extend(of_status(facts, role, &sources));
+        }
+    }
+    remarks
+}
+
+/// A key of the store file, with its role if there are several.
+fn key(name: &str, role: &RoleFacts) -> String {
+    if role.name.is_empty() { format!("`{name}`") } else { format!("`{name}` of the role `{}`", role.name) }
+}
+
+/// Built-in patterns cover events that a store may never have, so only the user's own patterns are named one by one.
+fn of_patterns(role: &RoleFacts, seen: &[LogEvent]) -> Option<String> {
+    const ADVICE: &str = "`raftcheck try` shows what the patterns find";
+    role.logs.events().next()?;
+    if seen.is_empty() {
+        return Some(format!("no line of the logs fitted an event of {}. {ADVICE}", key("logs", role)));
+    }
+    let built_in: Vec<(LogEvent, String)> =
+        shipped::ALL.iter().filter_map(|set| shipped::find(set.name)).flat_map(|set| set.events).collect();
+    let unseen = role.logs.events().filter(|own| !seen.contains(&own.0) && !built_in.contains(own));
+    let names: BTreeSet<&str> = unseen.map(|(event, _)| event.name()).collect();
+    if names.is_empty() {
+        return None;
+    }
+    let names = Vec::from_iter(names).join(", ");
+    Some(format!("no line of the logs fitted these events of {}: {names}. {ADVICE}", key("logs", role)))
+}
+
+fn of_logs(role: &RoleFacts, sources: &[&ReportSource]) -> Option<String> {
+    let is_unread = |pattern: &&String| !sources.contains(&&ReportSource::LogFile((*pattern).clone()));
+    let unread: Vec<&str> = role.logs.files.iter().filter(is_unread).map(String::as_str).collect();
+    if !unread.is_empty() {
+        return Some(format!(
+            "not checked: `files` of {}. No node wrote a line to {} below its data directory",
+            key("logs", role),
+            visible(&unread.join(" or "))
+        ));
+    }
+    if role.logs.never.is_empty() || !role.logs.files.is_empty() || sources.contains(&&ReportSource::Output) {
+        return None;
+    }
+    Some(format!(
+        "not checked: {}. No node printed a line. If the store writes its log to a file, name that under `files` of `logs`",
+        key("never", role)
+    ))
+}
+
+fn of_status(facts: &StoreFacts, role: &RoleFacts, sources: &[&ReportSource]) -> Vec<String> {
+    const ADVICE: &str = "`raftcheck try` shows what the store file finds";
+    let has_field = |name: &str| sources.contains(&&ReportSource::Field(name.to_owned()));
+    let stated = STATUS_NUMBERS.iter().filter(|number| role.fields.contains(&number.field));
+    let mut absent: Vec<&str> = stated.map(|number| number.key).filter(|name| !has_field(name)).collect();
+    if role.has_shards && !sources.contains(&&ReportSource::Group) {
+        absent.push("group");
+    }
+    let mut remarks = Vec::new();
+    if !absent.is_empty() {
+        let absent = absent.join("` and no `");
+        remarks.push(format!("{} found no `{absent}` at any node. {ADVICE}", key("status", role)));
+    }
+    // A run is vacuous if none of the nodes that clients call ever leads.
+    if role.is_backstage && role.tells_leader && !sources.contains(&&ReportSource::Leader) {
+        remarks.push(format!("{} never fitted a node. {ADVICE}", key("leader", role)));
+    }
+    let names_term = facts.leader_question.as_ref().is_some_and(|question| !question.term.is_empty());
+    let needs_term =
+        names_term && role.tells_leader && !role.is_backstage && !role.fields.contains(&ViewField::Term);
+    if needs_term && !has_field("term") {
+        remarks.push(format!("{} found no `term` at any node. {ADVICE}", key("leader", role)));
+    }
+    remarks
+}

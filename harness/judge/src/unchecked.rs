@@ -1,0 +1,247 @@
+//! What a suite or a store file asks for, and a run has not checked.
+//!
+//! Invariant: a pass names what it does not cover. If no check of the clients' calls had anything to judge, it is no pass.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use checker::history::formats::Specification;
+use checker::history::{Outcome, visible};
+use checker::params::Param;
+use checker::properties::{self, PropertyInput};
+use checker::verdict::{Coverage, Verdict};
+use records::is_between_final_reads;
+use records::rundir::RunDir;
+use stores::system::{NodeId, StoreFacts};
+use suite::{CheckUse, Expect, Suite};
+
+use super::evidence::RecordedRun;
+use super::judged::Check;
+use super::{CONVERGES, reported};
+
+/// Faults alone can keep a few calls of a function from succeeding.
+const CALLS_MIN: u64 = 10;
+/// The most characters of an answer in a remark.
+const ANSWER_LENGTH_MAX: usize = 120;
+
+pub(super) fn remarks(suite: &Suite, dir: &RunDir, recorded: &RecordedRun, checks: &[Check]) -> Vec<String> {
+    // A run that was cut off says so, and that explains everything that is missing.
+    if !recorded.is_whole() || checks.is_empty() {
+        return Vec::new();
+    }
+    let facts = suite.system.facts();
+    let mut remarks = Vec::from_iter(left_out(suite, checks));
+    remarks.extend(not_named(suite, &facts));
+    remarks.extend(unused_promises(suite, &facts));
+    remarks.extend(reported::unused::remarks(&facts, dir));
+    if recorded.history_spent.is_none() {
+        remarks.extend(unread_replicas(suite, &facts, recorded, checks));
+        remarks.extend(functions_without_success(suite, recorded));
+    }
+    remarks
+}
+
+fn find<'s>(suite: &'s Suite, name: &str) -> Option<&'s CheckUse> {
+    suite.checks.iter().find(|used| used.check == name)
+}
+
+fn holds(checks: &[Check], name: &str) -> bool {
+    checks.iter().any(|check| check.name == name && matches!(check.verdict, Verdict::Holds(_)))
+}
+
+/// The checks of logs and status that had nothing to examine, and so have no verdict.
+fn left_out(suite: &Suite, checks: &[Check]) -> Option<String> {
+    let facts = suite.system.facts();
+    // `never` gets a remark of its own, which says where to look.
+    let names = suite.checks.iter().map(|used| used.check.as_str()).filter(|name| *name != "never");
+    let names: Vec<&str> = names
+        .filter(|name| reported::decides(name, &facts) && checks.iter().all(|check| check.name != *name))
+        .collect();
+    (!names.is_empty()).then(|| {
+        format!("not checked: {}. The logs and the status showed nothing to examine", names.join(", "))
+    })
+}
+
+/// The checks that the logs and the status of the store could decide, and that the suite does not list.
+fn not_named(suite: &Suite, facts: &StoreFacts) -> Option<String> {
+    // Assertions are judged without being named.
+    let is_left_out = |name: &&str| *name != "assertions" && find(suite, name).is_none();
+    let names: Vec<&str> = facts.reported_checks.iter().copied().filter(is_left_out).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "not checked: {}. The store reports enough for that, but `checks` of the suite leaves it out",
+            names.join(", ")
+        )
+    })
+}
+
+/// The promises of the store file that no check of the suite holds the store to.
+fn unused_promises(suite: &Suite, facts: &StoreFacts) -> Vec<String> {
+    let mut remarks = Vec::new();
+    let may_lag = Param::Text("may-lag".to_owned());
+    let judges_tail =
+        find(suite, "log-order").is_some_and(|used| used.settings.0.get("tail") != Some(&may_lag));
+    if facts.converges_ns.is_some() && find(suite, CONVERGES).is_none() && !judges_tail {
+        remarks.push(
+            "not checked: `converges` of the store file. No check of this suite compares the replicas. The check `converges` \
+             does that for registers, sets, lists and counters"
+                .to_owned(),
+        );
+    }
+    if facts.isolation.is_some() && find(suite, "isolation").is_none() {
+        remarks.push(
+            "not checked: `isolation` of the store file. That needs the workload `transactions` and the check `isolation`"
+                .to_owned(),
+        );
+    }
+    remarks
+}
+
+/// The replicas that `converges` could not compare, because other nodes answered in their place.
+fn unread_replicas(
+    suite: &Suite,
+    facts: &StoreFacts,
+    recorded: &RecordedRun,
+    checks: &[Check],
+) -> Option<String> {
+    if !holds(checks, CONVERGES) {
+        return None;
+    }
+    let from = recorded.final_reads_from()?;
+    let finals = recorded.history.operations().filter(|call| call.invoked.index >= from && call.op.is_read());
+    let read: BTreeSet<&str> =
+        finals.filter(|call| call.reply().is_some()).filter_map(|call| call.node).collect();
+    let serving = facts.serving(suite.system.nodes);
+    if let [only] = serving[..] {
+        return Some(format!("not checked: whether replicas agree. Clients call only {only}"));
+    }
+    let unread: Vec<NodeId> =
+        serving.into_iter().filter(|node| !read.contains(node.to_string().as_str())).collect();
+    (!unread.is_empty()).then(|| {
+        format!(
+            "not checked: whether all replicas agree. No final read was answered by {}. With `converges` in its store file, \
+             each node must answer for itself",
+            stores::ids::list(&unread)
+        )
+    })
+}
+
+/// The calls of one function of the clients.
+#[derive(Default)]
+struct FunctionCalls<'h> {
+    count: u64,
+    has_succeeded: bool,
+    last_error: &'h str,
+}
+
+/// The functions of the workload that the store never carried out. The checks hold for them, because they had no effect.
+fn functions_without_success(suite: &Suite, recorded: &RecordedRun) -> Vec<String> {
+    // Steps may be meant to fail.
+    if suite.script.is_some() {
+        return Vec::new();
+    }
+    let mut functions: BTreeMap<&str, FunctionCalls<'_>> = BTreeMap::new();
+    for call in recorded.history.operations().filter(|call| !is_between_final_reads(call.op)) {
+        let calls = functions.entry(call.op.name()).or_default();
+        calls.count += 1;
+        match call.outcome {
+            Some(Outcome::Ok(_)) => calls.has_succeeded = true,
+            Some(Outcome::Failed(why) | Outcome::Unknown(why)) => calls.last_error = why,
+            None => {}
+        }
+    }
+    functions.retain(|_, calls| calls.count >= CALLS_MIN && !calls.has_succeeded);
+    let remark = |(name, FunctionCalls { count, last_error, .. }): (&str, FunctionCalls<'_>)| {
+        let error = visible(&last_error[..last_error.floor_char_boundary(ANSWER_LENGTH_MAX)]);
+        format!(
+            "not checked: `{}`. None of its {count} calls succeeded; the last error was: {error}",
+            visible(name)
+        )
+    };
+    functions.into_iter().map(remark).collect()
+}
+
+/// Why the checks of the clients' calls say too little for a pass, if they do.
+pub(super) fn vacuity(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
+    // Steps, claims and the command of a guest are tests of their own.
+    let has_guests = recorded.record.as_ref()?.guests.is_some();
+    if suite.script.is_some() || suite.expect != Expect::Safe || has_guests {
+        return None;
+    }
+    let is_of_history =
+        |check: &&Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+    let of_history: Vec<&Check> = checks.iter().filter(is_of_history).collect();
+    let mut reasons = Vec::new();
+    for check in of_history {
+        let Verdict::Holds(Coverage { examined, unit, .. }) = &check.verdict else { return None };
+        if *examined == 0 {
+            reasons.push(format!("`{}` had no {unit}", check.name));
+        } else if check.name == "linearizable" && !has_observation(recorded) {
+            reasons.push("no read was answered, so `linearizable` had nothing to compare".to_owned());
+        } else {
+            return None;
+        }
+    }
+    (!reasons.is_empty()).then(|| reasons.join("; "))
+}
+
+/// Whether any answer could have contradicted the others.
+fn has_observation(recorded: &RecordedRun) -> bool {
+    // The answer to an increment is ignored.
+    recorded.history.operations().any(|call| call.op.name() != "increment" && Specification::observes(&call))
+}
+
+#[cfg(test)]
+mod tests {
+    use checker::history::{Key, Op, ProcessId, Recorder, Reply, Value};
+    use records::RunRecord;
+
+    use super::*;
+    use crate::Expected;
+
+    fn suite() -> Suite {
+        let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 9s\n";
+        suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+    }
+
+    /// A run in which each of ten writes is followed by a read with this outcome.
+    fn recorded(of_reads: &Outcome) -> RecordedRun {
+        let (key, mut recorder) = (Key::new("k"), Recorder::default());
+        for number in 0..10 {
+            let write = (Op::Write { key: key.clone(), value: Value::Int(number) }, Outcome::Ok(Reply::Done));
+            for (op, outcome) in [write, (Op::Read { key: key.clone() }, of_reads.clone())] {
+                recorder.invoke(0, ProcessId(0), None, op).unwrap();
+                recorder.complete(0, ProcessId(0), None, outcome).unwrap();
+            }
+        }
+        let history = recorder.finish();
+        RecordedRun { history, record: Some(RunRecord::empty()), ..RecordedRun::default() }
+    }
+
+    fn held(name: &str, examined: u64) -> Check {
+        let verdict = Verdict::Holds(Coverage { examined, unit: "calls".to_owned(), power: None });
+        Check { name: name.to_owned(), expected: Expected::Holds, took_ms: 0, verdict }
+    }
+
+    #[test]
+    fn a_store_that_answers_no_read_has_not_passed() {
+        let (suite, checks) = (suite(), [held("linearizable", 20), held("stale-read", 0)]);
+        let refusing = recorded(&Outcome::Failed("404".to_owned()));
+        assert!(vacuity(&suite, &refusing, &checks).unwrap().contains("no read was answered"));
+        assert_eq!(
+            functions_without_success(&suite, &refusing),
+            ["not checked: `read`. None of its 10 calls succeeded; the last error was: 404"]
+        );
+        let answering = recorded(&Outcome::Ok(Reply::Value(Value::Nil)));
+        assert_eq!(vacuity(&suite, &answering, &checks), None);
+        assert!(functions_without_success(&suite, &answering).is_empty());
+    }
+
+    #[test]
+    fn some_check_of_the_calls_must_have_had_something_to_judge() {
+        let (suite, run) = (suite(), recorded(&Outcome::Ok(Reply::Done)));
+        let idle = [held("mutual-exclusion", 0), held("election-safety", 3)];
+        assert_eq!(vacuity(&suite, &run, &idle).as_deref(), Some("`mutual-exclusion` had no calls"));
+        // A suite that a hunt keeps may have only the check of a rare event.
+        assert_eq!(vacuity(&suite, &run, &[held("lease-overlap", 0)]), None);
+    }
+}
