@@ -161,9 +161,10 @@ fn table() -> Vec<Row> {
         with_rule("commit-monotonic", "stale-snapshot-install", "unguarded", "guarded"),
         with_rule("state-hash-equal", "nondeterministic-apply", "random-numbers", "log-alone"),
         with_rule("quorum-overlap", "joint-crash-middle", "half-of-it-direct", "half-of-it"),
+        with_rule("leader-completeness", "figure8-old-term-commit", "off", "on"),
         with_rule("commit-has-quorum", "commit-quorum-arithmetic", "half-of-4", "majority-of-4"),
     ];
-    for check in ["election-safety", "log-matching", "leader-completeness", "state-machine-safety"] {
+    for check in ["election-safety", "log-matching", "state-machine-safety"] {
         let catches = Store::Question { suite: "vote-self-first", cell: "each-other-count-not-recorded" };
         rows.push(Row { check, catches, passes: Store::Bundled(CORRECT_RAFT) });
     }
