@@ -83,6 +83,7 @@ fn a_killed_hunt_has_saved_its_finding_and_only_one_run_of_it() {
     assert!(judged.count() <= 2, "the example stays, and perhaps the run that was just being removed");
     project.run(&format!("explain {}", id.to_uppercase())).exits(0).prints("журнал повреждён");
     project.run(&format!("report {id} --format markdown")).exits(0).prints("nodes-stay-up");
+    project.run(&format!("replay {id}")).exits(1);
     project.run("explain fatal-other").exits(64).complains(id);
 }
 
@@ -150,4 +151,21 @@ fn the_calibration_keeps_to_the_time_of_the_hunt() {
     let begun = Instant::now();
     project.run("hunt files.yaml --jobs 1 --speed 1x --for 2s").exits(4).prints("too short to measure");
     assert!(begun.elapsed() < Duration::from_secs(30), "the wait for a failover alone takes 40 s");
+}
+
+#[test]
+fn an_accepted_never_line_hides_no_other_one_of_the_same_run() {
+    let line = format!("BUG: {}", "a very long report; ".repeat(30));
+    let (project, _slot) = (Project::new(&format!("logs {line}x > y\n{line}x < y\n")), slot());
+    project.write("files.yaml", &format!("{STORE}logs: {{ never: [BUG] }}\n"));
+    project.write("s.yaml", &suite("s", "./files.yaml", KILL).replace("[linearizable]", "[never]"));
+    project.write(
+        "raftcheck-found/files+s/accepted.txt",
+        "logs-bug-a-very-long-report-a-very-long-report: known",
+    );
+    let has_episode = |result: &Value| result["episodes"].as_u64() > Some(0);
+    let result = project.hunt_until("hunt s.yaml --jobs 1 --keep-going", Signal::SIGTERM, has_episode);
+    for (findings, end) in [(&result["kept_going"]["accepted"], "x > y"), (&result["findings"], "x < y")] {
+        assert_eq!(findings[0]["cause"]["message"], format!("{line}{end}"), "{result}");
+    }
 }

@@ -12,6 +12,8 @@ address, data = sys.argv[1], Path(sys.argv[2])
 mode, _, message = (Path(__file__).parent / "mode").read_text(encoding="utf-8").partition(" ")
 if mode == "no-start" or (mode == "crash" and (data / "started").exists()):
     sys.exit(message)
+if mode == "logs":
+    os.write(2, message.encode())
 (data / "started").touch()
 # The nodes of a cluster agree because they share their files.
 keys = Path(__file__).parent / "keys" / data.parents[2].name if mode == "shared" else data

@@ -72,14 +72,23 @@ pub(super) fn suite_name(id: &str) -> String {
     id[..id.floor_char_boundary(NAME_BYTES_MAX)].replace('+', ".")
 }
 
-/// Calls a kept suite by the id of its finding, unless its user has named it.
-pub fn name_by_id(suite: &mut Suite, file: &Path) {
+/// Calls a kept suite by the whole id of its finding, if `name:` holds as much of that as it can.
+pub fn complete_name(suite: &mut Suite, file: &Path) {
     let id = id_of(file);
-    // `shrink` and release 0.1.1 name a suite by its check and its seed.
-    let has_seed = suite.name.rsplit_once('-').is_some_and(|(_, seed)| seed.parse::<u64>().is_ok());
-    if (has_seed || suite.name == suite_name(&id)) && yaml::words::names_a_directory(&suite_name(&id)) {
+    if suite.name == suite_name(&id) {
         suite.name = id;
     }
+}
+
+/// Calls a kept suite by the id of its finding, unless its user has named it.
+pub fn name_by_id(suite: &mut Suite, file: &Path) {
+    let name = suite_name(&id_of(file));
+    // `shrink` and release 0.1.1 name a suite by its check and its seed.
+    let has_seed = suite.name.rsplit_once('-').is_some_and(|(_, seed)| seed.parse::<u64>().is_ok());
+    if has_seed && yaml::words::names_a_directory(&name) {
+        suite.name = name;
+    }
+    complete_name(suite, file);
 }
 
 /// The fields in the comment at the top of a kept suite.

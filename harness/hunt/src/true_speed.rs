@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use basics::exit::{Exit, Failure};
 use checker::verdict::counted;
-use judge::{Check, Judged};
+use judge::{Check, Judged, RECOVERS};
 use records::Phase;
 use records::plan::Plan;
 use serde::{Deserialize, Serialize};
@@ -55,7 +55,7 @@ impl<'a> Trial<'a> {
 
     /// Only tells how the finding fares at 1x.
     pub(super) fn inform(&self) -> Result<TrueSpeed, Failure> {
-        self.at_true_speed(self.recorded.replay(), RUNS)
+        self.at_true_speed(self.with_faults(), RUNS)
     }
 
     /// Also tells whether the speed is to blame.
@@ -70,16 +70,35 @@ impl<'a> Trial<'a> {
         if slow.failed > 0 || (slow.runs as usize) < FEW_RUNS {
             return Ok((slow, false));
         }
-        let fast = self.count(&self.recorded.replay(), FEW_RUNS, &|rate| rate.failed < rate.runs)?;
+        let fast = self.count(&self.with_faults(), FEW_RUNS, &|rate| rate.failed < rate.runs)?;
         Ok((slow, fast.failed as usize == FEW_RUNS))
     }
 
-    /// The run without its faults, until well after the time of its violation.
-    fn without_faults(&self) -> Result<Plan, Failure> {
-        let Recorded { plan, judged, .. } = &self.recorded;
-        let violation = judged.first_violation.or(self.recorded.start_of(Phase::Healing)).unwrap_or(0);
+    /// How long the faults must go on to last until well after the time of the violation.
+    fn duration_ns(&self) -> u64 {
+        let whole_ns = self.recorded.plan.suite.duration_ns;
+        let check = self.recorded.judged.checks.iter().find(|check| check.name == self.check);
+        let Some(violation) = check.and_then(|check| self.recorded.time_of(check)) else { return whole_ns };
+        // An outage shows only after the faults, and assertions have no times.
+        if [RECOVERS, "assertions"].contains(&self.check) {
+            return whole_ns;
+        }
         let lasted = violation.saturating_sub(self.recorded.start_of(Phase::Faults).unwrap_or(violation));
-        let duration_ns = lasted.saturating_mul(2).saturating_add(SECOND).min(plan.suite.duration_ns);
+        lasted.saturating_mul(2).saturating_add(2 * SECOND).min(whole_ns)
+    }
+
+    fn with_faults(&self) -> Plan {
+        let mut plan = self.recorded.replay();
+        // Claims are about the whole length of a suite.
+        if plan.has_steps() && plan.suite.expect.claims().is_empty() {
+            plan.suite.duration_ns = self.duration_ns();
+        }
+        plan
+    }
+
+    fn without_faults(&self) -> Result<Plan, Failure> {
+        let plan = &self.recorded.plan;
+        let duration_ns = self.duration_ns();
         let suite = Suite { faults: None, duration_ns, thresholds: Vec::new(), ..plan.suite.clone() };
         lab::plan(suite, plan.seed)
     }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use checker::history::visible;
 
 use super::Common;
-use crate::cli::{finding, stores};
+use crate::cli::stores;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
@@ -25,10 +25,9 @@ pub(super) struct StoreOptions {
 }
 
 impl StoreOptions {
-    /// Reads a run, given by its directory or by the id of its finding, and finds its store.
+    /// Reads a run directory, and finds its store.
     pub(super) fn read(&self, run: &Path) -> Result<Recorded, Failure> {
-        let mut recorded =
-            Recorded::read(&finding::run_of(run, finding::OUT.as_ref())?).map_err(Failure::usage)?;
+        let mut recorded = Recorded::read(run).map_err(Failure::usage)?;
         let given = self.store.as_deref().map(given_store).transpose()?;
         recorded.find_store(given, &self.set)?.iter().for_each(|text| note(&format!("note: {text}")));
         if let Some(command) = &recorded.plan.beside {

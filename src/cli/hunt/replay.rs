@@ -48,7 +48,8 @@ pub(in crate::cli) struct Args {
 
 /// Replays. The exit code is that of `raftcheck run` for the same runs, or 2 if they leave a recorded violation untested.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let recorded = args.store.read(&args.run)?;
+    let run = crate::cli::finding::run_of(&args.run, &args.common.out)?;
+    let recorded = args.store.read(&run)?;
     let (plan, lab) = (args.plan(&recorded), again::lab(&recorded, &args.common)?);
     let reporter: Box<dyn Reporter> = match args.common.format {
         Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
@@ -57,7 +58,7 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let (runs, cut_short): (Vec<Judged>, Vec<bool>) =
         args.run_all(&recorded, &plan, &lab, reporter.as_ref())?.into_iter().unzip();
     if let Some(last) = runs.last() {
-        move_latest(&last.directory, &args.run);
+        move_latest(&last.directory, &run);
     }
     let whole: Vec<Judged> =
         runs.iter().zip(cut_short).filter(|(_, is_cut)| !is_cut).map(|(judged, _)| judged.clone()).collect();

@@ -202,10 +202,10 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
     }
     loaded.iter_mut().try_for_each(|one| load::replace(args, one))?;
     failover::fit_to_stated(args, &mut loaded);
-    loaded.splice(..0, found_before(args, &loaded)?);
     for one in loaded.iter_mut().filter(|one| is_kept(args, one)) {
-        found::name_by_id(&mut one.suite, one.file.as_ref());
+        found::complete_name(&mut one.suite, one.file.as_ref());
     }
+    loaded.splice(..0, found_before(args, &loaded)?);
     Ok(loaded)
 }
 
@@ -236,6 +236,7 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
     let mut kept = sources::load(&files, &[], None, Replaced::default())?;
     for one in &mut kept {
         one.is_found = true;
+        found::name_by_id(&mut one.suite, one.file.as_ref());
         terminal::note(&format!(
             "note: {} has failed in a hunt, so it runs first; --no-found leaves it out",
             one.file
