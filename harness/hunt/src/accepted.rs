@@ -14,12 +14,11 @@ use yaml::diagnostics::Diagnostics;
 
 use super::cause::{Cause, WRONG_VALUE};
 use super::finding::Finding;
-use super::id::{self, NO_FAULT};
+use super::id::{self, ANY, covers};
 use super::results::Stored;
 use super::{found, message};
 
 const FILE: &str = "accepted.txt";
-const ANY: &str = "*";
 const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}'];
 
 /// The lines of the file.
@@ -254,16 +253,4 @@ fn why_unmatchable(id: &str) -> Option<&'static str> {
     } else {
         None
     }
-}
-
-/// An id is a symptom and its events. A group may have more events than the entry, if the hunt could not tell which it needs.
-/// In an entry with events, `*` is any symptom or any fault.
-pub(super) fn covers(entry: &str, id: &str) -> bool {
-    let parts = |text| -> BTreeSet<&str> { str::split(text, '+').skip(1).collect() };
-    let (wanted, events) = (parts(entry), parts(id));
-    let symptom = entry.split('+').next();
-    let has = |event: &&str| events.contains(event) || (*event == ANY && !events.contains(NO_FAULT));
-    (symptom == id.split('+').next() || (symptom == Some(ANY) && !wanted.is_empty()))
-        && wanted.iter().all(has)
-        && wanted.is_empty() == events.is_empty()
 }

@@ -10,11 +10,10 @@ use checker::history::visible;
 use checker::verdict::counted;
 use serde::{Deserialize, Serialize};
 
-use super::accepted::covers;
 use super::finding::Finding;
+use super::found::{self, Kept};
+use super::id::{self, covers};
 use super::results::Stored;
-use super::search::Kept;
-use super::{found, id};
 
 /// A finding of an earlier hunt, as a later hunt has seen it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

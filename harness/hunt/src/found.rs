@@ -15,6 +15,17 @@ use super::store::Store;
 /// The usual folder.
 pub const FOLDER: &str = "raftcheck-found";
 
+/// A suite that has failed before.
+pub struct Kept {
+    pub file: String,
+    pub suite: Suite,
+    pub text: String,
+    /// Whether `accepted.txt` accepts its finding.
+    pub is_accepted: bool,
+    /// The fingerprint of the store that it has failed on, if it tells.
+    pub found_in: Option<String>,
+}
+
 /// The name of a subject, and of its folder: `raftkv+fsync=never`, or `raftkv+mixed` for a suite.
 pub fn key(store: &str, suite: Option<&str>, sets: &[String]) -> String {
     let mut sets: Vec<&str> = sets.iter().map(String::as_str).collect();

@@ -3,15 +3,19 @@
 //! Invariant: the id of a message ends in a hash of all of it, so two messages never share one. An id is lower-case ASCII, because it
 //! is also the name of a file.
 
+use std::collections::BTreeSet;
+
 use checker::history::visible;
 use records::{last_words, without_numbers};
 
 use super::cause::Cause;
 
 /// Stands in an id for the events of a finding that needs none.
-pub(super) const NO_FAULT: &str = "no-fault";
+const NO_FAULT: &str = "no-fault";
 /// Stands in an id for a message that has no ASCII word.
 pub(super) const WITHOUT_WORDS: &str = "message";
+/// The wildcard in `accepted.txt`.
+pub(super) const ANY: &str = "*";
 const WORDS_MAX: usize = 10;
 /// With the hash, this makes the 64 bytes that the name of a suite may have.
 const SLUG_BYTES_MAX: usize = 55;
@@ -75,6 +79,18 @@ impl Cause {
         }
         id
     }
+}
+
+/// An id is a symptom and its events. A group may have more events than the entry, if the hunt could not tell which it needs.
+/// In an entry with events, `*` is any symptom or any fault.
+pub(super) fn covers(entry: &str, id: &str) -> bool {
+    let parts = |text| -> BTreeSet<&str> { str::split(text, '+').skip(1).collect() };
+    let (wanted, events) = (parts(entry), parts(id));
+    let symptom = entry.split('+').next();
+    let has = |event: &&str| events.contains(event) || (*event == ANY && !events.contains(NO_FAULT));
+    (symptom == id.split('+').next() || (symptom == Some(ANY) && !wanted.is_empty()))
+        && wanted.iter().all(has)
+        && wanted.is_empty() == events.is_empty()
 }
 
 /// The id without its events and its hash. `None` if it has no hash.
@@ -141,7 +157,7 @@ mod tests {
             of_message("ディスクが壊れた", None),
             of_message("ログが壊れた", None),
         ];
-        assert_eq!(std::collections::BTreeSet::from_iter(&ids).len(), ids.len());
+        assert_eq!(BTreeSet::from_iter(&ids).len(), ids.len());
         assert!(ids.iter().all(|id| yaml::words::names_a_directory(id)), "{ids:?}");
     }
 

@@ -7,10 +7,10 @@ use rand::SeedableRng;
 use records::Stage;
 use suite::FaultStep;
 
-use super::accepted::covers;
 use super::cause::{Cause, Weight};
 use super::episode::{self, Guide};
 use super::finding::Finding;
+use super::id::covers;
 use super::memory::{Memory, PointMemory};
 use super::subject::Subject;
 use super::traps::Traps;

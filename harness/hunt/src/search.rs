@@ -25,6 +25,7 @@ use super::coverage::Coverage;
 use super::earlier::Evidence;
 use super::episode::{self, Episode, Guide};
 use super::finding::Finding;
+use super::found::Kept;
 use super::keeper::Keeper;
 use super::lab::{self, Lab, Rate};
 use super::load::{self, Load};
@@ -47,17 +48,6 @@ const JOBS_PER_CORE_MAX: usize = 5;
 const DOMINANT_COUNT_MIN: u64 = 3;
 /// One storm in so many is watched for new crash points.
 const WATCHED_EVERY: u64 = 4;
-
-/// A suite that has failed before.
-pub struct Kept {
-    pub file: String,
-    pub suite: Suite,
-    pub text: String,
-    /// Whether `accepted.txt` accepts its finding.
-    pub is_accepted: bool,
-    /// The fingerprint of the store that it has failed on, if it tells.
-    pub found_in: Option<String>,
-}
 
 /// What one search looks at, and for how long.
 pub struct Search<'a> {

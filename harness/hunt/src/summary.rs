@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 use super::coverage::{self, Coverage, add_counts};
 use super::earlier::Earlier;
 use super::finding::Finding;
+use super::groups;
+use super::id::covers;
 use super::memory::Memory;
-use super::{accepted, groups};
 
 /// The version of the file.
 pub const FORMAT: u32 = 1;
@@ -101,9 +102,7 @@ impl KeptGoing {
     /// The accepted ids that no group has.
     fn unseen(&self) -> Vec<String> {
         let seen = || self.accepted.iter().filter_map(|group| group.cause.as_ref());
-        let is_seen = |id: &str| {
-            seen().any(|cause| accepted::covers(id, &cause.id) || accepted::covers(id, &cause.old_id()))
-        };
+        let is_seen = |id: &str| seen().any(|cause| covers(id, &cause.id) || covers(id, &cause.old_id()));
         let unseen = self.ids.iter().filter(|id| !is_seen(id));
         unseen.map(|id| checker::history::visible(id).into_owned()).collect()
     }
