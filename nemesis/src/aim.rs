@@ -15,14 +15,13 @@ use vocabulary::params::{Param, Params};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Selector, minority};
-use crate::settings;
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::rejoined::Rejoined;
+use crate::{settings, traits};
 
 /// The setting of any fault that names the role of its target.
 pub const ROLE: &str = "role";
-const OF_LINKS: [&str; 4] = ["partition", "network", "flap", "connections"];
 
 /// What aiming has to know of a store, and to remember during a run.
 pub struct Aimer {
@@ -117,7 +116,7 @@ impl Aimer {
             && (role.tells_leader || !needs.roles)
             && needs.order.is_none_or(|order| role.orders.contains(&order))
             && (is_last || needs.spare.is_none())
-            && (shot.kind.name != "action"
+            && (shot.kind.name != traits::ACTION
                 || role.actions.iter().any(|action| Some(action.name.as_str()) == text("name")))
     }
 
@@ -142,7 +141,8 @@ impl Aimer {
             }
             _ => {}
         }
-        if is_part && OF_LINKS.contains(&shot.kind.name) {
+        let acts_on_links = traits::of(shot.kind.name).is_some_and(|traits| traits.acts_on_links);
+        if is_part && acts_on_links {
             name_the_cut(&mut settings, shot.hosts, &only(group, &seen), rng)?;
         } else if is_part {
             seen = only(group, &seen);

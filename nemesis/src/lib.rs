@@ -8,7 +8,8 @@
 //! the serialized target without the fault that did it; choosing is pure. This crate never sees a client or a history,
 //! and knows a cluster only as [`cluster::control::ClusterControl`].
 //!
-//! Adding a fault: one file in `faults/` and one line in [`faults::registry`]. A new family also has a file in `target/`.
+//! Adding a fault: one file in `faults/` with its `KIND` and its [`traits::FaultTraits`], and its lines in `faults/mod.rs`.
+//! A new family also has a file in `target/`.
 
 pub mod aim;
 pub mod baseline;
@@ -24,6 +25,7 @@ pub mod shape;
 pub mod snapshot;
 pub mod stream;
 pub mod target;
+pub mod traits;
 
 mod disk_faults;
 mod file_edits;

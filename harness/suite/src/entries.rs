@@ -9,6 +9,7 @@ use std::borrow::Cow;
 use checker::params::{Params, Setting};
 use events::EventKinds;
 use nemesis::fault::{Fault, Requirements};
+use nemesis::traits;
 use script::expr::Function;
 use stores::described::{Description, Keeps};
 use stores::registry::SystemBuilder;
@@ -186,22 +187,6 @@ impl CheckEntry {
     }
 }
 
-/// The faults that end no process.
-const KEEP_PROCESSES: [&str; 12] = [
-    "partition",
-    "network",
-    "flap",
-    "connections",
-    "pause",
-    "starve",
-    "clock",
-    "disk-slow",
-    "campaign",
-    "transfer-leader",
-    "take-snapshot",
-    "action",
-];
-
 impl SystemEntry {
     /// Why something that is judged from these events cannot be judged on this store, if it cannot.
     pub(super) fn untraced(&self, needed: EventKinds) -> Option<String> {
@@ -219,21 +204,20 @@ impl SystemEntry {
 
     /// Why a fault with these settings cannot be done to this store.
     pub(super) fn lacks(&self, fault: &FaultEntry, settings: &Params) -> Vec<String> {
-        let mut lacks = (fault.needs)(settings).missing(&self.capabilities);
-        let text = |name| nemesis::settings::text(settings, name).unwrap_or_default();
-        let rules = nemesis::settings::words(settings, "rules").unwrap_or_default();
-        let more = match fault.entry.name {
-            _ if !lacks.is_empty() => None,
-            "action" if self.facts.actions().all(|action| action.name != text("name")) => {
-                Some(format!("its store file has no action `{}` of its own", text("name")))
-            }
-            "change-members" if self.facts.roles.iter().any(|role| role.rejoin.is_some()) => Some(
-                "a store file takes one change at a time: use `remove-member` and `add-member`".to_owned(),
-            ),
-            "reconfigure" => rules.into_iter().find_map(|rule| self.cannot_restart_with(rule)),
-            _ => None,
-        };
-        lacks.extend(more);
+        let needs = (fault.needs)(settings);
+        let mut lacks = needs.missing(&self.capabilities);
+        if !lacks.is_empty() {
+            return lacks;
+        }
+        if let Some(unsupported) =
+            traits::of(fault.entry.name).and_then(|traits| traits.overrides.unsupported)
+        {
+            lacks.extend(unsupported(settings, &self.facts));
+        }
+        if needs.starts {
+            let rules = nemesis::settings::words(settings, "rules").unwrap_or_default();
+            lacks.extend(rules.into_iter().find_map(|rule| self.cannot_restart_with(rule)));
+        }
         lacks
     }
 
@@ -249,7 +233,8 @@ impl SystemEntry {
     /// Why the store cannot survive this fault, if its nodes keep nothing on disk and the fault may end them.
     pub(super) fn loses_state(&self, fault: &str) -> Option<String> {
         let name = self.entry.name;
-        (self.facts.keeps == Keeps::Nothing && !KEEP_PROCESSES.contains(&fault)).then(|| {
+        let can_end_process = traits::of(fault).is_none_or(|traits| traits.can_end_process);
+        (self.facts.keeps == Keeps::Nothing && can_end_process).then(|| {
             format!("it can end a node, and a node of {name} forgets everything then (`keeps: nothing`)")
         })
     }

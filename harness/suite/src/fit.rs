@@ -6,6 +6,7 @@
 
 use checker::params::Param;
 use events::moment::Moment;
+use nemesis::traits;
 
 use super::model::{FaultOrder, FaultPlan, FaultUse, Suite, WHEN};
 
@@ -22,8 +23,6 @@ const TIMEOUT_SHARE: u64 = 8;
 const TIMEOUT_NS_MAX: u64 = 5_000_000_000;
 /// The share of the writes that nobody overwrites. A slow store may acknowledge only a few writes that a failover then loses.
 const WRITE_ONCE: f64 = 0.4;
-/// The faults that leave the others without a word from their target.
-const OUTAGES: [&str; 4] = ["pause", "kill", "stop", "power-failure"];
 
 /// Whether a fault may cut the leader off, or end or pause it. Another node should take over then.
 pub fn takes_leader_out(used: &FaultUse) -> bool {
@@ -32,7 +31,15 @@ pub fn takes_leader_out(used: &FaultUse) -> bool {
         Some(Param::List(items)) => items.contains(&Param::Text(word.to_owned())),
         _ => false,
     };
-    has("shape", "isolate-leader") || (OUTAGES.contains(&used.fault.as_str()) && has("target", "leader"))
+    if traits::silence(&used.fault).is_none() {
+        return false;
+    }
+    // The shape of a cut decides who is on the smaller side, whatever the target is.
+    if used.settings.0.contains_key("shape") {
+        has("shape", "isolate-leader")
+    } else {
+        has("target", "leader")
+    }
 }
 
 /// The shortest and the longest time that a fault may last.

@@ -9,6 +9,7 @@
 //!
 //! You see the answer of the store. The fault is skipped if the store refuses.
 
+use cluster::system::StoreFacts;
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
@@ -18,9 +19,13 @@ use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::acted::Acted;
+use crate::traits::{FaultTraits, Overrides, SwarmGroup};
+
+/// The name of the fault that carries out any action that a store file has named itself.
+pub const NAME: &str = "action";
 
 pub(crate) const KIND: FaultKind = FaultKind {
-    name: "action",
+    name: NAME,
     summary: "Carries out an action of the store file, and its `undo` at the end.",
     source: include_str!("action.rs"),
     settings: &[
@@ -36,6 +41,31 @@ pub(crate) const KIND: FaultKind = FaultKind {
     needs: Selector::needs,
     build,
 };
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Operations),
+    overrides: Overrides {
+        class_id: Some(|params| action_name(params).to_owned()),
+        unsupported: Some(unsupported),
+        ..Overrides::NONE
+    },
+};
+
+fn action_name(params: &Params) -> &str {
+    settings::text(params, "name").unwrap_or_default()
+}
+
+fn unsupported(params: &Params, store: &StoreFacts) -> Option<String> {
+    let name = action_name(params);
+    if store.actions().any(|action| action.name == name) {
+        return None;
+    }
+    Some(format!("its store file has no action `{name}` of its own"))
+}
 
 struct Action {
     name: String,

@@ -21,6 +21,7 @@ use crate::settings::{self, FOR};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Added;
+use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "add-member",
@@ -37,6 +38,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::MEMBERS),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 struct AddMember {

@@ -14,7 +14,7 @@
 //! You see the change and the answer. If the node refuses, the fault is skipped.
 
 use cluster::order::{MemberChange, MemberRole, Order, OrderKind};
-use cluster::system::NodeId;
+use cluster::system::{NodeId, StoreFacts};
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};
 use vocabulary::params::{Params, Setting, SettingType};
@@ -24,6 +24,7 @@ use crate::select::Selector;
 use crate::settings::{self, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "change-members",
@@ -41,6 +42,22 @@ pub(crate) const KIND: FaultKind = FaultKind {
     needs,
     build,
 };
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::MEMBERS),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Members),
+    overrides: Overrides { unsupported: Some(unsupported), ..Overrides::NONE },
+};
+
+fn unsupported(_: &Params, store: &StoreFacts) -> Option<String> {
+    if store.roles.iter().all(|role| role.rejoin.is_none()) {
+        return None;
+    }
+    Some("a store file takes one change at a time: use `remove-member` and `add-member`".to_owned())
+}
 
 const VOTERS_MIN: usize = 2;
 

@@ -28,6 +28,7 @@ use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Moved, Target};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "clock",
@@ -71,6 +72,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::CLOCK),
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Clocks),
+    overrides: Overrides::NONE,
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -24,6 +24,7 @@ use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "connections",
@@ -42,6 +43,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::NETWORK),
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: true,
+    swarm_group: Some(SwarmGroup::Links),
+    overrides: Overrides::NONE,
 };
 
 struct Connections {

@@ -25,6 +25,7 @@ use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::armed::Armed;
+use crate::traits::{self, FaultTraits, Overrides, SwarmGroup};
 
 /// The places that the bundled node knows. A test of the program compares them with its own list.
 pub const POINTS: &[&str] = &[
@@ -51,8 +52,11 @@ pub const POINTS: &[&str] = &[
     "config_apply",
 ];
 
+/// The name of the fault that arms crash points.
+pub const NAME: &str = "crash-at";
+
 pub(crate) const KIND: FaultKind = FaultKind {
-    name: "crash-at",
+    name: NAME,
     summary: "Strikes nodes at a chosen operation on a file, or at a point in their code.",
     source: include_str!("crash_at.rs"),
     settings: &[
@@ -111,6 +115,31 @@ pub(crate) const KIND: FaultKind = FaultKind {
     needs,
     build,
 };
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Processes),
+    overrides: Overrides { class_id: Some(class_id), ..Overrides::NONE },
+};
+
+/// A crash point is in the class of the fault that has the same effect.
+fn class_id(params: &Params) -> String {
+    let how = settings::text(params, "how").unwrap_or_default();
+    let effect = Blow::ALL.into_iter().find(|effect| effect.word() == how).unwrap_or(Blow::Kill);
+    traits::class_id(timed_fault(effect), &Params::default())
+}
+
+pub(crate) fn timed_fault(effect: Blow) -> &'static str {
+    match effect {
+        Blow::Kill => super::kill::KIND.name,
+        Blow::PowerFailure => super::power_failure::KIND.name,
+        Blow::Error => super::disk_error::KIND.name,
+        Blow::Hold => super::disk_slow::KIND.name,
+    }
+}
 
 struct CrashAt {
     selector: Selector,

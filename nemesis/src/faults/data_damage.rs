@@ -29,6 +29,7 @@ use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::damage::{Damage, Damaged};
+use crate::traits::{FaultTraits, Overrides};
 
 /// The oldest copy. The injection waits that long for it.
 const AGE_MAX: Duration = Duration::from_secs(60);
@@ -77,6 +78,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 struct DataDamage {

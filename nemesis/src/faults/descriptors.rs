@@ -16,6 +16,7 @@ use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;
 use crate::select::{Limit, Selector};
 use crate::settings::{self, FOR, TARGET};
+use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "descriptors",
@@ -33,6 +34,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -25,6 +25,7 @@ use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
+use crate::traits::{FaultTraits, Overrides};
 
 const WAYS: SettingType = SettingType::Word(&["flip-bits", "truncate", "delete-file", "wipe", "rollback"]);
 
@@ -58,6 +59,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 struct DiskDamage {

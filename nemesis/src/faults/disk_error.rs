@@ -16,6 +16,7 @@ use vocabulary::params::{Params, Setting, SettingType};
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-error",
@@ -47,6 +48,22 @@ pub(crate) const KIND: FaultKind = FaultKind {
     needs: |params| needs_for(disk_fault(params), params),
     build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
 };
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::DISK_ERROR),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Disks),
+    overrides: Overrides { phrase: Some(phrase), ..Overrides::NONE },
+};
+
+fn phrase(params: &Params) -> String {
+    match settings::text(params, "on") {
+        Ok(operation) => format!("a failed {operation}"),
+        Err(_) => FaultClass::DISK_ERROR.phrase.to_owned(),
+    }
+}
 
 fn disk_fault(params: &Params) -> Result<DiskFault, String> {
     let ppm = settings::ppm(params, "share")?;

@@ -14,6 +14,7 @@ use vocabulary::params::{Params, Setting, SettingType};
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-flip",
@@ -32,6 +33,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

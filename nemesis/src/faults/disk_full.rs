@@ -16,6 +16,7 @@ use vocabulary::params::{Params, Setting, SettingType};
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-full",
@@ -34,6 +35,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::DISK_ERROR),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Disks),
+    overrides: Overrides { phrase: Some(|_| "a full or read-only disk".to_owned()), ..Overrides::NONE },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

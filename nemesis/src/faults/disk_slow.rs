@@ -15,6 +15,7 @@ use vocabulary::params::{Params, Setting, SettingType};
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-slow",
@@ -45,6 +46,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: |params| needs_for(disk_fault(params), params),
     build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::SLOW_DISK),
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Disks),
+    overrides: Overrides::NONE,
 };
 
 fn disk_fault(params: &Params) -> Result<DiskFault, String> {

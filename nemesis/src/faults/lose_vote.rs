@@ -15,6 +15,7 @@ use vocabulary::params::Params;
 use crate::fault::{Fault, FaultKind};
 use crate::file_edits::{Editing, needs};
 use crate::settings::{FOR, LIMIT, TARGET};
+use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "lose-vote",
@@ -23,6 +24,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

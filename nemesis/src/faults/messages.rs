@@ -29,6 +29,7 @@ use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::gated::Gated;
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 const KINDS: &[&str] = &[
     "pre-vote",
@@ -95,6 +96,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::NETWORK),
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Messages),
+    overrides: Overrides::NONE,
 };
 
 struct Messages {

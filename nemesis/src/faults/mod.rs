@@ -1,6 +1,6 @@
 //! The registry: one file and one line for each kind of fault.
 
-mod action;
+pub(crate) mod action;
 mod add_member;
 mod campaign;
 mod cascade;
@@ -8,7 +8,7 @@ mod change_members;
 mod clock;
 mod connections;
 mod corrupt_record;
-mod crash_at;
+pub(crate) mod crash_at;
 mod data_damage;
 mod descriptors;
 mod disk_damage;
@@ -38,51 +38,58 @@ mod truncate_log;
 mod twin;
 mod upgrade;
 
+use std::sync::LazyLock;
+
 pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
 
 use crate::fault::FaultKind;
+use crate::traits::FaultTraits;
+
+/// Every kind of fault with its description, in the order of the reference page.
+pub(crate) static FAULTS: &[(FaultKind, FaultTraits)] = &[
+    (partition::KIND, partition::TRAITS),
+    (network::KIND, network::TRAITS),
+    (flap::KIND, flap::TRAITS),
+    (connections::KIND, connections::TRAITS),
+    (messages::KIND, messages::TRAITS),
+    (kill::KIND, kill::TRAITS),
+    (stop::KIND, stop::TRAITS),
+    (pause::KIND, pause::TRAITS),
+    (cascade::KIND, cascade::TRAITS),
+    (rolling_restart::KIND, rolling_restart::TRAITS),
+    (crash_at::KIND, crash_at::TRAITS),
+    (starve::KIND, starve::TRAITS),
+    (descriptors::KIND, descriptors::TRAITS),
+    (memory::KIND, memory::TRAITS),
+    (twin::KIND, twin::TRAITS),
+    (power_failure::KIND, power_failure::TRAITS),
+    (disk_error::KIND, disk_error::TRAITS),
+    (disk_full::KIND, disk_full::TRAITS),
+    (disk_slow::KIND, disk_slow::TRAITS),
+    (disk_flip::KIND, disk_flip::TRAITS),
+    (disk_damage::KIND, disk_damage::TRAITS),
+    (clock::KIND, clock::TRAITS),
+    (truncate_log::KIND, truncate_log::TRAITS),
+    (lose_vote::KIND, lose_vote::TRAITS),
+    (lose_term::KIND, lose_term::TRAITS),
+    (edit_hard_state::KIND, edit_hard_state::TRAITS),
+    (corrupt_record::KIND, corrupt_record::TRAITS),
+    (data_damage::KIND, data_damage::TRAITS),
+    (campaign::KIND, campaign::TRAITS),
+    (transfer_leader::KIND, transfer_leader::TRAITS),
+    (take_snapshot::KIND, take_snapshot::TRAITS),
+    (remove_member::KIND, remove_member::TRAITS),
+    (add_member::KIND, add_member::TRAITS),
+    (change_members::KIND, change_members::TRAITS),
+    (reconfigure::KIND, reconfigure::TRAITS),
+    (upgrade::KIND, upgrade::TRAITS),
+    (action::KIND, action::TRAITS),
+];
 
 /// Every kind of fault, in the order of the reference page.
 pub fn registry() -> &'static [FaultKind] {
-    &[
-        partition::KIND,
-        network::KIND,
-        flap::KIND,
-        connections::KIND,
-        messages::KIND,
-        kill::KIND,
-        stop::KIND,
-        pause::KIND,
-        cascade::KIND,
-        rolling_restart::KIND,
-        crash_at::KIND,
-        starve::KIND,
-        descriptors::KIND,
-        memory::KIND,
-        twin::KIND,
-        power_failure::KIND,
-        disk_error::KIND,
-        disk_full::KIND,
-        disk_slow::KIND,
-        disk_flip::KIND,
-        disk_damage::KIND,
-        clock::KIND,
-        truncate_log::KIND,
-        lose_vote::KIND,
-        lose_term::KIND,
-        edit_hard_state::KIND,
-        corrupt_record::KIND,
-        data_damage::KIND,
-        campaign::KIND,
-        transfer_leader::KIND,
-        take_snapshot::KIND,
-        remove_member::KIND,
-        add_member::KIND,
-        change_members::KIND,
-        reconfigure::KIND,
-        upgrade::KIND,
-        action::KIND,
-    ]
+    static KINDS: LazyLock<Vec<FaultKind>> = LazyLock::new(|| FAULTS.iter().map(|(kind, _)| *kind).collect());
+    &KINDS
 }
 
 /// The faults that have two names: that of the registry, and that of the verb of choreographies. Both work in both places.

@@ -39,6 +39,7 @@ use crate::settings::{self, FOR, TARGET};
 use crate::shape::{self, Direction, PartitionPlan};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
+use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 const SHAPES: &[&str] =
     &["majority", "isolate-leader", "isolate", "one-way", "bridge", "ring", "groups", "clients", "split"];
@@ -77,6 +78,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::NETWORK),
+    can_end_process: false,
+    silences_target: Some(Silence::CutOff),
+    acts_on_links: true,
+    swarm_group: Some(SwarmGroup::Partitions),
+    overrides: Overrides { phrase: Some(|_| "a partition".to_owned()), ..Overrides::NONE },
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

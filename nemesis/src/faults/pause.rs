@@ -17,6 +17,7 @@ use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
+use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "pause",
@@ -25,6 +26,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT],
     needs: Selector::needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::PAUSE),
+    can_end_process: false,
+    silences_target: Some(Silence::Frozen),
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Processes),
+    overrides: Overrides::NONE,
 };
 
 struct Pause {

@@ -25,6 +25,7 @@ use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
+use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "power-failure",
@@ -61,6 +62,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::POWER_FAILURE),
+    can_end_process: true,
+    silences_target: Some(Silence::PoweredOff),
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Disks),
+    overrides: Overrides { simpler: Some(&super::kill::KIND), ..Overrides::NONE },
 };
 
 struct PowerFailure {

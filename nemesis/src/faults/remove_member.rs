@@ -20,6 +20,7 @@ use crate::settings::{FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Removed;
+use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "remove-member",
@@ -28,6 +29,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::MEMBERS),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Members),
+    overrides: Overrides::NONE,
 };
 
 struct RemoveMember {

@@ -16,6 +16,7 @@ use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;
 use crate::select::{Limit, Selector};
 use crate::settings::{self, FOR, TARGET};
+use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 /// The shortest turn that a machine under load can be expected to keep.
 const TURN_US_MIN: u64 = 1_000;
@@ -43,6 +44,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::PAUSE),
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

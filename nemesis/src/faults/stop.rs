@@ -24,6 +24,7 @@ use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
+use crate::traits::{FaultClass, FaultTraits, Overrides, Silence};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "stop",
@@ -42,6 +43,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::KILL),
+    can_end_process: true,
+    silences_target: Some(Silence::ShutDown),
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 struct Stop {

@@ -18,6 +18,7 @@ use crate::select::Selector;
 use crate::settings::TARGET;
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
+use crate::traits::{FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "take-snapshot",
@@ -26,6 +27,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: false,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: Some(SwarmGroup::Operations),
+    overrides: Overrides::NONE,
 };
 
 struct TakeSnapshot {

@@ -15,6 +15,7 @@ use vocabulary::params::{Params, Setting, SettingType};
 use crate::fault::{Fault, FaultKind};
 use crate::file_edits::{Editing, needs};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "truncate-log",
@@ -33,6 +34,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: None,
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -22,6 +22,7 @@ use crate::settings::{FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{Reconfigured, Replaced};
+use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",
@@ -40,6 +41,15 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
+};
+
+pub(crate) const TRAITS: FaultTraits = FaultTraits {
+    class: Some(FaultClass::UPGRADE),
+    can_end_process: true,
+    silences_target: None,
+    acts_on_links: false,
+    swarm_group: None,
+    overrides: Overrides::NONE,
 };
 
 struct Upgrade {

@@ -12,3 +12,4 @@ mod params;
 mod points;
 mod schedule;
 mod shapes;
+mod traits;

@@ -101,15 +101,13 @@ fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
 
 /// The fault of the suite whose failover takes longest, without an end. A store notices a kill sooner than silence.
 fn fault_to_measure(suite: &Suite) -> Option<FaultUse> {
-    let has = |fault: &&str| suite.faults_against_leader().any(|used| used.fault == *fault);
-    let fault = ["partition", "pause", "power-failure", "kill", "stop"].into_iter().find(has)?;
-    let mut settings: Params =
-        suite.faults_against_leader().find(|used| used.fault == fault)?.settings.clone();
+    let slowest = suite.faults_against_leader().min_by_key(|used| nemesis::traits::silence(&used.fault))?;
+    let mut settings: Params = slowest.settings.clone();
     settings.0.remove("for");
     if let Some(shape) = settings.0.get_mut("shape") {
         *shape = Param::List(vec![Param::Text("isolate-leader".to_owned())]);
     }
-    Some(FaultUse { fault: fault.to_owned(), weight: 1, settings })
+    Some(FaultUse { fault: slowest.fault.clone(), weight: 1, settings })
 }
 
 /// Takes the leader out until another node leads. `Err` is the note for the user if no time could be measured.

@@ -7,6 +7,7 @@ use events::moment::aim;
 use nemesis::aim::ROLE;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
+use nemesis::traits::ACTION;
 use stores::system::NodeId;
 
 use super::system::SystemSection;
@@ -19,8 +20,6 @@ use crate::scalars;
 use crate::settings::{self, malformed};
 use crate::tree::{YamlNode, YamlValue};
 
-/// The fault of all actions that a store file has named itself.
-const ACTION: &str = "action";
 pub(crate) const WEIGHT_MAX: u64 = 1000;
 
 /// Whether the suite has a section of faults.
