@@ -27,6 +27,7 @@ pub mod stream;
 pub mod target;
 pub mod traits;
 
+mod description;
 mod disk_faults;
 mod file_edits;
 mod limit_faults;

@@ -1,105 +1,14 @@
-//! What the rest of raftcheck needs to know about a kind of fault.
+//! Looks up what the rest of raftcheck needs to know about a fault, in the [`FaultTraits`] of the registry.
 //!
-//! Each file in `faults/` has a [`FaultTraits`] beside its [`FaultKind`], and the registry holds the two as a pair.
-//! Invariant: no other code keeps a list of fault names. It asks [`of`] instead. What a fault needs from the store and
-//! from the host depends on its settings, and is [`FaultKind::needs`].
+//! Invariant: no other code keeps a list of fault names. It asks here instead.
 
 use cluster::points::Blow;
-use cluster::system::StoreFacts;
 use vocabulary::params::Params;
 
-use crate::fault::FaultKind;
+pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck, SwarmGroup};
+pub use crate::faults::action::NAME as ACTION;
+pub use crate::faults::crash_at::NAME as CRASH_AT;
 use crate::faults::{self, FAULTS};
-pub use crate::faults::{action::NAME as ACTION, crash_at::NAME as CRASH_AT};
-
-/// The description of one kind of fault.
-#[derive(Clone, Copy)]
-pub struct FaultTraits {
-    /// The class that stands for it in the id of a finding. With `None`, it is a class of its own, under its own name.
-    pub class: Option<FaultClass>,
-    /// Whether a node may exit or be killed. A store that keeps nothing on disk does not get such a fault.
-    pub can_end_process: bool,
-    /// How the target falls silent, if its peers hear nothing from it. Aimed at a leader, such a fault forces a failover.
-    pub silences_target: Option<Silence>,
-    /// Whether it acts on links between hosts. Aimed at a role or a shard, it then cuts the links to all other hosts too.
-    pub acts_on_links: bool,
-    /// The group in which `hunt` draws it. It must be `None` if a correct store need not survive the fault.
-    pub swarm_group: Option<SwarmGroup>,
-    pub overrides: Overrides,
-}
-
-/// The parts of a description that few faults need.
-#[derive(Clone, Copy)]
-pub struct Overrides {
-    /// The id of its class, if the settings decide that.
-    pub class_id: Option<fn(&Params) -> String>,
-    /// What a finding calls it, if the phrase of its class is too vague.
-    pub phrase: Option<fn(&Params) -> String>,
-    /// A simpler fault that `shrink` tries in its place.
-    pub simpler: Option<&'static FaultKind>,
-    /// Why a store cannot take it, although the store meets [`FaultKind::needs`].
-    pub unsupported: Option<StoreCheck>,
-}
-
-/// Says why a store cannot take a fault with these settings, or returns `None` if it can.
-pub type StoreCheck = fn(&Params, &StoreFacts) -> Option<String>;
-
-impl Overrides {
-    pub const NONE: Self = Self { class_id: None, phrase: None, simpler: None, unsupported: None };
-}
-
-/// A real event that several faults stand for. Findings that needed faults of the same class are counted as one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FaultClass {
-    /// A part of the ids of findings. Users keep those in files, so it never changes.
-    pub id: &'static str,
-    /// Its name in a sentence.
-    pub phrase: &'static str,
-}
-
-impl FaultClass {
-    pub const KILL: Self = Self { id: "kill", phrase: "a kill" };
-    pub const POWER_FAILURE: Self = Self { id: "power-failure", phrase: "a power failure" };
-    pub const DISK_ERROR: Self = Self { id: "disk-error", phrase: "a failing disk" };
-    pub const SLOW_DISK: Self = Self { id: "slow-disk", phrase: "a slow disk" };
-    pub const PAUSE: Self = Self { id: "pause", phrase: "a pause" };
-    pub const NETWORK: Self = Self { id: "network", phrase: "a bad network" };
-    pub const CLOCK: Self = Self { id: "clock", phrase: "a wrong clock" };
-    pub const MEMBERS: Self = Self { id: "members", phrase: "a change of members" };
-    pub const UPGRADE: Self = Self { id: "upgrade", phrase: "an upgrade" };
-
-    /// The classes that are rare in production, the rarest first.
-    pub const RARE: [Self; 2] = [Self::DISK_ERROR, Self::POWER_FAILURE];
-}
-
-/// How a node falls silent. The order is that of the time until its peers notice, the longest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Silence {
-    /// Its packets are dropped.
-    CutOff,
-    /// Its connections stay open, but it does not answer.
-    Frozen,
-    /// It disappears without closing its connections.
-    PoweredOff,
-    /// The kernel closes its connections.
-    Killed,
-    /// It can tell its peers before it exits.
-    ShutDown,
-}
-
-/// Faults that an episode of a hunt draws or leaves out together (swarm testing: Groce et al., ISSTA 2012).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum SwarmGroup {
-    Partitions,
-    Links,
-    Messages,
-    Processes,
-    Disks,
-    Clocks,
-    Members,
-    /// Requests that an operator sends to the store.
-    Operations,
-}
 
 /// The name and the description of every fault, in the order of the registry.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static FaultTraits)> {

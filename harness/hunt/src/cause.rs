@@ -5,10 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
-use checker::params::Param;
+use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
 use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
 use nemesis::target::Effect;
+use nemesis::traits;
 use records::plan::Plan;
 use records::rundir::RunDir;
 use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord};
@@ -36,19 +37,6 @@ const MESSAGES_MAX: usize = 8;
 pub(super) fn is_value_check(name: &str) -> bool {
     VALUE_CHECKS.contains(&name)
 }
-
-/// The real events that several faults stand for. Every other fault, and each action, is an event of its own name.
-const EVENTS: [(&str, &str, &[&str]); 9] = [
-    ("kill", "a kill", &["kill", "stop", "rolling-restart"]),
-    ("power-failure", "a power failure", &["power-failure"]),
-    ("disk-error", "a failing disk", &["disk-error", "disk-full"]),
-    ("slow-disk", "a slow disk", &["disk-slow"]),
-    ("pause", "a pause", &["pause", "starve"]),
-    ("network", "a bad network", &["partition", "network", "flap", "connections", "messages"]),
-    ("clock", "a wrong clock", &["clock"]),
-    ("members", "a change of members", &["change-members", "remove-member", "add-member"]),
-    ("upgrade", "an upgrade", &["upgrade"]),
-];
 
 /// How bad a finding is. The worst comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -107,38 +95,12 @@ pub struct Cause {
 
 /// The real event that a fault stands for.
 pub(super) fn event_of(used: &FaultUse) -> String {
-    let text = |name| nemesis::settings::text(&used.settings, name).unwrap_or_default();
-    let fault = match used.fault.as_str() {
-        "action" => return text("name").to_owned(),
-        "crash-at" => {
-            fault_of(Blow::ALL.into_iter().find(|blow| blow.word() == text("how")).unwrap_or(Blow::Kill))
-        }
-        fault => fault,
-    };
-    event_named(fault).to_owned()
-}
-
-fn event_named(fault: &str) -> &str {
-    EVENTS.iter().find(|(.., faults)| faults.contains(&fault)).map_or(fault, |(event, ..)| event)
+    traits::class_id(&used.fault, &used.settings)
 }
 
 /// The faults that make a real event.
 pub(super) fn faults_of(event: &str) -> Vec<String> {
-    let known = EVENTS.iter().find(|(name, ..)| *name == event);
-    known.map_or_else(
-        || vec![event.to_owned()],
-        |(.., faults)| faults.iter().map(|fault| (*fault).to_owned()).collect(),
-    )
-}
-
-/// The fault that does by the clock what this blow does at a point.
-pub(super) fn fault_of(blow: Blow) -> &'static str {
-    match blow {
-        Blow::Kill => "kill",
-        Blow::PowerFailure => "power-failure",
-        Blow::Error => "disk-error",
-        Blow::Hold => "disk-slow",
-    }
+    traits::faults_in_class(event).into_iter().map(str::to_owned).collect()
 }
 
 /// The workload with its calls: "register (read, write)".
@@ -200,7 +162,7 @@ impl Violated<'_> {
         let mut events = self.events(until.unwrap_or(u64::MAX));
         let faults = (events.len() + strikes.len()) as u64;
         if let Some(strike) = last {
-            let event = event_named(fault_of(strike.how)).to_owned();
+            let event = traits::class_id(traits::timed_fault(strike.how), &Params::default());
             let by_clock =
                 events.iter().rfind(|(other, _)| *other == event).map(|(_, words)| format!("{words}, and "));
             events.push((event, by_clock.unwrap_or_default() + &self.of_strike(strike) + &among));
@@ -290,7 +252,11 @@ impl Violated<'_> {
                 .iter()
                 .find(|entry| entry.id.0 == line.id)
                 .map_or(0, |entry| entry.target.processes().len());
-            events.push((nodes, event_of(&used), in_words(&used) + &self.at_once(nodes)));
+            events.push((
+                nodes,
+                event_of(&used),
+                traits::phrase(&used.fault, &used.settings) + &self.at_once(nodes),
+            ));
         }
         events.sort();
         events.into_iter().map(|(_, event, words)| (event, words)).collect()
@@ -317,19 +283,6 @@ impl Violated<'_> {
             _ if nodes >= self.plan.suite.system.nodes.into() => " on all nodes at once".to_owned(),
             _ => format!(" on {nodes} nodes at once"),
         }
-    }
-}
-
-fn in_words(used: &FaultUse) -> String {
-    let event = event_of(used);
-    match (used.fault.as_str(), used.settings.0.get("on")) {
-        ("disk-error", Some(Param::Text(operation))) => format!("a failed {operation}"),
-        ("disk-full", _) => "a full or read-only disk".to_owned(),
-        ("partition", _) => "a partition".to_owned(),
-        _ => EVENTS
-            .iter()
-            .find(|(name, ..)| *name == event)
-            .map_or(format!("`{event}`"), |(_, words, _)| (*words).to_owned()),
     }
 }
 

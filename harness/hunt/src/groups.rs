@@ -2,6 +2,8 @@
 //!
 //! Invariant: the groups depend on the findings alone, and grouping them again changes no count. So results can be merged.
 
+use nemesis::traits::FaultClass;
+
 use super::cause::Cause;
 use super::finding::Finding;
 
@@ -35,8 +37,8 @@ pub(super) fn of(mut findings: Vec<Finding>) -> Vec<Finding> {
 }
 
 /// A bug that a kill shows is worse than one that needs a disk to fail, so that is its example.
-fn rarity(cause: &Cause) -> [bool; 2] {
-    ["disk-error", "power-failure"].map(|event| cause.events.contains_key(event))
+fn rarity(cause: &Cause) -> [bool; FaultClass::RARE.len()] {
+    FaultClass::RARE.map(|class| cause.events.contains_key(class.id))
 }
 
 impl Finding {

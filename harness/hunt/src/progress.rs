@@ -275,7 +275,7 @@ mod tests {
             let state = refused(subject, "clock, power-failure", speed, lack);
             (state.banned.join(" "), state.summary.remarks.len(), state.failure.is_some())
         };
-        let disks = "power-failure disk-slow disk-error disk-full";
+        let disks = "power-failure disk-error disk-full disk-slow";
         assert_eq!(outcome(&etcd(), 5, Lack::Disks), (disks.to_owned(), 1, false));
         assert_eq!(outcome(&etcd(), 1, Lack::Clocks), ("clock".to_owned(), 1, false));
         assert_eq!(outcome(&etcd(), 1, Lack::Timers), ("clock".to_owned(), 1, false));

@@ -6,16 +6,8 @@
 #   1..3T    a time between 1 and 3 beats. A beat is the time that the store needs to replace its leader.
 # An alternative that the store cannot take is drawn again.
 
-# Each fault below belongs to one family. An episode leaves out half of the families (swarm testing: Groce et al., ISSTA 2012).
-family:
-  - partition
-  - network connections flap
-  - messages
-  - kill pause crash-at
-  - power-failure disk-slow disk-error disk-full
-  - clock
-  - change-members remove-member
-  - campaign transfer-leader take-snapshot action
+# A fault that has a `swarm_group` in its description and stands nowhere below is drawn too, with its default settings:
+# it gets an alternative of `storm` and one of `strike`.
 
 storm:
   # Any fault at any moment.

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use nemesis::traits::{CRASH_AT, timed_fault};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha12Rng;
 use records::{Blow, Side, Stage};
 
-use super::cause::fault_of;
 use super::coverage::sum;
 use super::memory::{self, Memory, PointMemory};
 
@@ -62,7 +62,7 @@ impl Traps<'_> {
 
     pub(super) fn choose(&self, random: &mut ChaCha12Rng) -> Option<TrapChoice> {
         let is_allowed =
-            |blow| !self.banned.iter().any(|fault| fault == fault_of(blow) || fault == "crash-at");
+            |blow| !self.banned.iter().any(|fault| fault == timed_fault(blow) || fault == CRASH_AT);
         let mut choices = Vec::new();
         for (stage, (blow, side, is_together, weight)) in
             self.stages.iter().flat_map(|stage| WAYS.map(|way| (*stage, way)))

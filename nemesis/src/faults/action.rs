@@ -13,13 +13,13 @@ use cluster::system::StoreFacts;
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::acted::Acted;
-use crate::traits::{FaultTraits, Overrides, SwarmGroup};
 
 /// The name of the fault that carries out any action that a store file has named itself.
 pub const NAME: &str = "action";

@@ -16,12 +16,12 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, Spare, TargetChoice};
 use crate::settings::{self, FOR};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Added;
-use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "add-member",

@@ -18,13 +18,13 @@ use rand::Rng;
 use rand::seq::SliceRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{self, StopMethod, begun};
-use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "cascade",

@@ -19,12 +19,12 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "change-members",

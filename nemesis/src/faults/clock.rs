@@ -23,12 +23,12 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Moved, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "clock",

@@ -13,13 +13,13 @@ use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::file_edits::needs;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Edited, Target};
-use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "corrupt-record",

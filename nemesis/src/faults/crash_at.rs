@@ -19,13 +19,13 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::armed::Armed;
-use crate::traits::{self, FaultTraits, Overrides, SwarmGroup};
 
 /// The places that the bundled node knows. A test of the program compares them with its own list.
 pub const POINTS: &[&str] = &[
@@ -129,7 +129,13 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
 fn class_id(params: &Params) -> String {
     let how = settings::text(params, "how").unwrap_or_default();
     let effect = Blow::ALL.into_iter().find(|effect| effect.word() == how).unwrap_or(Blow::Kill);
-    traits::class_id(timed_fault(effect), &Params::default())
+    let class = match effect {
+        Blow::Kill => FaultClass::KILL,
+        Blow::PowerFailure => FaultClass::POWER_FAILURE,
+        Blow::Error => FaultClass::DISK_ERROR,
+        Blow::Hold => FaultClass::SLOW_DISK,
+    };
+    class.id.to_owned()
 }
 
 pub(crate) fn timed_fault(effect: Blow) -> &'static str {

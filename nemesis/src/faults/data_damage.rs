@@ -23,13 +23,13 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::damage::{Damage, Damaged};
-use crate::traits::{FaultTraits, Overrides};
 
 /// The oldest copy. The injection waits that long for it.
 const AGE_MAX: Duration = Duration::from_secs(60);

@@ -12,11 +12,11 @@
 use cluster::limits::Limits;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;
 use crate::select::{Limit, Selector};
 use crate::settings::{self, FOR, TARGET};
-use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "descriptors",

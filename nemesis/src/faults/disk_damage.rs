@@ -20,12 +20,12 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
-use crate::traits::{FaultTraits, Overrides};
 
 const WAYS: SettingType = SettingType::Word(&["flip-bits", "truncate", "delete-file", "wipe", "rollback"]);
 

@@ -13,10 +13,10 @@
 use cluster::disk::DiskFault;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-error",

@@ -11,10 +11,10 @@
 
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultTraits, Overrides};
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
-use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-flip",

@@ -14,13 +14,13 @@ use cluster::ids::list;
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::link_scope::{LinkScope, links_of};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "flap",

@@ -12,10 +12,10 @@
 use cluster::system::FileEdit;
 use vocabulary::params::Params;
 
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
 use crate::file_edits::{Editing, needs};
 use crate::settings::{FOR, LIMIT, TARGET};
-use crate::traits::{FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "lose-term",

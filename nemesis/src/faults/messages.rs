@@ -23,13 +23,13 @@ use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::claims::Claims;
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::gated::Gated;
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 const KINDS: &[&str] = &[
     "pre-vote",

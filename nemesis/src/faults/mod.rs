@@ -42,8 +42,8 @@ use std::sync::LazyLock;
 
 pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
 
+use crate::description::FaultTraits;
 use crate::fault::FaultKind;
-use crate::traits::FaultTraits;
 
 /// Every kind of fault with its description, in the order of the reference page.
 pub(crate) static FAULTS: &[(FaultKind, FaultTraits)] = &[

@@ -24,13 +24,13 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::link_scope::LinkScope;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 const SHARE: SettingType = SettingType::Ratio;
 

@@ -33,13 +33,13 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Selector, node_named};
 use crate::settings::{self, FOR, TARGET};
 use crate::shape::{self, Direction, PartitionPlan};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 const SHAPES: &[&str] =
     &["majority", "isolate-leader", "isolate", "one-way", "bridge", "ring", "groups", "clients", "split"];

@@ -12,12 +12,12 @@
 use rand::Rng;
 use vocabulary::params::Params;
 
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "pause",

@@ -20,12 +20,12 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
-use crate::traits::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "power-failure",

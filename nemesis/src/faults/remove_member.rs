@@ -14,13 +14,13 @@ use cluster::order::OrderKind;
 use rand::Rng;
 use vocabulary::params::Params;
 
+use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Removed;
-use crate::traits::{FaultClass, FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "remove-member",

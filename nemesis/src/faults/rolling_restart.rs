@@ -13,13 +13,13 @@ use rand::Rng;
 use rand::seq::SliceRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{Rolled, StopMethod};
-use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "rolling-restart",

@@ -12,11 +12,11 @@
 use cluster::limits::{Duty, Limits};
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;
 use crate::select::{Limit, Selector};
 use crate::settings::{self, FOR, TARGET};
-use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 /// The shortest turn that a machine under load can be expected to keep.
 const TURN_US_MIN: u64 = 1_000;

@@ -18,13 +18,13 @@ use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::moves::{all_in, signal_all, together};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use crate::traits::{FaultClass, FaultTraits, Overrides, Silence};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "stop",

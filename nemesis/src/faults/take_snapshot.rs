@@ -13,12 +13,12 @@ use cluster::order::{Order, OrderKind};
 use rand::Rng;
 use vocabulary::params::Params;
 
+use crate::description::{FaultTraits, Overrides, SwarmGroup};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::TARGET;
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
-use crate::traits::{FaultTraits, Overrides, SwarmGroup};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "take-snapshot",

@@ -16,13 +16,13 @@ use rand::Rng;
 use rand::seq::SliceRandom;
 use vocabulary::params::{Param, Params, Setting, SettingType};
 
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};
 use crate::settings::{FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{Reconfigured, Replaced};
-use crate::traits::{FaultClass, FaultTraits, Overrides};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",

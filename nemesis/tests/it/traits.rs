@@ -1,6 +1,11 @@
-//! The descriptions of faults: the ids that users rely on.
+//! The descriptions of faults: the ids that users rely on, and that no other code lists faults by name.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
 
 use cluster::points::Blow;
+use nemesis::faults::registry;
 use nemesis::traits;
 use vocabulary::params::Params;
 
@@ -57,4 +62,56 @@ fn each_effect_of_a_crash_point_has_one_timed_fault() {
         assert_eq!(traits::crash_effect(traits::timed_fault(effect)), Some(effect));
     }
     assert_eq!(traits::crash_effect("stop"), None);
+}
+
+/// The places that name several faults for a reason.
+const MAY_NAME_FAULTS: [&str; 6] = [
+    // The registry, and the ids of classes.
+    "nemesis/src/faults",
+    "nemesis/src/description.rs",
+    // The verbs of scenarios, some of which are spelled like faults.
+    "harness/suite/src/decode/steps",
+    "harness/recording/src/executor.rs",
+    // `doctor` and `try` each inject a few chosen faults as samples.
+    "src/cli/doctor/faults.rs",
+    "harness/trial/src/actions.rs",
+];
+
+fn sources_in(folder: &Path, found: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        let name = path.file_name().unwrap().to_string_lossy();
+        if name.ends_with("tests") || name.ends_with("tests.rs") {
+            continue;
+        }
+        if path.is_dir() {
+            sources_in(&path, found);
+        } else if name.ends_with(".rs") {
+            found.push(path);
+        }
+    }
+}
+
+/// A new fault would silently be missing from such a list.
+#[test]
+fn no_source_outside_the_registry_lists_faults_by_name() {
+    const NAMES_IN_A_LIST: usize = 4;
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let mut sources = Vec::new();
+    for folder in ["nemesis/src", "harness", "src/cli"] {
+        sources_in(&root.join(folder), &mut sources);
+    }
+    sources.retain(|path| !MAY_NAME_FAULTS.iter().any(|allowed| path.starts_with(root.join(allowed))));
+    assert!(sources.len() > 100, "only {} sources were found", sources.len());
+    for path in sources {
+        let text = fs::read_to_string(&path).unwrap();
+        let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        let names = registry().iter().map(|kind| kind.name);
+        let named: BTreeSet<&str> = names.filter(|name| code.contains(&format!("\"{name}\""))).collect();
+        assert!(
+            named.len() < NAMES_IN_A_LIST,
+            "{} names the faults {named:?}. Add what it needs to know to `FaultTraits` instead.",
+            path.display()
+        );
+    }
 }

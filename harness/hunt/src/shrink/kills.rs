@@ -7,10 +7,11 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 
 use checker::params::Param;
+use nemesis::traits::{self, CRASH_AT};
 use records::plan::Plan;
 use records::rundir::RunDir;
 use records::timed_log::{self, LineKind, TIMED_LOG};
-use records::{FaultEvent, FaultLine};
+use records::{Blow, FaultEvent, FaultLine};
 use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults::{self, length_ns, needs_actor};
@@ -29,9 +30,9 @@ pub(super) struct Hit {
     pub(super) is_together: bool,
 }
 
-/// Whether a fault has a blow of its name at a point.
+/// Whether a fault kills nodes in a way that a crash point can too.
 pub(super) fn is_kill(fault: &str) -> bool {
-    matches!(fault, "kill" | "power-failure")
+    matches!(traits::crash_effect(fault), Some(Blow::Kill | Blow::PowerFailure))
 }
 
 /// The hits of a run until this time, the last one first.
@@ -84,7 +85,10 @@ impl Hit {
         let trap = self.trap(kill, beat_ns(suite))?;
         // The node came to the point before the kill, and may not come to it again. So the trap is set early.
         let moment = steps[..at].iter().rposition(|step| matches!(step, FaultStep::Wait(_)));
-        let early = moment.filter(|_| needs_actor(kill)).map_or(0, |moment| moment + 1);
+        let early = match moment {
+            Some(moment) if needs_actor(kill) => moment + 1,
+            _ => 0,
+        };
         Some(faults::with_plan(suite, |plan| {
             plan.steps.remove(at);
             plan.steps.push(FaultStep::Delay(length_ns(kill)));
@@ -94,17 +98,21 @@ impl Hit {
     }
 
     fn trap(&self, kill: &FaultUse, beat_ns: u64) -> Option<FaultUse> {
-        let mut settings = suite::defaults(nemesis::faults::find("crash-at")?.settings);
+        let mut settings = suite::defaults(nemesis::faults::find(CRASH_AT)?.settings);
         let word = |text: &str| Param::Text(text.to_owned());
         settings.0.remove("for");
         let aiming =
             kill.settings.0.iter().filter(|(name, _)| matches!(name.as_str(), "target" | "limit" | "role"));
         settings.0.extend(aiming.map(|(name, value)| (name.clone(), value.clone())));
         let together_ns = if self.is_together { crate::storms::round(beat_ns as f64) } else { 0 };
-        let own =
-            [("how", word(&self.fault)), ("side", word("after")), ("together", Param::Duration(together_ns))];
-        let down = Some(length_ns(kill)).filter(|ns| *ns > 0).map(|ns| ("down", Param::Duration(ns)));
-        settings.0.extend(own.into_iter().chain(down).map(|(name, value)| (name.to_owned(), value)));
-        faults::at_points(&FaultUse { fault: "crash-at".to_owned(), weight: 1, settings }, &[&self.point])
+        let effect = traits::crash_effect(&self.fault)?;
+        settings.0.insert("how".to_owned(), word(effect.word()));
+        settings.0.insert("side".to_owned(), word("after"));
+        settings.0.insert("together".to_owned(), Param::Duration(together_ns));
+        let down_ns = length_ns(kill);
+        if down_ns > 0 {
+            settings.0.insert("down".to_owned(), Param::Duration(down_ns));
+        }
+        faults::at_points(&FaultUse { fault: CRASH_AT.to_owned(), weight: 1, settings }, &[&self.point])
     }
 }

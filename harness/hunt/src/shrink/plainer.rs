@@ -91,13 +91,20 @@ fn plainer_faults(suite: &Suite) -> Vec<Candidate> {
                 _ => {}
             }
         }
-        if used.fault == "power-failure" {
-            let mut kill = FaultUse { fault: "kill".to_owned(), ..used.clone() };
-            kill.settings.0.retain(|name, _| matches!(name.as_str(), "target" | "for" | "limit" | SEED));
-            plainer.push(kill);
-        }
+        plainer.extend(simpler_kind(used));
         plainer
     })
+}
+
+/// The simpler fault that the description of this one names, with the settings that the two share.
+fn simpler_kind(used: &FaultUse) -> Option<FaultUse> {
+    let kind = nemesis::traits::of(&used.fault)?.overrides.simpler?;
+    let mut simpler = FaultUse { fault: kind.name.to_owned(), ..used.clone() };
+    simpler
+        .settings
+        .0
+        .retain(|name, _| name == SEED || kind.settings.iter().any(|setting| setting.name == name));
+    Some(simpler)
 }
 
 /// The suite with one long fault at half of its length.
