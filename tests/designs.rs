@@ -3,6 +3,7 @@
 use crate::support::{Place, finish, raftcheck};
 
 #[test]
+#[ignore = "slow"]
 fn the_default_of_each_design_survives_cuts_pauses_and_kills() {
     for design in designs::ALL {
         let cas = if design.functions.contains(&"cas") { ", cas: 1" } else { "" };

@@ -56,8 +56,9 @@ checks: [linearizable]
         .complains("hunt-1-of-1.json");
     let done = typed(&place, "summary runs --annotations --file a,b.yaml")
         .prints("::error file=a%2Cb.yaml,")
-        .prints("100%25");
-    assert_eq!(done.stdout.lines().count(), 1, "{done}");
+        .prints("100%25")
+        .prints("::warning file=a%2Cb.yaml,line=1,title=raftcheck INCONCLUSIVE::runs/hunt-1-of-1.json is left out");
+    assert_eq!(done.stdout.lines().count(), 2, "{done}");
     let page = std::fs::read_to_string(place.only_run().join("report.html")).unwrap();
     assert!(page.contains("Between the nodes") && page.contains("vote, term"));
 }

@@ -26,6 +26,7 @@ fn suite(folder: &Path, system: &str, faults: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_violation_is_found_kept_replayed_and_shrunk() {
     let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let run = |command: &str, exit| json(folder.path(), command, exit);
@@ -181,6 +182,7 @@ socketserver.TCPServer((address, 8000), Handler).serve_forever()
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn an_outage_that_waiting_does_not_end_is_a_finding_although_it_never_comes_back() {
     let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let store = format!(

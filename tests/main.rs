@@ -3,6 +3,10 @@
 //! Invariant: they share a process and a machine. So a test changes nothing of its process, such as its environment or its
 //! signals. It takes a `support::slot` while it runs nodes, and knows its processes by descent or by a marker.
 
+// This `#[test]` takes the place of the built-in one, whose runner cannot report that a test was skipped.
+#[macro_use(test)]
+extern crate testkit;
+
 mod ask;
 mod checks;
 mod cli;
@@ -40,6 +44,13 @@ mod support;
 mod terminal;
 mod up;
 
+/// Most tests wait for their nodes most of the time. `support::slot` limits how many of them run nodes.
+const THREADS: usize = 3;
+
+fn main() -> std::process::ExitCode {
+    testkit::main(THREADS)
+}
+
 /// Cargo does not find the files of this folder by itself.
 #[test]
 fn every_file_of_tests_is_a_module() {
@@ -49,7 +60,7 @@ fn every_file_of_tests_is_a_module() {
         let is_rust = path.is_dir() || path.extension().is_some_and(|extension| extension == "rs");
         let is_listed = include_str!("main.rs").contains(&format!("\nmod {name};"));
         assert!(
-            !is_rust || is_listed || name == "main" || name == "layers",
+            !is_rust || is_listed || ["main", "layers", "kit"].contains(&&*name),
             "add `mod {name};` to tests/main.rs"
         );
     }

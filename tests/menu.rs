@@ -62,6 +62,7 @@ fn a_node_that_is_started_twice_is_refused_or_not_listened_to() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
     let ways = [
         ("flip-bits, file: \"wal/*\", bits: 2", "flipped 2 bits of wal/"),

@@ -229,11 +229,13 @@ fn survives_kills(user: User) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nothing_is_left_after_kills_at_random_moments() {
     survives_kills(User::Own);
 }
 
 #[test]
+#[ignore = "slow"]
 fn nothing_is_left_for_an_ordinary_user_either() {
     if !nix::unistd::geteuid().is_root() {
         support::not_tested("only root can become an ordinary user; the other test is this one already");

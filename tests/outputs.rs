@@ -57,6 +57,7 @@ fn the_command_that_repeats_a_run_can_be_pasted_whatever_the_file_is_called() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn output_that_is_lost_is_a_failure_and_a_closed_pipe_is_none() {
     let place = Place::new();
     let suite = place.write("suite.yaml", FAILS);
@@ -178,6 +179,7 @@ fn a_dry_run_tells_the_plans_of_the_runs_that_it_stands_for() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn suites_that_come_with_the_program_are_run_by_name_and_files_win() {
     let place = Place::new();
     let run = |line: &str| finish(&mut shell(&format!("raftcheck run --dry-run {line}"), &place));

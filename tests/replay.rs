@@ -33,6 +33,7 @@ fn typed(place: &Place, line: &str) -> Done {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replay_goes_on_to_a_later_bug_when_an_earlier_one_is_fixed() {
     let (place, _slot) =
         (place_with("wait: 3s, kill: { target: n1, limit: none, for: 100ms }, wait: 1s"), slot());

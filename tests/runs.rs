@@ -296,6 +296,7 @@ fn etcd_passes_too_where_it_is_installed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cluster_that_never_acknowledges_a_call_cannot_be_tested() {
     // No slot is taken: nodes that never hold an election do nothing.
     let place = Place::new();

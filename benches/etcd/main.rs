@@ -1,4 +1,4 @@
-//! The bundled node beside Debian's etcd, in one run on one disk: `cargo bench --bench etcd`.
+//! The bundled node beside Debian's etcd, in one run on one disk: `cargo bench --bench etcd --features bench-etcd`.
 //!
 //! Both clusters run at the same time and are loaded in turn, by one client program that speaks HTTP/1.1 to the bundled
 //! node and gRPC to etcd, with the same number of requests open. Every answer is checked to be a success.

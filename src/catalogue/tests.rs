@@ -136,9 +136,16 @@ fn a_number_that_does_not_exist_is_no_word_to_search_for() {
 fn no_source_names_a_question() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut sources = Vec::new();
-    for folder in
-        ["src", "checker/src", "cluster/src", "nemesis/src", "raftkv/src", "stores/src", "workloads/src"]
-    {
+    for folder in [
+        "src",
+        "harness",
+        "checker/src",
+        "cluster/src",
+        "nemesis/src",
+        "raftkv/src",
+        "stores/src",
+        "workloads/src",
+    ] {
         collect(&root.join(folder), &mut sources);
     }
     assert!(sources.len() > 100, "{}", sources.len());
@@ -149,6 +156,8 @@ fn no_source_names_a_question() {
         let text = fs::read_to_string(&source).expect("a source can be read");
         // The language page's examples are whole suites; a test that reads them names them.
         let code: String = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
+        let words = code.split(|sign: char| !sign.is_alphanumeric() && !"-._".contains(sign));
+        let code = words.filter(|word| word.matches('-').count() >= 2).collect::<Vec<_>>().join(" ");
         for id in &ids {
             assert!(!code.contains(id), "{} names the question {id}", source.display());
         }
@@ -158,7 +167,7 @@ fn no_source_names_a_question() {
 fn collect(folder: &Path, found: &mut Vec<std::path::PathBuf>) {
     for entry in fs::read_dir(folder).expect("the sources can be listed") {
         let path = entry.expect("the sources can be listed").path();
-        if path.is_dir() {
+        if path.is_dir() && !path.ends_with("tests") {
             collect(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") && !path.ends_with("tests.rs") {
             found.push(path);

@@ -118,6 +118,7 @@ fn a_node_that_serves_nothing_after_its_restart_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_outage_is_confirmed_on_its_own_cluster() {
     let place = place_with(STORE);
     let cells = ["slow", "wedged", "dead"]

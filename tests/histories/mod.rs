@@ -29,11 +29,10 @@ fn judge(name: &str, text: &str, options: &[&str]) -> Done {
 }
 
 #[test]
-fn recorded_histories_get_their_known_verdicts() {
-    let Some(place) = std::env::var_os("RAFTCHECK_HISTORIES").map(PathBuf::from) else {
-        eprintln!("SKIPPED: RAFTCHECK_HISTORIES is not set, so no recorded history was judged");
-        return;
-    };
+#[ignore = "judges the folder that RAFTCHECK_HISTORIES names"]
+fn manual_recorded_histories_get_their_known_verdicts() {
+    let place =
+        PathBuf::from(std::env::var_os("RAFTCHECK_HISTORIES").expect("RAFTCHECK_HISTORIES names a folder"));
     let table = std::fs::read_to_string(place.join("verdicts.tsv")).expect("verdicts.tsv");
     let mut judged = 0;
     for line in table.lines().filter(|line| !line.is_empty()) {

@@ -22,7 +22,7 @@ def modified(times):
 
 
 SOURCES = {
-    "uptime": lambda: float(open("/proc/uptime").read().split()[0]),
+    "uptime": lambda: float(open("/proc/uptime").read().split()[0]),  # noqa: SIM115
     "sysinfo": lambda: field(libc.sysinfo, 0),
     "times": lambda: os.times().elapsed,
     "adjtimex": lambda: field(libc.adjtimex, 72),

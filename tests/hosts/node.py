@@ -18,7 +18,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def open(self):
-        file = open(os.open(REGISTER + self.path.replace("/", "-"), os.O_RDWR | os.O_CREAT), "r+b")
+        file = open(os.open(REGISTER + self.path.replace("/", "-"), os.O_RDWR | os.O_CREAT), "r+b")  # noqa: SIM115
         fcntl.flock(file, fcntl.LOCK_EX)
         return file
 

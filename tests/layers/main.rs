@@ -69,7 +69,7 @@ fn the_workspace_has_the_crates_that_the_page_names() {
     let manifest = read(&root().join("Cargo.toml"));
     let members = manifest.lines().find(|line| line.starts_with("members")).expect("members");
     let named: BTreeSet<&str> = members.split('"').skip(1).step_by(2).collect();
-    assert_eq!(named, CRATES.into_iter().chain(["harness/*", "clients/rust"]).collect());
+    assert_eq!(named, CRATES.into_iter().chain(["harness/*", "clients/rust", "tests/kit"]).collect());
     let page = read(&root().join("docs/architecture.md"));
     for folder in CRATES {
         assert!(page.contains(&format!("\n{folder}/")), "docs/architecture.md does not name {folder}/");
@@ -82,6 +82,29 @@ fn the_workspace_has_the_crates_that_the_page_names() {
             "docs/architecture.md does not name harness/{name}"
         );
     }
+}
+
+/// Each crate with its features, as cargo resolves them for these options.
+fn resolved(options: &[&str]) -> BTreeSet<String> {
+    let mut cargo = std::process::Command::new(env!("CARGO"));
+    cargo.args(["tree", "--frozen", "--prefix", "none", "--format", "{p} {f}"]).args(options);
+    let output = cargo.current_dir(root()).output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .map(|line| line.trim_end_matches(" (*)").to_owned())
+        .collect()
+}
+
+#[test]
+fn the_tests_compile_no_crate_of_the_program_again() {
+    let of_program = resolved(&["--edges", "normal,build"]);
+    let of_tests = resolved(&["--edges", "normal,build,dev", "--workspace"]);
+    let again: Vec<&String> = of_program.difference(&of_tests).collect();
+    assert!(
+        again.is_empty(),
+        "the tests use other features of {again:#?}: add them to `same-as-tests` in Cargo.toml"
+    );
 }
 
 #[test]

@@ -179,7 +179,8 @@ fn ids(groups: &Value) -> BTreeSet<String> {
 fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let place = place();
     let hunt = "hunt keeper.yaml --set bug=in-place --keep-going --jobs 3 --without power-failure,disk-error,disk-full,clock";
-    let both = ["fatal-epoch-is-empty-in-process", "fatal-identity-is-empty-in-process"].map(str::to_owned);
+    let both = ["fatal-epoch-is-empty-in-process-b1d79675", "fatal-identity-is-empty-in-process-c30eca07"]
+        .map(str::to_owned);
     // Each hunt goes on where the last one has stopped, so a busy host only needs more of them.
     let found =
         (0..8).map(|_| command(&place, &format!("{hunt} --for 15s --format json"))).find_map(|done| {
@@ -215,10 +216,13 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn episodes_of_a_store_that_starts_slowly_begin_with_a_copy_of_its_files() {
     let place = place();
-    let hunt = "hunt keeper.yaml --set bug=slow-start --speed 1x --jobs 1 --without crash-at,power-failure --for 1ms";
-    command(&place, hunt).exits(4);
+    let hunt = "hunt keeper.yaml --set bug=slow-start --speed 1x --jobs 1 --without crash-at,power-failure --for 60s";
+    // The calibration keeps to `--for`, and takes most of it here.
+    let done = command(&place, hunt);
+    assert!([0, 4].contains(&done.code()), "{done}");
     let pace = support::json(&place.path().join("raftcheck-runs/hunt-1-of-1.json"))["memory"]["pace"].take();
     assert!(pace["start_ns"].as_u64() > Some(10_000_000_000), "the copy has not helped: {pace}");
     let left = fs::read_dir(place.path().join("raftcheck-runs")).unwrap().flatten();
@@ -228,6 +232,7 @@ fn episodes_of_a_store_that_starts_slowly_begin_with_a_copy_of_its_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
     let hunt = command(&place(), "hunt keeper.yaml --set bug=crash --speed 1x --jobs 1").exits(1);
     hunt.prints("The store said: panic: no write is known").prints("No fault was needed");

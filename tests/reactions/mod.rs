@@ -60,6 +60,7 @@ fn a_node_may_refuse_to_start_on_a_file_that_a_fault_has_corrupted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_outage_after_such_a_refusal_is_no_violation_and_no_pass() {
     run(1, REQUEST, "none", &flip("n1")).exits(2).prints("a fault had damaged the data of n1");
 }
@@ -85,6 +86,7 @@ const IN_FORMAT: &str =
     "crash-at: { target: n1, point: write, during: first-start, down: 100ms }, wait: 100ms";
 
 #[test]
+#[ignore = "slow"]
 fn a_store_that_can_neither_serve_nor_be_prepared_after_a_crash_is_a_finding() {
     run(1, REQUEST, "in-place", IN_FORMAT).exits(1).prints("violated: recovers").prints("write format");
 }

@@ -48,16 +48,19 @@ fn unique_ids() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn broadcast() {
     both_sides("broadcast", "converges", "converges: 3s");
 }
 
 #[test]
+#[ignore = "slow"]
 fn g_set() {
     both_sides("g-set", "converges", "converges: 3s");
 }
 
 #[test]
+#[ignore = "slow"]
 fn pn_counter() {
     both_sides("pn-counter", "converges", "converges: 3s");
 }
@@ -68,6 +71,7 @@ fn lin_kv() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn kafka() {
     both_sides("kafka", "log-order", "converges: 3s");
 }

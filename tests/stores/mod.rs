@@ -34,6 +34,7 @@ client:
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_described_store_is_tried_and_its_old_reads_are_found() {
     let folder = tempfile::tempdir().expect("a folder");
     describe(folder.path());

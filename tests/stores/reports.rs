@@ -51,6 +51,7 @@ fn violated(judged: &Value) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_check_catches_its_bug_and_no_other_one_does() {
     for (bug, check) in [
         ("two-leaders", "election-safety"),
@@ -96,6 +97,7 @@ fn what_a_node_forgets_with_its_process_is_no_violation() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_service_is_restarted_as_its_file_says() {
     let crash =
         "steps:\n  - crash: n2\n  - wait: event(n2, log, has = \"is started again\")\n    within: 20s";

@@ -3,7 +3,7 @@
 //! Invariant: nothing here waits for a time to pass. Whatever is waited for is a condition with a deadline, and missing
 //! the deadline is a failed test that shows what the program had said until then.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -12,19 +12,12 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
+pub(crate) use testkit::not_tested;
 
 pub(crate) mod processes;
 
 /// Longer than any run of these tests takes on a slow, busy machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(90);
-
-/// Says that this host cannot test something. With RAFTCHECK_TEST_ALL, which CI sets, the test fails instead.
-#[track_caller]
-pub(crate) fn not_tested(why: impl std::fmt::Display) {
-    assert!(std::env::var_os("RAFTCHECK_TEST_ALL").is_none(), "RAFTCHECK_TEST_ALL is set, but: {why}");
-    // `eprintln!` of a test that passes is never shown.
-    let _ = writeln!(std::io::stderr(), "NOT TESTED: {why}");
-}
 
 /// Whether this user may not open `/dev/fuse`. If so, `subject` is [`not_tested`].
 pub(crate) fn lacks_fuse(subject: &str) -> bool {
@@ -44,7 +37,7 @@ pub(crate) fn lacks_program(program: &str, subject: &str) -> bool {
 
 /// How many clusters run at once. A machine has few cores, and a cluster that gets none is slow, not
 /// wrong, but thresholds and deadlines notice.
-const CLUSTERS: usize = 2;
+const CLUSTERS: usize = 3;
 
 static FREE: Mutex<usize> = Mutex::new(CLUSTERS);
 static FREED: Condvar = Condvar::new();

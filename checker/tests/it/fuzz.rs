@@ -161,7 +161,10 @@ fn the_corpus_is_checked_in() {
 /// How many mutations, and from which seed; both can be set to search for longer.
 fn effort() -> (u32, u64) {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
-    (number("FUZZ_MUTATIONS").unwrap_or(u64::from(MUTATIONS)) as u32, number("FUZZ_SEED").unwrap_or(1))
+    (
+        number("FUZZ_MUTATIONS").unwrap_or(testkit::rounds(MUTATIONS).into()) as u32,
+        number("FUZZ_SEED").unwrap_or(1),
+    )
 }
 
 #[test]
@@ -202,7 +205,7 @@ fn generated(format: Format, settings: &Settings) -> Vec<u8> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::rounds(64)))]
 
     #[test]
     fn where_a_text_is_cut_changes_nothing(

@@ -331,7 +331,7 @@ fn allowed(content: &[u8], states: &[Vec<u8>]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::rounds(256), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn a_power_failure_leaves_what_it_may(

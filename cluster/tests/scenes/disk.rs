@@ -28,7 +28,7 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused),
     Scene::inside("the_data_is_there_after_the_run", data_after_the_run),
     Scene::inside("stores_keep_what_they_acknowledged", stores_keep_what_they_said),
-    Scene::outside("twenty_kills_with_busy_disks_leave_nothing", kills_leave_nothing),
+    Scene::outside("twenty_kills_with_busy_disks_leave_nothing", kills_leave_nothing).slow(),
     Scene::actor("busy_disks", busy_disks),
 ];
 
@@ -49,7 +49,7 @@ fn possible() -> bool {
         Ok(()) => true,
         Err(why) => {
             assert!(why.contains("to fix it"), "{why}");
-            println!("    NOT TESTED: {why}");
+            testkit::not_tested(why);
             false
         }
     }
@@ -330,7 +330,7 @@ fn stores_keep_what_they_said(directory: &Path) {
     for system in systems {
         match system.probe() {
             Ok(_) => block_on(loses_nothing(system, directory)),
-            Err(missing) => println!("    NOT TESTED: {missing}"),
+            Err(missing) => testkit::not_tested(missing),
         }
         fs::remove_dir_all(directory.join("run")).unwrap_or_default();
     }
@@ -399,7 +399,7 @@ fn busy_disks(directory: &Path) {
 fn kills_leave_nothing(stage: &Stage) {
     let anybody = fs::metadata("/dev/fuse").is_ok_and(|device| device.mode() & 0o006 == 0o006);
     if !possible() || (stage.user() != 0 && !anybody) {
-        println!("    NOT TESTED: user {} may not open /dev/fuse", stage.user());
+        testkit::unsupported(format!("user {} may not open /dev/fuse", stage.user()));
         return;
     }
     for _ in 0..20 {

@@ -31,7 +31,7 @@ fn possible() -> bool {
         Ok(_) => true,
         Err(why) => {
             assert!(why.contains("to fix it"), "{why}");
-            println!("    NOT TESTED: {why}");
+            testkit::unsupported(why);
             false
         }
     }

@@ -1,4 +1,4 @@
-//! The tests that enter a sandbox, one module for each subject. A test is named `SUBJECT::SCENE`.
+//! The tests that enter a sandbox, one module for each subject. A test is named `SUBJECT::SCENE::as_USER`.
 //!
 //! Only a process with one thread can enter a sandbox. The usual test harness has more, so `runner` takes its place.
 
@@ -33,6 +33,6 @@ fn main() -> std::process::ExitCode {
         [flag, name, directory] if flag == "--play" => {
             runner::play_inside(SUBJECTS, name, directory.as_ref())
         }
-        _ => runner::run(SUBJECTS, &args),
+        _ => runner::run(SUBJECTS),
     }
 }

@@ -71,7 +71,7 @@ fn shortcut_is_taken(_: &Path) {
     eventually("the shortcut is taken", || is_taken_under(LinkRule::Pass) || on_shortcut().is_none());
     if on_shortcut().is_none() {
         assert!(!kernel_can_forward(), "this kernel has nft_fwd_netdev, and it refused our filter");
-        return println!("NOT TESTED: the shortcut (this kernel has no nft_fwd_netdev)");
+        return testkit::unsupported("the shortcut (this kernel has no nft_fwd_netdev)");
     }
     assert!(!is_taken_under(LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() })));
     assert!(is_taken_under(LinkRule::Pass));

@@ -51,7 +51,7 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("raftkv_serves_through_a_partition", raftkv_serves_through_a_partition),
     Scene::outside("files_belong_to_the_caller", files_belong_to_the_caller),
     Scene::outside("signals_and_exit_codes_pass_the_sandbox", signals_pass),
-    Scene::outside("thirty_kills_leave_nothing_behind", thirty_kills),
+    Scene::outside("thirty_kills_leave_nothing_behind", thirty_kills).slow(),
     Scene::actor("busy", busy),
     Scene::actor("count_interrupts", count_interrupts),
     Scene::actor("exit_three", |_| std::process::exit(3)),
@@ -405,7 +405,7 @@ fn deaths_are_reported(directory: &Path) {
 
 fn under_a_debugger(directory: &Path) {
     if std::process::Command::new("strace").args(["-o", "/dev/null", "true"]).status().is_err() {
-        return println!("NOT TESTED: strace is not there");
+        return testkit::not_tested("strace is not there");
     }
     block_on(async {
         let script = "strace -o /dev/null touch $1/ready && exec sleep 1000";
@@ -483,7 +483,7 @@ fn raftkv_serves_through_a_partition(directory: &Path) {
 
 fn serves_through_a_partition(system: Arc<dyn System>, directory: &Path) {
     if let Err(missing) = system.probe() {
-        println!("NOT TESTED: {missing}");
+        testkit::not_tested(missing);
         return;
     }
     let name = system.name();

@@ -1,4 +1,4 @@
-//! Plays the scenes, and reports them as the usual test harness does.
+//! Plays the scenes as tests.
 //!
 //! Each scene is played in processes of its own (this executable again). It is played once as the caller and, if the caller is
 //! root, once more as an ordinary user.
@@ -7,17 +7,20 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Instant;
+use std::sync::{Arc, PoisonError, RwLock};
 
 use cluster::sandbox::{self, Entered};
 use tempfile::TempDir;
+use testkit::not_tested;
 
 /// The user that stands for all ordinary ones.
 const NOBODY: u32 = 65534;
 
 /// The variable that names an executable with the subcommands `node` and `node-edit`.
 const BUNDLED: &str = "RAFTCHECK_PROGRAM";
+
+/// The file in which a scene that plays inside says what it has not tested.
+const SKIPPED: &str = "not-tested";
 
 /// How many scenes that only wait are played at once.
 const WAITING_AT_ONCE: usize = 4;
@@ -29,6 +32,7 @@ pub(crate) struct Scene {
     name: &'static str,
     play: Play,
     only_waits: bool,
+    is_slow: bool,
 }
 
 enum Play {
@@ -40,22 +44,27 @@ enum Play {
 impl Scene {
     /// A test that plays as pid 1 of a sandbox, with a directory to write to.
     pub(crate) const fn inside(name: &'static str, play: fn(&Path)) -> Self {
-        Self { name, play: Play::Inside(play), only_waits: false }
+        Self { name, play: Play::Inside(play), only_waits: false, is_slow: false }
     }
 
     /// A test that stays outside, and starts actors.
     pub(crate) const fn outside(name: &'static str, play: fn(&Stage)) -> Self {
-        Self { name, play: Play::Outside(play), only_waits: false }
+        Self { name, play: Play::Outside(play), only_waits: false, is_slow: false }
     }
 
     /// No test by itself. It plays in a sandbox when an outside scene of its subject asks for it.
     pub(crate) const fn actor(name: &'static str, play: fn(&Path)) -> Self {
-        Self { name, play: Play::Actor(play), only_waits: false }
+        Self { name, play: Play::Actor(play), only_waits: false, is_slow: false }
     }
 
     /// Marks a scene that leaves the processor idle. It plays beside other such scenes. All the rest play alone.
     pub(crate) const fn only_waits(self) -> Self {
         Self { only_waits: true, ..self }
+    }
+
+    /// Leaves a scene out of the quick tier.
+    pub(crate) const fn slow(self) -> Self {
+        Self { is_slow: true, ..self }
     }
 }
 
@@ -74,7 +83,8 @@ impl Stage<'_> {
         let mut command = Command::new(&self.programs.own);
         command.arg("--play").arg(format!("{}::{name}", self.subject)).arg(&self.directory);
         if let Some(user) = self.user {
-            command.uid(user).gid(user);
+            // Many hosts keep /dev/fuse from this user, so the full tier cannot demand every scene of it.
+            command.uid(user).gid(user).env_remove(testkit::FULL_TIER);
         }
         if let Some(bundled) = &self.programs.bundled {
             command.env(BUNDLED, bundled);
@@ -128,7 +138,7 @@ fn open_directory() -> TempDir {
 pub(crate) fn bundled_node() -> Option<PathBuf> {
     let named = std::env::var_os(BUNDLED).map(PathBuf::from);
     if named.is_none() {
-        println!("    NOT TESTED: {BUNDLED} names no executable with the subcommand `node`");
+        not_tested(format!("{BUNDLED} names no executable with the subcommand `node`"));
     }
     named
 }
@@ -143,66 +153,48 @@ fn all(subjects: &'static [Subject]) -> impl Iterator<Item = NamedScene> {
 }
 
 /// Plays the scenes that the arguments select.
-pub(crate) fn run(subjects: &'static [Subject], args: &[String]) -> ExitCode {
-    let has = |flag: &str| args.iter().any(|arg| arg == flag);
-    let filters: Vec<&String> = args.iter().filter(|arg| !arg.starts_with('-')).collect();
-    let fits = |name: &str, filter: &str| if has("--exact") { name == filter } else { name.contains(filter) };
-    let selected: Vec<_> = all(subjects)
-        .filter(|(.., scene)| !matches!(scene.play, Play::Actor(_)))
-        .filter(|(name, ..)| filters.is_empty() || filters.iter().any(|filter| fits(name, filter)))
-        .collect();
-    if has("--list") {
-        selected.iter().for_each(|(name, ..)| println!("{name}: test"));
-        return ExitCode::SUCCESS;
-    }
+pub(crate) fn run(subjects: &'static [Subject]) -> ExitCode {
+    /// Scenes that only wait share it. Any other one has it alone.
+    static MACHINE: RwLock<()> = RwLock::new(());
     let mut users = vec![("caller", None)];
     if nix::unistd::geteuid().is_root() {
         users.push(("nobody", Some(NOBODY)));
-    } else {
-        println!("NOT TESTED: the scenes as root (this is not root)");
     }
-    let count = selected.len() * users.len();
-    println!("\nrunning {count} tests");
-    let programs = Programs::copy();
-    let tests = selected.iter().flat_map(|scene| users.iter().map(move |user| (scene, *user)));
-    let (waiting, busy): (Vec<_>, Vec<_>) = tests.partition(|((.., scene), _)| scene.only_waits);
-    let play = |&((name, subject, scene), (who, user)): &(&NamedScene, (&str, Option<u32>))| {
-        let started = Instant::now();
-        let ok = play_once(&programs, subject, scene, user);
-        let took = started.elapsed().as_millis();
-        println!("test {name} (as {who}) ... {} ({took} ms)", if ok { "ok" } else { "FAILED" });
-        ok
-    };
-    let failed = failures(&waiting, WAITING_AT_ONCE, &play) + failures(&busy, 1, &play);
-    let (result, passed) = (if failed == 0 { "ok" } else { "FAILED" }, count - failed);
-    println!(
-        "\ntest result: {result}. {passed} passed; {failed} failed; 0 ignored; 0 measured; 0 filtered out\n"
-    );
-    if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let mut scenes: Vec<NamedScene> =
+        all(subjects).filter(|(.., scene)| !matches!(scene.play, Play::Actor(_))).collect();
+    scenes.sort_by_key(|(.., scene)| !scene.only_waits);
+    let programs = Arc::new(Programs::copy());
+    let mut tests = Vec::new();
+    for (name, subject, scene) in scenes {
+        for &(who, user) in &users {
+            let programs = Arc::clone(&programs);
+            let play = move || {
+                if scene.only_waits {
+                    let _shared = MACHINE.read().unwrap_or_else(PoisonError::into_inner);
+                    play_once(&programs, subject, scene, user);
+                } else {
+                    let _alone = MACHINE.write().unwrap_or_else(PoisonError::into_inner);
+                    play_once(&programs, subject, scene, user);
+                }
+            };
+            tests.push(testkit::trial(format!("{name}::as_{who}"), play).with_ignored_flag(scene.is_slow));
+        }
+    }
+    testkit::run(tests, WAITING_AT_ONCE)
 }
 
-/// Plays all tests in their order, so many at once, and counts those that fail.
-fn failures<T: Sync>(tests: &[T], at_once: usize, play: &(impl Fn(&T) -> bool + Sync)) -> usize {
-    let next = AtomicUsize::new(0);
-    let work = || {
-        let taken = std::iter::from_fn(|| tests.get(next.fetch_add(1, Ordering::Relaxed)));
-        taken.filter(|test| !play(test)).count()
-    };
-    std::thread::scope(|scope| {
-        let threads: Vec<_> = (0..at_once).map(|_| scope.spawn(work)).collect();
-        threads.into_iter().map(|thread| thread.join().expect("the runner does not panic")).sum()
-    })
-}
-
-fn play_once(programs: &Programs, subject: &'static str, scene: &Scene, user: Option<u32>) -> bool {
+fn play_once(programs: &Programs, subject: &'static str, scene: &Scene, user: Option<u32>) {
     let outer = open_directory();
     let directory = outer.path().join("stage");
     std::fs::create_dir(&directory).expect("a directory");
     chown(&directory, user, user).expect("chown");
     let stage = Stage { programs, subject, user, directory };
     match scene.play {
-        Play::Outside(play) => std::panic::catch_unwind(|| play(&stage)).is_ok(),
-        _ => stage.actor(scene.name).status().expect("the actor starts").success(),
+        Play::Outside(play) => play(&stage),
+        _ => assert!(stage.actor(scene.name).status().expect("the actor starts").success()),
+    }
+    if let Ok(why) = std::fs::read_to_string(stage.directory.join(SKIPPED)) {
+        testkit::unsupported(why);
     }
 }
 
@@ -217,9 +209,10 @@ pub(crate) fn play_inside(subjects: &'static [Subject], name: &str, directory: &
         }
     }
     let (.., scene) = all(subjects).find(|(full, ..)| full == name).expect("a scene of this name");
-    match scene.play {
-        Play::Inside(play) | Play::Actor(play) => play(directory),
-        Play::Outside(_) => panic!("{name} does not play inside"),
+    let (Play::Inside(play) | Play::Actor(play)) = scene.play else { panic!("{name} does not play inside") };
+    let skipped = testkit::skipped_by(|| play(directory));
+    if !skipped.is_empty() {
+        std::fs::write(directory.join(SKIPPED), skipped.join("; ")).expect("the stage can be written");
     }
     ExitCode::SUCCESS
 }

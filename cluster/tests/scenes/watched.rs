@@ -154,7 +154,7 @@ fn clocks_beside(directory: &Path) {
         if sync $1/log; then echo >> $1/../good; else echo >> $1/../bad; fi
     done";
     if let Err(why) = cluster::clock::NodeClock::trial() {
-        println!("    NOT TESTED: {why}");
+        testkit::not_tested(why);
         return;
     }
     block_on(async {

@@ -230,7 +230,7 @@ impl<'a> Searching<'a> {
     }
 
     /// The groups that only sped-up runs have shown, and that were not tried at 1x.
-    fn untried<'s>(state: &'s State) -> impl Iterator<Item = &'s Finding> {
+    fn untried(state: &State) -> impl Iterator<Item = &Finding> {
         let groups = state.summary.findings.iter().filter(|group| group.true_speed.is_some());
         groups.filter(|group| !state.tried.contains(&group.directory) && !state.is_confirmed(group))
     }

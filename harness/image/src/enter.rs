@@ -11,10 +11,10 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::{env, io};
 
-use oci_spec::image::Config;
 use serde::Deserialize;
 
 use crate::mounts::{self, Root};
+use crate::spec::Config;
 use crate::user::User;
 use crate::{CONFIG, ROOT, volumes};
 
@@ -70,20 +70,20 @@ fn run_in_container(settings: &Settings, words: &[String]) -> io::Result<Infalli
     change_root(settings, &config, host_name.trim())?;
 
     let name =
-        if settings.user.is_empty() { config.user().as_deref().unwrap_or_default() } else { &settings.user };
+        if settings.user.is_empty() { config.user.as_deref().unwrap_or_default() } else { &settings.user };
     let read = |file: &str| String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned();
     let user = User::find(name, &read("/etc/passwd"), &read("/etc/group"))?;
     user.switch_to()?;
 
     // `ENTRYPOINT [""]` clears the entry point of the base image.
-    let entry_point = config.entrypoint().iter().flatten().skip_while(|word| word.is_empty());
-    let own: Vec<String> = entry_point.chain(config.cmd().iter().flatten()).cloned().collect();
+    let entry_point = config.entrypoint.iter().flatten().skip_while(|word| word.is_empty());
+    let own: Vec<String> = entry_point.chain(config.cmd.iter().flatten()).cloned().collect();
     let (program, arguments) = if words.is_empty() { &own } else { words }
         .split_first()
         .ok_or_else(|| io::Error::other("the image has no command: add `start` to the store file"))?;
     let variables = [("PATH", PATH), ("HOSTNAME", host_name.trim()), ("HOME", &user.home)]
         .into_iter()
-        .chain(config.env().iter().flatten().filter_map(|pair| pair.split_once('=')));
+        .chain(config.env.iter().flatten().filter_map(|pair| pair.split_once('=')));
     let error = Command::new(program)
         .args(arguments)
         .envs(variables.filter(|(name, _)| settings.own_variables.iter().all(|own| own != name)))
@@ -105,7 +105,7 @@ fn change_root(settings: &Settings, config: &Config, host_name: &str) -> io::Res
     let data = scratch.join("data");
     fs::create_dir(&data)?;
     mounts::bind(&settings.data, &data)?;
-    let volumes = volumes::of_image(&image, config.volumes().as_deref().unwrap_or_default())?;
+    let volumes = volumes::of_image(&image, &config.volumes())?;
     volumes::create_missing(&volumes, &image, &data, &data.join(&settings.staging))
         .map_err(failed("create the volumes of the image"))?;
     let mut kept = Vec::new();
@@ -121,7 +121,7 @@ fn change_root(settings: &Settings, config: &Config, host_name: &str) -> io::Res
     root.write_in_etc("hostname", format!("{host_name}\n").as_bytes())?;
     root.write_in_etc("resolv.conf", &fs::read("/etc/resolv.conf").unwrap_or_default())?;
 
-    let place = root.directory(config.working_dir().as_deref().unwrap_or_default().as_ref())?;
+    let place = root.directory(config.working_dir.as_deref().unwrap_or_default().as_ref())?;
     let working_directory = root.path_of(&place);
     // A shared directory that lacks it must not cover it.
     if !working_directory.is_dir() {

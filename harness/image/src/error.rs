@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind};
 
-use oci_spec::image::Arch;
+use crate::spec::host_architecture;
 
 #[derive(Debug, thiserror::Error)]
 pub enum UnpackError {
@@ -10,7 +10,7 @@ pub enum UnpackError {
     #[error("{0}")]
     Absent(io::Error),
     /// It has an image only for this platform.
-    #[error("it is for {0}, and this host is linux/{host}", host = Arch::default())]
+    #[error("it is for {0}, and this host is linux/{host}", host = host_architecture())]
     OtherPlatform(String),
     #[error("the cache cannot be written: {0}")]
     Cache(io::Error),
@@ -53,7 +53,9 @@ impl UnpackError {
         match self {
             Self::Absent(_) | Self::Unsuitable(_) => format!("write it with {commands}"),
             Self::Damaged { .. } => format!("copy or download it again, or write it again with {commands}"),
-            Self::OtherPlatform(_) => format!("pull or build it with `--platform linux/{}`", Arch::default()),
+            Self::OtherPlatform(_) => {
+                format!("pull or build it with `--platform linux/{}`", host_architecture())
+            }
             Self::Cache(_) => format!(
                 "make room in {}, or set XDG_CACHE_HOME to another directory",
                 basics::files::cache().display()

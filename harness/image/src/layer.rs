@@ -14,10 +14,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use nix::sys::stat::Mode;
-use oci_spec::image::Digest;
 use tar::{Archive, Entry, EntryType};
 
-use crate::digest::Verifying;
+use crate::digest::{Digest, Verifying};
 use crate::layout::Layer;
 use crate::paths::{entry_inside, inside, is_directory, make_directory, normalized, remove};
 use crate::{UnpackError, compression};

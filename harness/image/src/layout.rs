@@ -6,13 +6,13 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use oci_spec::image::{Arch, Config, Descriptor, Digest, ImageConfiguration, ImageIndex, ImageManifest, Os};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use crate::UnpackError;
-use crate::digest::Verifying;
+use crate::digest::{Digest, Verifying};
 use crate::paths::inside;
+use crate::spec::{Config, Descriptor, ImageConfiguration, Index, Manifest, Platform, host_architecture};
 
 const SAVED: &str = "manifest.json";
 const INDEX: &str = "index.json";
@@ -64,13 +64,13 @@ impl Blob {
             Some(rest) => rest.replace('/', ":"),
             None => text.strip_suffix(".json").map_or(text.to_string(), |hex| format!("sha256:{hex}")),
         };
-        Ok(Self { name, file, digest: digest.parse().ok(), size: None })
+        Ok(Self { name, file, digest: Digest::try_from(digest).ok(), size: None })
     }
 
     fn of(layout: &Path, descriptor: &Descriptor, role: &str) -> Result<Self> {
-        let digest = descriptor.digest();
-        let path = format!("blobs/{}/{}", digest.algorithm(), digest.digest());
-        Ok(Self { size: Some(descriptor.size()), ..Self::at(layout, path.as_ref(), role)? })
+        let digest = &descriptor.digest;
+        let path = format!("blobs/{}/{}", digest.algorithm, digest.encoded);
+        Ok(Self { size: Some(descriptor.size), ..Self::at(layout, path.as_ref(), role)? })
     }
 
     pub(crate) fn damaged(&self, problem: impl ToString) -> UnpackError {
@@ -169,14 +169,15 @@ impl Search<'_> {
         }
         UnpackError::Unsuitable(format!(
             "it has {found} images for linux/{}, and must have one",
-            Arch::default()
+            host_architecture()
         ))
     }
 
-    fn fits(&mut self, os: &Os, architecture: &Arch) -> bool {
-        let fits = *os == Os::Linux && *architecture == Arch::default();
+    fn fits(&mut self, platform: &Platform) -> bool {
+        let Platform { os, architecture, .. } = platform;
+        let fits = os == "linux" && architecture == host_architecture();
         // Attestations and signatures have an unknown or empty platform.
-        if !fits && !matches!(os, Os::Other(_)) {
+        if !fits && !matches!(os.as_str(), "" | "unknown") {
             self.other_platform
                 .get_or_insert_with(|| format!("{os}/{architecture}").escape_debug().to_string());
         }
@@ -188,12 +189,12 @@ impl Search<'_> {
             return Err(index.damaged("its indexes are nested too deeply"));
         }
         let mut images = Vec::new();
-        for entry in index.parse::<ImageIndex>()?.manifests() {
-            let media_type = entry.media_type().to_string();
+        for entry in &index.parse::<Index>()?.manifests {
+            let media_type = &entry.media_type;
             let is_index = INDEX_TYPES.contains(&media_type.as_str());
-            let platform = entry.platform().as_ref();
+            let platform = entry.platform.as_ref();
             if !(is_index || MANIFEST_TYPES.contains(&media_type.as_str()))
-                || platform.is_some_and(|platform| !self.fits(platform.os(), platform.architecture()))
+                || platform.is_some_and(|platform| !self.fits(platform))
             {
                 continue;
             }
@@ -204,7 +205,7 @@ impl Search<'_> {
             } else if is_index {
                 images.extend(self.images_of_index(&blob, depth + 1)?.into_iter().take(1));
             } else if let Some(mut image) = self.image_of_manifest(blob)? {
-                image.is_baseline &= platform.is_none_or(|platform| is_baseline(platform.variant()));
+                image.is_baseline &= platform.is_none_or(Platform::is_baseline);
                 images.push(image);
             }
         }
@@ -216,12 +217,12 @@ impl Search<'_> {
 
     /// `None` for another platform, and for an artifact such as an attestation.
     fn image_of_manifest(&mut self, blob: Blob) -> Result<Option<Image>> {
-        let manifest: ImageManifest = blob.parse()?;
-        if !CONFIG_TYPES.contains(&manifest.config().media_type().to_string().as_str()) {
+        let manifest: Manifest = blob.parse()?;
+        if !CONFIG_TYPES.contains(&manifest.config.media_type.as_str()) {
             return Ok(None);
         }
-        let config = Blob::of(self.layout, manifest.config(), "the configuration")?;
-        let layers = manifest.layers().iter().enumerate();
+        let config = Blob::of(self.layout, &manifest.config, "the configuration")?;
+        let layers = manifest.layers.iter().enumerate();
         let layers = layers.map(|(at, layer)| Blob::of(self.layout, layer, &layer_role(at)));
         let Some(mut image) = self.image(&config, layers.collect::<Result<_>>()?)? else { return Ok(None) };
         image.sources.push(blob.file);
@@ -231,15 +232,13 @@ impl Search<'_> {
     /// `None` for another platform.
     fn image(&mut self, config: &Blob, blobs: Vec<Blob>) -> Result<Option<Image>> {
         let image: ImageConfiguration = config.parse()?;
-        if !self.fits(image.os(), image.architecture()) {
+        if !self.fits(&image.platform) {
             return Ok(None);
         }
-        if image.rootfs().typ() != "layers" {
-            return Err(
-                config.damaged(format!("`rootfs.type` is {:?}, not \"layers\"", image.rootfs().typ()))
-            );
+        if image.rootfs.kind != "layers" {
+            return Err(config.damaged(format!("`rootfs.type` is {:?}, not \"layers\"", image.rootfs.kind)));
         }
-        let diff_ids = image.rootfs().diff_ids();
+        let diff_ids = image.rootfs.diff_ids;
         if !diff_ids.is_empty() && diff_ids.len() != blobs.len() {
             return Err(config.damaged(format!(
                 "it lists {} layers, but the manifest lists {}",
@@ -247,21 +246,13 @@ impl Search<'_> {
                 blobs.len()
             )));
         }
-        let mut layers = Vec::new();
-        for (position, blob) in blobs.into_iter().enumerate() {
-            let diff_id = diff_ids.get(position).map(|text| text.parse::<Digest>()).transpose();
-            layers.push(Layer { blob, diff_id: diff_id.map_err(|error| config.damaged(error))? });
-        }
+        let mut diff_ids = diff_ids.into_iter();
+        let layers = blobs.into_iter().map(|blob| Layer { blob, diff_id: diff_ids.next() }).collect();
         Ok(Some(Image {
-            config: image.config().clone().unwrap_or_default(),
+            config: image.config.unwrap_or_default(),
             layers,
             sources: vec![config.file.clone()],
-            is_baseline: is_baseline(image.variant()),
+            is_baseline: image.platform.is_baseline(),
         }))
     }
-}
-
-/// The oldest variants of amd64 and of arm64 are `v1` and `v8`.
-fn is_baseline(variant: &Option<String>) -> bool {
-    matches!(variant.as_deref(), None | Some("" | "v1" | "v8"))
 }

@@ -14,6 +14,7 @@ mod layer;
 mod layout;
 mod mounts;
 mod paths;
+mod spec;
 #[cfg(test)]
 mod tests;
 mod user;

@@ -5,7 +5,6 @@ use std::io::Write;
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-use oci_spec::image::Arch;
 use ring::digest::{Algorithm, SHA256, SHA512};
 use serde_json::{Value, json};
 use tar::EntryType;
@@ -122,7 +121,7 @@ impl Layout {
 }
 
 fn host() -> String {
-    Arch::default().to_string()
+    crate::spec::host_architecture().to_owned()
 }
 
 fn index(entries: &[Value]) -> String {

@@ -12,7 +12,7 @@ use super::known::can_be_a_name;
 use super::requests::{self, pointer, port, request};
 use super::rows::{self, Row};
 use super::values::{choice, command, count, environment, flag, pairs, text, time};
-use super::{KnownNames, unused};
+use super::{KnownNames, unused_keys};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::scalars;
@@ -188,7 +188,7 @@ fn steps(
         return None;
     }
     for (index, item) in items(node).iter().enumerate() {
-        unused::of_call_step(item, &steps, index, op, out);
+        unused_keys::of_call_step(item, &steps, index, op, out);
     }
     if is_queued(&steps, steps.len() - 1) {
         let message = format!("`{op}` ends after `MULTI`, so nothing is ever done");
@@ -264,7 +264,7 @@ pub(crate) fn step_in(
     if op.is_empty() && equals.is_none() && at_least.is_none() {
         for key in ["value", "decode"] {
             let help = "add `equals` or `at-least` to compare the value, or remove the key";
-            unused::warn_of_key(fields, key, "in an action that compares nothing", help, out);
+            unused_keys::warn_of_key(fields, key, "in an action that compares nothing", help, out);
         }
     }
     if !op.is_empty() && !requests::is_sent(&request) {

@@ -19,6 +19,7 @@ pub mod shipped;
 #[cfg(test)]
 mod tests;
 mod unused;
+mod unused_keys;
 mod values;
 mod versions;
 

@@ -3,7 +3,7 @@
 use stores::described::{Probe, RequestTemplate, Transport};
 
 use super::values::{flag, pairs, split, text, words};
-use super::{KnownNames, unused};
+use super::{KnownNames, unused_keys};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
 use yaml::scalars;
@@ -57,7 +57,13 @@ pub(crate) fn request(
     if found.iter().any(|(_, how)| matches!(how, Transport::Run(_) | Transport::Call(_))) {
         for key in ["port", "tls"] {
             let help = "a command or a client program makes its own connections: pass the value to it, or remove the key";
-            unused::warn_of_key(fields, key, "on a request that raftcheck does not send itself", help, out);
+            unused_keys::warn_of_key(
+                fields,
+                key,
+                "on a request that raftcheck does not send itself",
+                help,
+                out,
+            );
         }
     }
     let port = fields.take("port").and_then(|entry| port(&entry.value, out));
@@ -208,7 +214,7 @@ pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut D
     let [has, lacks] = ["has", "lacks"].map(|key| text(&mut fields, key, known, out));
     let term = (name != "done").then(|| text(&mut fields, "term", known, out)).flatten();
     if matches!(name, "ready" | "prepare") {
-        unused::warn_of_key(
+        unused_keys::warn_of_key(
             &fields,
             "term",
             &format!("under `{name}`"),

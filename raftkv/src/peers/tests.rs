@@ -338,6 +338,7 @@ fn first_heartbeat(stream: &mut TcpStream) -> u64 {
 }
 
 #[test]
+#[ignore = "some hosts keep socket filters from ordinary users"]
 fn after_a_partition_a_fresh_connection_takes_over() {
     use std::os::fd::AsFd;
     let ((a_listener, _), (b_listener, b_address)) = (listener(), listener());
@@ -354,16 +355,7 @@ fn after_a_partition_a_fresh_connection_takes_over() {
     let (mut first, _) = b_listener.accept().unwrap();
     first_heartbeat(&mut first);
 
-    match blackhole(&b_listener).and_then(|()| blackhole(&first)) {
-        Ok(()) => {}
-        // Some hosts keep socket filters from ordinary users; the suites cut real links anyway.
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-            println!("NOT TESTED: this host does not let this user filter its own sockets ({error})");
-            stop.send(()).unwrap();
-            return heartbeats.join().unwrap();
-        }
-        Err(error) => panic!("{error}"),
-    }
+    blackhole(&b_listener).and_then(|()| blackhole(&first)).expect("this user may filter its own sockets");
     // The partition lasts until the sender's kernel is deep in its back-off. Nothing can be waited for: it is silent.
     let partition = Duration::from_millis(1500);
     assert_eq!(stop_after(partition), Err(RecvTimeoutError::Timeout));

@@ -102,7 +102,7 @@ fn one_damaged_byte_is_never_read_as_data() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::rounds(48), ..ProptestConfig::default() })]
 
     /// All written data is read back, for any grouping and any number of segments and restarts.
     #[test]

@@ -159,7 +159,7 @@ fn what_earlier_releases_say_is_understood() {
 /// Not a test: writes what this release says. `cargo test -p raftkv --test processes write_messages -- --ignored`
 #[test]
 #[ignore = "writes a file"]
-fn write_messages() {
+fn manual_write_messages() {
     let name = format!("../tests/releases/{}-messages.txt", raftkv::versions::RELEASE);
     std::fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join(name), spoken()).unwrap();
 }

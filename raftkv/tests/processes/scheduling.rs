@@ -30,11 +30,13 @@ fn burst_of_reads(cluster: &Cluster) {
 }
 
 #[test]
+#[ignore = "needs the default scheduling policy"]
 fn a_node_waits_for_its_turn_only_while_it_is_under_load() {
-    if policy(0) != libc::SCHED_OTHER {
-        eprintln!("NOT TESTED: the tests run under a chosen scheduling policy, and a node keeps that");
-        return;
-    }
+    assert_eq!(
+        policy(0),
+        libc::SCHED_OTHER,
+        "the tests run under a chosen scheduling policy, and a node keeps that"
+    );
     let cluster = Cluster::started(1, "");
     assert_eq!(cluster.ask("PUT", "/kv/x", &[], "1").status, 200);
     let node = cluster.process_id(1);

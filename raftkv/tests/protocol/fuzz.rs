@@ -223,7 +223,7 @@ fn no_target_panics_over_its_corpus_and_mutations_of_it() {
         inputs.sort();
         inputs.iter().for_each(|input| body(input));
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        for number in 0..MUTATIONS {
+        for number in 0..testkit::rounds(MUTATIONS) {
             let mut input = inputs[random.random_range(0..inputs.len())].clone();
             mutate(&mut input, &inputs, &mut random);
             let result = std::panic::catch_unwind(|| body(&input));

@@ -161,7 +161,7 @@ fn rules() -> impl Strategy<Value = Rules> {
 
 proptest! {
     // A failing case is printed; there is no file of old ones.
-    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::rounds(400), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn a_node_survives_everything_that_it_is_told(

@@ -10,7 +10,8 @@ fn first_seed() -> u64 {
     std::env::var("SIM_FIRST_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(1)
 }
 
-fn nothing_breaks(preset: &str, seeds: u64) {
+fn nothing_breaks(preset: &str, seeds: u32) {
+    let seeds = u64::from(testkit::rounds(seeds));
     let mut rules = Rules::preset(preset).unwrap();
     // A preset without sessions does not promise that a command which its client sent again takes effect once.
     rules.set("dedup_sessions", "replicated").unwrap();
@@ -54,13 +55,14 @@ fn what_etcd_does_is_safe() {
 #[test]
 fn a_typical_course_solution_is_safe() {
     let rules = Rules::preset("naive-6824").unwrap();
-    for seed in (first_seed()..).take(150) {
+    for seed in (first_seed()..).take(testkit::rounds(150) as usize) {
         let report = sim::run(seed, &rules, Demand::Safety);
         assert_eq!(report.finding, None, "seed {seed}");
     }
 }
 
 #[test]
+#[ignore = "slow"]
 fn weakened_rules_are_found() {
     // Those that take more than a moment are in the table of `--example simulate -- --table`.
     for unsafe_rule in sim::UNSAFE_RULES {

@@ -74,7 +74,7 @@ fn measure(name: &str, file: &str) -> Figures {
 
 #[test]
 #[ignore = "measures the file that RAFTCHECK_QUESTIONS names"]
-fn measure_a_file() {
+fn manual_measure_a_file() {
     let path = std::env::var("RAFTCHECK_QUESTIONS").expect("RAFTCHECK_QUESTIONS names a file");
     assert!(measure(&path, &std::fs::read_to_string(&path).unwrap()).questions > 0);
 }

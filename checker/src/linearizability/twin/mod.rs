@@ -354,7 +354,9 @@ mod tests {
     /// How many histories of each model: more of them with `RAFTCHECK_TWIN_ROUNDS`, or with the example `twin`.
     fn rounds() -> u64 {
         let typed = std::env::var("RAFTCHECK_TWIN_ROUNDS").ok();
-        typed.map_or(20_000, |text| text.parse().expect("RAFTCHECK_TWIN_ROUNDS is a number"))
+        typed.map_or(testkit::rounds(20_000).into(), |text| {
+            text.parse().expect("RAFTCHECK_TWIN_ROUNDS is a number")
+        })
     }
 
     fn agrees(specification: Specification) {

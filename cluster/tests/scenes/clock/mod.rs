@@ -30,7 +30,7 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("a_frozen_clock_stands_still", a_frozen_clock_stands_still),
     Scene::inside("a_wall_clock_jumps_and_comes_back", a_wall_clock_jumps),
     Scene::inside("no_change_sends_a_monotonic_clock_back", monotonic_stays_so),
-    Scene::inside("waits_go_by_the_clock_of_the_process", waits_go_by_the_clock).only_waits(),
+    Scene::inside("waits_go_by_the_clock_of_the_process", waits_go_by_the_clock).only_waits().slow(),
     Scene::inside("all_timers_follow_a_faster_run", timers_follow_a_faster_run),
     Scene::inside("a_timeout_of_io_uring_is_noticed", a_ring_timeout_is_noticed),
     Scene::inside("clocks_reach_what_a_wrapper_starts", wrappers),
@@ -424,7 +424,7 @@ fn a_ring_timeout_is_noticed(directory: &Path) {
         fs::create_dir(&place).unwrap();
         let (lines, unscaled) = faster(RING, speed, &place);
         if lines.len() == 1 {
-            return println!("NOT TESTED: this host has no io_uring");
+            return testkit::unsupported("this host has no io_uring");
         }
         let says_why =
             |text: &String| text.starts_with("n1 ") && text.contains("io_uring") && text.contains("1x");
@@ -552,7 +552,7 @@ touch $1/ready; exec java -Xint $1/P.java";
             assert!((1.8..2.2).contains(&found), "{found}");
             cluster.signal(N1, NodeSignal::Kill).await.unwrap();
         } else {
-            println!("NOT TESTED: /usr/bin/python3 is not there");
+            testkit::not_tested("/usr/bin/python3 is not there");
         }
     });
     block_on(async {
@@ -562,7 +562,7 @@ touch $1/ready; exec java -Xint $1/P.java";
             let (cluster, _exits) = start(probes(JAVA, 1, &place)).await;
             java(&cluster, &place);
         } else {
-            println!("NOT TESTED: java is not there");
+            testkit::unsupported("java is not there");
         }
     });
 }
@@ -577,7 +577,7 @@ fn java(cluster: &Cluster, directory: &Path) {
         std::thread::sleep(Duration::from_millis(10));
         last().is_some()
     }) {
-        println!("NOT TESTED: this java does not run source files\n{}", cluster.last_output(N1));
+        testkit::unsupported(format!("this java does not run source files\n{}", cluster.last_output(N1)));
         return;
     }
     let (_, before) = last().unwrap();
