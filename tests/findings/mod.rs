@@ -128,7 +128,7 @@ fn a_kept_suite_passes_with_a_note_when_its_crash_point_is_gone() {
 
 #[test]
 fn a_violation_that_only_the_speed_causes_is_no_finding() {
-    let (project, _slot) = (Project::new("file-times"), slot());
+    let (project, _slot) = (Project::new("start-times"), slot());
     let has_slowed = |result: &Value| result["remarks"].to_string().contains("went on at 1x");
     // The store does not sync, so it really loses writes when its disk fails.
     let hunt = "hunt files.yaml --jobs 1 --without power-failure,disk-error,disk-full";

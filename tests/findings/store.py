@@ -20,15 +20,18 @@ keys = Path(__file__).parent / "keys" / data.parents[2].name if mode == "shared"
 keys.mkdir(parents=True, exist_ok=True)
 
 
-def watch_file_times():
-    """Exits if its clock runs ahead of the times that the kernel gives to files."""
+def watch_start_times():
+    """Exits if its clock runs ahead of the start times that the kernel gives to threads, which do not follow `speed`."""
 
     def lead():
-        (data / "tick").write_text("x")
-        return time.monotonic() - (data / "tick").stat().st_mtime
+        stats = []
+        thread = threading.Thread(target=lambda: stats.append(Path("/proc/thread-self/stat").read_text()))
+        thread.start()
+        thread.join()
+        return time.monotonic() - int(stats[0].rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
 
     first = min(lead() for _ in range(5))
-    while min(lead() for _ in range(5)) - first < 0.2:
+    while min(lead() for _ in range(5)) - first < 0.5:
         time.sleep(0.02)
     os.write(2, b"FATAL the clock has jumped\n")
     os._exit(1)
@@ -54,7 +57,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.say(200)
 
 
-if mode == "file-times":
-    threading.Thread(target=watch_file_times, daemon=True).start()
+if mode == "start-times":
+    threading.Thread(target=watch_start_times, daemon=True).start()
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer((address, 8000), Handler).serve_forever()

@@ -182,8 +182,10 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let both = ["fatal-epoch-is-empty-in-process-b1d79675", "fatal-identity-is-empty-in-process-c30eca07"]
         .map(str::to_owned);
     // Each hunt goes on where the last one has stopped, so a busy host only needs more of them.
-    let found =
-        (0..8).map(|_| command(&place, &format!("{hunt} --for 15s --format json"))).find_map(|done| {
+    let found = [15, 15, 20, 30, 45, 60, 60, 60]
+        .into_iter()
+        .map(|seconds| command(&place, &format!("{hunt} --for {seconds}s --format json")))
+        .find_map(|done| {
             let result: Value = serde_json::from_str(&done.stdout).unwrap_or_else(|_| panic!("{done}"));
             (result["findings"].as_array()?.len() >= 2).then_some(result)
         });
