@@ -2,19 +2,43 @@
 //!
 //! `stores/real-bugs/runs` has the archives, the snapshots, and a README that says how to renew them.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use hunt::accepted::Accepted;
+use hunt::cause::Cause;
+use judge::JudgeLimits;
+use records::rundir::RunDir;
+
 use crate::support::{Place, finish, raftcheck};
+
+/// The id that release 0.1.1 gave to the finding of each run. Users have such ids in their `accepted.txt`.
+const OLD_IDS: [(&str, &str); 14] = [
+    ("etcd-watch-compaction", "watch-order+compact"),
+    ("nats-compare-and-set", "wrong-value+no-fault"),
+    ("nats-unsynced-writes", "wrong-value+power-failure"),
+    ("pysyncobj-empty-journal", "valueerror-cannot-mmap-an-empty-file"),
+    ("pysyncobj-forgotten-term", "election-safety"),
+    ("pysyncobj-repeated-append", "commit-monotonic"),
+    ("pysyncobj-snapshot-rename", "wrong-value+kill+take-snapshot"),
+    ("pysyncobj-stale-follower", "commit-advances"),
+    ("pysyncobj-unsynced-journal", "wrong-value+power-failure"),
+    ("valkey-failover", "wrong-value+pause"),
+    ("valkey-nodes-conf", "guru-meditation-unrecoverable-error-corrupted-cluster-config-file"),
+    ("zookeeper-empty-log", "java-io-eofexception"),
+    ("zookeeper-old-epoch", "java-io-ioexception-the-current-epoch-is-older-than-the"),
+    ("zookeeper-unsynced-snapshot", "java-io-ioexception-no-snapshot-found-but-there-are-log"),
+];
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("stores/real-bugs/runs")
 }
 
-/// Each saved run, unpacked, with the name of its suite.
-fn saved_runs() -> Vec<(String, Place)> {
-    let mut runs = Vec::new();
+/// Each saved run, unpacked, by the name of its suite.
+fn saved_runs() -> BTreeMap<String, Place> {
+    let mut runs = BTreeMap::new();
     for entry in fs::read_dir(folder()).unwrap() {
         let archive = entry.unwrap().path();
         let Some(name) = archive.file_name().unwrap().to_str().unwrap().strip_suffix(".tar.gz") else {
@@ -22,9 +46,8 @@ fn saved_runs() -> Vec<(String, Place)> {
         };
         let place = Place::new();
         finish(Command::new("tar").arg("-xzf").arg(&archive).arg("-C").arg(place.path())).exits(0);
-        runs.push((name.to_owned(), place));
+        runs.insert(name.to_owned(), place);
     }
-    runs.sort_by(|one, other| one.0.cmp(&other.0));
     assert!(!runs.is_empty());
     runs
 }
@@ -33,6 +56,38 @@ fn assert_snapshot(name: &str, text: &str) {
     insta::with_settings!({ snapshot_path => folder(), prepend_module_to_snapshot => false, omit_expression => true }, {
         insta::assert_snapshot!(name, text);
     });
+}
+
+fn findings(run: &Place) -> Vec<Cause> {
+    let dir = RunDir::open(run.path()).unwrap();
+    hunt::cause::of_run(&judge::look(&dir, &JudgeLimits::default()).unwrap())
+}
+
+#[test]
+fn each_run_keeps_the_id_and_the_severity_of_its_finding() {
+    let mut text = String::new();
+    for (name, run) in saved_runs() {
+        text += &format!("{name}\n");
+        for finding in findings(&run) {
+            let stored = serde_json::to_value(&finding).unwrap();
+            text +=
+                &format!("  id {}\n  severity {}\n  {}\n", finding.id, stored["weight"], finding.sentence());
+        }
+    }
+    assert_snapshot("findings", &text);
+}
+
+#[test]
+fn the_ids_of_the_previous_release_still_accept_the_findings() {
+    let runs = saved_runs();
+    for (name, old_id) in OLD_IDS {
+        let run = &runs[name];
+        run.write("accepted.txt", format!("{old_id}: known\n"));
+        let accepted = Accepted::read(run.path()).unwrap();
+        let reasons: Vec<_> =
+            findings(run).iter().map(|finding| accepted.decide(finding, &[]).reason).collect();
+        assert_eq!(reasons, [Some("known".to_owned())], "{name}");
+    }
 }
 
 #[test]
@@ -46,7 +101,7 @@ fn each_run_keeps_its_explanation() {
 #[test]
 fn each_run_has_a_suite_that_records_it_again() {
     let planned = finish(raftcheck(&["run", "--dry-run"]).arg(folder())).exits(0);
-    for (name, _) in saved_runs() {
+    for name in saved_runs().keys() {
         assert!(planned.stdout.contains(&format!("{name}.yaml: {name}\n")), "{planned}");
     }
 }

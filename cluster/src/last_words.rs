@@ -20,9 +20,9 @@ const LENGTH_MAX: usize = 300;
 pub fn of(streams: &[Vec<String>]) -> Option<String> {
     let reasons = streams.iter().filter_map(|lines| {
         let mut messages = messages(lines);
-        Some(messages.swap_remove(place(&messages, rank)?))
+        Some(messages.swap_remove(place(&messages, Alarm::of)?))
     });
-    let mut reason = reasons.max_by_key(|message| rank(message))?;
+    let mut reason = reasons.max_by_key(|message| Alarm::of(message))?;
     reason.truncate(reason.floor_char_boundary(LENGTH_MAX));
     Some(reason)
 }
@@ -51,10 +51,10 @@ pub fn in_full(lines: &[String], words: &str) -> Option<Crash> {
         message[..message.floor_char_boundary(LENGTH_MAX)] == *words
     };
     let mut at = (0..lines.len()).rev().find(is_reason)?;
-    // `rank` knows only English, so it may have chosen a farewell, or an earlier error that was survived.
-    let nearby = match rank(words) {
-        0 => at.saturating_sub(MESSAGES)..at + 1,
-        1 => at..lines.len().min(at + MESSAGES),
+    // `Alarm` knows only English, so it may have chosen a farewell, or an earlier error that was survived.
+    let nearby = match Alarm::of(words) {
+        Alarm::None => at.saturating_sub(MESSAGES)..at + 1,
+        Alarm::Error => at..lines.len().min(at + MESSAGES),
         _ => at..at,
     };
     at = nearby.rev().find(|at| is_foreign_alarm(&lines[*at])).unwrap_or(at);
@@ -155,7 +155,7 @@ fn frame_after(after: &[String]) -> Option<String> {
 }
 
 /// Where the reason is among the lines of one life: at the head of a report of its death, or the most alarming last message.
-pub fn place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> u8) -> Option<usize> {
+pub fn place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> Alarm) -> Option<usize> {
     let line = |at: &usize| lines[*at].as_ref();
     let messages = (lines.len().saturating_sub(REPORT_MAX)..lines.len()).filter(|at| !is_frame(line(at)));
     let deadly = messages.clone().find(|at| is_deadly(line(at)));
@@ -220,18 +220,39 @@ fn of_json(line: &str) -> Option<String> {
     Some(fields.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
 }
 
-/// How alarming a message is, from 0 to 5.
-pub fn rank(message: &str) -> u8 {
-    let lower = message.to_lowercase();
-    let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
-    let first = message.split(':').next().unwrap_or_default();
-    match () {
-        () if message.starts_with("Caused by: ") || is_deadly(message) => 5,
-        () if has(&["panic", "assert"]) => 4,
-        () if !first.contains(' ') && (first.ends_with("Error") || first.ends_with("Exception")) => 3,
-        () if has(&["fatal", "[ftl]", "critical"]) => 2,
-        () if has(&["error", "[err]", "fail", "cannot"]) => 1,
-        () => 0,
+/// How likely a message is to be the reason of a crash, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Alarm {
+    None,
+    /// It speaks of an error or a failure.
+    Error,
+    Fatal,
+    /// It begins with the name of an exception.
+    Exception,
+    /// A panic or a failed assertion.
+    Panic,
+    /// The cause of an exception, or the head of a crash report.
+    RootCause,
+}
+
+impl Alarm {
+    pub fn of(message: &str) -> Self {
+        let lower = message.to_lowercase();
+        let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
+        let first = message.split(':').next().unwrap_or_default();
+        if message.starts_with("Caused by: ") || is_deadly(message) {
+            Alarm::RootCause
+        } else if has(&["panic", "assert"]) {
+            Alarm::Panic
+        } else if !first.contains(' ') && (first.ends_with("Error") || first.ends_with("Exception")) {
+            Alarm::Exception
+        } else if has(&["fatal", "[ftl]", "critical"]) {
+            Alarm::Fatal
+        } else if has(&["error", "[err]", "fail", "cannot"]) {
+            Alarm::Error
+        } else {
+            Alarm::None
+        }
     }
 }
 

@@ -15,7 +15,7 @@ pub mod last_words;
 pub mod limits;
 mod links;
 mod log_limit;
-mod logs;
+pub mod logs;
 mod looks;
 pub mod machine;
 mod netlink;

@@ -9,6 +9,8 @@ use std::path::Path;
 pub(crate) const TAIL_LINES: usize = 12;
 /// How much of a file is looked at for them. The stacks of all threads may follow the reason of an end.
 const TAIL_BYTES: u64 = 256 << 10;
+/// Sets a quoted line apart from the name of its file.
+const INDENT: &str = "    ";
 
 /// The last lines of a file before the offset `end`, each indented and under its name; empty if there is nothing to show.
 pub(crate) fn last_lines(path: &Path, end: u64, count: usize) -> String {
@@ -20,9 +22,14 @@ pub(crate) fn last_lines(path: &Path, end: u64, count: usize) -> String {
     let shown = &lines[lines.len().saturating_sub(count)..];
     let mut message = format!("  the end of {}:\n", crate::plain::of_user(path).display());
     for line in shown {
-        message.push_str(&format!("    {line}\n"));
+        message.push_str(&format!("{INDENT}{line}\n"));
     }
     message
+}
+
+/// The lines that a text of `last_lines` quotes, without the names of their files. Runs store such texts.
+pub fn quoted_lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|line| line.strip_prefix(INDENT))
 }
 
 /// The last lines of this part of a file.
@@ -60,5 +67,15 @@ mod tests {
         assert_eq!(lines_in(&path, 2..u64::MAX, 9), ["b", "c\u{fffd}"]);
         assert_eq!(lines_in(&path, 2..4, 9), ["b"]);
         assert_eq!(lines_in(&path, 99..u64::MAX, 9), Vec::<String>::new());
+    }
+
+    #[test]
+    fn quoted_lines_are_read_as_they_were_printed() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("log");
+        let printed = ["  the end of time:", "\tat a | b", "    deep"];
+        std::fs::write(&path, printed.join("\n")).unwrap();
+        let of_two_files = last_lines(&path, u64::MAX, 3).repeat(2);
+        assert_eq!(quoted_lines(&of_two_files).collect::<Vec<_>>(), printed.repeat(2));
     }
 }

@@ -3,6 +3,7 @@
 //! A line is `SECONDS NODE KIND TEXT`, so `sort -n nodes/*/timed.log` merges all nodes.
 //! Invariant: this is a stored format. A reader passes over kinds that it does not know. A failed write never ends a run.
 
+use std::fmt::Display;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
@@ -46,6 +47,42 @@ impl LineKind {
     /// Whether the node itself has printed it.
     pub fn is_printed(self) -> bool {
         matches!(self, Self::Out | Self::Err | Self::File)
+    }
+}
+
+/// Why the process of a node is gone, as a line of the kind [`LineKind::End`] records it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExitCause {
+    /// The harness sent SIGKILL.
+    Killed,
+    /// The harness asked it to stop.
+    Stopped,
+    /// The harness sent no signal.
+    Unrequested,
+}
+
+impl ExitCause {
+    const ALL: [Self; 3] = [Self::Killed, Self::Stopped, Self::Unrequested];
+
+    fn words(self) -> &'static str {
+        match self {
+            Self::Killed => "killed",
+            Self::Stopped => "stopped",
+            Self::Unrequested => "by itself",
+        }
+    }
+
+    /// The text of the line.
+    pub(crate) fn text(self, status: impl Display) -> String {
+        match self {
+            Self::Killed => self.words().to_owned(),
+            Self::Stopped | Self::Unrequested => format!("{}, {status}", self.words()),
+        }
+    }
+
+    /// Reads the text of such a line.
+    pub fn parse(text: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|cause| text.starts_with(cause.words()))
     }
 }
 
@@ -98,6 +135,13 @@ impl TimedLog {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_cause_of_an_exit_is_read_as_it_was_written() {
+        let texts = ExitCause::ALL.map(|cause| cause.text("exit status: 1"));
+        assert_eq!(texts, ["killed", "stopped, exit status: 1", "by itself, exit status: 1"]);
+        assert_eq!(texts.map(|text| ExitCause::parse(&text)), ExitCause::ALL.map(Some));
+    }
 
     #[test]
     fn a_line_is_read_as_it_was_written() {

@@ -1,4 +1,4 @@
-//! `raftcheck explain`: the story of a violation in the terminal, and as a draft of a bug report.
+//! `raftcheck explain`: the timeline of a violation in the terminal, and as a draft of a bug report.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -8,7 +8,7 @@ use basics::{shell, stdout};
 use judge::{JudgeLimits, Judgement};
 use records::rundir::{LATEST, PLAN, RunDir};
 use report::Style;
-use report::story::{self, Focus, Story};
+use report::timeline::{self, Focus, RunTimeline};
 
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
@@ -34,7 +34,7 @@ pub(super) struct Args {
     lines: u32,
 }
 
-/// A duration, or seconds as the story prints them.
+/// A duration, or seconds as the timeline prints them.
 fn time(text: &str) -> Result<Duration, String> {
     let seconds = text.strip_suffix('s').unwrap_or(text).parse().ok();
     seconds
@@ -42,14 +42,14 @@ fn time(text: &str) -> Result<Duration, String> {
         .map_or_else(|| super::amount::duration(text).map_err(|error| error.to_string()), Ok)
 }
 
-/// Prints the story. The exit code does not depend on the verdict.
+/// Prints the timeline. The exit code does not depend on the verdict.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
         return Err(Failure::usage("--from lies after --to"));
     }
     let (dir, judgement) = read(&super::finding::run_of(&args.run, &args.out)?)?;
-    let story = match &args.check {
-        None => Story::read(&dir, &judgement),
+    let timeline = match &args.check {
+        None => RunTimeline::read(&dir, &judgement),
         Some(name) => {
             let violated: Vec<_> =
                 judgement.judged.checks.iter().filter(|check| check.is_violated()).collect();
@@ -62,28 +62,29 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
                 };
                 Failure::usage(format!("this run did not violate `{name}`, {others}"))
             })?;
-            Story::of_check(&dir, &judgement, Some(check))
+            RunTimeline::of_check(&dir, &judgement, Some(check))
         }
     };
-    let nodes: Vec<&str> = story.nodes.iter().map(|node| &*node.name).collect();
+    let nodes: Vec<&str> = timeline.nodes.iter().map(|node| &*node.name).collect();
     if let Some(node) = args.node.iter().find(|node| !nodes.contains(&node.as_str())) {
         return Err(Failure::usage(format!("this run has no node `{node}`, but {}", nodes.join(", "))));
     }
     let nanos = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
     let from = args.from.map(nanos);
-    // If --from lies after the violation, the story goes on to the end of the run.
-    let is_after = from.zip(story.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
+    // If --from lies after the violation, the timeline goes on to the end of the run.
+    let is_after =
+        from.zip(timeline.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
     let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
     let width = report::terminal::width(&std::io::stdout()).unwrap_or(Focus::default().width);
     let focus = Focus { from, to, nodes: args.node.clone(), lines: args.lines as usize, width };
-    stdout::print(&story.text(&focus, Style::of(&std::io::stdout())));
+    stdout::print(&timeline.text(&focus, Style::of(&std::io::stdout())));
     Ok(Exit::AsExpected)
 }
 
 /// The draft of a bug report about a run.
 pub(super) fn draft(run: &Path) -> Result<String, Failure> {
     let (dir, judgement) = read(run)?;
-    story::draft(&dir, &judgement)
+    timeline::draft(&dir, &judgement)
         .ok_or_else(|| Failure::usage(format!("{}: this run has no violation to report", run.display())))
 }
 

@@ -17,7 +17,7 @@ pub const CLIENT_PROGRAM: &str = "the client program";
 pub(crate) const NO_ANSWER_IN_TIME: &str = "no answer in time";
 pub(crate) const NO_CONNECTION_IN_TIME: &str = "no connection in time";
 pub(crate) const NOT_STARTED: &str = "cannot be started";
-pub(crate) const NOT_ANSWERED: &str = "did not answer";
+const NOT_ANSWERED: &str = "did not answer";
 pub(crate) const ENDED: &str = "ended";
 pub(crate) const BEFORE_FIRST_ANSWER: &str = "before its first answer";
 pub(crate) const SAY_WHERE_THE_VALUE_IS: &str = "say with `value";
@@ -128,6 +128,11 @@ fn is_about_state(words: &str) -> bool {
                          starting,initiali,loading,unavailable,not yet";
     let words = words.to_lowercase();
     SIGNS.split(',').any(|sign| words.contains(sign))
+}
+
+/// The error of a call that the client program did not answer.
+pub(crate) fn program_timeout() -> String {
+    format!("{CLIENT_PROGRAM} {NOT_ANSWERED} in time")
 }
 
 /// Whether an error says that the time of a call was over. A client program may say that in its own words.
@@ -242,6 +247,7 @@ mod tests {
     #[test]
     fn our_own_timeouts_are_known_as_such() {
         assert!(is_timeout(NO_ANSWER_IN_TIME) && is_timeout(NO_CONNECTION_IN_TIME));
+        assert!(is_timeout(&program_timeout()));
         assert!(!is_timeout("503: no leader"));
     }
 

@@ -65,7 +65,7 @@ use crate::history::formats::Specification;
 use crate::history::{History, Key, Operation, Recording, Reply, visible};
 use crate::model::Model;
 use crate::sort;
-use crate::verdict::{Budget, Cause, Counterexample, Coverage, Evidence, Verdict};
+use crate::verdict::{Budget, Caller, Cause, Counterexample, Coverage, Evidence, Verdict};
 
 /// The meaning of a CAS that found another value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -392,10 +392,7 @@ fn from_origins<'h>(
 }
 
 pub(crate) fn evidence(operation: &Operation<'_>) -> Evidence {
-    let who = match operation.node {
-        Some(node) => format!("process {} via {}", operation.process.0, visible(node)),
-        None => format!("process {}", operation.process.0),
-    };
+    let who = Caller::new(operation.process.0).via(operation.node.map(visible)).to_string();
     let mut what = calls::describe(operation.op, operation.reply());
     if operation.failed() {
         what.push_str(" (reported as failed)");

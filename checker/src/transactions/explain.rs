@@ -8,7 +8,7 @@ use super::shortest::Link;
 use super::versions::Versions;
 use super::{Element, Fate, MicroOp, Objects, Transaction, Transactions};
 use crate::history::{Value, visible};
-use crate::verdict::{Counterexample, Evidence};
+use crate::verdict::{Caller, Counterexample, Evidence};
 
 /// Longer lists are shown by their ends.
 const SHOWN: usize = 12;
@@ -89,10 +89,11 @@ pub(super) fn held(transactions: &Transactions, value: Option<Element>) -> Strin
 pub(super) fn evidence(transactions: &Transactions, objects: Objects, found: &FoundAnomaly) -> Vec<Evidence> {
     let named = found.transactions.iter().enumerate().map(|(position, &number)| {
         let transaction = &transactions.list[number as usize];
+        let caller = Caller { transaction: Some(position + 1), ..Caller::new(transaction.process.0) };
         Evidence {
             start: transaction.times.0,
             end: transaction.times.1,
-            who: format!("T{} process {}", position + 1, transaction.process.0),
+            who: caller.to_string(),
             what: objects.describe(transactions, transaction),
         }
     });

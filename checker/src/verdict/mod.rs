@@ -1,7 +1,9 @@
 //! The verdict of a property: three answers, and the evidence for each.
 
+mod caller;
 mod render;
 
+pub use caller::Caller;
 pub use render::{milliseconds, render, render_since};
 pub use vocabulary::counted;
 

@@ -16,7 +16,7 @@ use crate::points::PointBook;
 use crate::process::NodeProcess;
 use crate::process_state::NodeSignal;
 use crate::system::NodeId;
-use crate::timed_log::{LineKind, TIMED_LOG, TimedLog};
+use crate::timed_log::{ExitCause, LineKind, TIMED_LOG, TimedLog};
 
 /// The number of a log file is this plus its inode number.
 const FIRST_FILE: u64 = 2;
@@ -160,12 +160,12 @@ impl NodeHost {
         for (at, point) in points.map(|points| points.take_last(self.host())).unwrap_or_default() {
             self.mark_at(at, LineKind::Point, &[point]);
         }
-        let how = match process.asked() {
-            Some(NodeSignal::Kill) => "killed".to_owned(),
-            Some(_) => format!("stopped, {status}"),
-            None => format!("by itself, {status}"),
+        let cause = match process.asked() {
+            Some(NodeSignal::Kill) => ExitCause::Killed,
+            Some(_) => ExitCause::Stopped,
+            None => ExitCause::Unrequested,
         };
-        self.mark(LineKind::End, &[how]);
+        self.mark(LineKind::End, &[cause.text(status)]);
     }
 
     /// Notes that the node is about to start. What its files have by now is of earlier lives, or of faults.

@@ -50,9 +50,9 @@ struct Origin {
 
 /// What the file says about one finding.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Decision {
+pub struct Decision {
     /// `Some` if the finding is accepted.
-    pub(super) reason: Option<String>,
+    pub reason: Option<String>,
     /// Whether a line with the old id accepts it, or would.
     pub(super) owns_old_id: bool,
     /// What the user should change in the file.
@@ -141,7 +141,7 @@ impl Accepted {
     }
 
     /// Decides about one of the findings of a hunt.
-    pub(super) fn decide(&self, cause: &Cause, all: &[Finding]) -> Decision {
+    pub fn decide(&self, cause: &Cause, all: &[Finding]) -> Decision {
         if let Some(entry) = self.entry_for(&cause.id) {
             return Decision { reason: Some(entry.reason.clone()), ..Decision::default() };
         }

@@ -1,4 +1,4 @@
-//! What a finding has in common with others of the same bug: its weight, its symptom, and the real events before it.
+//! What a finding has in common with others of the same bug: its severity, its symptom, and the real events before it.
 //!
 //! Invariant: only the files of the run count. A fault that was skipped, had no effect, or came after the violation is no event.
 
@@ -7,17 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::visible;
 use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
-use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
-use nemesis::target::Effect;
+use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::traits;
 use records::plan::Plan;
 use records::rundir::RunDir;
-use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord};
+use records::{Blow, FaultSpan, RunRecord, Stage, StrikeRecord};
 use serde::{Deserialize, Serialize};
-use suite::{EvidenceSource, FaultUse, Suite};
+use suite::{FaultUse, Suite};
 
 use super::run_files;
 use super::said::Said;
+use super::severity::Severity;
 use super::subject::Subject;
 
 /// One lost write or old value fails any of these, so they have one symptom.
@@ -38,34 +38,13 @@ pub(super) fn is_value_check(name: &str) -> bool {
     VALUE_CHECKS.contains(&name)
 }
 
-/// How bad a finding is. The worst comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Weight {
-    WrongAnswer,
-    ClusterDown,
-    NodeDown,
-    /// The nodes broke a rule of their protocol, and no client has noticed.
-    BrokenRule,
-}
-
-impl Weight {
-    pub fn text(self) -> &'static str {
-        match self {
-            Weight::WrongAnswer => "A wrong answer or a lost write",
-            Weight::ClusterDown => "The cluster stays down",
-            Weight::NodeDown => "A node ends, or cannot start",
-            Weight::BrokenRule => "A rule is broken inside the store",
-        }
-    }
-}
-
 /// The cause of one finding, or of the group that it is the example of.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cause {
     /// The name of the group, for the file of accepted findings.
     pub id: String,
-    pub weight: Weight,
+    #[serde(rename = "weight")]
+    pub severity: Severity,
     /// The kind of violation, or the beginning of the store's message without its numbers.
     pub symptom: String,
     /// The whole message, without what differs between runs. Results of release 0.1.1 have none.
@@ -110,6 +89,17 @@ pub(super) fn workload_of(suite: &Suite, subject: &Subject) -> String {
     format!("{} ({})", suite.workload.kind, calls.join(", "))
 }
 
+/// The causes that a hunt would find in a recorded run. A run that was killed has none.
+pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
+    let Judgement { judged, recorded, plan, .. } = judgement;
+    let Some(record) = &recorded.record else { return Vec::new() };
+    let subject = Subject::of_suite(plan.suite.clone(), "");
+    let run = Violated { subject: &subject, plan, judged, record };
+    let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_unexpected()).collect();
+    violated.sort_by_key(|check| Severity::of(check, &judged.directory));
+    run.causes(&violated, 0.0).unwrap_or_default()
+}
+
 /// A run with a violation.
 pub(super) struct Violated<'a> {
     pub(super) subject: &'a Subject,
@@ -119,36 +109,20 @@ pub(super) struct Violated<'a> {
 }
 
 impl Violated<'_> {
-    pub(super) fn weight(&self, check: &Check) -> Weight {
-        let evidence = self.subject.store.vocabulary.check(&check.name).map(|entry| &entry.evidence);
-        let ended = BTreeSet::from_iter(self.record.unexpected_exits.iter().map(|exit| &exit.node));
-        match (check.name.as_str(), evidence) {
-            (RECOVERS, _) => Weight::ClusterDown,
-            (NODES_STAY_UP, _) if ended.len() * 2 > self.plan.suite.system.nodes.into() => {
-                Weight::ClusterDown
-            }
-            (NODES_STAY_UP, _) => Weight::NodeDown,
-            (_, Some(EvidenceSource::Trace(_) | EvidenceSource::Reports(_))) => Weight::BrokenRule,
-            _ => Weight::WrongAnswer,
-        }
-    }
-
     /// The causes of these violations, of which the worst comes first. Each different message of its check is a cause, so that an
     /// accepted one hides no other.
     pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
-        let weight = self.weight(violated.first()?);
+        let severity = Severity::of(violated.first()?, &self.judged.directory);
         // A node that has ended says more about an outage than the outage does.
-        let exit = violated.iter().find(|check| check.name == NODES_STAY_UP && weight != Weight::WrongAnswer);
+        let exit =
+            violated.iter().find(|check| check.name == NODES_STAY_UP && severity != Severity::WrongAnswer);
         let check = *exit.or(violated.first())?;
         let Verdict::Violated(found) = &check.verdict else { return None };
         let first_exit = self.record.unexpected_exits.first().filter(|_| exit.is_some());
         let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
-        let mut strikes: Vec<&StrikeRecord> = self
-            .record
-            .strikes
-            .iter()
-            .filter(|strike| until.is_none_or(|until| strike.at <= until))
-            .collect();
+        let mut spans = run_files::fault_spans(self.judged);
+        spans.retain(|span| span.may_have_caused(until.unwrap_or(u64::MAX)));
+        let mut strikes: Vec<&StrikeRecord> = spans.iter().filter_map(FaultSpan::crash_point).collect();
         let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
         let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
         // The likeliest culprit comes first: the last strike of the node that failed.
@@ -159,7 +133,7 @@ impl Violated<'_> {
         let last = strikes.first();
         let among =
             if strikes.len() > 1 { format!(" (one of {} strikes)", strikes.len()) } else { String::new() };
-        let mut events = self.events(until.unwrap_or(u64::MAX));
+        let mut events = self.events(&spans);
         let faults = (events.len() + strikes.len()) as u64;
         if let Some(strike) = last {
             let event = traits::class_id(traits::timed_fault(strike.how), &Params::default());
@@ -172,11 +146,11 @@ impl Violated<'_> {
         let (symptom, is_telling) = match check.name.as_str() {
             name if is_value_check(name) => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => ("never-forms", false),
-            name => (name, weight == Weight::BrokenRule),
+            name => (name, severity == Severity::BrokenRule),
         };
         let mut cause = Cause {
             id: String::new(),
-            weight,
+            severity,
             symptom: symptom.to_owned(),
             message: None,
             location: None,
@@ -223,34 +197,21 @@ impl Violated<'_> {
         }
     }
 
-    /// The event and the words of each fault that struck until then. Of one event, the widest comes last.
-    fn events(&self, until: u64) -> Vec<(String, String)> {
-        let lines = run_files::fault_lines(self.judged);
+    /// The event and the words of each of these faults. Of one event, the widest comes last.
+    fn events(&self, spans: &[FaultSpan]) -> Vec<(String, String)> {
         let ledger =
             RunDir::open(&self.judged.directory).and_then(|dir| dir.ledger_entries()).unwrap_or_default();
-        let is_idle = |id| {
-            lines.iter().any(|line| {
-                line.id == id && matches!(line.event, FaultEvent::Undone { effect: Effect::None(_), .. })
-            })
-        };
         let mut events = Vec::new();
-        for line in &lines {
-            let began = match line.event {
-                FaultEvent::Installed { requested, .. } => requested,
-                FaultEvent::Indeterminate { .. } => line.t,
-                _ => continue,
-            };
-            let settings = self.plan.fault(line.id).map(|fault| fault.params.clone()).unwrap_or_default();
-            let used = FaultUse { fault: line.fault.clone(), weight: 1, settings };
-            if began > until
-                || is_idle(line.id)
-                || nemesis::faults::strikes_at_files(&used.fault, &used.settings)
-            {
+        for span in spans {
+            let Some(id) = span.id else { continue };
+            let settings = self.plan.fault(id).map(|fault| fault.params.clone()).unwrap_or_default();
+            let used = FaultUse { fault: span.kind.clone(), weight: 1, settings };
+            if nemesis::faults::strikes_at_files(&used.fault, &used.settings) {
                 continue;
             }
             let nodes = ledger
                 .iter()
-                .find(|entry| entry.id.0 == line.id)
+                .find(|entry| entry.id.0 == id)
                 .map_or(0, |entry| entry.target.processes().len());
             events.push((
                 nodes,
@@ -289,7 +250,7 @@ impl Violated<'_> {
 impl Cause {
     /// What the store said, if the finding is known by that.
     pub fn quote(&self) -> Option<&str> {
-        let is_check = self.weight == Weight::BrokenRule && self.symptom == self.id;
+        let is_check = self.severity == Severity::BrokenRule && self.symptom == self.id;
         (self.is_telling && !is_check).then(|| self.message.as_ref().unwrap_or(&self.symptom).as_str())
     }
 

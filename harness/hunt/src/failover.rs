@@ -11,7 +11,7 @@ use basics::exit::Failure;
 use events::moment::Moment;
 use judge::Judged;
 use records::plan::Plan;
-use records::{FaultEvent, Phase, RunEvent};
+use records::{FaultOutcome, Phase, RunEvent};
 use report::Reporter;
 use runs::{RunRequest, Runner, Supervision};
 use suite::{FaultPlan, FaultStep, FaultUse};
@@ -67,8 +67,8 @@ pub fn measure(
 }
 
 fn failover_ns(judged: &Judged) -> Option<u64> {
-    let struck = run_files::fault_lines(judged).into_iter().find_map(|line| match line.event {
-        FaultEvent::Installed { effective, .. } => Some(effective),
+    let struck = run_files::fault_spans(judged).into_iter().find_map(|span| match span.outcome {
+        FaultOutcome::Installed { effective, .. } => Some(effective),
         _ => None,
     })?;
     let record = run_files::record(judged)?;

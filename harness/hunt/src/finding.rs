@@ -81,7 +81,7 @@ impl Finding {
         let times = if cause.count == 1 { "once".to_owned() } else { counted(cause.count, "times") };
         format!(
             "{number}. {} ({times}, first after {:.0} s)\n{}{}\n",
-            cause.weight.text(),
+            cause.severity.text(),
             cause.first_after_seconds,
             self.what(1),
             self.files()

@@ -31,7 +31,7 @@ pub(super) fn of(mut findings: Vec<Finding>) -> Vec<Finding> {
         }
     }
     groups.sort_by_key(|group| {
-        group.cause.as_ref().map(|cause| (cause.weight, (cause.first_after_seconds * 1e3) as u64))
+        group.cause.as_ref().map(|cause| (cause.severity, (cause.first_after_seconds * 1e3) as u64))
     });
     groups
 }
@@ -69,7 +69,7 @@ impl Cause {
 
     fn add(&mut self, other: &Cause) {
         self.count = self.count.saturating_add(other.count);
-        self.weight = self.weight.min(other.weight);
+        self.severity = self.severity.min(other.severity);
         self.first_after_seconds = self.first_after_seconds.min(other.first_after_seconds);
         self.workloads.extend(other.workloads.iter().cloned());
         if !self.is_telling {

@@ -7,11 +7,12 @@ use rand::SeedableRng;
 use records::Stage;
 use suite::FaultStep;
 
-use super::cause::{Cause, Weight};
+use super::cause::Cause;
 use super::episode::{self, Guide};
 use super::finding::Finding;
 use super::id::covers;
 use super::memory::{Memory, PointMemory};
+use super::severity::Severity;
 use super::subject::Subject;
 use super::traps::Traps;
 use super::{groups, steering};
@@ -20,7 +21,7 @@ pub(super) fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding
     let is_telling = symptom != "wrong-value";
     let mut cause = Cause {
         id: String::new(),
-        weight: if is_telling { Weight::NodeDown } else { Weight::WrongAnswer },
+        severity: if is_telling { Severity::NodeDown } else { Severity::WrongAnswer },
         symptom: symptom.to_owned(),
         message: None,
         location: None,

@@ -30,6 +30,7 @@ pub mod results;
 pub mod run_files;
 mod said;
 pub mod search;
+pub mod severity;
 pub mod shrink;
 mod steering;
 pub mod store;

@@ -5,6 +5,7 @@
 
 use checker::history::visible;
 use records::{last_words, without_numbers};
+use stores::logs::without_colours;
 
 const SOURCE_EXTENSIONS: [&str; 22] = [
     "c", "cc", "cpp", "cxx", "h", "hpp", "rs", "go", "py", "java", "kt", "scala", "clj", "js", "ts", "rb",
@@ -29,7 +30,8 @@ struct Token<'a> {
 }
 
 pub(super) fn normalise(line: &str) -> String {
-    let line = without_colours(line).replace("µs", "us").replace("μs", "us");
+    let line = without_colours(line.as_bytes());
+    let line = String::from_utf8_lossy(&line).replace("µs", "us").replace("μs", "us");
     let line = last_words::without_date(line.trim()).split_whitespace().collect::<Vec<_>>().join(" ");
     let line = line
         .strip_prefix("AM")
@@ -53,16 +55,6 @@ pub(super) fn normalise(line: &str) -> String {
     let text = text.trim_start_matches(|sign| " #-:.,|*[]".contains(sign));
     let text = text.strip_prefix("Caused by: ").unwrap_or(text);
     visible(before_data(text)).into_owned()
-}
-
-fn without_colours(line: &str) -> String {
-    let mut pieces = line.split("\u{1b}[");
-    let mut text = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let rest = piece.trim_start_matches(|sign: char| sign.is_ascii_digit() || sign == ';');
-        text.push_str(rest.strip_prefix('m').unwrap_or(rest));
-    }
-    text
 }
 
 /// Keeps only the file name of each absolute path.

@@ -12,7 +12,7 @@ use judge::{Check, JudgeLimits, Judged, NODES_STAY_UP};
 use nemesis::target::Target;
 use records::plan::{Demands, Plan};
 use records::rundir::RunDir;
-use records::{EndRecord, FaultEvent, Phase, RunRecord};
+use records::{EndRecord, Phase, RunRecord};
 use suite::Suite;
 
 use super::run_files;
@@ -136,11 +136,11 @@ impl Recorded {
     /// The kinds of fault that had an effect, and began before the last violation was complete.
     fn faults_that_matter(&self) -> Vec<String> {
         let until = self.last_violation().and_then(|check| self.time_of(check)).unwrap_or(u64::MAX);
-        let lines = self.dir.fault_lines().into_iter();
-        let begun = lines.filter(
-            |line| matches!(line.event, FaultEvent::Installed { requested, .. } if requested <= until),
-        );
-        begun.map(|line| line.fault).filter(|kind| self.judged.exercised.struck.contains_key(kind)).collect()
+        let spans = self.dir.fault_spans().into_iter();
+        spans
+            .filter(|span| span.is_installed() && span.may_have_caused(until))
+            .map(|span| span.kind)
+            .collect()
     }
 
     /// When the violation of a check was complete.

@@ -2,7 +2,7 @@
 
 use judge::Judged;
 use records::rundir::RunDir;
-use records::{FaultLine, Phase, RunRecord};
+use records::{FaultLine, FaultSpan, Phase, RunRecord};
 
 /// The record that a run writes at its end. A killed run has none.
 pub fn record(judged: &Judged) -> Option<RunRecord> {
@@ -11,6 +11,10 @@ pub fn record(judged: &Judged) -> Option<RunRecord> {
 
 pub(super) fn fault_lines(judged: &Judged) -> Vec<FaultLine> {
     RunDir::open(&judged.directory).map(|dir| dir.fault_lines()).unwrap_or_default()
+}
+
+pub(super) fn fault_spans(judged: &Judged) -> Vec<FaultSpan> {
+    RunDir::open(&judged.directory).map(|dir| dir.fault_spans()).unwrap_or_default()
 }
 
 /// When a phase began, in nanoseconds since the start of the run.

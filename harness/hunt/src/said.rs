@@ -6,8 +6,9 @@ use std::path::Path;
 
 use events::checks::is_forbidden;
 use events::reported::Reported;
+use records::ExitRecord;
+use records::last_words::{self, Alarm};
 use records::rundir::RunDir;
-use records::{ExitRecord, last_words};
 
 use super::{id, message};
 
@@ -59,7 +60,7 @@ impl Said {
             return Self::of_line(run, words);
         };
         // An ordinary last line says little, so the way in which the process exited counts too.
-        let is_ordinary = last_words::rank(words) == 0;
+        let is_ordinary = Alarm::of(words) == Alarm::None;
         let location = crash.location.or_else(|| is_ordinary.then(|| status.to_owned()));
         Self::new(run, words, &crash.message, location)
     }

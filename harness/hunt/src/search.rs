@@ -32,6 +32,7 @@ use super::load::{self, Load};
 use super::memory::Memory;
 use super::progress::State;
 use super::results::{ResultFile, Stored};
+use super::severity::Severity;
 use super::subject::{FaultSource, Subject};
 use super::summary::{FORMAT, KeptGoing, Summary};
 use super::tally::Finished;
@@ -441,7 +442,7 @@ impl<'a> Searching<'a> {
         let run = record.as_ref().map(|record| Violated { subject, plan, judged, record });
         let mut violated: Vec<&Check> =
             judged.checks.iter().filter(|check| run.is_some() && check.is_unexpected()).collect();
-        violated.sort_by_key(|check| run.as_ref().map(|run| run.weight(check)));
+        violated.sort_by_key(|check| Severity::of(check, &judged.directory));
         let doubt = match violated[..] {
             [only] if only.name == RECOVERS && !record.as_ref().is_some_and(is_lasting) => {
                 self.doubt_of_stall(plan, &text)?

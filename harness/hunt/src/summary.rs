@@ -244,8 +244,9 @@ impl Summary {
                 1,
             );
         }
+        let (word, sentence) = self.verdict();
         let mut text =
-            format!("{}{}{}\n{subject}: {line}", self.findings_text(), self.lists(), self.verdict());
+            format!("{}{}{word}  {sentence}\n{subject}: {line}", self.findings_text(), self.lists());
         if let Some(coverage) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
             let _ = write!(text, "\nexercised: {}", coverage.line(sum(&self.faults)));
         }
@@ -319,29 +320,31 @@ impl Summary {
         text
     }
 
-    /// The result in one line.
-    pub fn verdict(&self) -> String {
-        let verdict = match self.exit() {
+    /// The result as a word in capitals, and as a sentence.
+    pub fn verdict(&self) -> (&'static str, String) {
+        let (word, sentence) = match self.exit() {
             Exit::Differs if self.kept_going.is_some() => {
-                return format!(
-                    "FAIL  found {} of violations",
-                    counted(self.findings.len() as u64, "groups")
+                return (
+                    "FAIL",
+                    format!("found {} of violations", counted(self.findings.len() as u64, "groups")),
                 );
             }
             Exit::AsExpected if self.kept_going.as_ref().is_some_and(|part| !part.accepted.is_empty()) => {
-                "PASS  only accepted violations found"
+                ("PASS", "only accepted violations found")
             }
-            Exit::Differs => "FAIL  found a violation",
-            Exit::Interrupted => "INTERRUPTED  no violation so far",
-            Exit::Inconclusive if self.unfinished => "INCONCLUSIVE  a hunt was killed, or is still running",
-            Exit::Inconclusive if !self.missing.is_empty() => "INCONCLUSIVE  a part is missing",
+            Exit::Differs => ("FAIL", "found a violation"),
+            Exit::Interrupted => ("INTERRUPTED", "no violation so far"),
+            Exit::Inconclusive if self.unfinished => {
+                ("INCONCLUSIVE", "a hunt was killed, or is still running")
+            }
+            Exit::Inconclusive if !self.missing.is_empty() => ("INCONCLUSIVE", "a part is missing"),
             Exit::Inconclusive => {
-                "INCONCLUSIVE  too many episodes have no verdict; try fewer --jobs or --speed 1x"
+                ("INCONCLUSIVE", "too many episodes have no verdict; try fewer --jobs or --speed 1x")
             }
-            Exit::Vacuous => "VACUOUS  the hunt was starved, so it says nothing about the store",
-            _ => "PASS  no violation found",
+            Exit::Vacuous => ("VACUOUS", "the hunt was starved, so it says nothing about the store"),
+            _ => ("PASS", "no violation found"),
         };
-        verdict.to_owned()
+        (word, sentence.to_owned())
     }
 }
 

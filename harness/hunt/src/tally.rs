@@ -5,7 +5,7 @@
 
 use basics::exit::Exit;
 use judge::Judged;
-use records::{FaultEvent, Phase, RunRecord};
+use records::{FaultOutcome, Phase, RunRecord, without_numbers};
 use suite::Suite;
 
 use super::coverage::{self, Coverage, Needs, Skipped};
@@ -36,18 +36,18 @@ impl Finished<'_> {
             *summary.assertions.entry(message.clone()).or_default() += u64::from(*is_reached);
         }
         for line in &self.judged.exercised.logged {
-            let shape = |line: &str| line.replace(|c: char| c.is_ascii_hexdigit(), "");
-            let known = summary.logged.keys().find(|known| shape(known) == shape(line)).cloned();
+            let shape = without_numbers(line);
+            let known = summary.logged.keys().find(|known| without_numbers(known) == shape).cloned();
             if let Some(line) = known.or_else(|| (summary.logged.len() < LOGGED_MAX).then(|| line.clone())) {
                 *summary.logged.entry(line).or_default() += 1;
             }
         }
-        for line in run_files::fault_lines(self.judged) {
-            match line.event {
-                FaultEvent::Installed { .. } => *summary.faults.entry(line.fault).or_default() += 1,
-                FaultEvent::Skipped { why } => {
-                    summary.faults.entry(line.fault.clone()).or_default();
-                    coverage.skipped.entry(line.fault).or_insert(Skipped { count: 0, why }).count += 1;
+        for span in run_files::fault_spans(self.judged) {
+            match span.outcome {
+                FaultOutcome::Installed { .. } => *summary.faults.entry(span.kind).or_default() += 1,
+                FaultOutcome::Skipped { why } => {
+                    summary.faults.entry(span.kind.clone()).or_default();
+                    coverage.skipped.entry(span.kind).or_insert(Skipped { count: 0, why }).count += 1;
                 }
                 _ => {}
             }

@@ -7,7 +7,6 @@ mod history;
 mod lines;
 mod traces;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;
 
@@ -17,7 +16,7 @@ use checker::verdict::{Budget, Cause};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
 use records::rundir::RunDir;
-use records::{EndRecord, FaultEvent, FaultLine, MEMORY, MemorySample, Phase, RunRecord, StoryLine};
+use records::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StoryLine};
 
 use super::reported::assertions::Assertions;
 use super::{FaultCounts, JudgeLimits};
@@ -55,7 +54,7 @@ pub struct FaultsRecord {
     pub counts: FaultCounts,
     /// The kind of each fault that was installed, and had an effect.
     pub struck: Vec<String>,
-    pub lines: Vec<FaultLine>,
+    pub spans: Vec<FaultSpan>,
     /// The faults that could not be undone, with the reasons: the cluster did not do its part.
     pub left: Vec<String>,
 }
@@ -110,7 +109,8 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         let why = "of what a fault did to its disk, memory or descriptors";
         recorded.remarks.push(format!("{} ended ({}) {why}; it said last: {said}", exit.node, exit.status));
     }
-    read_faults(dir, &mut recorded);
+    recorded.faults = FaultsRecord::of(dir.fault_spans());
+    recorded.remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);
     recorded.steps = dir.story_lines();
     recorded.memory = Some(dir.file(MEMORY));
@@ -126,41 +126,45 @@ pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
     recorded
 }
 
-fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
-    let mut installed: BTreeMap<u64, (String, String)> = BTreeMap::new();
-    let mut indeterminate = BTreeSet::new();
-    let mut idle = BTreeSet::new();
-    let mut stuck: BTreeMap<u64, String> = BTreeMap::new();
-    for line in dir.fault_lines() {
-        recorded.faults.lines.push(line.clone());
-        if matches!(line.event, FaultEvent::Undone { .. })
-            && let Some(why) = stuck.remove(&line.id)
-        {
-            recorded.remarks.push(format!("at first it was not undone: {why}"));
-        }
-        match line.event {
-            FaultEvent::Installed { .. } => drop(installed.insert(line.id, (line.fault, line.what))),
-            FaultEvent::Skipped { .. } => recorded.faults.counts.skipped += 1,
-            FaultEvent::Indeterminate { .. } => drop(indeterminate.insert(line.id)),
-            FaultEvent::Undone { effect: Effect::None(why), .. } => {
-                if let Some((fault, what)) = installed.get(&line.id) {
-                    idle.insert(line.id);
-                    recorded.remarks.push(format!("{fault} {what} had no effect: {why}"));
+impl FaultsRecord {
+    fn of(spans: Vec<FaultSpan>) -> Self {
+        let mut faults = Self::default();
+        for span in &spans {
+            match span.outcome {
+                FaultOutcome::Installed { .. } if span.had_no_effect() => faults.counts.idle += 1,
+                FaultOutcome::Installed { .. } => {
+                    faults.counts.installed += 1;
+                    faults.struck.push(span.kind.clone());
                 }
+                FaultOutcome::Indeterminate { .. } => faults.counts.indeterminate += 1,
+                FaultOutcome::Skipped { .. } => faults.counts.skipped += 1,
+                FaultOutcome::Unrecorded | FaultOutcome::CrashPoint(_) => {}
             }
-            FaultEvent::Undone { .. } => {}
-            FaultEvent::Stuck { why } => {
-                stuck.insert(line.id, format!("{} {}: {why}", line.fault, line.what));
+            if let Some(why) = &span.undo_failure
+                && span.undone.is_none()
+            {
+                faults.left.push(format!("{} {}: {why}", span.kind, span.target));
             }
         }
+        Self { spans, ..faults }
     }
-    recorded.faults.left = stuck.into_values().collect();
-    let counts = &mut recorded.faults.counts;
-    counts.idle = idle.len() as u64;
-    counts.installed = installed.len() as u64 - counts.idle;
-    counts.indeterminate = indeterminate.len() as u64;
-    installed.retain(|id, _| !idle.contains(id));
-    recorded.faults.struck = installed.into_values().map(|(fault, _)| fault).collect();
+
+    /// Remarks on the faults that had no effect, or were undone only at a later attempt.
+    fn remarks(&self) -> Vec<String> {
+        let mut remarks = Vec::new();
+        for span in &self.spans {
+            let Some(undone) = &span.undone else { continue };
+            if let Some(why) = &span.undo_failure {
+                remarks.push(format!("at first it was not undone: {} {}: {why}", span.kind, span.target));
+            }
+            if let Effect::None(why) = &undone.effect
+                && span.is_installed()
+            {
+                remarks.push(format!("{} {} had no effect: {why}", span.kind, span.target));
+            }
+        }
+        remarks
+    }
 }
 
 /// Reads the traces of a run once more, as far as the budget allows.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::visible;
 use checker::verdict::counted;
 use records::plan::Plan;
-use records::{FaultEvent, FaultLine, Nanos};
+use records::{FaultOutcome, FaultSpan, Nanos, without_numbers};
 use serde::{Deserialize, Serialize};
 
 use super::evidence::RecordedRun;
@@ -76,7 +76,7 @@ impl Exercised {
             leader_changes: measures::leader_changes(recorded),
             restarts: recorded.record.as_ref().and_then(|record| record.restarts),
             struck,
-            skipped: skipped(&recorded.faults.lines),
+            skipped: skipped(&recorded.faults.spans),
             assertions: recorded.assertions.reached.clone(),
             logged: Vec::new(),
             unreached: None,
@@ -137,20 +137,16 @@ impl Exercised {
 
 /// A reason in few words, and safe for a terminal.
 fn short(why: &str) -> String {
-    // The obstacles of a fault follow in brackets.
-    let why = why.split(" (").next().unwrap_or(why);
+    let why = nemesis::select::without_details(why);
     visible(&why[..why.floor_char_boundary(REASON_LENGTH_MAX)]).to_string()
 }
 
-fn skipped(lines: &[FaultLine]) -> Vec<Skipped> {
+fn skipped(spans: &[FaultSpan]) -> Vec<Skipped> {
     let mut groups: BTreeMap<(&str, String), Skipped> = BTreeMap::new();
-    for line in lines {
-        if let FaultEvent::Skipped { why } = &line.event {
-            let first = || Skipped { fault: line.fault.clone(), why: why.clone(), count: 0 };
-            groups
-                .entry((&line.fault, why.replace(|c: char| c.is_ascii_digit(), "")))
-                .or_insert_with(first)
-                .count += 1;
+    for span in spans {
+        if let FaultOutcome::Skipped { why } = &span.outcome {
+            let first = || Skipped { fault: span.kind.clone(), why: why.clone(), count: 0 };
+            groups.entry((&span.kind, without_numbers(why))).or_insert_with(first).count += 1;
         }
     }
     let mut groups: Vec<Skipped> = groups.into_values().collect();
@@ -169,11 +165,11 @@ pub(super) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
             answer.unwrap_or_default()
         ));
     }
-    let lines = &recorded.faults.lines;
+    let spans = &recorded.faults.spans;
     let could_never = |one: &&Skipped| {
         let is_no_chance =
-            plan.has_steps() || one.count >= SKIPS_MIN || was_skipped_in_peace(&one.fault, lines);
-        plan.demands.every_fault && is_no_chance && !was_installed(&one.fault, lines)
+            plan.has_steps() || one.count >= SKIPS_MIN || was_skipped_in_peace(&one.fault, spans);
+        plan.demands.every_fault && is_no_chance && !was_installed(&one.fault, spans)
     };
     if let Some(Skipped { fault, why, .. }) = exercised.skipped.iter().find(could_never) {
         return Some(format!("`{fault}` could never be installed: {}", visible(why)));
@@ -188,40 +184,31 @@ pub(super) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
 /// A remark on the kinds of fault that the suite names, and that this run has not installed.
 pub(super) fn untested_faults(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
     let named = plan.suite.faults.iter().flat_map(|faults| faults.uses()).map(|used| used.fault.as_str());
-    let never: BTreeSet<&str> = named.filter(|fault| !was_installed(fault, &recorded.faults.lines)).collect();
+    let never: BTreeSet<&str> = named.filter(|fault| !was_installed(fault, &recorded.faults.spans)).collect();
     (plan.demands.every_fault && recorded.is_whole() && !never.is_empty()).then(|| {
         format!("this run says nothing about these faults of the suite: {}", Vec::from_iter(never).join(", "))
     })
 }
 
-fn was_installed(fault: &str, lines: &[FaultLine]) -> bool {
-    lines.iter().any(|line| line.fault == fault && matches!(line.event, FaultEvent::Installed { .. }))
+fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {
+    spans.iter().any(|span| span.kind == kind && span.is_installed())
 }
 
-/// Whether a fault of this kind was skipped although no other fault was in force, or had just ended.
-fn was_skipped_in_peace(fault: &str, lines: &[FaultLine]) -> bool {
-    let (mut in_force, mut peace_from) = (BTreeSet::new(), 0);
-    lines.iter().any(|line| {
-        match line.event {
-            FaultEvent::Installed { .. } | FaultEvent::Indeterminate { .. } => drop(in_force.insert(line.id)),
-            FaultEvent::Undone { .. } => {
-                in_force.remove(&line.id);
-                peace_from = line.t + AFTERMATH_NS;
-            }
-            FaultEvent::Skipped { .. } => {
-                return line.fault == fault && in_force.is_empty() && line.t >= peace_from;
-            }
-            FaultEvent::Stuck { .. } => {}
-        }
-        false
-    })
+/// Whether a fault of this kind was skipped although no other fault was active, or had just ended.
+fn was_skipped_in_peace(kind: &str, spans: &[FaultSpan]) -> bool {
+    let is_busy = |at: Nanos| {
+        let mut earlier = spans.iter().filter(|span| span.was_injected() && span.start <= at);
+        earlier.any(|span| span.end().is_none_or(|end| at < end.saturating_add(AFTERMATH_NS)))
+    };
+    let mut skipped = spans.iter().filter(|span| matches!(span.outcome, FaultOutcome::Skipped { .. }));
+    skipped.any(|span| span.kind == kind && !is_busy(span.start))
 }
 
 #[cfg(test)]
 mod tests {
     use nemesis::target::Effect;
     use records::plan::Demands;
-    use records::{LeaderRecord, Phase, PhaseRecord, RunRecord};
+    use records::{FaultEvent, FaultLine, LeaderRecord, Phase, PhaseRecord, RunRecord};
 
     use super::*;
 
@@ -239,8 +226,9 @@ mod tests {
     /// One event every 600 ms: `P` installs a pause, `p` undoes it, `.` is nothing, and a digit skips a kill of that node.
     fn recorded(events: &str) -> RecordedRun {
         let line = |(at, letter): (usize, char)| {
+            let t = at as u64 * 600_000_000;
             let (fault, event) = match letter {
-                'P' => ("pause", FaultEvent::Installed { requested: 0, effective: 0, proof: String::new() }),
+                'P' => ("pause", FaultEvent::Installed { requested: t, effective: t, proof: String::new() }),
                 'p' => {
                     ("pause", FaultEvent::Undone { how: String::new(), effect: Effect::Seen(String::new()) })
                 }
@@ -248,15 +236,16 @@ mod tests {
                 node => ("kill", FaultEvent::Skipped { why: format!("n{node} is busy") }),
             };
             Some(FaultLine {
-                t: at as u64 * 600_000_000,
-                id: 0,
+                t,
+                id: if fault == "pause" { 0 } else { 1 + at as u64 },
                 fault: fault.to_owned(),
                 what: String::new(),
                 event,
             })
         };
         let mut recorded = RecordedRun { record: Some(RunRecord::empty()), ..RecordedRun::default() };
-        recorded.faults.lines = events.chars().enumerate().filter_map(line).collect();
+        let lines: Vec<FaultLine> = events.chars().enumerate().filter_map(line).collect();
+        recorded.faults.spans = FaultSpan::all(&lines, None);
         recorded
     }
 
@@ -309,7 +298,7 @@ mod tests {
             leader_changes: Some(1),
             restarts: Some(2),
             struck: [("kill".to_owned(), 2), ("pause".to_owned(), 1)].into(),
-            skipped: skipped(&recorded("12").faults.lines),
+            skipped: skipped(&recorded("12").faults.spans),
             crashes: 1,
             silent: vec!["n3".to_owned()],
         };

@@ -46,7 +46,7 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
             took_ms: 0,
             verdict,
         });
-        let first_fault = recorded.faults.lines.first().map(|line| line.t);
+        let first_fault = recorded.faults.spans.first().map(|span| span.start);
         if command.ended.zip(first_fault).is_some_and(|((ended, _), fault)| ended < fault) {
             remarks.push("the command ended before the first fault".to_owned());
         }

@@ -4,8 +4,6 @@
 
 use checker::history::visible;
 use events::moment::Moment;
-use nemesis::target::Effect;
-use records::FaultEvent;
 use records::plan::Plan;
 use suite::FaultStep;
 
@@ -17,10 +15,10 @@ pub(super) fn unreached(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
     if !plan.demands.is_kept_suite || !recorded.is_whole() {
         return None;
     }
-    for line in &recorded.faults.lines {
-        if matches!(line.event, FaultEvent::Undone { effect: Effect::None(_), .. })
+    for span in &recorded.faults.spans {
+        if span.had_no_effect()
             && record.strikes.is_empty()
-            && let Some(fault) = plan.fault(line.id)
+            && let Some(fault) = span.id.and_then(|id| plan.fault(id))
             && nemesis::faults::strikes_at_files(&fault.kind, &fault.params)
         {
             let points = nemesis::settings::words(&fault.params, "point").unwrap_or_default();

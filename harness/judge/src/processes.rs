@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use checker::verdict::{Coverage, Evidence, Verdict};
-use records::{DeathRecord, ExitRecord, RunRecord, last_words};
+use records::{DeathRecord, ExitRecord, RunRecord};
 use suite::Suite;
 
 use super::{undecided, violated};
@@ -94,12 +94,9 @@ fn violates(suite: &Suite, death: &DeathRecord) -> bool {
 
 fn of_exit(exit: &ExitRecord) -> Evidence {
     let lines = exit.last.lines().map(str::trim_end).filter(|line| !line.is_empty());
-    // A long stack trace pushes the reason out of the last lines.
-    let best = lines.clone().map(|line| last_words::rank(line.trim_start())).max().unwrap_or(0);
-    let reason = exit.words.as_deref().filter(|words| last_words::rank(words) > best);
     // In one line, in which nothing acts on a terminal.
-    let lines: Vec<_> = reason.into_iter().chain(lines).map(visible).collect();
-    let what = format!("ended by itself ({}); it said last: {}", exit.status, lines.join(" | "));
+    let lines: Vec<_> = exit.earlier_crash_message().into_iter().chain(lines).map(visible).collect();
+    let what = format!("{}; it said last: {}", exit.summary(), lines.join(" | "));
     Evidence { start: exit.at, end: Some(exit.at), who: exit.node.clone(), what }
 }
 

@@ -138,10 +138,7 @@ pub(super) fn troubles(suite: &Suite, dir: &RunDir) -> Vec<Trouble> {
             is_excused: line.is_excused,
             count: 0,
         };
-        kinds
-            .entry((line.is_excused, line.text.replace(|c: char| c.is_ascii_hexdigit(), "")))
-            .or_insert_with(first)
-            .count += 1;
+        kinds.entry((line.is_excused, records::without_numbers(&line.text))).or_insert_with(first).count += 1;
     }
     let mut kinds: Vec<Trouble> = kinds.into_values().collect();
     kinds.sort_by_key(|trouble| (trouble.is_excused, trouble.first.start));

@@ -50,7 +50,7 @@ impl CallErrors {
             self.steady = Some((outlook, before.map_or(now, |(_, times)| times.start)..now));
         }
         let code = obstacle::code_of(words);
-        let name = format!("{code}{}", excerpt(&words[code.len()..]).replace(char::is_numeric, ""));
+        let name = format!("{code}{}", records::without_numbers(&excerpt(&words[code.len()..])));
         if self.kinds.len() < KINDS_MAX || self.kinds.contains_key(&name) {
             let kind =
                 self.kinds.entry(name).or_insert(Kind { words: String::new(), count: 0, is_of_cas: true });

@@ -3,6 +3,7 @@
 //! Invariant: these types are a stored format (`docs/compatibility.md`). A new field needs a default. Histories and traces have
 //! their types in `checker`, and the ledger has its types in `nemesis`.
 
+mod fault_span;
 pub mod guests;
 pub mod plan;
 mod run_event;
@@ -12,9 +13,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
+use cluster::last_words::Alarm;
 pub use cluster::points::{Blow, Side, Stage, without_numbers};
 pub use cluster::{last_words, timed_log};
 pub use events::Nanos;
+pub use fault_span::{CRASH_AT, FaultOutcome, FaultSpan, UndoneFault};
 use nemesis::target::Effect;
 pub use run_event::{CallCounts, Lack, Phase, RunEvent};
 use serde::{Deserialize, Serialize};
@@ -290,6 +293,25 @@ pub struct ExitRecord {
     /// The one line that says best why it ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub words: Option<String>,
+}
+
+impl ExitRecord {
+    /// How the node exited: "ended by itself (exit status: 1)".
+    pub fn summary(&self) -> String {
+        format!("ended by itself ({})", self.status)
+    }
+
+    /// The lines of `last` as the node printed them.
+    pub fn printed_lines(&self) -> impl Iterator<Item = &str> {
+        cluster::logs::quoted_lines(&self.last)
+    }
+
+    /// The crash message, if a long stack trace has pushed it out of `last`.
+    pub fn earlier_crash_message(&self) -> Option<&str> {
+        let alarms = self.printed_lines().map(|line| Alarm::of(line.trim_start()));
+        let highest = alarms.max().unwrap_or(Alarm::None);
+        self.words.as_deref().filter(|message| Alarm::of(message) > highest)
+    }
 }
 
 /// One line of `faults.jsonl`.

@@ -19,7 +19,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::plan::Plan;
-use crate::{FaultLine, RunRecord, Started, StoryLine, TrafficSample};
+use crate::{FaultLine, FaultSpan, RunRecord, Started, StoryLine, TrafficSample};
 
 /// The file of the [`Plan`]. A directory that has it is a run directory.
 pub const PLAN: &str = "plan.json";
@@ -186,6 +186,11 @@ impl RunDir {
     /// The lines of `faults.jsonl`, as far as they can be read.
     pub fn fault_lines(&self) -> Vec<FaultLine> {
         self.lines("faults.jsonl")
+    }
+
+    /// The faults of `faults.jsonl` and the injections at crash points of `run.json`, in the order of their starts.
+    pub fn fault_spans(&self) -> Vec<FaultSpan> {
+        FaultSpan::all(&self.fault_lines(), self.record().ok().as_ref())
     }
 
     /// The lines of `steps.jsonl`, as far as they can be read.

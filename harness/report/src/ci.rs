@@ -12,7 +12,7 @@ use super::{cut, word};
 /// GitHub drops a summary of more than 1 MiB. These bounds keep it below that.
 const RUNS_SHOWN: usize = 20;
 const PROOF_CHARACTERS: usize = 8_000;
-/// GitHub keeps only so many UTF-16 units of an annotation.
+/// GitHub keeps only this many UTF-16 units of an annotation.
 const ANNOTATION_UNITS: usize = 4_096;
 
 /// The count of the runs, and the proof of each unexpected result. `beside` is the worst of the other results of the same summary.

@@ -7,9 +7,9 @@ pub mod html;
 mod human;
 mod json;
 mod junit;
-pub mod story;
 mod style;
 pub mod terminal;
+pub mod timeline;
 
 use basics::exit::Exit;
 use judge::Judged;

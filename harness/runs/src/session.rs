@@ -93,7 +93,7 @@ impl Session<'_> {
             tracing::warn!("the steps of the session are missing from a file: {error}");
         }
         let mut judgement = judge::judge(&dir, exit, &JudgeLimits::default())?;
-        report::story::learn(&dir, &judgement);
+        report::timeline::learn(&dir, &judgement);
         if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
             return Ok(judgement.judged);
         }

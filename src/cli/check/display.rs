@@ -110,7 +110,7 @@ pub(super) fn of_transactions(
     };
     let (all, names) = (&recorded.transactions, ProcessNames(&recorded.names));
     let mut explanation = explain::explain(level, verdict, &context);
-    let draw = || html::picture_of_transactions((all, objects), &explanation.actors, recorded.clock);
+    let draw = || html::picture_of_transactions(all, objects, &explanation.actors, recorded.clock);
     let drawn = display.html.is_some().then(draw);
     names.in_explanation(&mut explanation);
     let text = text(&explanation, display);

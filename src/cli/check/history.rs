@@ -12,7 +12,7 @@ use checker::history::formats::{
 use checker::history::{Key, ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::transactions::Isolation;
-use checker::verdict::{Budget, Cause, Evidence, Verdict, counted};
+use checker::verdict::{Budget, Caller, Cause, Evidence, Verdict, counted};
 use judge::JudgeLimits;
 use stores::facts::Exercise;
 
@@ -450,13 +450,13 @@ impl InitialWrites {
         if self.writes == 0 {
             return;
         }
-        let name = format!("process {}", self.process.0);
+        let name = Caller::new(self.process.0).to_string();
         match verdict {
             Verdict::Holds(coverage) => coverage.examined = coverage.examined.saturating_sub(self.writes),
             Verdict::Violated(counterexample) => {
                 let theirs = |evidence: &&mut Evidence| evidence.who == name;
                 for evidence in counterexample.evidence.iter_mut().filter(theirs) {
-                    evidence.who = "initially".to_owned();
+                    evidence.who = Evidence::INITIALLY.to_owned();
                     evidence.end = Some(evidence.start);
                 }
             }

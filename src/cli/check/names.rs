@@ -1,7 +1,7 @@
 //! Processes that have names in a history, under which they are shown. The checker knows them by numbers.
 
 use checker::history::{ProcessId, visible};
-use checker::verdict::Verdict;
+use checker::verdict::{Caller, Verdict};
 use report::explain::Explanation;
 use report::html::Chart;
 
@@ -11,15 +11,10 @@ pub(super) struct ProcessNames<'n>(pub(super) &'n [(ProcessId, String)]);
 impl ProcessNames<'_> {
     /// Puts the name into a text that says who did something: `process 3 via n1`, `T1 process 3`.
     fn put(self, who: &mut String) {
-        const PROCESS: &str = "process ";
-        let Some(from) = who.find(PROCESS).map(|at| at + PROCESS.len()).filter(|_| !self.0.is_empty()) else {
-            return;
-        };
-        let digits = who[from..].bytes().take_while(u8::is_ascii_digit).count();
-        let number = who[from..from + digits].parse().map(ProcessId);
-        if let Some((_, name)) = self.0.iter().find(|(process, _)| Ok(*process) == number) {
-            who.replace_range(from..from + digits, &visible(name));
-        }
+        *who = Caller::rename_in(who, |number| {
+            let (_, name) = self.0.iter().find(|(process, _)| *process == number)?;
+            Some(Caller::new(visible(name)).to_string())
+        });
     }
 
     /// Names who made the operations that prove a violation.

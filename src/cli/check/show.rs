@@ -6,7 +6,7 @@ use basics::exit::Exit;
 use basics::stdout::print;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
-use checker::verdict::{Cause, Counterexample, Verdict, counted, render, render_since};
+use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted, render, render_since};
 use report::{Style, explain, terminal};
 use serde_json::json;
 
@@ -267,7 +267,7 @@ fn by_lines(property: &str, counterexample: &Counterexample) -> String {
         .iter()
         .map(|evidence| {
             let lines = match evidence.end {
-                _ if evidence.who == "initially" => String::new(),
+                _ if evidence.who == Evidence::INITIALLY => String::new(),
                 Some(end) => format!("lines {} .. {end}", evidence.start),
                 None => format!("lines {} .. open", evidence.start),
             };

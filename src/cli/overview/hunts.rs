@@ -66,11 +66,10 @@ fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Pa
             }
         }
     }
-    let verdict = summary.verdict();
-    let headline = verdict.split_once("  ").map_or(verdict.as_str(), |(_, sentence)| sentence);
+    let (_, headline) = summary.verdict();
     Part {
         title: format!("Hunt of {}", summary.subject),
-        result: Some((summary.exit(), headline.to_owned())),
+        result: Some((summary.exit(), headline)),
         facts: facts(&summary),
         groups,
         earlier,
@@ -83,7 +82,7 @@ fn part(results: &[Stored], take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Pa
 /// Those that fail the hunt, the worst first, and then the accepted ones.
 fn findings(summary: &Summary) -> impl Iterator<Item = &Finding> {
     let mut failing: Vec<&Finding> = summary.findings.iter().collect();
-    failing.sort_by_key(|finding| finding.cause.as_ref().map(|cause| cause.weight));
+    failing.sort_by_key(|finding| finding.cause.as_ref().map(|cause| cause.severity));
     failing.into_iter().chain(summary.accepted())
 }
 
@@ -98,7 +97,7 @@ fn group(finding: &Finding, run: Option<Run>) -> Group {
         finding.reason.as_ref().map(|reason| format!("Accepted: {reason}")),
     ];
     Group {
-        weight: cause.map_or("A violation", |cause| cause.weight.text()),
+        weight: cause.map_or("A violation", |cause| cause.severity.text()),
         is_accepted: finding.reason.is_some(),
         name: finding.id(),
         count: cause.map_or(1, |cause| cause.count),

@@ -1,4 +1,4 @@
-//! Runs of suites as a part of an overview: their violations by weight and check, their cells, and what they reached together.
+//! Runs of suites as a part of an overview: their violations by severity and check, their cells, and what they reached together.
 //!
 //! Invariant: a run that a later one has replaced has its link, and counts nowhere.
 
@@ -6,10 +6,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use basics::exit::Exit;
-use checker::properties::{self, PropertyInput};
 use checker::verdict::{Verdict, counted};
-use hunt::cause::Weight;
-use judge::{Check, NODES_STAY_UP, RECOVERS};
+use hunt::severity::Severity;
+use judge::Check;
 use records::rundir::RunDir;
 use report::html::overview::{Cell, Group, Part, Reach, SuiteRuns};
 
@@ -48,25 +47,21 @@ pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
     }
 }
 
-fn weight(check: &Check) -> Weight {
-    match (check.name.as_str(), properties::find(&check.name)) {
-        (RECOVERS, _) => Weight::ClusterDown,
-        (NODES_STAY_UP, _) => Weight::NodeDown,
-        (_, Some(kind)) if kind.needs != PropertyInput::Trace => Weight::WrongAnswer,
-        _ => Weight::BrokenRule,
-    }
-}
-
 /// A run is in one group: that of its suite and its worst unexpected violation.
 fn groups(folder: &Path, runs: &[&StoredRun]) -> Vec<Group> {
-    let mut groups: BTreeMap<(Weight, String), Group> = BTreeMap::new();
+    let mut groups: BTreeMap<(Severity, String), Group> = BTreeMap::new();
     for run in runs {
-        let worst =
-            run.judged.checks.iter().filter(|check| check.is_unexpected()).min_by_key(|check| weight(check));
+        let severity = |check: &Check| Severity::of(check, &run.directory);
+        let worst = run
+            .judged
+            .checks
+            .iter()
+            .filter(|check| check.is_unexpected())
+            .min_by_key(|check| severity(check));
         let Some(check @ Check { verdict: Verdict::Violated(found), .. }) = worst else { continue };
         let name = format!("{} in {}, {}", check.name, run.judged.suite, run.judged.cluster);
-        let group = groups.entry((weight(check), name.clone())).or_insert_with(|| Group {
-            weight: weight(check).text(),
+        let group = groups.entry((severity(check), name.clone())).or_insert_with(|| Group {
+            weight: severity(check).text(),
             is_accepted: false,
             name,
             count: 0,

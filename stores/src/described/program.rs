@@ -20,7 +20,7 @@ use super::fill::PlaceholderValues;
 use crate::client::{Client, Completion, unclear};
 use crate::drivers::values::node_named;
 use crate::ids::{BoxFuture, NodeId};
-use crate::obstacle::{BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_ANSWERED, NOT_STARTED, excerpt};
+use crate::obstacle::{BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_STARTED, excerpt, program_timeout};
 use crate::printed::Printed;
 
 /// How much longer than the timeout of a call its answer is waited for: the program keeps the timeout, too, and its "unknown"
@@ -148,7 +148,7 @@ impl Running {
             Ok(Ok(_)) => serde_json::from_str(&answer)
                 .map_err(|_| format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer))),
             Ok(Err(error)) => Err(format!("{CLIENT_PROGRAM} cannot be reached: {error}")),
-            Err(_) => Err(format!("{CLIENT_PROGRAM} {NOT_ANSWERED} in time")),
+            Err(_) => Err(program_timeout()),
         }
     }
 }

@@ -8,9 +8,8 @@ use std::time::Duration;
 use basics::exit::Failure;
 use checker::params::Param;
 use judge::{Check, NODES_STAY_UP, RECOVERS};
-use nemesis::target::Effect;
 use records::plan::{Plan, moment_of};
-use records::{FaultEvent, Phase, StrikeRecord};
+use records::{Phase, StrikeRecord};
 use suite::{FaultPlan, FaultStep, FaultUse, SEED, Suite, WHEN};
 
 use super::draft::Draft;
@@ -150,30 +149,19 @@ fn struck(whole: &Suite, recorded: &Recorded, until: u64) -> (Draft, Option<Draf
 
 /// The steps whose faults began until then, and had an effect.
 fn begun(plan: &FaultPlan, recorded: &Recorded, until: u64) -> BTreeMap<usize, Begun> {
-    let (mut times, lines) = (BTreeMap::new(), recorded.dir.fault_lines());
-    for line in &lines {
-        match line.event {
-            FaultEvent::Installed { requested, .. } => times.insert(line.id, requested),
-            FaultEvent::Indeterminate { .. } => times.insert(line.id, asked_at(recorded, line.t)),
-            FaultEvent::Undone { effect: Effect::None(_), .. } => times.remove(&line.id),
-            _ => None,
-        };
-    }
+    let spans = recorded.dir.fault_spans();
+    let causes = spans.iter().filter(|span| span.may_have_caused(until));
+    let times: BTreeMap<u64, u64> = causes.filter_map(|span| Some((span.id?, span.start))).collect();
     let (mut begun, mut planned) = (BTreeMap::new(), recorded.plan.faults.iter());
     let (mut turn, mut before) = (0, None);
     for step in plan.all_steps() {
         let index = plan.steps.iter().position(|one| std::ptr::eq(one, step));
         turn += u32::from(index <= before);
         before = index;
-        let at = step.fault().and_then(|_| times.get(&planned.next()?.id.0)).filter(|at| **at <= until);
+        let at = step.fault().and_then(|_| times.get(&planned.next()?.id.0));
         begun.extend(index.zip(at).map(|(index, at)| (index, Begun { at: *at, turn })));
     }
     begun
-}
-
-/// A fault with an unclear result is recorded late, but was asked for before the healing.
-fn asked_at(recorded: &Recorded, recorded_at: u64) -> u64 {
-    recorded.start_of(Phase::Healing).map_or(recorded_at, |healing| healing.min(recorded_at))
 }
 
 /// The strikes until then, the likeliest culprit last. `None` if nobody can tell which fault has made them.

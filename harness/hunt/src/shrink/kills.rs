@@ -8,10 +8,10 @@ use std::path::Path;
 
 use checker::params::Param;
 use nemesis::traits::{self, CRASH_AT};
+use records::Blow;
 use records::plan::Plan;
 use records::rundir::RunDir;
 use records::timed_log::{self, LineKind, TIMED_LOG};
-use records::{Blow, FaultEvent, FaultLine};
 use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults::{self, length_ns, needs_actor};
@@ -37,14 +37,12 @@ pub(super) fn is_kill(fault: &str) -> bool {
 
 /// The hits of a run until this time, the last one first.
 pub(super) fn hits(dir: &RunDir, plan: &Plan, until: u64) -> Vec<Hit> {
-    let began = |line: FaultLine| match line.event {
-        FaultEvent::Installed { requested, .. } if requested <= until && is_kill(&line.fault) => {
-            Some((plan.fault(line.id)?, requested))
-        }
-        _ => None,
-    };
-    let (ledger, mut hits) = (dir.ledger_entries().unwrap_or_default(), Vec::new());
-    for (kill, at) in dir.fault_lines().into_iter().rev().filter_map(began).take(KILLS) {
+    let ledger = dir.ledger_entries().unwrap_or_default();
+    let mut spans = dir.fault_spans();
+    spans.retain(|span| span.is_installed() && span.start <= until && is_kill(&span.kind));
+    let kills = spans.iter().rev().filter_map(|span| Some((plan.fault(span.id?)?, span.start)));
+    let mut hits = Vec::new();
+    for (kill, at) in kills.take(KILLS) {
         let nodes =
             ledger.iter().find(|entry| entry.id == kill.id).map_or(&[][..], |entry| entry.target.processes());
         let points =

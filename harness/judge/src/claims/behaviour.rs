@@ -100,7 +100,7 @@ fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
         at: exit.at,
         node: exit.node.clone(),
         term: None,
-        what: format!("ended by itself ({})", exit.status),
+        what: exit.summary(),
     });
     Ok(seen.collect())
 }

@@ -29,7 +29,7 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
         }
     };
     let system = dir.plan().ok().map(|plan| plan.suite.system);
-    let twins = recorded.faults.lines.iter().any(|line| starts_twin(&line.fault));
+    let twins = recorded.faults.spans.iter().any(|span| starts_twin(&span.kind));
     let (mut sources, mut without) = (Vec::new(), Vec::new());
     let count = nodes.len();
     for (node, directory) in nodes {

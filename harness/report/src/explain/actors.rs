@@ -2,7 +2,7 @@
 
 use checker::history::{Op, Operation};
 use checker::linearizability::describe;
-use checker::verdict::Evidence;
+use checker::verdict::{Caller, Evidence};
 
 use super::ExplainContext;
 
@@ -13,6 +13,8 @@ pub struct Actor {
     pub letter: String,
     /// The actor: "process 12 via n3".
     pub who: String,
+    /// The client, if the actor is a call or a transaction.
+    pub caller: Option<Caller>,
     /// The action, in words: "read r3 -> 17".
     pub what: String,
     pub start: u64,
@@ -31,7 +33,12 @@ pub struct Actor {
 impl Actor {
     /// The node that a call was sent to.
     pub fn node(&self) -> Option<&str> {
-        self.who.split_once(" via ").map(|(_, node)| node)
+        self.caller.as_ref()?.node.as_deref()
+    }
+
+    /// Whether it stands for the initial value of a key.
+    pub fn is_initial_value(&self) -> bool {
+        self.who == Evidence::INITIALLY
     }
 }
 
@@ -63,15 +70,15 @@ impl LineMapping {
 
 /// The actors behind this evidence.
 pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec<Actor> {
-    let actor = |(position, evidence): (usize, &Evidence)| {
+    let actor = |position: usize, evidence: &Evidence| {
         let operation = find(evidence, context);
-        let (letter, who) = match evidence.who.split_once(' ') {
-            Some((name, rest)) if is_transaction(name) => (name.to_owned(), rest.to_owned()),
-            _ => (letter(position), evidence.who.clone()),
-        };
+        let mut caller = evidence.caller();
+        // A transaction has its label as its letter.
+        let transaction = caller.as_mut().and_then(|caller| caller.transaction.take());
         Actor {
-            letter,
-            who,
+            letter: transaction.map_or_else(|| letter(position), |number| format!("T{number}")),
+            who: caller.as_ref().map_or_else(|| evidence.who.clone(), Caller::to_string),
+            caller,
             what: crate::cut::lines(&evidence.what),
             start: evidence.start,
             end: evidence.end,
@@ -84,7 +91,7 @@ pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec
             is_wrong: false,
         }
     };
-    let mut actors: Vec<Actor> = evidence.iter().enumerate().map(actor).collect();
+    let mut actors: Vec<Actor> = evidence.iter().enumerate().map(|(at, one)| actor(at, one)).collect();
     // An acknowledged write says nothing of the state, so only another answer can contradict it.
     let observes = |actor: &Actor| {
         actor.operation.is_none_or(|at| {
@@ -93,14 +100,10 @@ pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec
         })
     };
     let last = actors.iter_mut().max_by_key(|actor| (actor.end.is_some(), observes(actor), actor.end));
-    last.into_iter().for_each(|actor| actor.is_wrong = true);
+    if let Some(last) = last {
+        last.is_wrong = true;
+    }
     actors
-}
-
-/// `T1`, `T12`.
-fn is_transaction(name: &str) -> bool {
-    name.strip_prefix('T')
-        .is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
 }
 
 /// a ... z, aa, ab ...
@@ -115,15 +118,15 @@ fn letter(position: usize) -> String {
 /// The operation behind this evidence: a process has one call open at a time.
 fn find(evidence: &Evidence, context: &ExplainContext<'_>) -> Option<usize> {
     let recording = context.recording;
-    if evidence.who == "initially" {
+    if evidence.who == Evidence::INITIALLY {
         let words = |operation: &Operation<'_>| describe(operation.op, operation.reply()) == evidence.what;
         let mut added = recording.operations().take_while(|operation| context.origin.is_added(operation));
         return added.position(|operation| words(&operation));
     }
-    let process: u64 = evidence.who.strip_prefix("process ")?.split(' ').next()?.parse().ok()?;
+    let process = evidence.caller().filter(|caller| caller.transaction.is_none())?.process_id()?;
     // Times need not grow from line to line.
     let same_time = recording.operations().enumerate().filter(|(_, o)| o.invoked.time == evidence.start);
-    let of_process = same_time.filter(|(_, o)| o.process.0 == process);
+    let of_process = same_time.filter(|(_, o)| o.process == process);
     let end = |operation: &Operation<'_>| operation.settled().map(|point| point.time) == evidence.end;
     let mut of_process: Vec<(usize, Operation<'_>)> = of_process.collect();
     // A clock may be so coarse that a process makes several calls at one time.

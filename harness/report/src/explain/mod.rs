@@ -140,9 +140,10 @@ fn violated(property: &str, counterexample: &Counterexample, context: &ExplainCo
 fn holds(property: &str, coverage: &Coverage, context: &ExplainContext<'_>) -> Explanation {
     let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
     let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
-    let mut examined = match properties::find(property).is_some_and(of_history) {
-        true => operations::examined(context),
-        false => Vec::new(),
+    let mut examined = if properties::find(property).is_some_and(of_history) {
+        operations::examined(context)
+    } else {
+        Vec::new()
     };
     if let Some((power, percent)) = coverage.power.and_then(|power| Some((power, power.percent()?))) {
         examined.push(format!(

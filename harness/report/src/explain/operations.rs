@@ -100,8 +100,8 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContex
                 continue;
             }
             let (name, other) = (&actors[a].letter, &actors[b].letter);
-            lines.push(match (actors[a].who.as_str(), actors[a].end) {
-                ("initially", _) | (_, None) => {
+            lines.push(match (actors[a].is_initial_value(), actors[a].end) {
+                (true, _) | (_, None) => {
                     format!("{name} is before {other}: it is the initial value of the key")
                 }
                 (_, Some(end)) if end > actors[b].start => format!(

@@ -2,6 +2,8 @@
 //!
 //! Invariant: one bar lies wholly left of another exactly if its operation ended before the other began.
 
+use checker::verdict::Caller;
+
 use super::Actor;
 
 /// The bars of a counterexample.
@@ -27,8 +29,8 @@ pub struct OperationBar {
 }
 
 /// A process has one row, whichever node it talks to.
-fn row(actor: &Actor) -> &str {
-    actor.who.split_once(" via ").map_or(actor.who.as_str(), |(process, _)| process)
+fn row(actor: &Actor) -> String {
+    actor.caller.as_ref().map_or_else(|| actor.who.clone(), |caller| Caller::new(&caller.process).to_string())
 }
 
 /// The most bars that a reader can tell apart.
@@ -44,29 +46,32 @@ impl Sketch {
         // Positions in a history decide, as they do in the judgement. Where there are none, beginnings come first at one time:
         // intervals that touch are concurrent.
         let positioned = actors.iter().all(|actor| actor.events.is_some());
-        let is_instant = |actor: &Actor| match positioned {
-            true => actor.who == "initially",
-            false => actor.end == Some(actor.start),
+        let is_instant = |actor: &Actor| {
+            if positioned { actor.is_initial_value() } else { actor.end == Some(actor.start) }
         };
         let mut ends: Vec<(u64, u8, usize)> = Vec::new();
         for (at, actor) in actors.iter().enumerate() {
             let row = row(actor);
-            if rows.iter().all(|known| known != row) {
-                rows.push(row.to_owned());
+            if !rows.contains(&row) {
+                rows.push(row);
             }
-            let (begun, ended) = match actor.events.filter(|_| positioned) {
-                Some((begun, ended)) => (begun as u64, ended.map(|ended| ended as u64)),
-                None => (actor.start, actor.end),
+            let (begun, ended) = match actor.events {
+                Some((begun, ended)) if positioned => (begun as u64, ended.map(|ended| ended as u64)),
+                _ => (actor.start, actor.end),
             };
             ends.push((begun, 0, at));
-            ends.extend(ended.filter(|_| !is_instant(actor)).map(|ended| (ended, 1, at)));
+            if let Some(ended) = ended
+                && !is_instant(actor)
+            {
+                ends.push((ended, 1, at));
+            }
         }
         ends.sort_unstable();
         let mut bars: Vec<OperationBar> = actors
             .iter()
             .map(|actor| OperationBar {
                 letter: actor.letter.clone(),
-                row: rows.iter().position(|name| name == row(actor)).unwrap_or(0),
+                row: rows.iter().position(|name| *name == row(actor)).unwrap_or(0),
                 from: 0,
                 to: None,
             })

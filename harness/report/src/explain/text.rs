@@ -70,7 +70,7 @@ fn put_cycle(text: &mut String, explanation: &Explanation) {
 
 /// When an operation was, with its lines where they are known.
 pub(crate) fn when(actor: &Actor, clock: Clock) -> String {
-    if actor.who == "initially" {
+    if actor.is_initial_value() {
         return String::new();
     }
     let short = |at: u64| match clock {

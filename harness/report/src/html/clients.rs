@@ -1,12 +1,14 @@
-//! Names for the processes of a choreography that have large numbers only to stay clear of the others.
+//! Names for the processes of a scenario that have large numbers only to stay clear of the others.
+
+use checker::history::ProcessId;
+use checker::verdict::Caller;
 
 use super::page::Page;
 
 /// The first process of each such kind, as the director numbers them, and its name.
 const KINDS: [(u64, &str); 2] = [(1_000_000_000, "step client"), (1_000_000, "last client")];
-const PROCESS: &str = "process ";
 
-/// Puts these names wherever a page tells who made a call.
+/// Puts these names wherever a page says who made a call.
 pub(super) fn name(page: &mut Page) {
     for explanation in page.findings.iter_mut().map(|card| &mut card.explanation) {
         let actors = explanation.actors.iter_mut().map(|actor| &mut actor.who);
@@ -19,18 +21,10 @@ pub(super) fn name(page: &mut Page) {
 }
 
 fn rename(text: &mut String) {
-    let mut parts = text.split(PROCESS);
-    let mut named = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let (digits, rest) = part.split_at(part.bytes().take_while(u8::is_ascii_digit).count());
-        let number: u64 = digits.parse().unwrap_or(0);
-        named += &match KINDS.iter().find(|(first, _)| number >= *first) {
-            Some((first, name)) if number == *first => format!("{name}{rest}"),
-            Some((first, name)) => format!("{name} {}{rest}", number - first + 1),
-            None => format!("{PROCESS}{part}"),
-        };
-    }
-    *text = named;
+    *text = Caller::rename_in(text, |ProcessId(number)| {
+        let &(first, name) = KINDS.iter().find(|(first, _)| number >= *first)?;
+        Some(if number == first { name.to_owned() } else { format!("{name} {}", number - first + 1) })
+    });
 }
 
 #[cfg(test)]

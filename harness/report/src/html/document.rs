@@ -309,7 +309,7 @@ fn viewer(text: &mut String, page: &Page) {
             tab.items.len(),
             tab.total,
             tab.unit,
-            html(&figures::extent(tab.drawn, page.picture.clock()))
+            html(&figures::extent(tab.drawn.0, tab.drawn.1, page.picture.clock()))
         );
     }
     text.push_str("</ul></noscript>\n<div id=\"viewer\"></div>\n</details></section>\n");
@@ -367,7 +367,7 @@ fn verdicts(text: &mut String, title: &str, hint: &str, findings: &[&VerdictCard
     text.push_str("</details></section>\n");
 }
 
-/// Opens the `details` of a verdict, with so many characters of its sentence.
+/// Opens the `details` of a verdict, with this many characters of its sentence.
 fn summary(text: &mut String, card: &VerdictCard, characters: usize) {
     let _ = write!(
         text,

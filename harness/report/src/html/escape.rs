@@ -40,9 +40,12 @@ pub(super) fn unquoted(text: &str) -> String {
 
 /// A relative path as the address of a link. No name can turn it into the address of another place.
 pub(super) fn address(path: &Path) -> String {
-    let encoded = |&byte: &u8| match byte.is_ascii_alphanumeric() || b"/-._".contains(&byte) {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
+    let encoded = |&byte: &u8| {
+        if byte.is_ascii_alphanumeric() || b"/-._".contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
     };
     format!("./{}", path.as_os_str().as_encoded_bytes().iter().map(encoded).collect::<String>())
 }
@@ -70,7 +73,7 @@ pub(super) fn cost(text: &str) -> usize {
     text.len() + 5 * text.bytes().filter(|&byte| escaped(byte)).count()
 }
 
-/// At most so many characters of a text.
+/// At most this many characters of a text.
 pub(super) fn clip(text: &str, characters: usize) -> String {
     match text.char_indices().nth(characters) {
         Some((end, _)) => format!("{}…", &text[..end]),

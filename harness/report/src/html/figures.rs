@@ -38,7 +38,8 @@ pub(super) fn timeline(timeline: &HistoryTimeline, chart: &Chart) -> String {
     let mut text = "<div class=\"timeline\"><svg role=\"img\" aria-label=\"Answers and latencies over time, with faults and \
                     phases\" width=\"100%\" height=\"234\">"
         .to_owned();
-    bands(&mut text, &scale, &chart.bands, timeline.span);
+    let (begin, end) = timeline.span;
+    bands(&mut text, &scale, &chart.bands, begin, end);
     rates(&mut text, &scale, timeline, chart.lines);
     if !chart.lines {
         latencies(&mut text, timeline);
@@ -55,13 +56,13 @@ pub(super) fn timeline(timeline: &HistoryTimeline, chart: &Chart) -> String {
         );
     }
     marks(&mut text, &scale, &chart.marks);
-    axis(&mut text, &scale, timeline.span, chart.clock());
+    axis(&mut text, &scale, begin, end, chart.clock());
     text.push_str("</svg></div>");
     text
 }
 
 /// A text that is cut where its room ends.
-pub(super) fn label(text: &mut String, class: &str, (from, to): (f64, f64), top: usize, words: &str) {
+pub(super) fn label(text: &mut String, class: &str, from: f64, to: f64, top: usize, words: &str) {
     let _ = write!(
         text,
         "<svg class=\"label\" x=\"{from:.2}%\" y=\"{top}\" width=\"{:.2}%\" height=\"15\"><text class=\"{class}\" x=\"3\" \
@@ -71,7 +72,7 @@ pub(super) fn label(text: &mut String, class: &str, (from, to): (f64, f64), top:
     );
 }
 
-fn bands(text: &mut String, scale: &Scale, bands: &[Band], (begin, end): (u64, u64)) {
+fn bands(text: &mut String, scale: &Scale, bands: &[Band], begin: u64, end: u64) {
     let bands: Vec<&Band> = bands.iter().filter(|band| band.to.is_none_or(|to| to >= begin)).collect();
     for (at, band) in bands.iter().enumerate() {
         let (a, b) = (scale.x(band.from), scale.x(band.to.unwrap_or(end)));
@@ -88,7 +89,8 @@ fn bands(text: &mut String, scale: &Scale, bands: &[Band], (begin, end): (u64, u
         label(
             text,
             "bandname",
-            (a, bands.get(at + 2).map_or(100.0, |next| scale.x(next.from))),
+            a,
+            bands.get(at + 2).map_or(100.0, |next| scale.x(next.from)),
             top,
             &band.label,
         );
@@ -116,10 +118,7 @@ fn rates(text: &mut String, scale: &Scale, timeline: &HistoryTimeline, lines: bo
         }
     }
     let seconds = scale.length / timeline.buckets.len() as f64 / 1e9;
-    let label = match lines {
-        true => format!("{most} ops"),
-        false => format!("{}/s", rounded(most as f64 / seconds)),
-    };
+    let label = if lines { format!("{most} ops") } else { format!("{}/s", rounded(most as f64 / seconds)) };
     value(text, RATE.0 + 9.0, &label);
     value(text, RATE.0 + RATE.1, "0");
 }
@@ -187,14 +186,15 @@ fn latency(nanoseconds: f64) -> String {
 fn marks(text: &mut String, scale: &Scale, marks: &[Mark]) {
     let (phases, leaders): (Vec<&Mark>, Vec<&Mark>) = marks.iter().partition(|mark| mark.kind == "phase");
     for (at, phase) in phases.iter().enumerate() {
-        let (x, next) = (scale.x(phase.at), phases.get(at + 1).map_or(100.0, |next| scale.x(next.at)));
+        let x = scale.x(phase.at);
+        let next = phases.get(at + 1).map_or(100.0, |next| scale.x(next.at));
         let _ = write!(
             text,
             "<g><title>{}</title><line class=\"phase\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"212\"/>",
             html(&phase.label)
         );
         if next - x >= phase.label.len() as f64 * 0.7 {
-            label(text, "tick", (x, next), 1, &phase.label);
+            label(text, "tick", x, next, 1, &phase.label);
         }
         text.push_str("</g>");
     }
@@ -208,7 +208,7 @@ fn marks(text: &mut String, scale: &Scale, marks: &[Mark]) {
     }
 }
 
-fn axis(text: &mut String, scale: &Scale, (from, to): (u64, u64), clock: Clock) {
+fn axis(text: &mut String, scale: &Scale, from: u64, to: u64, clock: Clock) {
     text.push_str("<line class=\"rule\" x2=\"100%\" y1=\"212\" y2=\"212\"/>");
     let step = round_step((to - from).div_ceil(TICKS));
     let first = from.saturating_add(clock.told(from).saturating_neg().rem_euclid(step as i64) as u64);
@@ -227,13 +227,13 @@ fn axis(text: &mut String, scale: &Scale, (from, to): (u64, u64), clock: Clock) 
     }
 }
 
-/// The smallest of 1, 2, 5, 10, 20 ... that is at least so large.
+/// The smallest of 1, 2, 5, 10, 20 ... that is at least this large.
 fn round_step(least: u64) -> u64 {
     let mut steps = (0..=18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
     steps.find(|step| *step >= least).unwrap_or(i64::MAX as u64)
 }
 
 /// The extent of a window in words.
-pub(super) fn extent((from, to): (u64, u64), clock: Clock) -> String {
+pub(super) fn extent(from: u64, to: u64, clock: Clock) -> String {
     format!("{} to {}", time(from, clock), time(to, clock))
 }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Operation, Outcome, Reply, Value};
 use checker::linearizability::{self, Break, describe};
-use checker::verdict::Budget;
+use checker::verdict::{Budget, Caller};
 
 use super::escape::{clip, cost};
 use super::items;
@@ -142,15 +142,16 @@ fn tab(
         .collect();
     // Long values cost what others could have had; those of the counterexample are drawn in any case.
     let mut spent = 0;
-    let mut fits = items.iter().map(|item| {
+    let mut fits = Vec::new();
+    for item in &items {
         let texts = [&item.label, &item.words, &item.who, &item.place];
         let bytes = 80 + texts.into_iter().map(|text| cost(text)).sum::<usize>();
-        let core = !item.letter.is_empty();
-        let fits = core || spent + bytes <= *left / 2;
-        spent += if fits { bytes } else { 0 };
-        fits
-    });
-    let fits: Vec<bool> = fits.by_ref().collect();
+        let is_drawn = !item.letter.is_empty() || spent + bytes <= *left / 2;
+        if is_drawn {
+            spent += bytes;
+        }
+        fits.push(is_drawn);
+    }
     *left = left.saturating_sub(spent);
     let mut keep = fits.iter();
     items.retain(|_| keep.next() == Some(&true));
@@ -200,7 +201,8 @@ fn has_room(key: &KeyOperations<'_>, context: &ExplainContext<'_>) -> bool {
 
 /// From the first invocation to the last that is known.
 fn whole<'h>(operations: impl Iterator<Item = Operation<'h>>) -> (u64, u64) {
-    let (mut from, mut to) = (u64::MAX, 0);
+    let mut from = u64::MAX;
+    let mut to = 0;
     for operation in operations {
         from = from.min(operation.invoked.time);
         to = to.max(operation.completed.map_or(operation.invoked.time, |point| point.time));
@@ -260,10 +262,7 @@ fn item(operation: &Operation<'_>, context: &ExplainContext<'_>) -> Item {
     if let Some(why) = why {
         words.push_str(&format!(" ({})", why.trim_end_matches(": ")));
     }
-    let who = match operation.node {
-        Some(node) => format!("process {} via {node}", operation.process.0),
-        None => format!("process {}", operation.process.0),
-    };
+    let who = Caller::new(operation.process.0).via(operation.node).to_string();
     let lines = context.origin.lines(operation);
     Item {
         start: operation.invoked.time,
@@ -296,7 +295,7 @@ fn label(op: &Op, reply: Option<&Reply>) -> String {
         (Op::Delete { .. }, _) => "delete".to_owned(),
         (Op::Cas { expected, new, .. }, Some(Reply::Mismatch(_))) => format!("cas {expected}→{new} ✗"),
         (Op::Cas { expected, new, .. }, _) => format!("cas {expected}→{new}"),
-        (Op::Other { function, .. }, Some(Reply::Value(told))) => format!("{function} → {told}"),
+        (Op::Other { function, .. }, Some(Reply::Value(value))) => format!("{function} → {value}"),
         (Op::Other { function, argument, .. }, _) => format!("{function} {argument}"),
     }
 }
@@ -325,15 +324,21 @@ pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> 
         rank[row].1 = rank[row].1.min(at);
     }
     if count > ROWS {
-        items.iter().zip(&of).filter(|(item, _)| !item.letter.is_empty()).for_each(|(_, &process)| {
-            rank[row[index(process)]].0 = false;
-        });
+        for (item, &process) in items.iter().zip(&of) {
+            if !item.letter.is_empty() {
+                rank[row[index(process)]].0 = false;
+            }
+        }
     }
     let mut sorted: Vec<usize> = (0..count).collect();
     sorted.sort_by_key(|&row| rank[row]);
     let mut new = vec![0; count];
-    sorted.iter().enumerate().for_each(|(place, &row)| new[row] = place);
-    row.iter_mut().for_each(|row| *row = new[*row]);
+    for (place, &old) in sorted.iter().enumerate() {
+        new[old] = place;
+    }
+    for one in &mut row {
+        *one = new[*one];
+    }
     for (item, &process) in items.iter_mut().zip(&of) {
         item.lane = row[index(process)];
     }
@@ -344,8 +349,8 @@ pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> 
     names
         .into_iter()
         .map(|processes| match processes.as_slice() {
-            [first, _, ..] => format!("process {first}, …"),
-            [only] => format!("process {only}"),
+            [first, _, ..] => format!("{}, …", Caller::new(first)),
+            [only] => Caller::new(only).to_string(),
             [] => String::new(),
         })
         .collect()

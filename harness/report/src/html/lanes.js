@@ -178,7 +178,7 @@
     for (const fault of faults.filter((one) => isSeen(one.from, one.until) && (!one.nodes.length || one.nodes.includes(name)))) {
       const [left, wide] = extent(fault.from, fault.until, 1);
       if (wide > 1) svg("rect", { class: "band", x: left, y: top, width: wide, height: bottom - top }, back);
-      else svg("line", { class: "strike", x1: left, x2: left, y1: top, y2: bottom }, back);
+      else svg("line", { class: "injection", x1: left, x2: left, y1: top, y2: bottom }, back);
     }
   }
   function drawRoles(node, y) {

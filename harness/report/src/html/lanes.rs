@@ -1,4 +1,4 @@
-//! The story of a run as the data of `lanes.js`: a lane for each node on one time axis, and the lines of the logs.
+//! The timeline of a run as the data of `lanes.js`: a lane for each node on one time axis, and the lines of the logs.
 //!
 //! Invariant: the size is bounded whatever the run has recorded. What lies nearest to the proof is kept, and a note counts the rest.
 
@@ -6,13 +6,14 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::counted;
-use records::{Nanos, TrafficSample};
+use nemesis::target::Effect;
+use records::{FaultOutcome, FaultSpan, Nanos, TrafficSample};
 use serde::Serialize;
 
 use super::escape::{clip, cost};
 use super::page::{Band, Mark};
 use crate::explain::Actor;
-use crate::story::{FaultSpan, Line, NodeState, NodeStory, Story, Weight};
+use crate::timeline::{Line, LineClass, NodeState, NodeTimeline, RunTimeline};
 
 /// Changes of role of all nodes together, and faults.
 const SPANS: usize = 6_000;
@@ -77,7 +78,7 @@ struct Link {
     dropped: Vec<u64>,
 }
 
-/// The time, the node, the kind, the weight, the message, and the whole line if it has more than that.
+/// The time, the node, the kind, the class, the message, and the whole line if it has more than that.
 #[derive(Debug, Serialize)]
 struct LogLine(Nanos, String, &'static str, &'static str, String, String);
 
@@ -88,13 +89,15 @@ impl Anchors {
     fn of(proof: &[Actor], end: Nanos) -> Self {
         let mut times: Vec<Nanos> =
             proof.iter().flat_map(|actor| [Some(actor.start), actor.end]).flatten().collect();
-        times.extend(proof.is_empty().then_some(end));
+        if proof.is_empty() {
+            times.push(end);
+        }
         times.sort_unstable();
         Self(times)
     }
 
     /// How far a stretch of time is from the nearest one.
-    fn distance(&self, (from, to): (Nanos, Nanos)) -> Nanos {
+    fn distance(&self, from: Nanos, to: Nanos) -> Nanos {
         let next = self.0.partition_point(|time| *time < from);
         let behind = self.0.get(next).map(|time| time.saturating_sub(to));
         behind.into_iter().chain(next.checked_sub(1).map(|last| from - self.0[last])).min().unwrap_or(0)
@@ -103,7 +106,7 @@ impl Anchors {
     /// The nearest ones of these, in their order.
     fn nearest<'a, T>(&self, all: &'a [T], limit: usize, span: impl Fn(&T) -> (Nanos, Nanos)) -> Vec<&'a T> {
         let mut order: Vec<(Nanos, usize)> =
-            all.iter().map(|one| self.distance(span(one))).zip(0..).collect();
+            all.iter().map(span).map(|(from, to)| self.distance(from, to)).zip(0..).collect();
         order.sort_unstable();
         let kept: BTreeSet<usize> = order.into_iter().take(limit).map(|(_, at)| at).collect();
         kept.into_iter().map(|at| &all[at]).collect()
@@ -111,27 +114,32 @@ impl Anchors {
 }
 
 /// The lanes, and the faults that all figures of the page show.
-pub(super) fn of(story: &Story, samples: &[TrafficSample], proof: &[Actor]) -> (Lanes, Vec<Band>) {
-    let anchors = Anchors::of(proof, story.end);
-    let faults = anchors.nearest(&story.faults, FAULTS, |fault| (fault.from, fault.to.unwrap_or(Nanos::MAX)));
+pub(super) fn of(timeline: &RunTimeline, samples: &[TrafficSample], proof: &[Actor]) -> (Lanes, Vec<Band>) {
+    let anchors = Anchors::of(proof, timeline.end);
+    let faults =
+        anchors.nearest(&timeline.faults, FAULTS, |fault| (fault.start, fault.end().unwrap_or(Nanos::MAX)));
     let nodes: Vec<Lane> =
-        story.nodes.iter().map(|node| lane(node, SPANS / story.nodes.len(), &anchors)).collect();
-    let lines: Vec<LogLine> = chosen(&story.lines, &anchors).into_iter().map(log_line).collect();
-    let spans =
-        story.nodes.iter().zip(&nodes).map(|(all, shown)| all.spans.len() - shown.spans.len()).sum::<usize>();
+        timeline.nodes.iter().map(|node| lane(node, SPANS / timeline.nodes.len(), &anchors)).collect();
+    let lines: Vec<LogLine> = chosen(&timeline.lines, &anchors).into_iter().map(log_line).collect();
+    let spans = timeline
+        .nodes
+        .iter()
+        .zip(&nodes)
+        .map(|(all, shown)| all.spans.len() - shown.spans.len())
+        .sum::<usize>();
     let near = if proof.is_empty() { "the end of the run" } else { "the proof" };
     let left_out = |count: u64, unit, place| {
         (count > 0).then(|| format!("Left out: {}, far from {near}. {place}", counted(count, unit)))
     };
     let notes = [
         left_out(
-            story.lines_left_out + (story.lines.len() - lines.len()) as u64,
+            timeline.lines_left_out + (timeline.lines.len() - lines.len()) as u64,
             "log lines",
             "`sort -n nodes/*/timed.log` in the run directory prints all lines.",
         ),
         left_out(spans as u64, "roles", "A lane is empty there."),
-        left_out((story.faults.len() - faults.len()) as u64, "faults", "`faults.jsonl` has all faults."),
-        (!story.has_timed_logs).then(|| {
+        left_out((timeline.faults.len() - faults.len()) as u64, "faults", "`faults.jsonl` has all faults."),
+        (!timeline.has_timed_logs).then(|| {
             "This run has no times for its log lines, so only those that fit a pattern are here. `nodes/` in the run directory has \
              the whole logs."
                 .to_owned()
@@ -143,16 +151,16 @@ pub(super) fn of(story: &Story, samples: &[TrafficSample], proof: &[Actor]) -> (
         calls: proof.iter().map(call).collect(),
         traffic: traffic(samples),
         lines,
-        end: story.end,
+        end: timeline.end,
         notes: notes.into_iter().flatten().collect(),
     };
     (lanes, faults.into_iter().map(band).collect())
 }
 
 /// When a node began to lead.
-pub(super) fn leaders(story: &Story) -> Vec<Mark> {
+pub(super) fn leaders(timeline: &RunTimeline) -> Vec<Mark> {
     let mut marks = Vec::new();
-    for NodeStory { name, spans } in &story.nodes {
+    for NodeTimeline { name, spans } in &timeline.nodes {
         marks.extend(spans.iter().filter(|span| span.state == NodeState::Leader).map(|span| Mark {
             at: span.from,
             label:
@@ -165,7 +173,7 @@ pub(super) fn leaders(story: &Story) -> Vec<Mark> {
     marks.into_iter().step_by(step).collect()
 }
 
-fn lane(node: &NodeStory, limit: usize, anchors: &Anchors) -> Lane {
+fn lane(node: &NodeTimeline, limit: usize, anchors: &Anchors) -> Lane {
     let word = |state| match state {
         NodeState::Leader => "leader",
         NodeState::Candidate => "candidate",
@@ -180,12 +188,24 @@ fn lane(node: &NodeStory, limit: usize, anchors: &Anchors) -> Lane {
 }
 
 fn band(fault: &FaultSpan) -> Band {
-    let idle = if fault.is_idle { " (no effect)" } else { "" };
+    let mut detail = match &fault.outcome {
+        FaultOutcome::Installed { proof, .. } => proof.clone(),
+        FaultOutcome::Indeterminate { why } => format!("perhaps in force: {why}"),
+        FaultOutcome::CrashPoint(injection) => {
+            format!("the call waited for the strike, in the stage `{}`", injection.stage.word())
+        }
+        FaultOutcome::Skipped { .. } | FaultOutcome::Unrecorded => String::new(),
+    };
+    if let Some(undone) = &fault.undone {
+        let (Effect::Seen(effect) | Effect::None(effect)) = &undone.effect;
+        detail += &format!("; {effect}");
+    }
+    let remark = if fault.had_no_effect() { " (no effect)" } else { "" };
     Band {
-        from: fault.from,
-        to: fault.to,
-        label: clip(&format!("{} {}", fault.name, fault.what), LONG) + idle,
-        detail: clip(&fault.proof, LONG),
+        from: fault.start,
+        to: fault.end(),
+        label: clip(&format!("{} {}", fault.kind, fault.target), LONG) + remark,
+        detail: clip(&detail, LONG),
     }
 }
 
@@ -200,16 +220,18 @@ fn call(actor: &Actor) -> Call {
     }
 }
 
-/// The lines that fit. Half of the room is for the heaviest ones, so a flood near the proof hides no panic, and the other half is
+/// The lines that fit. Half of the room is for the most important ones, so a flood near the proof hides no panic, and the other half is
 /// for the nearest ones, so a flood of warnings does not hide what stands around the proof.
 fn chosen<'l>(lines: &'l [Line], anchors: &Anchors) -> Vec<&'l Line> {
-    let distance = |at: usize| anchors.distance((lines[at].at, lines[at].at));
+    let distance = |at: usize| anchors.distance(lines[at].at, lines[at].at);
     let mut near: Vec<usize> = (0..lines.len()).collect();
     near.sort_by_cached_key(|at| distance(*at));
-    let mut heavy: Vec<usize> = near.iter().copied().filter(|at| lines[*at].weight > Weight::Usual).collect();
-    heavy.sort_by_key(|at| Reverse(lines[*at].weight));
-    let (mut kept, mut spent) = (BTreeSet::new(), 0);
-    for (order, room) in [(heavy, LOG_BYTES / 2), (near, LOG_BYTES)] {
+    let mut important: Vec<usize> =
+        near.iter().copied().filter(|at| lines[*at].class > LineClass::Usual).collect();
+    important.sort_by_key(|at| Reverse(lines[*at].class));
+    let mut kept = BTreeSet::new();
+    let mut spent = 0;
+    for (order, room) in [(important, LOG_BYTES / 2), (near, LOG_BYTES)] {
         for at in order {
             if spent >= room {
                 break;
@@ -224,24 +246,24 @@ fn chosen<'l>(lines: &'l [Line], anchors: &Anchors) -> Vec<&'l Line> {
 }
 
 fn log_line(line: &Line) -> LogLine {
-    let weight = match line.weight {
-        Weight::Usual => "usual",
-        Weight::Unusual => "unusual",
-        Weight::Event => "event",
-        Weight::Warning => "warning",
-        Weight::Alarm => "alarm",
-        Weight::Mark => "mark",
+    let class = match line.class {
+        LineClass::Usual => "usual",
+        LineClass::Unusual => "unusual",
+        LineClass::Event => "event",
+        LineClass::Warning => "warning",
+        LineClass::Alarm => "alarm",
+        LineClass::Mark => "mark",
     };
     // A frame of a stack trace is known by its indentation.
     let is_all = line.message.is_empty() || line.message == line.text.trim();
     let (message, whole) = if is_all { (&line.text, "") } else { (&line.message, line.text.as_str()) };
-    LogLine(line.at, line.node.clone(), line.kind.word(), weight, clip(message, LINE), clip(whole, LINE))
+    LogLine(line.at, line.node.clone(), line.kind.word(), class, clip(message, LINE), clip(whole, LINE))
 }
 
 fn traffic(samples: &[TrafficSample]) -> Traffic {
     let pairs: BTreeSet<_> =
         samples.iter().flat_map(|sample| &sample.links).map(|link| (link.to, link.from)).collect();
-    let key = |to, from| (to, Some(from).filter(|_| pairs.len() <= LINKS));
+    let key = |to, from| if pairs.len() <= LINKS { (to, Some(from)) } else { (to, None) };
     let strips = pairs.iter().map(|(to, from)| key(*to, *from)).collect::<BTreeSet<_>>().len();
     if strips == 0 {
         return Traffic::default();

@@ -4,44 +4,49 @@
 //! its acknowledgement names their sender. Heartbeats and refused requests leave no trace, so they have no arrow.
 
 use std::collections::{BTreeSet, HashMap};
+use std::ops::RangeInclusive;
 
 use checker::trace::{
     ConfigState, PackedTrace, SnapshotState, TraceEvent, TraceEventKind, TracedNode, TracedRole,
 };
 use nemesis::target::Effect;
-use records::{FaultEvent, FaultLine, StoryLine};
+use records::{FaultOutcome, FaultSpan, StoryLine};
 
 use super::sequence::{RowShape, Sequence, SequenceRow};
 use super::{items, steps};
 use crate::explain::Actor;
 
-/// So many rows are drawn. They are those nearest to the counterexample.
+/// This many rows are drawn. They are those nearest to the counterexample.
 const ROWS: usize = 60;
 
 /// The diagram up to the last of these actors.
 pub(super) fn around(
     trace: &PackedTrace,
-    (faults, steps): (&[FaultLine], &[StoryLine]),
+    faults: &[FaultSpan],
+    steps: &[StoryLine],
     actors: &[Actor],
 ) -> Option<Sequence> {
+    if trace.is_empty() {
+        return None;
+    }
     let end = |actor: &Actor| actor.end.unwrap_or(actor.start);
-    let until = actors.iter().map(end).max().filter(|_| !trace.is_empty())?;
+    let until = actors.iter().map(end).max()?;
     let mut nodes = trace.nodes.clone();
     nodes.sort_by_key(|name| (name.len(), name.clone()));
     let column = |who: &str| nodes.iter().position(|name| who.rsplit(' ').next() == Some(name));
     let proof = actors.iter().map(|actor| SequenceRow {
         at: end(actor),
-        shape: if actor.is_wrong { RowShape::Wrong } else { RowShape::Proof }(column(&actor.who)),
+        shape: if actor.is_wrong { RowShape::Wrong } else { RowShape::Proof }(column(
+            actor.node().unwrap_or(&actor.who),
+        )),
         words: format!("{}: {}", actor.letter, actor.what),
     });
-    // A step tells of its own faults, in the words of the suite.
     let steps: Vec<&StoryLine> = steps.iter().filter(|step| steps::interferes(step)).collect();
-    let is_told = |line: &&FaultLine| steps.iter().any(|step| (step.from..=step.t).contains(&line.t));
-    let faults = faults.iter().filter(|line| !is_told(line)).filter_map(fault);
-    let steps =
+    let faults = faults.iter().flat_map(|fault| fault_rows(fault, &steps));
+    let step_rows =
         steps.iter().map(|step| SequenceRow { at: step.from, shape: RowShape::Fault, words: step.text() });
     let mut outer: Vec<SequenceRow> =
-        faults.chain(steps).filter(|row| row.at <= until).chain(proof).collect();
+        faults.chain(step_rows).filter(|row| row.at <= until).chain(proof).collect();
     outer.sort_by_key(|row| row.at);
     let mut outer = outer.into_iter().peekable();
 
@@ -58,15 +63,28 @@ pub(super) fn around(
     Some(Sequence { rows: nearest(&rows.all), nodes })
 }
 
-fn fault(line: &FaultLine) -> Option<SequenceRow> {
-    let (at, words) = match &line.event {
-        FaultEvent::Installed { effective, .. } => (*effective, format!("{} {}", line.fault, line.what)),
-        FaultEvent::Undone { effect: Effect::Seen(effect) | Effect::None(effect), .. } => {
-            (line.t, format!("end of {} {}: {effect}", line.fault, line.what))
-        }
-        _ => return None,
-    };
-    Some(SequenceRow { at, shape: RowShape::Fault, words })
+/// The beginning and the end of a fault, unless a step shows them in the words of the suite.
+fn fault_rows(fault: &FaultSpan, steps: &[&StoryLine]) -> Vec<SequenceRow> {
+    let is_in_step = |at| steps.iter().any(|step| steps::is_during(step, at));
+    let name = format!("{} {}", fault.kind, fault.target);
+    let mut rows = Vec::new();
+    // Messages may still pass between the request and the effect, so the row stands at the effect.
+    if let FaultOutcome::Installed { effective, .. } = fault.outcome
+        && !is_in_step(fault.start)
+    {
+        rows.push(SequenceRow { at: effective, shape: RowShape::Fault, words: name.clone() });
+    }
+    if let Some(undone) = &fault.undone
+        && !is_in_step(undone.at)
+    {
+        let (Effect::Seen(effect) | Effect::None(effect)) = &undone.effect;
+        rows.push(SequenceRow {
+            at: undone.at,
+            shape: RowShape::Fault,
+            words: format!("end of {name}: {effect}"),
+        });
+    }
+    rows
 }
 
 /// The rows around the proof. The last faults and steps before its end stay however far away they are, because one of them is the cause.
@@ -76,7 +94,8 @@ fn nearest(all: &[SequenceRow]) -> Vec<SequenceRow> {
         positions(|shape| matches!(shape, RowShape::Proof(_) | RowShape::Wrong(_))).collect();
     let mut picked = BTreeSet::from_iter(items::pick(all.len(), |at| (at as u64, None), &proof, ROWS));
     picked.extend(positions(|shape| shape == RowShape::Fault).rev().take(ROWS / 2));
-    let (mut rows, mut next) = (Vec::new(), 0);
+    let mut rows = Vec::new();
+    let mut next = 0;
     for at in picked {
         if at > next {
             let words = format!("{} left out", checker::verdict::counted((at - next) as u64, "rows"));
@@ -115,10 +134,11 @@ impl Rows<'_> {
         event: TraceEvent,
         shape: RowShape,
         verb: &'static str,
-        (first, last): (u64, u64),
+        indexes: RangeInclusive<u64>,
     ) -> Option<usize> {
+        let last = *indexes.end();
         let end = self.all.len();
-        let (at, first) = *self.growing.entry((shape, verb, event.term)).or_insert((end, first));
+        let (at, first) = *self.growing.entry((shape, verb, event.term)).or_insert((end, *indexes.start()));
         if at == end {
             self.all.push(SequenceRow { at: event.time, shape, words: String::new() });
         }
@@ -128,12 +148,12 @@ impl Rows<'_> {
     }
 
     fn add(&mut self, event: TraceEvent) {
-        let (node, term) = (self.column(event.node), event.term);
+        let node = self.column(event.node);
+        let term = event.term;
         match event.what {
             TraceEventKind::Append(span) => {
                 let entries = self.trace.entries(span);
-                let range =
-                    entries.first().zip(entries.last()).map(|(first, last)| (first.index, last.index));
+                let range = entries.first().zip(entries.last()).map(|(first, last)| first.index..=last.index);
                 let row = range.and_then(|range| self.grow(event, RowShape::Event(node), "append", range));
                 if row.is_some() {
                     // An ack or a commit of these entries must stand below them.
@@ -146,10 +166,10 @@ impl Rows<'_> {
                 for row in self.unanswered.remove(&(node, term)).unwrap_or_default() {
                     self.all[row].shape = RowShape::Message { from: leader, to: node };
                 }
-                self.grow(event, RowShape::Message { from: node, to: leader }, "ack", (index, index));
+                self.grow(event, RowShape::Message { from: node, to: leader }, "ack", index..=index);
             }
             TraceEventKind::Commit(commit) if !self.trace.list(commit.acks).is_empty() => {
-                self.grow(event, RowShape::Event(node), "commit", (commit.index, commit.index));
+                self.grow(event, RowShape::Event(node), "commit", commit.index..=commit.index);
             }
             what => {
                 // A former leader has not received its own entries.
@@ -164,7 +184,8 @@ impl Rows<'_> {
     }
 
     fn landmark(&self, event: TraceEvent) -> Option<(RowShape, String)> {
-        let (node, term) = (self.column(event.node), event.term);
+        let node = self.column(event.node);
+        let term = event.term;
         let words = match event.what {
             TraceEventKind::Vote(to) if to != event.node => {
                 return Some((
@@ -211,6 +232,7 @@ mod tests {
         let actor = Actor {
             letter: "a".to_owned(),
             who: "process 1 via n2".to_owned(),
+            caller: Some(checker::verdict::Caller::new(1).via(Some("n2"))),
             what: "read <b>".to_owned(),
             start: 0,
             end: Some(end),
@@ -219,7 +241,7 @@ mod tests {
             events: None,
             is_wrong: false,
         };
-        around(&PackedTrace::of(&builder.finish()), (&[], &[]), &[actor]).unwrap()
+        around(&PackedTrace::of(&builder.finish()), &[], &[], &[actor]).unwrap()
     }
 
     #[test]

@@ -25,12 +25,12 @@ const isPlainKey = (event, key) => event.key === key && !(event.ctrlKey || event
 const trim = (value, digits) => String(Number(value.toFixed(digits)));
 const duration = (ns) => (ns >= 1e9 ? trim(ns / 1e9, 2) + " s" : ns >= 1e6 ? trim(ns / 1e6, 2) + " ms" : trim(ns / 1e3, 1) + " µs");
 const unquoted = (text) => text.replace(/`([^`]*)`/g, "$1");
-// As much of a text as fits into so many pixels.
+// As much of a text as fits into this many pixels.
 function fitted(text, pixels) {
   const room = Math.floor(pixels / CHARACTER);
   return text.length <= room ? text : room >= 4 ? text.slice(0, room - 1) + "…" : "";
 }
-// About so many times for an axis, which are round after `zero` is added.
+// About this many times for an axis, which are round after `zero` is added.
 function roundTimes(from, to, count, zero) {
   const rough = (to - from) / Math.max(2, count), power = 10 ** Math.floor(Math.log10(rough));
   const unit = [1, 2, 5, 10].map((digit) => digit * power).find((step) => step >= rough * 0.8), found = [];
@@ -57,7 +57,7 @@ function withTip(node, words) {
     tip.style.top = (event.clientY + 18 + box.height > innerHeight ? event.clientY - box.height - 10 : event.clientY + 18) + "px";
   });
 }
-// A node that was drawn anew tells of no pointer that leaves it.
+// A node that was drawn anew reports no pointer that leaves it.
 for (const type of ["pointermove", "pointerdown", "scroll"]) addEventListener(type, () => { tip.hidden = true; }, true);
 
 // Dragging moves the times of a figure, and Ctrl with the wheel zooms them. A drag is no click.

@@ -3,7 +3,7 @@
   const host = document.getElementById("viewer");
   if (!host || !data || !data.tabs.length) return;
   const GUTTER = 100, ROW = 24, BAR = 18, SHAPES = ["ok", "failed, no effect", "outcome unknown"];
-  // So many bars are in view at first, where no counterexample says what to show.
+  // This many bars are in view at first, where no counterexample says what to show.
   const FIRST_BARS = 30;
 
   // --- the data -------------------------------------------------------------------------------------------------

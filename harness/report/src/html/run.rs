@@ -1,11 +1,10 @@
 //! The page of one run, from what it recorded and how that was judged.
 
-use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use basics::exit::Exit;
 use checker::history::formats::Clock;
-use checker::history::{Operation, Outcome, Recording};
+use checker::history::{Operation, Outcome, Recording, visible};
 use checker::linearizability::FailedCas;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Budget, Verdict};
@@ -13,13 +12,13 @@ use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use nemesis::target::Effect;
 use records::plan::Plan;
 use records::rundir::RunDir;
-use records::{FaultEvent, FaultLine, PhaseRecord};
+use records::{ExitRecord, FaultOutcome, FaultSpan, PhaseRecord, UndoneFault};
 
 use super::escape::clip;
 use super::page::{Chart, Mark, Page, Table, Tone, VerdictCard};
 use super::{CallEnd, HistoryTimeline, clients, keys, lanes, messages, question, steps};
 use crate::explain::{Actor, ExplainContext, LineMapping, explain};
-use crate::story::Story;
+use crate::timeline::{RunTimeline, crash_message};
 
 /// Rows of the table of faults.
 const FAULTS: usize = 400;
@@ -37,7 +36,8 @@ struct RunData<'r> {
     recording: &'r Recording,
     /// Bytes that may be held beside it.
     room: usize,
-    faults: &'r [FaultLine],
+    faults: &'r [FaultSpan],
+    exits: &'r [ExitRecord],
     phases: &'r [PhaseRecord],
     /// `env.json`.
     environment: &'r serde_json::Value,
@@ -52,7 +52,8 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
         plan,
         recording: &recorded.history,
         room: *room,
-        faults: &recorded.faults.lines,
+        faults: &recorded.faults.spans,
+        exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
         environment: &environment,
     });
@@ -62,22 +63,24 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     page.question = question::read(dir);
     if page.question.is_some() {
         let (word, tone) = question::result(judged.exit, &plan.suite.expect);
-        (page.word, page.tone) = (word.to_owned(), tone);
+        page.word = word.to_owned();
+        page.tone = tone;
     }
-    let story = Story::read(dir, judgement);
+    let timeline = RunTimeline::read(dir, judgement);
     let proof = page.findings.first().map_or(&[][..], |first| &first.explanation.actors);
-    let (lanes, bands) = lanes::of(&story, &dir.traffic(), proof);
-    (page.lanes, page.picture.bands) = (Some(lanes), bands);
-    page.picture.bands.extend(steps::bands(&judged.steps, &recorded.faults.lines));
+    let (lanes, bands) = lanes::of(&timeline, &dir.traffic(), proof);
+    page.lanes = Some(lanes);
+    page.picture.bands = bands;
+    page.picture.bands.extend(steps::bands(&judged.steps, &recorded.faults.spans));
     page.picture.bands.sort_by_key(|band| band.from);
-    page.picture.marks.extend(lanes::leaders(&story));
+    page.picture.marks.extend(lanes::leaders(&timeline));
     if !proof.is_empty() {
         let begun = Instant::now();
         let trace =
             traces_again(dir, &Budget { expired: &|| begun.elapsed() > TRACE_TIME, memory_bytes: room / 2 });
         // A part of the traces would show nodes as silent that were not.
         if trace.len() == recorded.trace_events && recorded.trace_damage.is_none() {
-            page.messages = messages::around(&trace, (&recorded.faults.lines, &judged.steps), proof);
+            page.messages = messages::around(&trace, &recorded.faults.spans, &judged.steps, proof);
         }
     }
     page
@@ -99,7 +102,8 @@ pub fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
 fn of(run: &RunData<'_>) -> Page {
     let judged = run.judged;
     let context = material(run.recording, run.room);
-    let mut findings: Vec<VerdictCard> = judged.checks.iter().map(|check| card(check, &context)).collect();
+    let mut findings: Vec<VerdictCard> =
+        judged.checks.iter().map(|check| card(check, &context, run.exits)).collect();
     findings.sort_by_key(|card| (card.explanation.actors.is_empty(), card.tone == Tone::Expected));
     let chart = chart(run, &context, &mut findings);
     let calls = || run.recording.operations().map(call);
@@ -142,7 +146,7 @@ pub fn call(operation: Operation<'_>) -> (u64, u64, CallEnd) {
     (operation.invoked.time, ended, how)
 }
 
-fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
+fn card(check: &Check, context: &ExplainContext<'_>, exits: &[ExitRecord]) -> VerdictCard {
     let (word, tone) = match (&check.verdict, check.expected) {
         (Verdict::Violated(_), Expected::Holds) => ("VIOLATED", Tone::Bad),
         (Verdict::Violated(_), Expected::Violated) => ("found, as expected", Tone::Expected),
@@ -160,15 +164,23 @@ fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
     };
     let mut explanation = explain(&check.name, &check.verdict, context);
     if check.name == judge::NODES_STAY_UP {
-        explanation.actors.iter_mut().for_each(|actor| actor.what = with_last_words(&actor.what));
+        for actor in &mut explanation.actors {
+            if let Some(exit) = exits.iter().find(|exit| exit.node == actor.who && exit.at == actor.start) {
+                actor.what = with_crash_message(exit);
+            }
+        }
     }
     VerdictCard { word: word.to_owned(), tone, note: note.to_owned(), explanation, tab: None }
 }
 
-/// How a node ended, and its last words below that.
-fn with_last_words(what: &str) -> String {
-    let (end, words) = crate::story::ending::parts(what);
-    words.iter().fold(end.to_owned(), |text, line| format!("{text}\n{}", line.trim()))
+/// How a node exited, and its crash message below that.
+fn with_crash_message(exit: &ExitRecord) -> String {
+    let mut text = exit.summary();
+    for line in crash_message::of_exit(exit) {
+        text.push('\n');
+        text.push_str(&visible(line.trim()));
+    }
+    crate::cut::lines(&text)
 }
 
 /// The picture; findings learn which tab shows them.
@@ -244,41 +256,43 @@ fn thresholds(judged: &Judged) -> Option<Table> {
     })
 }
 
-/// A row for each fault, from all that was recorded of it.
-fn faults(lines: &[FaultLine]) -> Option<Table> {
-    let mut rows: BTreeMap<u64, [String; 6]> = BTreeMap::new();
-    for line in lines {
-        if rows.len() == FAULTS && !rows.contains_key(&line.id) {
-            continue;
-        }
-        let row = rows.entry(line.id).or_default();
-        row[0] = line.id.to_string();
-        row[1] = clip(&format!("{} {}", line.fault, line.what), LONG);
-        let seconds = |at: u64| format!("{:.3} s", at as f64 / 1e9);
-        match &line.event {
-            FaultEvent::Installed { effective, proof, .. } => {
-                row[2] = seconds(*effective);
-                row[4] = clip(proof, LONG);
-            }
-            FaultEvent::Skipped { why } => row[4] = clip(&format!("skipped: {why}"), LONG),
-            FaultEvent::Indeterminate { why } => row[4] = clip(&format!("indeterminate: {why}"), LONG),
-            FaultEvent::Undone { how, effect } => {
-                row[3] = seconds(line.t);
-                let effect = match effect {
-                    Effect::Seen(seen) => seen.clone(),
-                    Effect::None(why) => format!("no effect: {why}"),
-                };
-                row[5] = clip(&format!("{how}; {effect}"), LONG);
-            }
-            FaultEvent::Stuck { why } => row[5] = clip(&format!("could not be undone: {why}"), LONG),
-        }
-    }
-    let rows: Vec<Vec<String>> = rows.into_values().map(Vec::from).collect();
+/// A row for each fault of the plan, in the order of their numbers.
+fn faults(spans: &[FaultSpan]) -> Option<Table> {
+    let mut rows: Vec<(u64, Vec<String>)> = spans.iter().filter_map(fault_row).take(FAULTS).collect();
+    rows.sort_by_key(|(id, _)| *id);
+    let rows: Vec<Vec<String>> = rows.into_iter().map(|(_, row)| row).collect();
     (!rows.is_empty()).then(|| Table {
         title: "Faults",
         head: vec!["#", "fault", "in force from", "to", "proof", "undone, effect"],
         rows,
     })
+}
+
+/// The number of a fault, and its cells.
+fn fault_row(span: &FaultSpan) -> Option<(u64, Vec<String>)> {
+    let id = span.id?;
+    let seconds = |at: u64| format!("{:.3} s", at as f64 / 1e9);
+    let proof = match &span.outcome {
+        FaultOutcome::Installed { proof, .. } => proof.clone(),
+        FaultOutcome::Skipped { why } => format!("skipped: {why}"),
+        FaultOutcome::Indeterminate { why } => format!("indeterminate: {why}"),
+        FaultOutcome::Unrecorded | FaultOutcome::CrashPoint(_) => String::new(),
+    };
+    let ending = match (&span.undone, &span.undo_failure) {
+        (Some(UndoneFault { how, effect: Effect::Seen(seen), .. }), _) => format!("{how}; {seen}"),
+        (Some(UndoneFault { how, effect: Effect::None(why), .. }), _) => format!("{how}; no effect: {why}"),
+        (None, Some(why)) => format!("could not be undone: {why}"),
+        (None, None) => String::new(),
+    };
+    let cells = vec![
+        id.to_string(),
+        clip(&format!("{} {}", span.kind, span.target), LONG),
+        if span.was_injected() { seconds(span.start) } else { String::new() },
+        span.end().map(seconds).unwrap_or_default(),
+        clip(&proof, LONG),
+        clip(&ending, LONG),
+    ];
+    Some((id, cells))
 }
 
 fn environment(value: &serde_json::Value) -> Option<Table> {

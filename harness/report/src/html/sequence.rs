@@ -37,7 +37,7 @@ pub(super) enum RowShape {
     Proof(Option<usize>),
     /// The part that completes it.
     Wrong(Option<usize>),
-    /// A fault, or a step of a choreography.
+    /// A fault, or a step of a scenario.
     Fault,
     /// Stands for rows that are left out.
     Gap,

@@ -41,7 +41,9 @@ pub(super) fn svg(explanation: &Explanation) -> String {
 
 fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
     let x = |column: usize| 3.0 + column as f64 * 97.0 / sketch.columns as f64;
-    let (from, to, y) = (x(bar.from), bar.to.map_or(100.0, x), bar.row * ROW + 4);
+    let from = x(bar.from);
+    let to = bar.to.map_or(100.0, x);
+    let y = bar.row * ROW + 4;
     let _ = write!(
         text,
         "<g class=\"call{}\" data-at=\"{}\" data-who=\"{}\"><title>{}</title>",
@@ -82,7 +84,8 @@ fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
         label(
             text,
             "words",
-            (from, until),
+            from,
+            until,
             y + 24,
             &clip(&unquoted(actor.what.lines().next().unwrap_or_default()), room - 2),
         );

@@ -1,8 +1,8 @@
-//! The steps of a choreography on the page: what each step wanted, when, and what was seen.
+//! The steps of a scenario on the page: what each step wanted, when, and what was seen.
 //!
 //! Invariant: however many steps there were, the last one is shown, because a run that missed a step ended there.
 
-use records::{FaultLine, StepStatus, StoryLine};
+use records::{FaultSpan, Nanos, StepStatus, StoryLine};
 
 use super::escape::clip;
 use super::page::{Band, Table};
@@ -22,9 +22,15 @@ pub(super) fn interferes(step: &StoryLine) -> bool {
     step.came == StepStatus::Done && ORDINARY.split(' ').all(|ordinary| ordinary != verb)
 }
 
+pub(super) fn is_during(step: &StoryLine, at: Nanos) -> bool {
+    (step.from..=step.t).contains(&at)
+}
+
 /// The steps that interfered without a fault, as bands beside those of the faults.
-pub(super) fn bands(steps: &[StoryLine], faults: &[FaultLine]) -> Vec<Band> {
-    let has_no_fault = |step: &&StoryLine| faults.iter().all(|line| !(step.from..=step.t).contains(&line.t));
+pub(super) fn bands(steps: &[StoryLine], faults: &[FaultSpan]) -> Vec<Band> {
+    let of_plan = faults.iter().filter(|fault| fault.crash_point().is_none());
+    let times: Vec<Nanos> = of_plan.flat_map(|fault| [Some(fault.start), fault.end()]).flatten().collect();
+    let has_no_fault = |step: &&StoryLine| !times.iter().any(|at| is_during(step, *at));
     let band = |step: &StoryLine| Band {
         from: step.from,
         to: Some(step.t),

@@ -54,10 +54,12 @@ pub struct HistoryTimeline {
 impl HistoryTimeline {
     /// The timeline of these operations, which come in the order of their beginnings. They are gone through twice.
     pub fn of<I: Iterator<Item = TimedCall>>(calls: impl Fn() -> I) -> Self {
-        let whole = |(from, to): (u64, u64), (begun, ended, _): TimedCall| {
-            (from.min(begun).min(ended), to.max(ended))
-        };
-        let (from, to) = calls().fold((u64::MAX, 0), whole);
+        let mut from = u64::MAX;
+        let mut to = 0;
+        for (begun, ended, _) in calls() {
+            from = from.min(begun).min(ended);
+            to = to.max(ended);
+        }
         if from > to {
             return Self::default();
         }
@@ -96,9 +98,14 @@ impl Answers {
     /// Prepares for the answers to these calls. None of them is added yet.
     fn of(calls: impl Iterator<Item = TimedCall>) -> Self {
         let ends = calls.filter(|(.., how)| *how == CallEnd::Ok).map(|(_, ended, _)| ended);
-        let whole =
-            |(count, first, last): (u64, u64, u64), end: u64| (count + 1, first.min(end), last.max(end));
-        let (count, first, last) = ends.fold((0, u64::MAX, 0), whole);
+        let mut count: u64 = 0;
+        let mut first = u64::MAX;
+        let mut last: u64 = 0;
+        for end in ends {
+            count += 1;
+            first = first.min(end);
+            last = last.max(end);
+        }
         let usual = last.saturating_sub(first) / count.max(1);
         let long = GAP.max(usual.saturating_mul(GAP_USUAL));
         Self { long, waiting: BinaryHeap::new(), last: None, gaps: Vec::new() }

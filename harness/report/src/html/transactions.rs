@@ -2,6 +2,7 @@
 
 use checker::history::formats::Clock;
 use checker::transactions::{Fate, Objects, Transactions};
+use checker::verdict::Caller;
 
 use super::escape::{clip, cost};
 use super::items;
@@ -19,7 +20,8 @@ const LONG: usize = 320;
 
 /// The picture of the transactions around these actors, and the tab that shows them.
 pub fn picture(
-    (transactions, objects): (&Transactions, Objects),
+    transactions: &Transactions,
+    objects: Objects,
     core: &[Actor],
     clock: Clock,
 ) -> (Chart, Option<usize>) {
@@ -45,7 +47,7 @@ pub fn picture(
                 letter: actor.map(|actor| actor.letter.clone()).unwrap_or_default(),
                 is_wrong: actor.is_some_and(|actor| actor.is_wrong),
                 words: clip(&words, LONG),
-                who: format!("process {}", list[at].process.0),
+                who: Caller::new(list[at].process.0).to_string(),
                 ..Item::default()
             }
         })
@@ -89,9 +91,8 @@ pub fn picture(
 }
 
 fn find(transactions: &Transactions, objects: Objects, actor: &Actor) -> Option<usize> {
-    let process: u64 = actor.who.strip_prefix("process ")?.parse().ok()?;
-    let same = |t: &checker::transactions::Transaction| {
-        t.process.0 == process && t.times == (actor.start, actor.end)
-    };
+    let process = actor.caller.as_ref()?.process_id()?;
+    let same =
+        |t: &checker::transactions::Transaction| t.process == process && t.times == (actor.start, actor.end);
     transactions.list.iter().position(|t| same(t) && objects.describe(transactions, t) == actor.what)
 }

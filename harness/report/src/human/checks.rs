@@ -13,7 +13,7 @@ use crate::Style;
 
 /// Each of these sees only some of the wrong answers that `linearizable` sees.
 const NARROWER: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
-/// So many of the checks that are only counted are named too.
+/// This many of the checks that are only counted are named too.
 const NAMED_MAX: usize = 2;
 
 /// The lines of the checks and of the thresholds.

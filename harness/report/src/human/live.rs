@@ -10,8 +10,12 @@ use crate::terminal::{columns, shorten};
 /// A longer name of a suite would push the fault out.
 const TITLE_MAX: usize = 24;
 
-/// One moment of a run.
-pub(super) struct Moment<'a> {
+/// What a run is doing now.
+pub(super) struct RunStatus<'a> {
+    /// The number of this run, counted from 1.
+    pub(super) number: usize,
+    /// How many runs there will be.
+    pub(super) runs: usize,
     pub(super) at_ns: u64,
     pub(super) phase: Phase,
     pub(super) calls: CallCounts,
@@ -19,26 +23,31 @@ pub(super) struct Moment<'a> {
     pub(super) active: &'a [String],
 }
 
-/// `run` is the number of this run, and of all runs.
-pub(super) fn line(plan: &Plan, run: (usize, usize), moment: &Moment<'_>, room: usize) -> String {
+pub(super) fn line(plan: &Plan, status: &RunStatus<'_>, room: usize) -> String {
     let seconds = |ns: u64| (ns as f64 / 1e9).round();
     let planned_ns = plan.suite.warm_up_ns + plan.suite.duration_ns;
     // Nobody knows how long steps take, or the recovery after the faults.
-    let time = match plan.suite.script.is_none() && moment.phase <= Phase::Faults {
-        true => format!("{}/{} s", seconds(moment.at_ns.min(planned_ns)), seconds(planned_ns)),
-        false => format!("{} s", seconds(moment.at_ns)),
+    let time = if plan.suite.script.is_none() && status.phase <= Phase::Faults {
+        format!("{}/{} s", seconds(status.at_ns.min(planned_ns)), seconds(planned_ns))
+    } else {
+        format!("{} s", seconds(status.at_ns))
     };
-    let number = if run.1 > 1 { format!(" (run {} of {})", run.0.min(run.1), run.1) } else { String::new() };
+    let number = if status.runs > 1 {
+        format!(" (run {} of {})", status.number.min(status.runs), status.runs)
+    } else {
+        String::new()
+    };
     let head = format!("{}{number}  {time}  ", shorten(&plan.suite.title(), TITLE_MAX));
-    let doing = match moment.phase {
-        _ if !moment.active.is_empty() => moment.active.join("; "),
+    let doing = match status.phase {
+        _ if !status.active.is_empty() => status.active.join("; "),
         Phase::Faults => "no fault".to_owned(),
         phase => phase.label().to_owned(),
     };
     let mut line = format!("{head}{}", shorten(&doing, room.saturating_sub(columns(&head))));
-    let CallCounts { ok, failed, unknown } = moment.calls;
-    let (all, least) = (format!("{ok} ok, {failed} failed, {unknown} unknown"), format!("{ok} ok"));
-    let leader = moment.leader.map(|leader| format!("  {leader}")).unwrap_or_default();
+    let CallCounts { ok, failed, unknown } = status.calls;
+    let all = format!("{ok} ok, {failed} failed, {unknown} unknown");
+    let least = format!("{ok} ok");
+    let leader = status.leader.map(|leader| format!("  {leader}")).unwrap_or_default();
     let tails = [format!("  {all}{leader}"), format!("  {least}{leader}"), format!("  {least}")];
     let left = room.saturating_sub(columns(&line));
     line.extend(tails.into_iter().find(|tail| columns(tail) <= left));

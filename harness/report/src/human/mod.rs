@@ -18,7 +18,7 @@ use records::{Phase, RunEvent, StepStatus, StoryLine};
 use super::{OutputFormat, Reporter, Style};
 use crate::terminal::{self, Busy};
 
-/// How much is told of what went as expected.
+/// How much is shown of what went as expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Detail {
     Short,
@@ -76,11 +76,17 @@ impl Reporter for Human {
                 }
             }
             RunEvent::Progress { at, calls, leader, active } => {
-                let (phase, leader) = (progress.phase, leader.as_deref());
-                let moment = live::Moment { at_ns: *at, phase, calls: *calls, leader, active };
-                let run = (progress.done + 1, self.runs);
+                let status = live::RunStatus {
+                    number: progress.done + 1,
+                    runs: self.runs,
+                    at_ns: *at,
+                    phase: progress.phase,
+                    calls: *calls,
+                    leader: leader.as_deref(),
+                    active,
+                };
                 let line = progress.line.get_or_insert_with(|| terminal::busy(""));
-                line.show(&live::line(plan, run, &moment, line.room()));
+                line.show(&live::line(plan, &status, line.room()));
             }
             RunEvent::Kept { hint } => {
                 progress.line = busy("the nodes keep running until Ctrl-C");
@@ -176,7 +182,7 @@ fn full(judged: &Judged, advice: &str, detail: Detail, style: Style) -> String {
         calls.unknown
     );
     let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
-    text.push_str(&story(judged, detail, style));
+    text.push_str(&step_log(judged, detail, style));
     text.push_str(&details(judged, detail, style));
     text.push_str(&place(judged));
     text.push_str(how_often(judged).unwrap_or(advice));
@@ -188,7 +194,7 @@ fn full(judged: &Judged, advice: &str, detail: Detail, style: Style) -> String {
     text
 }
 
-/// Tells that the same seed may not fail again, and how to measure that.
+/// Says that the same seed may not fail again, and how to measure that.
 fn how_often(judged: &Judged) -> Option<&'static str> {
     let line = "  a seed does not fix the timing: `raftcheck replay` counts how often it fails\n";
     judged.checks.iter().any(Check::is_unexpected).then_some(line)
@@ -203,20 +209,21 @@ fn next(judged: &Judged) -> Option<String> {
 /// Where the page of the run is. If it could not be written, where the other files are.
 fn place(judged: &Judged) -> String {
     let page = judged.directory.join(super::html::FILE);
-    match page.is_file() {
-        true => format!("  page {}\n", shell::near(&page)),
-        false => format!("  run directory {}\n", shell::near(&judged.directory)),
+    if page.is_file() {
+        format!("  page {}\n", shell::near(&page))
+    } else {
+        format!("  run directory {}\n", shell::near(&judged.directory))
     }
 }
 
-/// A pass without a violation only counts a longer story.
+/// A pass without a violation only counts a longer list of steps.
 const STEPS_OF_A_PASS: usize = 8;
 
 /// Of more steps of one line of the suite, only the first and the last are shown.
 const OF_ONE_LINE: usize = 8;
 
-/// Describes the actions and observations of the steps of a choreography.
-fn story(judged: &Judged, detail: Detail, style: Style) -> String {
+/// Describes the actions and observations of the steps of a scenario.
+fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
     let is_plain_pass = judged.exit == Exit::AsExpected && !judged.checks.iter().any(Check::is_violated);
     if detail == Detail::Short && is_plain_pass && judged.steps.len() > STEPS_OF_A_PASS {
         let others: Vec<StoryLine> =
@@ -236,11 +243,11 @@ fn steps(all: &[StoryLine], style: Style) -> String {
     for steps in all.chunk_by(is_one_more) {
         // `elect` of a node that cannot win makes a hundred steps of one line.
         let (shown, more) = if steps.len() > OF_ONE_LINE { (3, steps.len() - 4) } else { (steps.len(), 0) };
-        text.extend(steps[..shown].iter().map(|step| told(step, style)));
+        text.extend(steps[..shown].iter().map(|step| step_text(step, style)));
         if more > 0 {
             let _ =
                 writeln!(text, "               {}", style.faint(&format!("... and {more} more like these")));
-            text.extend(steps.last().map(|step| told(step, style)));
+            text.extend(steps.last().map(|step| step_text(step, style)));
         }
     }
     text
@@ -251,7 +258,7 @@ fn is_one_more(step: &StoryLine, next: &StoryLine) -> bool {
     step.line == next.line && next.came != StepStatus::Missed
 }
 
-fn told(step: &StoryLine, style: Style) -> String {
+fn step_text(step: &StoryLine, style: Style) -> String {
     let mark = match step.came {
         StepStatus::Done => ' ',
         StepStatus::Otherwise => '-',

@@ -11,7 +11,7 @@ use std::os::fd::{AsFd, AsRawFd};
 pub use status::{Busy, busy, quiet};
 pub use wrap::{columns, shorten, wrap};
 
-/// The width of a terminal that does not tell its own.
+/// The width of a terminal that does not report its own.
 const USUAL_WIDTH: usize = 80;
 const WIDTH_MIN: usize = 20;
 
@@ -26,7 +26,7 @@ pub fn print(text: &str) {
 /// Prints a line to standard error, wrapped if that is a terminal. Use it in the place of `eprintln!`.
 pub fn note(line: &str) {
     let text = fit_to(&io::stderr(), line) + "\n";
-    // There is no other place to tell of a failure.
+    // There is no other place to report a failure.
     let _ = StandardError.write_all(text.as_bytes());
 }
 

@@ -157,7 +157,10 @@ fn start_drawing() {
 fn draw(spinner: char) {
     let mut stdout = io::stdout().lock();
     let mut status = status();
-    let Some(line) = status.line(room()).filter(|_| !is_in_background()) else { return };
+    let Some(line) = status.line(room()) else { return };
+    if is_in_background() {
+        return;
+    }
     let _ = io::stderr().write_all(format!("{ERASE}{spinner} {line}").as_bytes());
     status.is_drawn = true;
     // Standard output holds this back until its next line is whole. So the next print erases the status line first.

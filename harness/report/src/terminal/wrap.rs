@@ -21,7 +21,9 @@ pub fn wrap(text: &str, width: usize) -> String {
 fn wrap_line(line: &str, width: usize) -> String {
     let (prose, command) = line.split_at(start_of_command(line).unwrap_or(line.len()));
     let hang = hang(prose, width);
-    let (mut text, mut column, mut has_word) = (String::new(), 0, false);
+    let mut text = String::new();
+    let mut column = 0;
+    let mut has_word = false;
     for piece in pieces(prose).chain([command]).filter(|piece| !piece.is_empty()) {
         let word = piece.trim_end_matches(' ');
         if has_word && !word.is_empty() && column + columns(word) > width {

@@ -1,4 +1,4 @@
-//! The lines of all timed logs, each with its weight.
+//! The lines of all timed logs, each with its class.
 //!
 //! Invariant: memory and time are bounded. Of long logs, the lines near the violation and all marks of the harness are read.
 
@@ -8,17 +8,20 @@ use std::io::{BufRead, BufReader};
 
 use events::reported::{Report, Reported};
 use records::Nanos;
+use records::last_words::Alarm;
 use records::rundir::RunDir;
-use records::timed_log::{self, TIMED_LOG};
+use records::timed_log::{self, ExitCause, TIMED_LOG};
 use stores::logs::{Finding, LogEvent, without_colours};
 
 use super::usual::Usual;
 use super::{LineKind, message};
 
-/// The most printed lines of a story.
+/// The most printed lines of a timeline.
 const LINES_MAX: usize = 40_000;
-/// Reports keep so many bytes of a line, at least.
+/// Reports keep at least this many bytes of a line.
 const KEY_BYTES: usize = 200;
+/// What follows the violation cannot be its cause, so it counts as this many times as far away.
+const LATER_FACTOR: u64 = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
@@ -27,17 +30,17 @@ pub struct Line {
     pub kind: LineKind,
     /// As it was printed, without colours.
     pub text: String,
-    pub weight: Weight,
+    pub class: LineClass,
     /// The text without the stamps of its logger.
     pub message: String,
     pub(super) shape: String,
-    /// Whether it only tells of an election.
-    pub(super) is_of_roles: bool,
+    /// Whether it only reports an election.
+    pub(super) is_about_election: bool,
 }
 
-/// How much a line matters, from least to most.
+/// What kind of line it is, from the least to the most important.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Weight {
+pub enum LineClass {
     /// Clean runs print it too, or it is part of a stack trace.
     Usual,
     Unusual,
@@ -52,9 +55,9 @@ pub enum Weight {
 }
 
 impl Line {
-    /// Whether it marks the end of a node that nobody had asked to end.
-    pub fn is_own_end(&self) -> bool {
-        self.kind == LineKind::End && self.text.starts_with("by itself")
+    /// Whether it marks an exit that the harness did not ask for.
+    pub fn is_unrequested_exit(&self) -> bool {
+        self.kind == LineKind::End && ExitCause::parse(&self.text) == Some(ExitCause::Unrequested)
     }
 }
 
@@ -84,22 +87,24 @@ pub(super) fn plain(text: &[u8]) -> String {
 }
 
 /// Lines before `calm_until` came without a fault. Of long logs, those nearest to `around` are kept.
-pub(super) fn read(dir: &RunDir, reports: &[Report], (calm_until, around): (Nanos, Nanos)) -> Logs {
-    // What follows the violation cannot be its cause.
-    let distance = |at: Nanos| if at <= around { around - at } else { (at - around).saturating_mul(8) };
+pub(super) fn read(dir: &RunDir, reports: &[Report], calm_until: Nanos, around: Nanos) -> Logs {
+    let distance =
+        |at: Nanos| if at <= around { around - at } else { (at - around).saturating_mul(LATER_FACTOR) };
     let mut distances = Vec::new();
     each_timed(dir, &mut |_, at, kind, _| {
         distances.push(if kind.is_printed() { distance(at) } else { 0 });
         true
     });
-    let (total, mut lines) = (distances.len(), Vec::new());
+    let total = distances.len();
     let reach = if total > LINES_MAX { *distances.select_nth_unstable(LINES_MAX).1 } else { Nanos::MAX };
     // A flood may have one time for more lines than are wanted.
-    let mut at_reach = LINES_MAX.saturating_sub(distances.iter().filter(|one| **one < reach).count());
+    let mut room_at_reach = LINES_MAX.saturating_sub(distances.iter().filter(|one| **one < reach).count());
+    let mut lines = Vec::new();
     each_timed(dir, &mut |node, at, kind, text| {
-        let is_last = kind.is_printed() && distance(at) == reach && at_reach > 0;
-        at_reach -= usize::from(is_last);
-        if !kind.is_printed() || distance(at) < reach || is_last {
+        if !kind.is_printed() || distance(at) < reach {
+            lines.push(line(node, at, kind, plain(text)));
+        } else if distance(at) == reach && room_at_reach > 0 {
+            room_at_reach -= 1;
             lines.push(line(node, at, kind, plain(text)));
         }
         true
@@ -116,14 +121,23 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], (calm_until, around): (Nano
         }
     }
     lines.sort_by_key(|line| line.at);
-    weigh(&mut lines, &reported, &Usual::of(dir), calm_until);
+    classify(&mut lines, &reported, &Usual::of(dir), calm_until);
     Logs { lines, left_out, are_timed: total > 0 }
 }
 
 fn line(node: &str, at: Nanos, kind: LineKind, text: String) -> Line {
     let message = if kind.is_printed() { message::of(&text) } else { text.clone() };
-    let (shape, node) = (message::shape(&message), node.to_owned());
-    Line { at, node, kind, text, weight: Weight::Mark, message, shape, is_of_roles: false }
+    let shape = message::shape(&message);
+    Line {
+        at,
+        node: node.to_owned(),
+        kind,
+        text,
+        class: LineClass::Mark,
+        message,
+        shape,
+        is_about_election: false,
+    }
 }
 
 fn key(text: &str) -> &str {
@@ -140,25 +154,50 @@ fn reported(reports: &[Report]) -> HashMap<&str, &Finding> {
     lines.collect()
 }
 
-fn weigh(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, calm_until: Nanos) {
+fn classify(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, calm_until: Nanos) {
     let calm: HashSet<String> =
         lines.iter().filter(|line| line.at < calm_until).map(|line| line.shape.clone()).collect();
-    let mut alarms: BTreeMap<String, u8> = BTreeMap::new();
+    // The first line of a shape decides for all of them.
+    let mut alarms: BTreeMap<String, Alarm> = BTreeMap::new();
     for line in lines.iter_mut().filter(|line| line.kind.is_printed()) {
         let is_frame = line.text.is_empty() || message::is_frame(&line.text);
-        let is_unusual = !is_frame && !calm.contains(&line.shape) && !usual.has(&line.shape);
+        let is_usual = is_frame || calm.contains(&line.shape) || usual.has(&line.shape);
         let alarm = *alarms.entry(line.shape.clone()).or_insert_with(|| message::alarm(&line.message));
-        line.weight = match reported.get(key(&line.text)) {
+        line.class = match reported.get(key(&line.text)) {
             Some(Finding::Event(event)) => {
-                line.is_of_roles = event.ev <= LogEvent::GotVote;
-                Weight::Event
+                line.is_about_election = event.ev <= LogEvent::GotVote;
+                LineClass::Event
             }
-            Some(_) => Weight::Alarm,
-            None if !is_unusual => Weight::Usual,
-            // An exception may be no more than a lost connection.
-            None if alarm >= 2 && alarm != 3 => Weight::Alarm,
-            None if alarm >= 1 => Weight::Warning,
-            None => Weight::Unusual,
+            Some(_) => LineClass::Alarm,
+            None if is_usual => LineClass::Usual,
+            None => match alarm {
+                Alarm::Fatal | Alarm::Panic | Alarm::RootCause => LineClass::Alarm,
+                // An exception may be no more than a lost connection.
+                Alarm::Error | Alarm::Exception => LineClass::Warning,
+                Alarm::None => LineClass::Unusual,
+            },
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_is_classified_by_its_words_unless_it_came_before_the_first_fault() {
+        let expected = [
+            (0, "ERROR peer 1 is late", LineClass::Usual),
+            (9, "ERROR peer 22 is late", LineClass::Usual),
+            (9, "\tat a.Panic.run(Panic.java:7)", LineClass::Usual),
+            (9, "compacted the log", LineClass::Unusual),
+            (9, "WARN slow disk", LineClass::Warning),
+            (9, "java.net.SocketException: reset", LineClass::Warning),
+            (9, "FATAL no log", LineClass::Alarm),
+            (9, "panic: no log", LineClass::Alarm),
+        ];
+        let mut lines = expected.map(|(at, text, _)| line("n1", at, LineKind::Err, text.to_owned()));
+        classify(&mut lines, &HashMap::new(), &Usual::default(), 5);
+        assert_eq!(lines.map(|line| line.class), expected.map(|(.., class)| class));
     }
 }

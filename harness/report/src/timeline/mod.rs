@@ -1,43 +1,52 @@
-//! The story of a run on one time axis: faults, roles, the calls of the proof, and the lines of the logs that matter.
+//! The timeline of a run, which `raftcheck explain` prints: faults, roles, the calls of the proof, and the lines of the logs that matter.
 //!
-//! Invariant: it is for the eye alone, and no verdict depends on it. What it leaves out is counted. Texts of the store are held as
+//! Invariant: it is only for people, and no verdict depends on it. What it leaves out is counted. Texts of the store are held as
 //! they were recorded. Escape them before you show them.
 
+pub(crate) mod crash_message;
 mod draft;
-pub(crate) mod ending;
 mod faults;
 mod lines;
 mod local_paths;
+mod log_rows;
 mod losses;
 mod message;
+mod relevance;
 mod roles;
 mod rows;
 mod text;
 mod usual;
 
-use checker::history::{Outcome, Recording};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use checker::history::{Operation, Outcome, Recording};
 use checker::verdict::{Counterexample, Evidence, Verdict};
-use judge::{Check, Judged, Judgement};
-use records::Nanos;
+use judge::{Check, Judgement};
 use records::rundir::RunDir;
+use records::{ExitRecord, FaultSpan, Nanos};
 
 pub use draft::draft;
-pub use faults::FaultSpan;
-pub use lines::{Line, Weight};
+pub use lines::{Line, LineClass};
 pub use records::timed_log::LineKind;
-pub use roles::{NodeState, NodeStory, RoleSpan};
+use relevance::Relevance;
+pub use roles::{NodeState, NodeTimeline, RoleSpan};
 pub use rows::{Row, RowKind};
 pub use usual::learn;
 
-const LONG: Nanos = 2_000_000_000;
+const SECOND: Nanos = 1_000_000_000;
+/// Evidence that lasts longer than this, such as an outage, has its cause near its beginning.
+const LONG: Nanos = 2 * SECOND;
+/// An outage shows this many of the most frequent errors.
+const ERRORS_MAX: usize = 2;
 
-pub struct Story {
+pub struct RunTimeline {
     /// The store, its version and its size.
     pub subject: String,
     /// `None` if no check was violated.
     pub violation: Option<Violation>,
-    pub nodes: Vec<NodeStory>,
-    /// In the order of their beginnings. A strike at a crash point is among them, and the wait for it is not.
+    pub nodes: Vec<NodeTimeline>,
+    /// In the order of their beginnings. An injection at a crash point is among them, and the wait for it is not.
     pub faults: Vec<FaultSpan>,
     /// In the order of time.
     pub lines: Vec<Line>,
@@ -56,19 +65,21 @@ pub struct Violation {
     pub proof: Vec<Evidence>,
     /// The other checks that were violated.
     pub also: Vec<String>,
+    /// The exits that the proof of `nodes-stay-up` lists.
+    exits: Vec<ExitRecord>,
     /// The times around which the cause lies, in order.
     anchors: Vec<Nanos>,
     run_end: Nanos,
 }
 
-/// The part of a story that is told.
+/// The part of a timeline that is shown.
 #[derive(Clone, Debug)]
 pub struct Focus {
     /// `None`: a little before the proof begins.
     pub from: Option<Nanos>,
     /// `None`: where the proof ends.
     pub to: Option<Nanos>,
-    /// Whose log lines are told. Empty: those of all.
+    /// Whose log lines are shown. Empty: those of all.
     pub nodes: Vec<String>,
     /// The most lines of the whole text, and their width.
     pub lines: usize,
@@ -81,8 +92,15 @@ impl Default for Focus {
     }
 }
 
-impl Story {
-    /// The story of the first violation that the suite does not expect, or else of any.
+impl Focus {
+    /// Whether the reader has chosen the window or the nodes.
+    fn is_narrowed(&self) -> bool {
+        self.from.is_some() || self.to.is_some() || !self.nodes.is_empty()
+    }
+}
+
+impl RunTimeline {
+    /// The timeline of the first violation that the suite does not expect, or else of any.
     pub fn read(dir: &RunDir, judgement: &Judgement) -> Self {
         let violated = judgement.judged.checks.iter().filter(|check| check.is_violated());
         // An outage is often the effect of another violation.
@@ -93,19 +111,20 @@ impl Story {
     pub fn of_check(dir: &RunDir, judgement: &Judgement, check: Option<&Check>) -> Self {
         let Judgement { judged, recorded, .. } = judgement;
         let mut violation = check.and_then(|check| match &check.verdict {
-            Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, judged)),
+            Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, judgement)),
             _ => None,
         });
-        let (faults, reports) = (faults::spans(recorded), judge::reports(dir).collect::<Vec<_>>());
+        let faults = faults::injected(recorded);
+        let reports: Vec<_> = judge::reports(dir).collect();
         let mut facts = faults::steps(&recorded.steps);
         facts.extend(roles::setbacks(&reports));
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
-        let calm_until = faults.first().map_or(0, |first| first.from);
+        let calm_until = faults.first().map_or(0, |first| first.start);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);
-        let logs = lines::read(dir, &reports, (calm_until, around));
+        let logs = lines::read(dir, &reports, calm_until, around);
         if let Some(outage) = violation.as_mut().filter(|violation| violation.check == judge::RECOVERS) {
             if is_unformed {
-                // Its proof is the strikes, which are faults. What matters is what the nodes said after them.
+                // Its proof is the injections, which are shown as faults. What matters is what the nodes logged after them.
                 outage.anchors.extend(logs.lines.last().map(|last| last.at.max(around)));
                 outage.proof.clear();
             }
@@ -114,7 +133,7 @@ impl Story {
             facts.extend(rows.into_iter().chain(roles::last_states(&reports, outage.end())));
         }
         if let Some(violation) = &mut violation {
-            violation.add_earlier_ends(&logs.lines);
+            violation.add_earlier_exits(&logs.lines);
         }
         let around = violation.as_ref().map_or(around, Violation::end);
         let end = judged.lasted.max(around);
@@ -133,11 +152,15 @@ impl Story {
 }
 
 impl Violation {
-    fn of(check: &Check, counterexample: &Counterexample, judged: &Judged) -> Self {
+    fn of(check: &Check, counterexample: &Counterexample, judgement: &Judgement) -> Self {
+        let judged = &judgement.judged;
+        let exits = match &judgement.recorded.record {
+            Some(record) if check.name == judge::NODES_STAY_UP => record.unexpected_exits.clone(),
+            _ => Vec::new(),
+        };
         let proof = counterexample.evidence.clone();
         // Evidence of the whole run has no time.
         let times = proof.iter().map(|one| one.end.unwrap_or(one.start)).filter(|at| *at > 0);
-        // What lasted long, such as an outage, has its cause near its beginning.
         let is_long = |one: &&Evidence| {
             one.start > 0 && one.end.is_some_and(|end| end.saturating_sub(one.start) > LONG)
         };
@@ -150,6 +173,7 @@ impl Violation {
             summary: counterexample.summary.clone(),
             also: others.map(|other| other.name.clone()).collect(),
             proof,
+            exits,
             anchors,
             run_end: judged.lasted,
         }
@@ -160,13 +184,25 @@ impl Violation {
         self.anchors.iter().copied().max().unwrap_or(self.run_end)
     }
 
-    /// A node that cannot start was broken when it last ended of a fault.
-    fn add_earlier_ends(&mut self, lines: &[Line]) {
-        for one in self.proof.iter().filter(|_| self.check == judge::NODES_STAY_UP) {
-            let mut ends = lines.iter().filter(|line| line.kind == LineKind::End && line.node == one.who);
-            let last = ends.rfind(|line| line.at < one.start && !line.is_own_end());
-            self.anchors.extend(last.map(|line| line.at));
+    /// The proof, if the violation is that nodes have crashed.
+    fn crashes(&self) -> &[Evidence] {
+        if self.check == judge::NODES_STAY_UP { &self.proof } else { &[] }
+    }
+
+    /// The record of the exit that a piece of the proof is about.
+    fn exit_of(&self, evidence: &Evidence) -> Option<&ExitRecord> {
+        self.exits.iter().find(|exit| exit.node == evidence.who && exit.at == evidence.start)
+    }
+
+    /// A node that cannot start was broken when a fault last killed it.
+    fn add_earlier_exits(&mut self, lines: &[Line]) {
+        let mut kills = Vec::new();
+        for crash in self.crashes() {
+            let mut exits = lines.iter().filter(|line| line.kind == LineKind::End && line.node == crash.who);
+            let last = exits.rfind(|line| line.at < crash.start && !line.is_unrequested_exit());
+            kills.extend(last.map(|line| line.at));
         }
+        self.anchors.extend(kills);
         self.anchors.sort_unstable();
     }
 }
@@ -180,12 +216,11 @@ fn subject(dir: &RunDir, judgement: &Judgement) -> String {
 
 /// The time of the last acknowledged write, and rows for it and for what the calls ended with from then on.
 fn outage_rows(history: &Recording, end: Nanos) -> (Option<Nanos>, Vec<Row>) {
-    let ended =
-        |call: &checker::history::Operation<'_>| call.completed.map_or(Nanos::MAX, |point| point.time);
+    let ended = |call: &Operation<'_>| call.completed.map_or(Nanos::MAX, |point| point.time);
     let written = history.operations().filter(|call| !call.op.is_read() && ended(call) <= end);
     let last =
         written.filter(|call| matches!(call.outcome, Some(Outcome::Ok(_)))).map(|call| ended(&call)).max();
-    let mut errors = std::collections::BTreeMap::<String, (u64, String)>::new();
+    let mut errors = BTreeMap::<String, (u64, String)>::new();
     for call in history.operations().filter(|call| (last.unwrap_or(0)..=end).contains(&call.invoked.time)) {
         if let Some(Outcome::Failed(why) | Outcome::Unknown(why)) = call.outcome {
             let why = why.to_string();
@@ -193,13 +228,18 @@ fn outage_rows(history: &Recording, end: Nanos) -> (Option<Nanos>, Vec<Row>) {
         }
     }
     let mut errors: Vec<(u64, String)> = errors.into_values().collect();
-    errors.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
-    let errors: Vec<String> = errors.iter().take(2).map(|(count, why)| format!("{count} x {why}")).collect();
-    let row = |at, text| Row::new(at, RowKind::Fact, "", text, rows::NEEDED);
-    let last_row = last.map(|at| row(at, "the last write is acknowledged".to_owned()));
-    let errors_row =
-        (!errors.is_empty()).then(|| row(end, format!("calls ended with: {}", errors.join("; "))));
-    (last, last_row.into_iter().chain(errors_row).collect())
+    errors.sort_by_key(|(count, _)| Reverse(*count));
+    let errors: Vec<String> =
+        errors.iter().take(ERRORS_MAX).map(|(count, why)| format!("{count} x {why}")).collect();
+    let row = |at, text| Row::new(at, RowKind::Fact, text, Relevance::Essential);
+    let mut rows = Vec::new();
+    if let Some(at) = last {
+        rows.push(row(at, "the last write is acknowledged".to_owned()));
+    }
+    if !errors.is_empty() {
+        rows.push(row(end, format!("calls ended with: {}", errors.join("; "))));
+    }
+    (last, rows)
 }
 
 /// "12.345".

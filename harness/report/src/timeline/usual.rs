@@ -1,6 +1,6 @@
 //! The shapes of the lines that a store prints in runs without a violation. They are kept in the cache, for each version of a store.
 //!
-//! Invariant: a run with a violation gets its own copy, so its story is the same on any machine. Trouble with the cache changes no run.
+//! Invariant: a run with a violation gets its own copy, so its timeline is the same on any machine. Trouble with the cache changes no run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,7 +19,7 @@ const FILE: &str = "usual-lines.json";
 const RUNS_MAX: u32 = 40;
 /// A store that prints more shapes has random words in its lines.
 const SHAPES_MAX: usize = 5_000;
-/// Only so many lines of a run are looked at.
+/// Only this many lines of a run are looked at.
 const LINES_MAX: usize = 30_000;
 
 #[derive(Default, Serialize, Deserialize)]
@@ -45,10 +45,8 @@ impl Usual {
     }
 }
 
-fn place(dir: &RunDir) -> Option<PathBuf> {
+fn cache_file(dir: &RunDir, store: &str) -> Option<PathBuf> {
     let environment: serde_json::Value = dir.read_json("env.json").ok()?;
-    let verdict = judge::Judged::read(dir).ok()?;
-    let store = verdict.cluster.split_once(" of ")?.1;
     let name = format!("{store}-{}", environment["system"].as_str()?);
     let name: String =
         name.chars().filter(|one| one.is_ascii_alphanumeric() || "-.".contains(*one)).take(120).collect();
@@ -57,8 +55,9 @@ fn place(dir: &RunDir) -> Option<PathBuf> {
 
 /// Learns from a clean run, and gives a run with a violation what was learnt.
 pub fn learn(dir: &RunDir, judgement: &Judgement) {
-    let Some(path) = place(dir) else { return };
-    let (mut usual, judged) = (Usual::cached(&path).unwrap_or_default(), &judgement.judged);
+    let Some(path) = cache_file(dir, &judgement.plan.suite.system.system) else { return };
+    let mut usual = Usual::cached(&path).unwrap_or_default();
+    let judged = &judgement.judged;
     if judged.checks.iter().any(judge::Check::is_violated) {
         if usual.runs > 0 {
             let _ = dir.write_json(FILE, &usual);
@@ -68,10 +67,13 @@ pub fn learn(dir: &RunDir, judgement: &Judgement) {
     if usual.runs >= RUNS_MAX || judged.exit != Exit::AsExpected {
         return;
     }
-    let (mut shapes, mut count) = (BTreeSet::new(), 0);
+    let mut shapes = BTreeSet::new();
+    let mut count = 0;
     lines::each_timed(dir, &mut |_, _, kind, text| {
         count += 1;
-        shapes.extend(kind.is_printed().then(|| message::shape(&message::of(&lines::plain(text)))));
+        if kind.is_printed() {
+            shapes.insert(message::shape(&message::of(&lines::plain(text))));
+        }
         count < LINES_MAX
     });
     usual.runs += 1;
@@ -81,8 +83,9 @@ pub fn learn(dir: &RunDir, judgement: &Judgement) {
         }
     }
     // Of two runs that end together, one may be forgotten.
-    if let Some(bytes) =
-        path.parent().and_then(|folder| fs::create_dir_all(folder).ok()).and(serde_json::to_vec(&usual).ok())
+    if let Some(folder) = path.parent()
+        && fs::create_dir_all(folder).is_ok()
+        && let Ok(bytes) = serde_json::to_vec(&usual)
     {
         let _ = files::replace(&path, &bytes);
     }

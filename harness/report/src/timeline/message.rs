@@ -1,16 +1,21 @@
 //! What a line of a log says: its message without the stamps of its logger, its shape, and how alarming it is.
 
+use records::last_words::Alarm;
 pub(super) use records::last_words::is_frame;
 use serde_json::Value as Json;
 
-/// So many characters of a message tell it from others.
+/// This many characters of a message distinguish it from others.
 const SHAPE_LENGTH: usize = 90;
-/// A logger names the level within so many words.
+/// A logger names the level within this many words.
 const HEAD_WORDS: usize = 8;
+/// A path with more parts is shortened.
+const PATH_DEPTH_MAX: usize = 4;
 
 /// The message of a line, with its level if it has one.
 pub(super) fn of(line: &str) -> String {
-    if let Some(message) = line.starts_with('{').then(|| of_json(line)).flatten() {
+    if line.starts_with('{')
+        && let Some(message) = of_json(line)
+    {
         return without_folders(&message);
     }
     // A frame of Java needs no package: its file follows.
@@ -52,10 +57,10 @@ fn of_json(line: &str) -> Option<String> {
         fields.iter().filter(|(key, _)| !FIRST.contains(&key.as_str()) && !STAMPS.contains(&key.as_str()));
     let mut others: Vec<(&String, &Json)> = others.collect();
     others.sort_by_key(|(key, _)| !key.starts_with("err"));
-    let field = |(key, value): (&String, &Json)| {
+    let field = |key: &str, value: &Json| {
         value.as_str().map_or_else(|| format!("{key}={value}"), |text| format!("{key}={text}"))
     };
-    Some(first.chain(others.into_iter().map(field)).collect::<Vec<_>>().join(" "))
+    Some(first.chain(others.into_iter().map(|(key, value)| field(key, value))).collect::<Vec<_>>().join(" "))
 }
 
 /// Absolute paths keep what follows a node's data directory, or their last two parts.
@@ -66,11 +71,11 @@ fn without_folders(message: &str) -> String {
             .filter(|at| !word[..*at].ends_with(|last: char| last.is_alphanumeric() || ":/".contains(last)));
         let Some((head, path)) = start.map(|at| word.split_at(at)) else { return word.to_owned() };
         let in_data = path.split_once("/nodes/n").and_then(|(_, node)| Some(node.split_once("/data/")?.1));
-        let last_two = path.rmatch_indices('/').nth(1).filter(|_| path.matches('/').count() > 4);
-        match (in_data, last_two) {
+        let is_deep = path.matches('/').count() > PATH_DEPTH_MAX;
+        match (in_data, path.rmatch_indices('/').nth(1)) {
             (Some(inner), _) => format!("{head}{inner}"),
-            (None, Some((at, _))) => format!("{head}...{}", &path[at..]),
-            (None, None) => word.to_owned(),
+            (None, Some((at, _))) if is_deep => format!("{head}...{}", &path[at..]),
+            (None, _) => word.to_owned(),
         }
     };
     message.split(' ').map(word).collect::<Vec<_>>().join(" ")
@@ -83,11 +88,12 @@ pub(super) fn shape(message: &str) -> String {
     shape
 }
 
-/// From 0 for a plain line to 5 for the reason of a crash.
-pub(super) fn alarm(message: &str) -> u8 {
+/// How alarming a message is. A warning counts as an error.
+pub(super) fn alarm(message: &str) -> Alarm {
     const WARNINGS: [&str; 8] = ["WARN", "warn", "WARNING", "WARNING:", "[WARN]", "[WRN]", "W", "E"];
     let is_warning = message.split(' ').take(2).any(|word| WARNINGS.contains(&word));
-    records::last_words::rank(message).max(is_warning.into())
+    let alarm = Alarm::of(message);
+    if is_warning { alarm.max(Alarm::Error) } else { alarm }
 }
 
 #[cfg(test)]

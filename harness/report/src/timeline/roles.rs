@@ -1,6 +1,6 @@
 //! The roles and terms of the nodes over time, and what their status said at the moments that matter.
 //!
-//! Invariant: a node is down exactly between the marks of its timed log. Without those, it is down from the last thing that it told.
+//! Invariant: a node is down exactly between the marks of its timed log. Without those, it is down from the last thing that it reported.
 
 use std::collections::BTreeMap;
 
@@ -13,9 +13,10 @@ use stores::system::{NodeId, Role};
 
 use super::LineKind;
 use super::lines::Line;
-use super::rows::{NEEDED, Row, RowKind};
+use super::relevance::Relevance;
+use super::rows::{Row, RowKind};
 
-pub struct NodeStory {
+pub struct NodeTimeline {
     pub name: String,
     /// In order, and without overlap. In a gap the node is up, and its role is not known.
     pub spans: Vec<RoleSpan>,
@@ -26,7 +27,7 @@ pub struct RoleSpan {
     pub from: Nanos,
     pub to: Nanos,
     pub state: NodeState,
-    /// `None` if the store does not tell.
+    /// `None` if the store does not report it.
     pub term: Option<u64>,
 }
 
@@ -38,7 +39,7 @@ pub enum NodeState {
     Down,
 }
 
-pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Nanos) -> Vec<NodeStory> {
+pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Nanos) -> Vec<NodeTimeline> {
     let traced = &judgement.recorded.trace;
     let reported = traced.events.is_empty().then(|| judge::reported_lanes(dir, end));
     let trace = reported.as_ref().unwrap_or(traced);
@@ -49,7 +50,8 @@ pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Na
     // Of a node with several groups, the lane shows the first one.
     let mut groups = BTreeMap::new();
     for stretch in events::stretches(trace) {
-        let (name, from) = (trace.name(stretch.first.node), stretch.first.at);
+        let name = trace.name(stretch.first.node);
+        let from = stretch.first.at;
         if *groups.entry(name).or_insert(stretch.first.group) != stretch.first.group {
             continue;
         }
@@ -71,20 +73,23 @@ pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Na
         let spans = nodes.entry(name.to_owned()).or_default();
         // A role ends with its process. What was read of it later is of that process too.
         spans.retain(|span| !(from..to).contains(&span.from));
-        spans.iter_mut().filter(|span| span.from < from).for_each(|span| span.to = span.to.min(from));
+        for span in spans.iter_mut().filter(|span| span.from < from) {
+            span.to = span.to.min(from);
+        }
         spans.push(RoleSpan { from, to, state: NodeState::Down, term: None });
     }
-    let mut nodes: Vec<NodeStory> =
-        nodes.into_iter().map(|(name, spans)| NodeStory { name, spans }).collect();
+    let mut nodes: Vec<NodeTimeline> =
+        nodes.into_iter().map(|(name, spans)| NodeTimeline { name, spans }).collect();
     for node in &mut nodes {
         node.spans.retain(|span| span.from < span.to);
         node.spans.sort_by_key(|span| span.from);
-        // The log and the status both tell of one role.
+        // The log and the status both report one role.
         node.spans.dedup_by(|next, span| {
             let is_same = (next.from, next.state) == (span.to, span.state)
                 && span.term.or(next.term) == next.term.or(span.term);
             if is_same {
-                (span.to, span.term) = (next.to, span.term.or(next.term));
+                span.to = next.to;
+                span.term = span.term.or(next.term);
             }
             is_same
         });
@@ -94,10 +99,13 @@ pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Na
 }
 
 fn down_times(lines: &[Line], end: Nanos) -> Vec<(&str, Nanos, Nanos)> {
-    let (mut since, mut times) = (BTreeMap::new(), Vec::new());
+    let mut since = BTreeMap::new();
+    let mut times = Vec::new();
     for line in lines {
         match line.kind {
-            LineKind::End if line.at < end => drop(since.insert(line.node.as_str(), line.at)),
+            LineKind::End if line.at < end => {
+                since.insert(line.node.as_str(), line.at);
+            }
             LineKind::Start => {
                 times.extend(since.remove(&*line.node).map(|from| (&*line.node, from, line.at)))
             }
@@ -121,7 +129,9 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
     for report in reports {
         match &report.what {
             Reported::Exit(_) => {
-                last.get_mut(&report.node).into_iter().for_each(|(_, has_ended)| *has_ended = true)
+                if let Some((_, has_exited)) = last.get_mut(&report.node) {
+                    *has_exited = true;
+                }
             }
             Reported::Status(now) => {
                 let fell = |had: Option<u64>, has: Option<u64>| has.is_some() && has < had;
@@ -130,8 +140,9 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
                 {
                     let text = format!("back with {} (before: {})", numbers(now), numbers(had));
                     // Many stores learn their commit index anew at each start.
-                    let score = if fell(had.term, now.term) { 62 } else { 42 };
-                    rows.push(Row::new(report.t, RowKind::Fact, &report.node.to_string(), text, score));
+                    let relevance =
+                        if fell(had.term, now.term) { Relevance::Warning } else { Relevance::Unusual };
+                    rows.push(Row::new(report.t, RowKind::Fact, text, relevance).at_node(report.node));
                 }
             }
             _ => {}
@@ -140,22 +151,27 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
     rows
 }
 
-/// What each node said of itself last, up to this time.
+/// What each node reported last, up to this time.
 pub(super) fn last_states(reports: &[Report], at: Nanos) -> Vec<Row> {
     let mut last = BTreeMap::new();
     for report in reports.iter().filter(|report| report.t <= at) {
         match &report.what {
-            Reported::Status(status) => drop(last.insert(report.node, (report.t, status))),
-            Reported::Exit(_) => drop(last.remove(&report.node)),
+            Reported::Status(status) => {
+                last.insert(report.node, (report.t, status));
+            }
+            Reported::Exit(_) => {
+                last.remove(&report.node);
+            }
             _ => {}
         }
     }
-    let row = |(node, (since, status)): (NodeId, (Nanos, &Status))| {
+    let mut rows = Vec::new();
+    for (node, (since, status)) in last {
         let role = status.role.map(|role| format!("{role:?}").to_lowercase());
         let said: Vec<String> =
             role.into_iter().chain([numbers(status)]).filter(|part| !part.is_empty()).collect();
         let text = format!("says {}, unchanged since {}", said.join(", "), super::seconds(since));
-        Row::new(at, RowKind::Fact, &node.to_string(), text, NEEDED - 10)
-    };
-    last.into_iter().map(row).collect()
+        rows.push(Row::new(at, RowKind::Fact, text, Relevance::Essential).at_node(node));
+    }
+    rows
 }

@@ -11,13 +11,13 @@ use records::rundir::RunDir;
 use serde_json::Value as Json;
 
 use super::local_paths::LocalPaths;
-use super::{Focus, Story, Violation};
+use super::{Focus, RunTimeline, Violation};
 use crate::{Style, cut};
 
 /// `None` if no check was violated.
 pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
-    let story = Story::read(dir, judgement);
-    let Violation { check, summary, .. } = story.violation.as_ref()?;
+    let timeline = RunTimeline::read(dir, judgement);
+    let Violation { check, summary, exits, .. } = timeline.violation.as_ref()?;
     let paths = LocalPaths::of(dir, &judgement.plan);
     let summary = &paths.shorten(summary);
     let environment: Json = dir.read_json("env.json").unwrap_or_default();
@@ -26,18 +26,17 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
         1 => String::new(),
         speed => format!("\n* The clocks of all nodes ran {speed} times as fast as true time."),
     };
-    let mut text = story.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
+    let mut text = timeline.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
     text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
-    // Each crash has the same summary, so its last words tell it from others.
-    let exits = judgement.recorded.record.iter().flat_map(|record| &record.unexpected_exits);
-    let words = exits.filter(|_| check == judge::NODES_STAY_UP).find_map(|exit| exit.words.as_ref());
+    // Each crash has the same summary, so its crash message distinguishes it from others.
+    let words = exits.iter().find_map(|exit| exit.words.as_ref());
     let title =
         words.map_or_else(|| summary.clone(), |words| format!("A node crashes: {}", paths.shorten(words)));
     let parts = [
         format!("# {}", escaped(&cut::to(160, &title))),
         format!(
             "## Version\n\n* {}\n* Linux {} on {}, tested with raftcheck {}{speed}",
-            escaped(&paths.shorten(&story.subject)),
+            escaped(&paths.shorten(&timeline.subject)),
             fact("kernel"),
             fact("machine"),
             fact("raftcheck")
@@ -60,7 +59,8 @@ fn promise(check: &str) -> &str {
 fn reproduction(dir: &RunDir) -> String {
     let rate = |file: &str| {
         let result: Json = dir.read_json(file).ok()?;
-        let (failed, runs) = (result["failed"].as_u64()?, result["runs"].as_u64().filter(|runs| *runs > 0)?);
+        let failed = result["failed"].as_u64()?;
+        let runs = result["runs"].as_u64().filter(|runs| *runs > 0)?;
         Some(format!("It failed in {failed} of {runs} new runs."))
     };
     let suite = |file: &str| {
@@ -87,7 +87,8 @@ fn reproduction(dir: &RunDir) -> String {
 /// A code block that no line of the text can end.
 fn block(language: &str, text: &str) -> String {
     let longest = text.split(|one| one != '`').map(str::len).max().unwrap_or(0);
-    let (fence, lines) = ("`".repeat(longest.max(2) + 1), text.lines().map(visible).collect::<Vec<_>>());
+    let fence = "`".repeat(longest.max(2) + 1);
+    let lines: Vec<_> = text.lines().map(visible).collect();
     format!("{fence}{language}\n{}\n{fence}", lines.join("\n"))
 }
 

@@ -1,15 +1,17 @@
-//! A story as lines of text.
+//! A timeline as lines of text.
 //!
 //! Invariant: no character of a store can steer the terminal, and no line is wider than asked.
 
 use checker::history::visible;
 
-use super::rows::{IN_FULL, Row, RowKind};
-use super::{Focus, Story, seconds};
+use super::relevance::{Relevance, UNCROWDED};
+use super::rows::{Row, RowKind};
+use super::{Focus, RunTimeline, seconds};
 use crate::{Style, terminal};
 
-/// The width of a time, with the blank after it.
+/// The width of a time, with the space after it.
 const TIME: usize = 8;
+const WIDTH_MIN: usize = 40;
 const LEGEND: &str = "!! fault  => proof  | log line. See more with --lines, --from, --to or --node.";
 
 /// A text in `most` lines at most, broken at words.
@@ -18,7 +20,8 @@ fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
     let text =
         text[..text.floor_char_boundary(8 * width.saturating_mul(most).min(1 << 16))].replace('\t', "  ");
     let text = visible(&text);
-    let (mut rest, mut lines) = (text.trim_end(), Vec::new());
+    let mut rest = text.trim_end();
+    let mut lines = Vec::new();
     loop {
         let is_last = lines.len() + 1 >= most;
         let end = |width: usize| {
@@ -34,8 +37,8 @@ fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
             lines.push(format!("{}...", &rest[..end(width - 3).unwrap_or(full)]));
             return lines;
         }
-        let blank = rest[..rest.ceil_char_boundary(full + 1)].rfind(' ').filter(|at| *at > full / 2);
-        let (line, after) = rest.split_at(blank.unwrap_or(full));
+        let space = rest[..rest.ceil_char_boundary(full + 1)].rfind(' ').filter(|at| *at > full / 2);
+        let (line, after) = rest.split_at(space.unwrap_or(full));
         lines.push(line.to_owned());
         rest = after.trim_start();
     }
@@ -50,13 +53,13 @@ impl Row {
             RowKind::Fault => ("!!", 3),
             RowKind::Proof => ("=>", 3),
             RowKind::Lost => ("  ", 4),
-            RowKind::Log if self.score >= 45 => ("  ", 3),
+            RowKind::Log if self.score > Relevance::Unusual.score() => ("  ", 3),
             _ => ("  ", 2),
         };
         let bar = if self.kind == RowKind::Log { " |" } else { "" };
         let nodes =
             if self.nodes.is_empty() { String::new() } else { format!("{}{bar} ", self.nodes.join(" ")) };
-        let lines = wrap(&format!("{nodes}{}", self.text), width.max(40) - TIME - 3, most);
+        let lines = wrap(&format!("{nodes}{}", self.text), width.max(WIDTH_MIN) - TIME - 3, most);
         lines
             .iter()
             .enumerate()
@@ -65,34 +68,36 @@ impl Row {
     }
 }
 
-impl Story {
+impl RunTimeline {
     fn head(&self, width: usize) -> Vec<String> {
-        let (width, mut about) = (width.max(40), format!("{}; times in seconds", self.subject));
+        let width = width.max(WIDTH_MIN);
+        let mut about = format!("{}; times in seconds", self.subject);
         let result = match &self.violation {
             Some(violation) => {
-                match self.faults.iter().filter(|fault| fault.from <= violation.end()).count() {
+                match self.faults.iter().filter(|fault| fault.start <= violation.end()).count() {
                     _ if self.has_steps() => {}
                     0 => about += "; no fault came before it",
                     // Not all of them may have a row.
-                    count if count > IN_FULL => about += &format!("; {count} faults came before it"),
+                    count if count > UNCROWDED => about += &format!("; {count} faults came before it"),
                     _ => {}
                 }
-                about.extend(
-                    (!violation.also.is_empty())
-                        .then(|| format!("; also violated: {}", violation.also.join(", "))),
-                );
+                if !violation.also.is_empty() {
+                    about += &format!("; also violated: {}", violation.also.join(", "));
+                }
                 format!("{}: {}", violation.check, violation.summary)
             }
             None => "No check was violated in this run.".to_owned(),
         };
-        let old = (!self.has_timed_logs)
-            .then_some("This run has no times of log lines. `raftcheck replay` records them.");
-        [
-            wrap(&result, width, 3),
-            wrap(&about, width, 2),
-            old.map(|old| wrap(old, width, 2)).unwrap_or_default(),
-        ]
-        .concat()
+        let mut lines = wrap(&result, width, 3);
+        lines.extend(wrap(&about, width, 2));
+        if !self.has_timed_logs {
+            lines.extend(wrap(
+                "This run has no times of log lines. `raftcheck replay` records them.",
+                width,
+                2,
+            ));
+        }
+        lines
     }
 
     fn has_steps(&self) -> bool {
@@ -101,7 +106,7 @@ impl Story {
 
     /// How many lines are not rows.
     pub(super) fn frame_lines(&self, focus: &Focus) -> usize {
-        self.head(focus.width).len() + 1 + wrap(LEGEND, focus.width.max(40), 2).len()
+        self.head(focus.width).len() + 1 + wrap(LEGEND, focus.width.max(WIDTH_MIN), 2).len()
     }
 
     pub fn text(&self, focus: &Focus, style: Style) -> String {
@@ -120,7 +125,7 @@ impl Story {
                 lines.push(format!("{} {line}", style.faint(&time)));
             }
         }
-        lines.extend(wrap(LEGEND, focus.width.max(40), 2).iter().map(|line| style.faint(line)));
+        lines.extend(wrap(LEGEND, focus.width.max(WIDTH_MIN), 2).iter().map(|line| style.faint(line)));
         lines.join("\n") + "\n"
     }
 }

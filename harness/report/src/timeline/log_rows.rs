@@ -1,0 +1,150 @@
+//! The rows of a timeline that quote the logs of the nodes.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use checker::verdict::Evidence;
+use records::Nanos;
+
+use super::lines::{Line, LineClass};
+use super::relevance::{self, DUPLICATE_PENALTY, PROOF_NODE_BONUS, Relevance};
+use super::rows::{Row, RowKind};
+use super::{Focus, LineKind, RunTimeline, SECOND, crash_message, message};
+
+/// Lines of one node that follow one another within this time have one cause.
+const BURST: Nanos = SECOND / 10;
+/// A crash message is looked for among this many of the last lines of a process.
+const CRASH_LINES_MAX: usize = 2000;
+
+impl Line {
+    fn row(&self, relevance: Relevance) -> Row {
+        Row::new(self.at, RowKind::Log, self.message.clone(), relevance).at_node(&self.node)
+    }
+}
+
+impl RunTimeline {
+    /// The message of the first crash of the proof, and the lines next to it, each with its row.
+    pub(super) fn crash_rows(&self) -> Vec<(&Line, Row)> {
+        let Some(violation) = &self.violation else { return Vec::new() };
+        let Some(crash) = violation.crashes().first() else { return Vec::new() };
+        let is_exit = violation.exit_of(crash).is_some();
+        let backwards =
+            self.lines.iter().filter(|line| line.node == crash.who && line.at <= crash.start).rev();
+        let mut lines: Vec<&Line> = backwards
+            // The node may have been started again before its exit was recorded.
+            .skip_while(|line| is_exit && line.kind != LineKind::End)
+            .take_while(|line| line.kind != LineKind::Start)
+            .filter(|line| line.kind.is_printed())
+            .filter(|line| line.text.contains(char::is_alphanumeric) && !line.text.starts_with("\t..."))
+            .take(CRASH_LINES_MAX)
+            .collect();
+        lines.reverse();
+        let texts: Vec<&str> = lines.iter().map(|line| &*line.text).collect();
+        let Some(excerpt) = crash_message::excerpt(&texts) else { return Vec::new() };
+        let mut rows = Vec::new();
+        for at in excerpt.shown {
+            let lines_away = at.abs_diff(excerpt.crash_message);
+            let mut row = lines[at].row(if lines_away == 0 { Relevance::Essential } else { Relevance::Clue });
+            row.score -= relevance::context_penalty(lines_away);
+            rows.push((lines[at], row));
+        }
+        rows
+    }
+
+    /// One row for each shape of a line, at its best place. In a window that the reader has chosen, each line has its row.
+    pub(super) fn log_rows(&self, lines: &[&Line], focus: &Focus) -> Vec<Row> {
+        let ranking = LineRanking::of(self);
+        let mut shapes: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
+        for &line in lines.iter().filter(|line| !line.text.is_empty()) {
+            shapes.entry(&line.shape).or_default().push(line);
+        }
+        let mut rows: Vec<(&Line, Row)> = Vec::new();
+        for alike in shapes.into_values() {
+            let score = |line: &Line| ranking.score(line, alike.len());
+            let row = |line: &Line| Row { score: score(line), ..line.row(ranking.relevance(line)) };
+            let best = alike.iter().rev().max_by_key(|line| score(line) - self.distance_penalty(line.at));
+            let Some(&best) = best else { continue };
+            let mut best_row = row(best);
+            if focus.is_narrowed() {
+                for &line in alike.iter().filter(|line| !std::ptr::eq(**line, best)) {
+                    let mut duplicate = row(line);
+                    duplicate.score -= DUPLICATE_PENALTY;
+                    rows.push((line, duplicate));
+                }
+            } else {
+                best_row.text.insert_str(0, &counts(&alike));
+            }
+            rows.push((best, best_row));
+        }
+        // The lines lie in one slice, in the order in which they were printed.
+        rows.sort_by_key(|(line, _)| std::ptr::from_ref::<Line>(line));
+        let mut rows: Vec<Row> = rows.into_iter().map(|(_, row)| row).collect();
+        for burst in rows.chunk_by_mut(|one, next| one.nodes == next.nodes && next.at - one.at < BURST) {
+            let mut ranked: Vec<&mut Row> = burst.iter_mut().collect();
+            ranked.sort_by_key(|row| Reverse(row.score));
+            for (better, row) in ranked.into_iter().enumerate() {
+                row.score -= relevance::burst_penalty(better);
+            }
+        }
+        rows
+    }
+}
+
+/// What stands before a line that represents these: "(3x, 2 nodes) ".
+fn counts(alike: &[&Line]) -> String {
+    let nodes = alike.iter().map(|line| &line.node).collect::<BTreeSet<_>>().len();
+    match (alike.len(), nodes) {
+        (1, _) => String::new(),
+        (lines, 1) => format!("({lines}x) "),
+        (lines, nodes) if lines == nodes => format!("({nodes} nodes) "),
+        (lines, nodes) => format!("({lines}x, {nodes} nodes) "),
+    }
+}
+
+/// The facts of a run on which the relevance of its lines depends.
+struct LineRanking<'t> {
+    proof_nodes: BTreeSet<String>,
+    /// When the first fault began.
+    calm_until: Nanos,
+    /// The starts of nodes after that, in order.
+    restarts: Vec<&'t Line>,
+}
+
+impl<'t> LineRanking<'t> {
+    fn of(timeline: &'t RunTimeline) -> Self {
+        let node = |one: &Evidence| one.caller().map_or(Some(one.who.clone()), |caller| caller.node);
+        let proof = timeline.violation.iter().flat_map(|violation| &violation.proof);
+        let calm_until = timeline.faults.first().map_or(0, |first| first.start);
+        let is_restart = |line: &&Line| line.kind == LineKind::Start && line.at > calm_until;
+        Self {
+            proof_nodes: proof.filter_map(node).collect(),
+            calm_until,
+            restarts: timeline.lines.iter().filter(is_restart).collect(),
+        }
+    }
+
+    fn relevance(&self, line: &Line) -> Relevance {
+        match line.class {
+            LineClass::Alarm | LineClass::Mark => Relevance::Suspect,
+            LineClass::Warning => Relevance::Warning,
+            LineClass::Event if line.is_about_election || line.at < self.calm_until => Relevance::Routine,
+            LineClass::Event => Relevance::Notable,
+            LineClass::Unusual => Relevance::Unusual,
+            LineClass::Usual if message::is_frame(&line.text) => Relevance::Noise,
+            LineClass::Usual if self.follows_restart(line) => Relevance::Background,
+            LineClass::Usual => Relevance::Routine,
+        }
+    }
+
+    /// The score of a line whose shape was printed `count` times.
+    fn score(&self, line: &Line, count: usize) -> i32 {
+        let bonus = if self.proof_nodes.contains(&line.node) { PROOF_NODE_BONUS } else { 0 };
+        self.relevance(line).score() + bonus - relevance::frequency_penalty(count)
+    }
+
+    fn follows_restart(&self, line: &Line) -> bool {
+        let earlier = &self.restarts[..self.restarts.partition_point(|start| start.at <= line.at)];
+        let mut recent = earlier.iter().rev().take_while(|start| line.at - start.at < SECOND);
+        recent.any(|start| start.node == line.node)
+    }
+}

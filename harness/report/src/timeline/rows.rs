@@ -1,0 +1,359 @@
+//! The choice of what a timeline shows: each thing that happened becomes a row with a score, and the best rows that fit are kept.
+//!
+//! Invariant: the choice knows no store. It goes by the kind of a row, by how rare it is, and by its distance from the proof.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use checker::verdict::{Caller, Evidence};
+use records::{FaultSpan, Nanos};
+
+use super::lines::{Line, LineClass};
+use super::relevance::{self, Relevance, SHOWN_FROM};
+use super::roles::NodeState;
+use super::{Focus, LineKind, RunTimeline, SECOND, Violation, crash_message, losses, message, seconds};
+
+/// Events within this time count as simultaneous.
+const TOGETHER: Nanos = SECOND / 4;
+/// The window begins this long before the proof.
+const LEAD_IN: Nanos = 2 * SECOND;
+/// Of a long proof, this many of the first calls and of the last calls are shown.
+const PROOF_HEAD: usize = 2;
+const PROOF_TAIL: usize = 6;
+/// The row of an exit names this many of the crash points before it.
+const POINTS_MAX: usize = 2;
+/// This many of the warnings after a power failure are searched for the names of the lost files.
+const WARNINGS_MAX: usize = 500;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    pub at: Nanos,
+    pub kind: RowKind,
+    pub nodes: Vec<String>,
+    pub text: String,
+    /// The end of a fault. It equals `at` in all other rows.
+    pub(super) until: Nanos,
+    pub(super) relevance: Relevance,
+    /// The score of its relevance, less its penalties.
+    pub(super) score: i32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RowKind {
+    Fault,
+    Step,
+    /// A line of a log.
+    Log,
+    /// A node has started or exited.
+    Process,
+    /// What a power failure has lost.
+    Lost,
+    Role,
+    /// What the history or the status of a node shows.
+    Fact,
+    /// A call or an event of the proof.
+    Proof,
+}
+
+impl Row {
+    pub(super) fn new(at: Nanos, kind: RowKind, text: String, relevance: Relevance) -> Self {
+        Self { at, kind, nodes: Vec::new(), text, until: at, relevance, score: relevance.score() }
+    }
+
+    pub(super) fn at_node(mut self, node: impl ToString) -> Self {
+        self.nodes.push(node.to_string());
+        self
+    }
+}
+
+impl RunTimeline {
+    /// The rows that `raftcheck explain` prints, in the order of time.
+    pub fn rows(&self, focus: &Focus) -> Vec<Row> {
+        let mut candidates = self.candidates(focus);
+        if !focus.is_narrowed() && focus.lines <= Focus::default().lines {
+            candidates.retain(|row| row.score >= SHOWN_FROM);
+        }
+        best_that_fit(candidates, focus.lines.saturating_sub(self.frame_lines(focus)), focus.width)
+    }
+
+    fn anchors(&self) -> &[Nanos] {
+        self.violation.as_ref().map_or(&[], |violation| &violation.anchors)
+    }
+
+    /// Where the part that is shown in full begins, unless the reader chooses another time.
+    fn window_start(&self) -> Nanos {
+        self.anchors().first().map_or(0, |first| first.saturating_sub(LEAD_IN))
+    }
+
+    pub(super) fn distance_penalty(&self, at: Nanos) -> i32 {
+        relevance::distance_penalty(self.anchors(), at)
+    }
+
+    fn candidates(&self, focus: &Focus) -> Vec<Row> {
+        let from = focus.from.unwrap_or(self.window_start());
+        let to = focus.to.or(self.anchors().last().copied()).unwrap_or(Nanos::MAX);
+        let mut rows: Vec<Row> = self.faults.iter().map(|fault| fault_row(fault, from)).collect();
+        rows.extend(self.leader_rows(from));
+        rows.extend(join_nodes(self.process_rows()));
+        rows.extend(self.loss_rows());
+        rows.extend(join_nodes(self.facts.clone()));
+        // The cause may lie before the window. If the reader has chosen its start, only the suspects before that stay.
+        rows.retain(|row| row.at <= to);
+        rows.retain(|row| row.at >= from || focus.from.is_none() || row.relevance >= Relevance::Suspect);
+
+        let crash_rows = self.crash_rows();
+        let shapes_of_crash: BTreeSet<&str> = crash_rows.iter().map(|(line, _)| &*line.shape).collect();
+        let lines: Vec<&Line> = self
+            .lines
+            .iter()
+            .filter(|line| line.kind.is_printed() && line.at <= to)
+            .filter(|line| line.at >= from || (focus.from.is_none() && line.class == LineClass::Alarm))
+            .filter(|line| focus.nodes.is_empty() || focus.nodes.contains(&line.node))
+            .filter(|line| !shapes_of_crash.contains(&*line.shape))
+            .collect();
+        rows.extend(self.log_rows(&lines, focus));
+
+        for row in rows.iter_mut().filter(|row| row.relevance < Relevance::Essential) {
+            row.score -= self.distance_penalty(row.at).min(self.distance_penalty(row.until));
+        }
+        penalise_crowding(&mut rows, RowKind::Fault);
+        penalise_crowding(&mut rows, RowKind::Process);
+
+        let of_violation = crash_rows.into_iter().map(|(_, row)| row).chain(self.proof_rows());
+        rows.extend(of_violation.filter(|row| (focus.from.unwrap_or(0)..=to).contains(&row.at)));
+        rows
+    }
+
+    fn proof_rows(&self) -> Vec<Row> {
+        let Some(violation) = &self.violation else { return Vec::new() };
+        let mut rows = Vec::new();
+        // Without timed logs, the crash message is only in the record of the exit.
+        if !self.has_timed_logs
+            && let Some(exit) = violation.exits.first()
+        {
+            for message in crash_message::of_exit(exit) {
+                rows.push(Row::new(exit.at, RowKind::Log, message, Relevance::Essential).at_node(&exit.node));
+            }
+        }
+        for (position, evidence) in violation.proof.iter().enumerate() {
+            if position < PROOF_HEAD || position + PROOF_TAIL >= violation.proof.len() {
+                let is_further_crash = position > 0 && !violation.crashes().is_empty();
+                let relevance = if is_further_crash { Relevance::Warning } else { Relevance::Essential };
+                rows.push(self.proof_row(violation, evidence, relevance));
+            }
+        }
+        rows
+    }
+
+    fn proof_row(&self, violation: &Violation, evidence: &Evidence, relevance: Relevance) -> Row {
+        let at = evidence.end.unwrap_or(evidence.start);
+        let row = |text| Row::new(at, RowKind::Proof, text, relevance);
+        if let Some(exit) = violation.exit_of(evidence) {
+            return row(exit.summary()).at_node(&exit.node);
+        }
+        if self.nodes.iter().any(|node| node.name == evidence.who) {
+            return row(message::of(&evidence.what)).at_node(&evidence.who);
+        }
+        let mut caller = evidence.caller();
+        let node = caller.as_mut().and_then(|caller| caller.node.take());
+        let who = caller.as_ref().map_or_else(|| evidence.who.clone(), Caller::to_string);
+        let timing = match evidence.end {
+            None => ", no answer".to_owned(),
+            Some(end) if evidence.start < end => format!(", from {}", seconds(evidence.start)),
+            Some(_) => String::new(),
+        };
+        Row { nodes: Vec::from_iter(node), ..row(format!("{} ({who}{timing})", evidence.what)) }
+    }
+
+    fn leader_rows(&self, from: Nanos) -> Vec<Row> {
+        let mut rows = Vec::new();
+        for node in &self.nodes {
+            for span in node.spans.iter().filter(|span| span.state == NodeState::Leader && span.to >= from) {
+                let term = span.term.map(|term| format!(" term {term}")).unwrap_or_default();
+                let until =
+                    if span.to < self.end { format!(", until {}", seconds(span.to)) } else { String::new() };
+                let is_at_proof = self.anchors().iter().any(|at| (span.from..=span.to).contains(at));
+                let relevance = if is_at_proof { Relevance::Suspect } else { Relevance::Clue };
+                let text = format!("leads{term}{until}");
+                rows.push(Row::new(span.from, RowKind::Role, text, relevance).at_node(&node.name));
+            }
+        }
+        rows
+    }
+
+    /// Restarts, and exits with the last crash points before them.
+    fn process_rows(&self) -> Vec<Row> {
+        let crashes = self.violation.as_ref().map_or(&[][..], Violation::crashes);
+        let is_in_proof = |line: &Line| {
+            line.is_unrequested_exit()
+                && crashes.iter().any(|one| one.who == line.node && one.start.abs_diff(line.at) < TOGETHER)
+        };
+        let mut points: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
+        let mut exited = BTreeSet::new();
+        let mut rows = Vec::new();
+        for line in &self.lines {
+            match line.kind {
+                LineKind::Point => points.entry(&line.node).or_default().push(line),
+                LineKind::Start if exited.contains(&line.node) => {
+                    let text = "started again".to_owned();
+                    rows.push(
+                        Row::new(line.at, RowKind::Process, text, Relevance::Warning).at_node(&line.node),
+                    );
+                }
+                LineKind::End => {
+                    exited.insert(&line.node);
+                    let points = points.remove(&*line.node).unwrap_or_default();
+                    if !is_in_proof(line) {
+                        rows.push(exit_row(line, &points));
+                    }
+                }
+                _ => {}
+            }
+        }
+        rows
+    }
+
+    /// One row for each power failure. One that mostly loses what another has lost before is less relevant.
+    fn loss_rows(&self) -> Vec<Row> {
+        let lost: Vec<&Line> = self.lines.iter().filter(|line| line.kind == LineKind::Lost).collect();
+        let mut rows = Vec::new();
+        let mut seen = BTreeSet::new();
+        for failure in lost.chunk_by(|one, next| next.at - one.at < TOGETHER) {
+            let at = failure[0].at;
+            let is_later_warning =
+                |line: &&Line| line.at > at && matches!(line.class, LineClass::Alarm | LineClass::Warning);
+            let warnings: Vec<&Line> =
+                self.lines.iter().filter(is_later_warning).take(WARNINGS_MAX).collect();
+            let losses = losses::distinct(failure, &warnings);
+            if losses.is_empty() {
+                continue;
+            }
+            let nodes: BTreeSet<&String> = failure.iter().map(|line| &line.node).collect();
+            let mut new_losses = 0;
+            for &(loss, _) in &losses {
+                if at < self.window_start() || seen.insert((nodes.len(), &loss.shape)) {
+                    new_losses += 1;
+                }
+            }
+            let relevance =
+                if 2 * new_losses >= losses.len() { Relevance::Suspect } else { Relevance::Notable };
+            let words: Vec<&str> = losses.iter().map(|(_, words)| &**words).collect();
+            let text = format!("lost what was not synced: {}", words.join("; "));
+            let row = Row::new(at, RowKind::Lost, text, relevance);
+            rows.push(Row { nodes: nodes.into_iter().cloned().collect(), ..row });
+        }
+        rows
+    }
+}
+
+/// The rows with the highest scores that fit into `room` lines, in the order of time. The proof wins a tie.
+fn best_that_fit(rows: Vec<Row>, mut room: usize, width: usize) -> Vec<Row> {
+    let mut ranked: Vec<(usize, Row)> = rows.into_iter().enumerate().collect();
+    ranked.sort_by_key(|(_, row)| (Reverse(row.score), row.kind != RowKind::Proof));
+    let mut kept = Vec::new();
+    for (position, row) in ranked {
+        if room == 0 {
+            break;
+        }
+        let height = row.wrapped(width).len();
+        if height <= room {
+            room -= height;
+            kept.push((position, row));
+        }
+    }
+    kept.sort_by_key(|(position, row)| (row.at, *position));
+    kept.into_iter().map(|(_, row)| row).collect()
+}
+
+fn fault_row(fault: &FaultSpan, window_start: Nanos) -> Row {
+    // Some targets repeat the kind of their fault.
+    let repeated_kind = format!(": {}", fault.kind.replace('-', " "));
+    let target = fault.target.strip_suffix(&repeated_kind).unwrap_or(&fault.target);
+    let until = match fault.end() {
+        Some(end) if end == fault.start => String::new(),
+        Some(end) => format!(", until {}", seconds(end)),
+        None => ", until the end".to_owned(),
+    };
+    let relevance = match fault.end() {
+        _ if fault.had_no_effect() => Relevance::Minor,
+        Some(end) if end < window_start => Relevance::Clue,
+        _ => Relevance::Suspect,
+    };
+    let remark = if fault.had_no_effect() { " (no effect)" } else { "" };
+    let text = format!("{} {target}{until}{remark}", fault.kind);
+    Row {
+        until: fault.end().unwrap_or(fault.start),
+        ..Row::new(fault.start, RowKind::Fault, text, relevance)
+    }
+}
+
+/// `points` are the crash points that the process had reached.
+fn exit_row(exit: &Line, points: &[&Line]) -> Row {
+    let recent = points.iter().filter(|point| exit.at.saturating_sub(point.at) < TOGETHER);
+    let recent: Vec<String> = recent.map(|point| format!("`{}`", point.text)).collect();
+    let mut text = format!("ended ({})", exit.text);
+    if !recent.is_empty() {
+        text += &format!(", last at {}", recent[recent.len().saturating_sub(POINTS_MAX)..].join(", "));
+    }
+    let relevance = if exit.is_unrequested_exit() {
+        Relevance::Clue
+    } else if recent.is_empty() {
+        Relevance::Minor
+    } else {
+        Relevance::Warning
+    };
+    Row::new(exit.at, RowKind::Process, text, relevance).at_node(&exit.node)
+}
+
+fn penalise_crowding(rows: &mut [Row], kind: RowKind) {
+    let mut ranked: Vec<&mut Row> = rows.iter_mut().filter(|row| row.kind == kind).collect();
+    ranked.sort_by_key(|row| (Reverse(row.score), Reverse(row.at)));
+    for (better, row) in ranked.into_iter().enumerate() {
+        row.score = relevance::after_crowding(row.score, better);
+    }
+}
+
+/// Joins the rows in which several nodes do the same at about one time.
+fn join_nodes(rows: Vec<Row>) -> Vec<Row> {
+    let mut joined: Vec<Row> = Vec::new();
+    for row in rows {
+        let mut recent = joined.iter_mut().rev().take_while(|known| known.at.abs_diff(row.at) < TOGETHER);
+        let is_other = |known: &Row| !row.nodes.is_empty() && !known.nodes.contains(&row.nodes[0]);
+        match recent.find(|known| known.text == row.text && is_other(known)) {
+            Some(known) => {
+                known.nodes.extend(row.nodes);
+                known.nodes.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+            }
+            None => joined.push(row),
+        }
+    }
+    joined
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_best_rows_that_fit_are_shown_in_the_order_of_time() {
+        let row = |at, kind, text: &str, relevance| Row::new(at, kind, text.to_owned(), relevance);
+        let rows = vec![
+            row(1, RowKind::Log, "routine", Relevance::Routine),
+            row(2, RowKind::Fault, &"long ".repeat(20), Relevance::Suspect),
+            row(3, RowKind::Log, "crash message", Relevance::Essential),
+            row(4, RowKind::Proof, "proof", Relevance::Essential),
+        ];
+        let times = |room| Vec::from_iter(best_that_fit(rows.clone(), room, 80).iter().map(|row| row.at));
+        assert_eq!(times(1), [4]);
+        assert_eq!(times(3), [1, 3, 4], "the fault needs two lines");
+        assert_eq!(times(4), [2, 3, 4]);
+    }
+
+    #[test]
+    fn nodes_that_do_the_same_at_one_time_share_a_row() {
+        let start =
+            |at, node| Row::new(at, RowKind::Process, "up".to_owned(), Relevance::Warning).at_node(node);
+        let rows = join_nodes(vec![start(0, "n10"), start(1, "n2"), start(2, "n2"), start(SECOND, "n3")]);
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| row.nodes.join(" "))), ["n2 n10", "n2", "n3"]);
+    }
+}
