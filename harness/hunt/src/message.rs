@@ -183,10 +183,19 @@ fn before_data(text: &str) -> &str {
     let is_data = match quoted.split_once('"') {
         None => true,
         Some((data, after)) => {
-            after.len() <= 1 && data.contains('#') && !data.starts_with(char::is_alphabetic)
+            (after.len() <= 1 || is_only_a_location(after))
+                && data.contains('#')
+                && !data.starts_with(char::is_alphabetic)
         }
     };
     if is_data && words(before) >= WORDS_MIN { before } else { text }
+}
+
+/// Whether a text is nothing but a source location, such as `. #cluster.c:1043`.
+fn is_only_a_location(text: &str) -> bool {
+    let text = text.trim_matches(|sign: char| !sign.is_alphanumeric());
+    let tokens = tokens(text);
+    !text.contains(' ') && !tokens.is_empty() && is_source_line(&tokens, tokens.len() - 1)
 }
 
 #[cfg(test)]
@@ -218,6 +227,10 @@ mod tests {
             [
                 "corrupted cluster config file \"vars epoch 6",
                 "corrupted cluster config file \"63ab 10.0.0.3:1 master\".",
+            ],
+            [
+                "corrupted cluster config file \"vars epoch 6",
+                "corrupted cluster config file \"63ab 10.0.0.3:1 slave\". #cluster.c:1043",
             ],
         ] {
             assert_eq!(normalise(one), normalise(other));
