@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use basics::exit::Failure;
 use runs::Runner;
 pub use runs::interrupt::Registered;
+use util::exit::Failure;
 
 /// Starts the runs of this process, with its own executable.
 pub fn runner() -> &'static Runner {

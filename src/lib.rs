@@ -7,19 +7,19 @@ pub mod cli;
 pub mod interrupt;
 
 pub use ::events::moment;
-pub use basics::{allocator, exit, files, shell, stdout};
 pub use director;
 pub use hunt;
 pub use judge;
+pub use preflight;
 pub use recording::{self, recorder};
-pub use records::{self, plan, rundir};
 pub use report;
+pub use rundir::{self, layout, plan};
 pub use runs::{self, guard};
 pub use script;
 pub use suite;
-pub use trial;
+pub use util::{allocator, exit, files, shell, stdout};
 
 /// What a run tells its reporters.
 pub mod events {
-    pub use records::{CallCounts, Lack, Phase, RunEvent};
+    pub use rundir::{CallCounts, Lack, Phase, RunEvent};
 }

@@ -2,12 +2,12 @@
 
 use std::sync::mpsc::channel;
 
-use basics::exit::Exit;
 use judge::Judged;
-use records::plan::Plan;
-use records::{Phase, RunEvent};
 use report::Reporter;
+use rundir::plan::Plan;
+use rundir::{Phase, RunEvent};
 use runs::{RunRequest, Runner};
+use util::exit::Exit;
 
 use crate::support::{Place, slot, verdict};
 

@@ -10,7 +10,7 @@ use std::process::Command;
 use hunt::accepted::Accepted;
 use hunt::cause::Cause;
 use judge::JudgeLimits;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 
 use crate::support::{Place, finish, raftcheck};
 
@@ -26,7 +26,7 @@ const OLD_IDS: [(&str, &str); 14] = [
     ("pysyncobj-stale-follower", "commit-advances"),
     ("pysyncobj-unsynced-journal", "wrong-value+power-failure"),
     ("valkey-failover", "wrong-value+pause"),
-    ("valkey-nodes-conf", "guru-meditation-unrecoverable-error-corrupted-cluster-config-file"),
+    ("valkey-nodes-conf", "guru-meditation-unrecoverable-error-corrupted-cluster-config-file-tls-port"),
     ("zookeeper-empty-log", "java-io-eofexception"),
     ("zookeeper-old-epoch", "java-io-ioexception-the-current-epoch-is-older-than-the"),
     ("zookeeper-unsynced-snapshot", "java-io-ioexception-no-snapshot-found-but-there-are-log"),
@@ -72,6 +72,9 @@ fn each_run_keeps_the_id_and_the_severity_of_its_finding() {
             let stored = serde_json::to_value(&finding).unwrap();
             text +=
                 &format!("  id {}\n  severity {}\n  {}\n", finding.id, stored["weight"], finding.sentence());
+            if let Some(message) = &finding.message {
+                text += &format!("  message {message}\n");
+            }
         }
     }
     assert_snapshot("findings", &text);

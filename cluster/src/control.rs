@@ -11,7 +11,7 @@ use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitState, Limits};
 pub use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use crate::order::Order;
-use crate::points::{Strike, Trap};
+use crate::points::{ArmedCrashPoint, CrashPointHit};
 pub use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
@@ -118,12 +118,12 @@ pub trait ClusterControl: Send + Sync {
     }
 
     /// Strikes nodes at crash points from now on, also in their later starts.
-    fn set_trap(&self, _trap: &Trap) -> Result<(), ControlError> {
+    fn arm_crash_point(&self, _trap: &ArmedCrashPoint) -> Result<(), ControlError> {
         Err(ControlError::Unsupported("this cluster has no crash points".to_owned()))
     }
 
     /// Takes a trap away, and returns its strikes. The nodes that it has ended are started again by then.
-    fn remove_trap<'a>(&'a self, _trap: &'a Trap) -> BoxFuture<'a, Vec<Strike>> {
+    fn disarm_crash_point<'a>(&'a self, _trap: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
         Box::pin(async { Vec::new() })
     }
 

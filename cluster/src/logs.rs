@@ -20,7 +20,7 @@ pub(crate) fn last_lines(path: &Path, end: u64, count: usize) -> String {
         return String::new();
     }
     let shown = &lines[lines.len().saturating_sub(count)..];
-    let mut message = format!("  the end of {}:\n", crate::plain::of_user(path).display());
+    let mut message = format!("  the end of {}:\n", crate::path_alias::of_user(path).display());
     for line in shown {
         message.push_str(&format!("{INDENT}{line}\n"));
     }

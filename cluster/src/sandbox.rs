@@ -113,7 +113,7 @@ pub fn enter() -> Result<Entered, SandboxError> {
             // Ctrl-C would never arrive.
             waited_for.iter().for_each(|signal| before.remove(signal));
             become_init(&parent_lives, &before, who)?;
-            crate::plain::allow();
+            crate::path_alias::allow();
             Ok(Entered::Inside)
         }
     }

@@ -50,7 +50,7 @@ pub struct RecoveredLedger {
 }
 
 /// Every fault that a ledger file has ever held, in order. Lines that cannot be read are left out.
-// Only a caller compiles this. The reader of targets is large, and `records` needs it for plans anyway.
+// Only a caller compiles this. The reader of targets is large, and `rundir` needs it for plans anyway.
 #[inline]
 pub fn all_entries(text: &str) -> Vec<LedgerEntry> {
     text.lines()

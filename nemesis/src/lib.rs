@@ -11,7 +11,6 @@
 //! Adding a fault: one file in `faults/` with its `KIND` and its [`traits::FaultTraits`], and its lines in `faults/mod.rs`.
 //! A new family also has a file in `target/`.
 
-pub mod aim;
 pub mod baseline;
 pub mod claims;
 pub mod fault;
@@ -25,6 +24,7 @@ pub mod shape;
 pub mod snapshot;
 pub mod stream;
 pub mod target;
+pub mod target_selector;
 pub mod traits;
 
 mod description;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: no other code keeps a list of fault names. It asks here instead.
 
-use cluster::points::Blow;
+use cluster::points::CrashEffect;
 use vocabulary::params::Params;
 
 pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck, SwarmGroup};
@@ -56,11 +56,11 @@ pub fn phrase(fault: &str, settings: &Params) -> String {
 }
 
 /// The fault that does at a chosen time what this effect does at a crash point.
-pub fn timed_fault(effect: Blow) -> &'static str {
+pub fn timed_fault(effect: CrashEffect) -> &'static str {
     faults::crash_at::timed_fault(effect)
 }
 
 /// The effect that does at a crash point what this fault does at a chosen time.
-pub fn crash_effect(fault: &str) -> Option<Blow> {
-    Blow::ALL.into_iter().find(|effect| timed_fault(*effect) == fault)
+pub fn crash_effect(fault: &str) -> Option<CrashEffect> {
+    CrashEffect::ALL.into_iter().find(|effect| timed_fault(*effect) == fault)
 }

@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use basics::exit::Failure;
 use serde::Deserialize;
 use suite::Bilingual;
+use util::exit::Failure;
 
 use super::data;
 

@@ -2,10 +2,10 @@
 //!
 //! Invariant: a key that is not known is an error, so that nothing in the files is silently of no effect.
 
-use basics::exit::Failure;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use suite::Bilingual;
+use util::exit::Failure;
 
 use super::{CatalogueEntry, EntryAnswer, FILES};
 

@@ -16,10 +16,10 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use basics::exit::Failure;
 use data::{NotYetFile, NumberFile, TextFile};
 pub use matching::{Heading, QueryResult, Share, Understood, find, is_chinese, share_of};
 use suite::{Bilingual, Language, SuiteFile};
+use util::exit::Failure;
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));

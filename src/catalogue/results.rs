@@ -9,11 +9,11 @@ use std::io;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use basics::exit::Exit;
-use basics::files;
 use checker::verdict::{Verdict, counted};
 use judge::Judged;
 use serde::{Deserialize, Serialize};
+use util::exit::Exit;
+use util::files;
 
 /// The version of the file's format.
 const FORMAT: u32 = 1;

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use basics::exit::{Exit, Failure};
-use basics::{shell, stdout};
 use judge::{JudgeLimits, Judgement};
-use records::rundir::{LATEST, PLAN, RunDir};
 use report::Style;
 use report::timeline::{self, Focus, RunTimeline};
+use rundir::layout::{LATEST, PLAN, RunDir};
+use util::exit::{Exit, Failure};
+use util::{shell, stdout};
 
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {

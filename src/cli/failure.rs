@@ -4,9 +4,9 @@
 
 use std::io;
 
-use basics::exit::{Exit, Failure};
 use report::{Style, terminal};
 use suite::{Colour, Problems};
+use util::exit::{Exit, Failure};
 
 use crate::interrupt;
 

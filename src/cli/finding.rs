@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use basics::exit::Failure;
-use basics::{shell, suggest};
 use checker::history::visible;
 use hunt::finding::Finding;
 use hunt::results::{self, Stored};
-use records::rundir::{LATEST, PLAN};
 use report::terminal;
+use rundir::layout::{LATEST, PLAN};
+use util::exit::Failure;
+use util::{shell, suggest};
 
 /// The usual `--out` folder.
 pub(super) const OUT: &str = "raftcheck-runs";

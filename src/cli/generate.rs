@@ -4,12 +4,12 @@ use std::fs::File;
 use std::io::{self, BufWriter, ErrorKind, IsTerminal, Write};
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
 use checker::generate::{self, EdnWriter, Settings, Values};
 use checker::history::formats::Specification;
 use checker::history::jsonl;
 use clap::ValueEnum;
 use report::terminal;
+use util::exit::{Exit, Failure};
 
 use super::model::{self, ModelOption};
 

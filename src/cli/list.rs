@@ -3,8 +3,6 @@
 use std::fmt::Write as _;
 use std::io;
 
-use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use checker::params::{Setting, SettingType};
 use clap::ValueEnum;
 use report::Style;
@@ -12,8 +10,10 @@ use report::terminal::fit;
 use script::expr::Function;
 use stores::registry::BUNDLED;
 use suite::{RegistryEntry, Vocabulary};
+use util::exit::{Exit, Failure};
+use util::stdout::print;
 
-use super::carried::{self, Carried};
+use super::builtin_suites::{self, BuiltinSuite};
 #[cfg(feature = "developer-tools")]
 use super::reference;
 
@@ -175,7 +175,7 @@ fn store_keys() -> Vec<Item> {
     suite::store_schema()["properties"].as_object().into_iter().flatten().map(item).collect()
 }
 
-fn carried_suite(suite: Carried) -> Item {
+fn carried_suite(suite: BuiltinSuite) -> Item {
     Item { name: suite.name().to_owned(), summary: suite.summary(), page: suite.text.to_owned() }
 }
 
@@ -187,7 +187,7 @@ fn sentence(name: &str, summary: &str) -> Item {
 
 fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
     match topic {
-        Topic::Suites => carried::all().map(carried_suite).collect(),
+        Topic::Suites => builtin_suites::all().map(carried_suite).collect(),
         Topic::Stores => vocabulary.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
         Topic::Steps => suite::verbs().iter().map(|(verb, what)| sentence(verb, what)).collect(),

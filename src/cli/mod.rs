@@ -6,7 +6,7 @@ mod ask;
 mod bench;
 #[cfg(feature = "developer-tools")]
 mod book;
-mod carried;
+mod builtin_suites;
 mod check;
 mod child;
 mod demo;
@@ -32,8 +32,6 @@ mod up;
 
 use std::path::{Path, PathBuf};
 
-use basics::exit::{Exit, Failure};
-use basics::{files, stdout};
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
@@ -42,6 +40,8 @@ pub use report::OutputFormat;
 use report::{NotRun, Reporter, Style, terminal};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
+use util::exit::{Exit, Failure};
+use util::{files, stdout};
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Green.on_default().effects(Effects::BOLD))
@@ -155,7 +155,7 @@ enum Command {
     Record(recording::Args),
     /// Try the store of a directory inside a sandbox
     #[command(hide = true)]
-    InsideTry(trial::Args),
+    InsideTry(preflight::Args),
 }
 
 impl Command {
@@ -248,7 +248,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
     }
     if matches!(cli.command, Command::Node(_) | Command::DesignNode(_) | Command::Record(_)) {
         // These run an event loop on this thread.
-        basics::allocator::reuse_small_blocks();
+        util::allocator::reuse_small_blocks();
     }
     let _busy = cli.command.activity().map(terminal::busy);
     match cli.command {
@@ -299,7 +299,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::Guard { command } => runs::guard::main(&command),
         Command::NodeEdit(args) => outcome_of(raftkv::offline::run(&args)),
         Command::Record(args) => Ok(recording::main(&args)),
-        Command::InsideTry(args) => Ok(trial::main(&args)),
+        Command::InsideTry(args) => Ok(preflight::main(&args)),
     }
 }
 

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use suite::{Problems, Vocabulary};
+use util::exit::{Exit, Failure};
+use util::shell;
 
-use super::{carried, failure};
+use super::{builtin_suites, failure};
 
 /// The vocabulary with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
 pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Failure> {
@@ -21,7 +21,7 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     }
     let shown = path.display().to_string();
     let bytes = std::fs::read(path);
-    if bytes.as_ref().map_or_else(|_| carried::find(name).is_some(), |bytes| is_suite(bytes)) {
+    if bytes.as_ref().map_or_else(|_| builtin_suites::find(name).is_some(), |bytes| is_suite(bytes)) {
         return Err(Failure::usage(format!(
             "{shown} is a suite, not a store file\n  to run it: raftcheck run {}\n  \
              A store file says how to start a store and how to call it. `raftcheck init` writes one.",

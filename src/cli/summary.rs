@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
-use basics::stdout;
 use hunt::earlier::is_gone;
 use report::ci;
+use util::exit::{Exit, Failure};
+use util::stdout;
 
 use super::overview::folder::Results;
 use super::overview::hunts::is_run_of;

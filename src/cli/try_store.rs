@@ -1,16 +1,16 @@
-//! `raftcheck try`: a first look at a store, without any suite. The work is done in the crate `trial`, inside a sandbox.
+//! `raftcheck try`: a first look at a store, without any suite. The work is done in the crate `preflight`, inside a sandbox.
 
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use basics::exit::{Exit, Failure};
-use basics::files::named;
-use basics::{files, shell};
 use report::terminal;
+use util::exit::{Exit, Failure};
+use util::files::named;
+use util::{files, shell};
 
-use super::{carried, failure};
+use super::{builtin_suites, failure};
 use crate::interrupt;
 use crate::interrupt::runner;
 
@@ -60,12 +60,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
 fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Option<String> {
     let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(name) };
-    let fits = |one: &carried::Carried| {
+    let fits = |one: &builtin_suites::BuiltinSuite| {
         // A file or folder of that name would be run instead.
         !Path::new(one.name()).exists()
             && suite::read_file_for(replaced, one.name(), one.text.as_bytes(), &args.set, vocabulary).is_ok()
     };
-    let suite = ["partition", "kill", "pause", "race"].into_iter().filter_map(carried::find).find(fits)?;
+    let suite =
+        ["partition", "kill", "pause", "race"].into_iter().filter_map(builtin_suites::find).find(fits)?;
     let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(&args.store));
     command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
@@ -96,7 +97,7 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
 }
 
 fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
-    records::plan::write_system(&directory.join(trial::SYSTEM), &suite.system)?;
+    rundir::plan::write_system(&directory.join(preflight::SYSTEM), &suite.system)?;
     let mut child = Command::new(runner().executable()?)
         .arg("inside-try")
         .arg(directory)
@@ -115,7 +116,7 @@ fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
     let status = child.wait()?;
     drop(registered);
     terminal::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
-    let log = directory.join(trial::LOG);
+    let log = directory.join(preflight::LOG);
     if log.metadata().is_ok_and(|log| log.len() > 0) {
         terminal::print(&format!("            {}, of the client programs\n", files::shown(&log)));
     }

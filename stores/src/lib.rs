@@ -16,6 +16,7 @@ pub mod ids;
 pub mod intern;
 pub mod logs;
 pub mod messages;
+mod observability;
 pub mod obstacle;
 pub mod order;
 pub mod printed;
@@ -25,7 +26,6 @@ pub mod roles;
 pub mod rules;
 pub mod search;
 pub mod system;
-mod told;
 pub mod view;
 
 use std::sync::Arc;

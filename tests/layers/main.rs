@@ -12,17 +12,17 @@ const CRATES: [&str; 9] =
 
 /// The crates of `harness/`. Each uses only those before it.
 const HARNESS: [&str; 15] = [
-    "basics",
+    "util",
     "events",
     "script",
     "yaml",
     "storefile",
     "image",
     "suite",
-    "records",
+    "rundir",
     "director",
     "recording",
-    "trial",
+    "preflight",
     "judge",
     "report",
     "runs",

@@ -156,7 +156,7 @@ fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
             .as_str()
             .map(|line| line.replace("--seed 1", &format!("--seed {seed}")))
             .into();
-        (verdict["seed"], verdict["exit"]) = (seed.into(), json!(basics::exit::Exit::AsExpected));
+        (verdict["seed"], verdict["exit"]) = (seed.into(), json!(util::exit::Exit::AsExpected));
         fs::write(run.join("verdict.json"), verdict.to_string()).expect("written");
         let mut environment = original.clone();
         environment["started"] = started.into();

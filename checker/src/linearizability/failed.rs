@@ -8,8 +8,8 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::kinds::{CallTies, JudgedAgainst};
-use super::ration::with_ration;
 use super::shrink::observed;
+use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, Decision, OPEN, decide};
 use crate::history::{Key, Operation, Outcome, Value};
 use crate::sort;
@@ -116,7 +116,7 @@ fn needed<'h>(
         let mut all = core.clone();
         all.extend(failed.iter().map(|one| one.call));
         sort::by_number(&mut all, |call| call.call);
-        with_ration(budget, LOOKS, |budget| matches!(decide(&all, against, budget), Decision::Holds(_)))
+        with_sub_budget(budget, LOOKS, |budget| matches!(decide(&all, against, budget), Decision::Holds(_)))
     };
     if failed.len() > TRIED || explain(&[]) || !explain(&failed) {
         return None;

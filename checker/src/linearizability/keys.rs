@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::ScopedJoinHandle;
 
 use super::kinds::JudgedAgainst;
-use super::ration::with_ration;
+use super::sub_budget::with_sub_budget;
 use super::{Call, Decision, KeyResult, decide, explained, power};
 use crate::history::Key;
 use crate::sort;
@@ -90,7 +90,9 @@ impl<'w, 'h> KeyWork<'w, 'h> {
                 let Some(&at) = which.get(next.fetch_add(1, Ordering::Relaxed)) else { break };
                 let calls = &self.keys[at].1;
                 let decision = match ration {
-                    Some(looks) => with_ration(&budget, looks, |budget| decide(calls, self.against, budget)),
+                    Some(looks) => {
+                        with_sub_budget(&budget, looks, |budget| decide(calls, self.against, budget))
+                    }
                     None => decide(calls, self.against, &budget),
                 };
                 match decision {

@@ -6,8 +6,8 @@
 use super::dyn_model::DynModel;
 use super::search::{self, SearchResult};
 use super::{
-    Call, Contradiction, KeyResult, appends, counters, lists, locks, queues, register, sets, together, turns,
-    unique,
+    Call, Contradiction, KeyResult, appends, counters, lists, locks, multi_register, mutex, queues, register,
+    sets, unique,
 };
 use crate::history::formats::Specification;
 use crate::history::{Op, Value};
@@ -77,10 +77,10 @@ kinds! {
     Counter: Counter, |calls, _| counters::judge(calls);
     FifoQueue: FifoQueue, |calls, _| queues::fifo(calls);
     UnorderedQueue: UnorderedQueue, |calls, _| queues::unordered(calls);
-    Mutex: Mutex, |calls, _| turns::judge(calls);
+    Mutex: Mutex, |calls, _| mutex::judge(calls);
     OwnerMutex: OwnerMutex, |calls, _| locks::owned(calls);
     FencedLock: FencedLock, |calls, _| locks::fenced(calls);
-    MultiRegister: MultiRegister, together::judge;
+    MultiRegister: MultiRegister, multi_register::judge;
 }
 
 impl Judge for Kind {
@@ -92,7 +92,7 @@ impl Judge for Kind {
         match self {
             Kind::Register => register::decide(calls, budget),
             Kind::List => appends::decide(calls, budget),
-            Kind::MultiRegister => together::decide(calls, budget),
+            Kind::MultiRegister => multi_register::decide(calls, budget),
             _ => search::search(calls, self.model(), budget),
         }
     }
@@ -105,7 +105,7 @@ impl Judge for Kind {
         match self {
             Kind::Register => register::explain(calls, budget),
             Kind::List => appends::explain(calls, budget),
-            Kind::MultiRegister => together::explain(calls, budget),
+            Kind::MultiRegister => multi_register::explain(calls, budget),
             _ => None,
         }
     }

@@ -2,7 +2,7 @@
 //! answered (Herlihy & Wing 1990), decided key by key.
 //!
 //! The order of attack per key: the exact rule of its model, where it covers the calls ([`unique`], [`lists`], [`sets`],
-//! [`queues`], [`locks`], [`turns`], [`counters`], [`projections`]); then the search of Wing & Gong with Lowe's memo
+//! [`queues`], [`locks`], [`mutex`], [`counters`], [`projections`]); then the search of Wing & Gong with Lowe's memo
 //! ([`search`]), which the classes of any model prune; for registers a cheap contradiction ([`sources`]), a little of that
 //! search, the pruned frontier ([`frontier`]), and the rest of the search where that is beyond the frontier ([`register`]).
 //! [`kinds`] says which rule and which search belong to which model. Invariant: "holds" rests on a witness order that
@@ -18,28 +18,28 @@ mod counters;
 mod dyn_model;
 mod facts;
 mod failed;
-mod foresight;
 mod frontier;
 mod keys;
 mod kinds;
 mod lists;
 mod locks;
+mod multi_register;
+mod mutex;
 mod numbers;
 mod orders;
 mod placement;
 mod power;
 mod precedence;
 mod projections;
+mod pruning;
 mod queues;
-mod ration;
 mod register;
 mod search;
 mod sets;
 mod shrink;
 mod sources;
 mod states;
-mod together;
-mod turns;
+mod sub_budget;
 #[cfg(feature = "oracles")]
 #[doc(hidden)]
 pub mod twin;

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use super::kinds::{Judge, Kind};
-use super::ration::with_ration;
 use super::search::SearchResult;
+use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, KeyResult, shrink};
 use crate::history::{Key, Op, Reply, Value};
 use crate::model::{RegisterStep, steps};
@@ -58,7 +58,7 @@ fn of_one(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         _ => {}
     }
     let looks = 64 + calls.len() as u64 / 16;
-    match with_ration(budget, looks, |budget| Kind::Register.search(calls, budget)) {
+    match with_sub_budget(budget, looks, |budget| Kind::Register.search(calls, budget)) {
         SearchResult::Violated => {
             let core = shrink::shrink(calls, &Kind::Register, budget);
             let why = format!(

@@ -16,9 +16,9 @@ mod tests;
 
 use super::frontier::{self, Decided, InitialValue};
 use super::kinds::{Judge, Kind};
-use super::ration::with_ration;
 use super::search::{self, SearchResult};
 use super::shrink::{self, KeptCall};
+use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, KeyResult, sources};
 use crate::history::{Op, Reply, Value};
 use crate::model::Register;
@@ -57,7 +57,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
 fn refuted(kept: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> bool {
     let calls = shrink::calls_of(kept);
     let holds = |calls: &[Call<'_>]| {
-        let again = with_ration(budget, SECOND_OPINION, |budget| search::blind(calls, &Register, budget));
+        let again = with_sub_budget(budget, SECOND_OPINION, |budget| search::blind(calls, &Register, budget));
         matches!(again, SearchResult::Holds(_))
     };
     if holds(&calls) {

@@ -17,7 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::calls::sort_by_call;
 use super::dyn_model::DynModel;
 use super::facts::{Facts, ShortestCalls};
-use super::foresight::Foresight;
+use super::pruning::Pruning;
 use super::states::States;
 use super::{Call, OPEN};
 use crate::model::Class;
@@ -135,7 +135,7 @@ fn explore(
         plan,
         states: model.states(),
         order: Vec::new(),
-        foresight: plan.facts.as_ref().map(|facts| Foresight::new(&plan.calls, facts)),
+        pruning: plan.facts.as_ref().map(|facts| Pruning::new(&plan.calls, facts)),
         seen: FxHashSet::default(),
         bytes: 0,
         steps: 0,
@@ -340,7 +340,7 @@ struct Search<'a, 'h, 'b> {
     states: Box<dyn States + 'a>,
     /// The calls that are placed, by their positions.
     order: Vec<usize>,
-    foresight: Option<Foresight<'a>>,
+    pruning: Option<Pruning<'a>>,
     seen: FxHashSet<Configuration>,
     bytes: usize,
     steps: u64,
@@ -388,23 +388,23 @@ impl Search<'_, '_, '_> {
 
     fn place(&mut self, at: usize) {
         self.order.push(at);
-        if let Some(foresight) = &mut self.foresight {
-            foresight.place(at);
+        if let Some(pruning) = &mut self.pruning {
+            pruning.place(at);
         }
     }
 
     /// Takes back all but so many calls.
     fn go_back(&mut self, placed: usize) {
         for at in self.order.drain(placed..).rev() {
-            if let Some(foresight) = &mut self.foresight {
-                foresight.take_back(at);
+            if let Some(pruning) = &mut self.pruning {
+                pruning.take_back(at);
             }
         }
     }
 
     /// Whether anything can come of it if this call is the next one.
     fn leads_on(&self, at: usize) -> bool {
-        self.foresight.as_ref().is_none_or(|foresight| foresight.allows(at))
+        self.pruning.as_ref().is_none_or(|pruning| pruning.allows(at))
     }
 
     fn apply(&self, at: &mut Configuration, choice: Move) -> usize {

@@ -17,8 +17,8 @@ pub(super) mod values;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::kinds::{CallTies, Judge};
-use super::ration::with_ration;
 use super::search::SearchResult;
+use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Value};
 use crate::verdict::Budget;
@@ -43,7 +43,7 @@ const ELEMENTS_MAX: usize = 500;
 pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<'_>) -> Vec<KeptCall<'h>> {
     let violated = |kept: &[KeptCall<'h>], budget: &Budget<'_>| is_violated(kept, judge, budget);
     let in_time =
-        |kept: &[KeptCall<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+        |kept: &[KeptCall<'h>]| with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
     let kept = shortest_prefix(keep_all(calls), judge, &in_time, budget);
     shrink_from(kept, calls, judge, &violated, budget)
 }
@@ -67,7 +67,7 @@ pub(super) fn shrink_from<'h>(
     budget: &Budget<'_>,
 ) -> Vec<KeptCall<'h>> {
     let violated =
-        |kept: &[KeptCall<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+        |kept: &[KeptCall<'h>]| with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
     let core = reduce(kept, judge, &violated, &budget.expired);
     // A call that has returned allows less than one that is open, so this is a contradiction as well.
     let whole: Vec<KeptCall<'h>> =
@@ -89,7 +89,7 @@ pub(super) fn sharpen<'h>(
         return found;
     }
     let violated = |kept: &[KeptCall<'h>]| {
-        with_ration(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
+        with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
     };
     let near: Vec<KeptCall<'h>> = match judge.ties() {
         CallTies::Values => closure(calls, &found.calls),

@@ -9,8 +9,8 @@
 //! The bridge and the filter lie in the network namespace in the middle of the hosts. Nothing of the host's own is touched.
 //! Reference: nft(8), bridge(8).
 
+mod probe;
 mod ruleset;
-mod trial;
 
 use std::fs;
 use std::io;
@@ -23,8 +23,8 @@ use crate::hosts::{Cable, Hosts, port_number};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::netlink::route::{RouteSocket, index_of};
 
+pub use probe::{BridgeTrial, trial};
 use ruleset::Ruleset;
-pub use trial::{BridgeTrial, trial};
 
 const NAME: &str = "bridge";
 /// How long the kernel may take until it has seen that all cables are plugged in, and how often it is asked meanwhile.

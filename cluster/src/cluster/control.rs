@@ -14,7 +14,7 @@ use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitError, LimitState, Limits};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::order::{FailpointAction, Order};
-use crate::points::{Strike, Trap};
+use crate::points::{ArmedCrashPoint, CrashPointHit};
 use crate::process::NodeProcess;
 use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
@@ -138,12 +138,12 @@ impl ClusterControl for Cluster {
         })
     }
 
-    fn set_trap(&self, trap: &Trap) -> Result<(), ControlError> {
-        self.set_trap_now(trap)
+    fn arm_crash_point(&self, trap: &ArmedCrashPoint) -> Result<(), ControlError> {
+        self.arm_crash_point_now(trap)
     }
 
-    fn remove_trap<'a>(&'a self, trap: &'a Trap) -> BoxFuture<'a, Vec<Strike>> {
-        Box::pin(self.take_trap_away(trap))
+    fn disarm_crash_point<'a>(&'a self, trap: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
+        Box::pin(self.disarm(trap))
     }
 
     fn shard(&self, node: NodeId) -> Option<String> {

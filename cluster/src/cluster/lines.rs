@@ -12,7 +12,7 @@ use super::log_files::{DataDirectory, LogFiles};
 use super::node::NodeHost;
 use crate::disk::FaultyStorage;
 use crate::output::{Arrived, Excuse, Line, LineBuffer, Origin};
-use crate::points::PointBook;
+use crate::points::CrashPointRegistry;
 use crate::process::NodeProcess;
 use crate::process_state::NodeSignal;
 use crate::system::NodeId;
@@ -150,7 +150,7 @@ impl NodeHost {
     }
 
     /// Writes the last lines of a process that has ended into the timed log, and then its end. Only the first call does that.
-    pub(super) fn mark_end(&self, process: &Arc<NodeProcess>, points: Option<&PointBook>) {
+    pub(super) fn mark_end(&self, process: &Arc<NodeProcess>, points: Option<&CrashPointRegistry>) {
         let is_latest = self.lock().as_ref().is_some_and(|latest| Arc::ptr_eq(latest, process));
         let Some(status) = process.exit_status().filter(|_| is_latest) else { return };
         if std::mem::replace(&mut self.tail().is_end_marked, true) {

@@ -6,6 +6,7 @@
 
 mod control;
 mod copies;
+mod crash_points;
 mod damage;
 mod deaths;
 mod edits;
@@ -16,7 +17,6 @@ mod node;
 mod pace;
 mod ready;
 mod starting;
-mod strikes;
 
 use std::fs;
 use std::net::{IpAddr, SocketAddr};
@@ -38,10 +38,10 @@ use crate::clock::{NodeClock, RawClock};
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
-use crate::looks;
 use crate::machine::{Machines, Site};
 use crate::network::{Network, NetworkKind};
-use crate::points::PointBook;
+use crate::open_files;
+use crate::points::CrashPointRegistry;
 use crate::process::children;
 pub use crate::process_state::Answered;
 use crate::process_state::NodeSignal;
@@ -219,8 +219,8 @@ pub struct Cluster {
     programs: Programs,
     exits: Reporter,
     /// `None` if crash points are not watched.
-    points: Option<Arc<PointBook>>,
-    traps: Mutex<Vec<strikes::SetTrap>>,
+    points: Option<Arc<CrashPointRegistry>>,
+    traps: Mutex<Vec<crash_points::ArmedEntry>>,
     this: Weak<Self>,
 }
 
@@ -282,7 +282,7 @@ impl Cluster {
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
         let (exits, exits_receiver) = mpsc::unbounded_channel();
         let mut cluster = Self::prepare(options, exits)?;
-        cluster.points = (points == CrashPoints::Watched).then(PointBook::new);
+        cluster.points = (points == CrashPoints::Watched).then(CrashPointRegistry::new);
         if let Err(error) = pace.set_tcp_timers(&cluster.hosts) {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
@@ -341,7 +341,7 @@ impl Cluster {
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
         fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
-        let run_dir = options.run_dir.canonicalize().and_then(|path| crate::plain::directory(&path));
+        let run_dir = options.run_dir.canonicalize().and_then(|path| crate::path_alias::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
         let site = Site::prepare(&all, &run_dir).map_err(failed("the host names of the nodes"))?;
         let known_hosts = KnownHosts { members: &members, hosts: &all, site: &site };
@@ -452,14 +452,17 @@ impl Cluster {
     /// The addresses at which the programs of a node listen.
     pub fn listens(&self, node: NodeId) -> Vec<SocketAddr> {
         let process = self.node(node).ok().and_then(NodeHost::running);
-        process.map(|process| looks::listens(process.id())).unwrap_or_default()
+        process.map(|process| open_files::listens(process.id())).unwrap_or_default()
     }
 
     /// The files that the programs of a node have open for writing and that lie outside of its directory.
     pub fn writes_elsewhere(&self, node: NodeId) -> Vec<PathBuf> {
         let Ok(host) = self.node(node) else { return Vec::new() };
         let members = host.running().map(|process| process.members()).unwrap_or_default();
-        members.into_iter().flat_map(|process| looks::writes_outside(process, &host.home.directory)).collect()
+        members
+            .into_iter()
+            .flat_map(|process| open_files::writes_outside(process, &host.home.directory))
+            .collect()
     }
 
     /// The last lines that a node printed.
@@ -487,7 +490,7 @@ impl Cluster {
     /// Ends all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
-        self.take_all_traps_away();
+        self.disarm_all();
         for node in self.nodes.iter() {
             node.read_logs(false);
             node.mark(LineKind::Over, &[""]);

@@ -297,7 +297,9 @@ impl NodeHost {
 
     /// The line of a life that says best why it ends.
     pub(super) fn last_words(&self, life: Option<usize>) -> Option<String> {
-        crate::last_words::of(&self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)))
+        crate::crash_message::of(
+            &self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)),
+        )
     }
 
     /// How much it has printed so far.

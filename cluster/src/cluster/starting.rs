@@ -12,7 +12,7 @@ use stores::error::ControlError;
 
 use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
-use crate::points::{LifeWatch, PointBook};
+use crate::points::{CrashPointRegistry, LifeWatch};
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::spawn;
@@ -216,7 +216,7 @@ async fn report_exit(
     errors_before: u64,
     process: Arc<NodeProcess>,
     exits: Reporter,
-    points: Option<Arc<PointBook>>,
+    points: Option<Arc<CrashPointRegistry>>,
 ) {
     let status = process.exited().await;
     let host = nodes.iter().find(|one| one.host() == node);

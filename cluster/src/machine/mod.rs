@@ -48,7 +48,7 @@ pub(crate) struct Site {
 impl Site {
     /// Makes the names of these hosts resolve in the whole sandbox, which includes the clients.
     pub(crate) fn prepare(hosts: &[(NodeId, IpAddr)], run_dir: &Path) -> io::Result<Arc<Self>> {
-        if !crate::plain::is_in_sandbox() {
+        if !crate::path_alias::is_in_sandbox() {
             return Err(io::Error::other(
                 "a cluster runs only inside a sandbox: call `sandbox::enter` first",
             ));

@@ -31,7 +31,7 @@ pub(super) struct NeededPaths {
 
 impl NeededPaths {
     pub(super) fn of_run(run_dir: &Path) -> Self {
-        let mut paths = vec![run_dir.to_owned(), crate::plain::of_user(run_dir)];
+        let mut paths = vec![run_dir.to_owned(), crate::path_alias::of_user(run_dir)];
         paths.extend(std::env::current_exe());
         // Unpacked images lie in the cache.
         paths.extend(std::env::var_os("XDG_CACHE_HOME").map(|cache| Path::new(&cache).join("raftcheck")));
@@ -40,7 +40,7 @@ impl NeededPaths {
         for list in SEARCH_PATHS.iter().filter_map(std::env::var_os) {
             paths.extend(absolute_paths_in(&list).map(Path::to_owned));
         }
-        for folder in crate::plain::store_folders() {
+        for folder in crate::path_alias::store_folders() {
             // The folder may be `/dev/shm` itself, or have links into it, such as a `target` of Cargo.
             paths.extend(fs::read_dir(&folder).into_iter().flatten().flatten().map(|entry| entry.path()));
             paths.push(folder);

@@ -1,6 +1,6 @@
 //! Crash points in any program: each kind of change that a node makes to its data directory.
 //!
-//! The kernel asks before each such call. The [`PointBook`] counts it, and hands it to a [`Trap`] that waits for it. The cluster strikes.
+//! The kernel asks before each such call. The [`CrashPointRegistry`] counts it, and hands it to an [`ArmedCrashPoint`] that waits for it. The cluster strikes.
 //! Invariant: a call that nobody strikes goes on unchanged.
 
 mod held;
@@ -30,7 +30,7 @@ const LAST_POINTS: usize = 4;
 /// What happens to a node at a point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Blow {
+pub enum CrashEffect {
     Kill,
     /// A kill, and the loss of what was not synced.
     PowerFailure,
@@ -59,9 +59,10 @@ pub enum Stage {
     Run,
 }
 
-impl Blow {
+impl CrashEffect {
     pub const WORDS: [&str; 4] = ["kill", "power-failure", "error", "hold"];
-    pub const ALL: [Blow; 4] = [Blow::Kill, Blow::PowerFailure, Blow::Error, Blow::Hold];
+    pub const ALL: [CrashEffect; 4] =
+        [CrashEffect::Kill, CrashEffect::PowerFailure, CrashEffect::Error, CrashEffect::Hold];
 
     pub fn word(self) -> &'static str {
         Self::WORDS[self as usize]
@@ -71,10 +72,10 @@ impl Blow {
     pub fn event(self, point: &str) -> String {
         let operation = point.split(' ').next().unwrap_or_default();
         match self {
-            Blow::Kill => "a kill".to_owned(),
-            Blow::PowerFailure => "a power failure".to_owned(),
-            Blow::Error => format!("a failed {operation}"),
-            Blow::Hold => format!("a slow {operation}"),
+            CrashEffect::Kill => "a kill".to_owned(),
+            CrashEffect::PowerFailure => "a power failure".to_owned(),
+            CrashEffect::Error => format!("a failed {operation}"),
+            CrashEffect::Hold => format!("a slow {operation}"),
         }
     }
 }
@@ -96,11 +97,11 @@ impl Stage {
 /// The order to strike nodes at points.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Trap {
+pub struct ArmedCrashPoint {
     pub nodes: Vec<NodeId>,
     /// Names of points, or patterns of them.
     pub points: Vec<String>,
-    pub blow: Blow,
+    pub blow: CrashEffect,
     pub side: Side,
     /// `None`: in any stage.
     pub stage: Option<Stage>,
@@ -114,14 +115,20 @@ pub struct Trap {
     pub down_ms: u64,
 }
 
-/// What a trap has done at one point.
+#[deprecated = "renamed to `ArmedCrashPoint`"]
+pub type Trap = ArmedCrashPoint;
+
+#[deprecated = "renamed to `CrashEffect`"]
+pub type Blow = CrashEffect;
+
+/// What was injected at one point.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Strike {
+pub struct CrashPointHit {
     pub at: Instant,
     pub point: String,
     pub stage: Stage,
     pub nodes: Vec<NodeId>,
-    pub blow: Blow,
+    pub blow: CrashEffect,
     pub side: Side,
     /// What a power failure has lost.
     pub losses: Vec<String>,
@@ -137,41 +144,41 @@ pub(crate) struct Arrival {
 
 /// The points of one cluster, and the traps at them.
 #[derive(Debug)]
-pub(crate) struct PointBook(Mutex<Pages>);
+pub(crate) struct CrashPointRegistry(Mutex<RegistryState>);
 
 #[derive(Debug)]
-struct Pages {
+struct RegistryState {
     is_first_start: bool,
     passes: BTreeMap<(String, Stage), u64>,
-    traps: Vec<SetTrap>,
-    strikes: Vec<Strike>,
+    traps: Vec<ArmedEntry>,
+    strikes: Vec<CrashPointHit>,
     last: BTreeMap<NodeId, VecDeque<(Instant, String)>>,
 }
 
 #[derive(Debug)]
-struct SetTrap {
-    trap: Trap,
+struct ArmedEntry {
+    trap: ArmedCrashPoint,
     arrivals: mpsc::UnboundedSender<Arrival>,
     passed: u64,
     used: BTreeSet<String>,
-    state: TrapState,
+    state: ArmedState,
 }
 
 #[derive(Debug)]
-enum TrapState {
+enum ArmedState {
     Open,
     /// These nodes wait at this point for the others.
     Gathering(String, Vec<NodeId>),
     Shut,
 }
 
-impl SetTrap {
+impl ArmedEntry {
     fn catches(&mut self, node: NodeId, point: &str, stage: Stage) -> bool {
         if !self.trap.nodes.contains(&node) || self.trap.stage.is_some_and(|wanted| wanted != stage) {
             return false;
         }
         match &mut self.state {
-            TrapState::Open => {
+            ArmedState::Open => {
                 if self.used.contains(point) || !self.trap.points.iter().any(|one| name::fits(one, point)) {
                     return false;
                 }
@@ -181,42 +188,42 @@ impl SetTrap {
                 }
                 self.used.insert(point.to_owned());
                 self.state = match self.trap.together_ms {
-                    0 => TrapState::Shut,
-                    _ => TrapState::Gathering(point.to_owned(), vec![node]),
+                    0 => ArmedState::Shut,
+                    _ => ArmedState::Gathering(point.to_owned(), vec![node]),
                 };
                 true
             }
-            TrapState::Gathering(at, nodes) if at == point && !nodes.contains(&node) => {
+            ArmedState::Gathering(at, nodes) if at == point && !nodes.contains(&node) => {
                 nodes.push(node);
                 true
             }
-            TrapState::Gathering(..) | TrapState::Shut => false,
+            ArmedState::Gathering(..) | ArmedState::Shut => false,
         }
     }
 }
 
-impl PointBook {
+impl CrashPointRegistry {
     pub(crate) fn new() -> Arc<Self> {
         let (passes, traps, strikes, last) = Default::default();
-        Arc::new(Self(Mutex::new(Pages { is_first_start: true, passes, traps, strikes, last })))
+        Arc::new(Self(Mutex::new(RegistryState { is_first_start: true, passes, traps, strikes, last })))
     }
 
     /// Sets a trap. The receiver gets the calls that it catches, and ends when the trap is taken away.
-    pub(crate) fn set(&self, trap: Trap) -> mpsc::UnboundedReceiver<Arrival> {
+    pub(crate) fn set(&self, trap: ArmedCrashPoint) -> mpsc::UnboundedReceiver<Arrival> {
         let (arrivals, receiver) = mpsc::unbounded_channel();
-        let set = SetTrap { trap, arrivals, passed: 0, used: BTreeSet::new(), state: TrapState::Open };
+        let set = ArmedEntry { trap, arrivals, passed: 0, used: BTreeSet::new(), state: ArmedState::Open };
         self.pages().traps.push(set);
         receiver
     }
 
-    pub(crate) fn take_away(&self, trap: &Trap) {
+    pub(crate) fn take_away(&self, trap: &ArmedCrashPoint) {
         self.pages().traps.retain(|set| set.trap != *trap);
     }
 
     /// Lets a trap catch calls again, or no more of them.
-    pub(crate) fn set_open(&self, trap: &Trap, is_open: bool) {
+    pub(crate) fn set_open(&self, trap: &ArmedCrashPoint, is_open: bool) {
         for set in self.pages().traps.iter_mut().filter(|set| set.trap == *trap) {
-            set.state = if is_open { TrapState::Open } else { TrapState::Shut };
+            set.state = if is_open { ArmedState::Open } else { ArmedState::Shut };
         }
     }
 
@@ -224,11 +231,11 @@ impl PointBook {
         self.pages().is_first_start = false;
     }
 
-    pub(crate) fn note(&self, strike: Strike) {
+    pub(crate) fn note(&self, strike: CrashPointHit) {
         self.pages().strikes.push(strike);
     }
 
-    pub(crate) fn strikes(&self) -> Vec<Strike> {
+    pub(crate) fn strikes(&self) -> Vec<CrashPointHit> {
         self.pages().strikes.clone()
     }
 
@@ -241,7 +248,7 @@ impl PointBook {
         self.pages().last.remove(&node).unwrap_or_default()
     }
 
-    fn pages(&self) -> MutexGuard<'_, Pages> {
+    fn pages(&self) -> MutexGuard<'_, RegistryState> {
         // A panic can leave no more than a count behind.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -250,7 +257,7 @@ impl PointBook {
 /// Follows the changes of files in one start of a node.
 #[derive(Clone, Debug)]
 pub struct LifeWatch {
-    book: Arc<PointBook>,
+    book: Arc<CrashPointRegistry>,
     node: NodeId,
     data: DataView,
     is_recovering: Arc<AtomicBool>,
@@ -259,7 +266,7 @@ pub struct LifeWatch {
 
 impl LifeWatch {
     pub(crate) fn new(
-        book: Arc<PointBook>,
+        book: Arc<CrashPointRegistry>,
         node: NodeId,
         data: PathBuf,
         is_recovering: Arc<AtomicBool>,

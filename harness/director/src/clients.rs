@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Value};
-use records::{FINAL_WRITES, Nanos, is_between_final_reads};
+use rundir::{FINAL_WRITES, Nanos, is_between_final_reads};
 use workloads::{Context, Step, Workload};
 
 use super::replicas::ReplicaAnswers;

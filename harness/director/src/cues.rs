@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 
 use events::moment::Moment;
-use records::Nanos;
+use rundir::Nanos;
 use stores::system::NodeId;
 
 use super::FaultTime;

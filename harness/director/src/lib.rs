@@ -17,7 +17,7 @@ pub use cues::{Cue, Cues};
 use events::moment::Moment;
 use phases::Phases;
 use player::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
-use records::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
+use rundir::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
 use script::model::{Finish, Script};
 use stores::system::NodeId;
 use workloads::Workload;

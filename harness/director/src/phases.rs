@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use events::moment::Moment;
-use records::{Nanos, Phase};
+use rundir::{Nanos, Phase};
 
 use super::{DirectorCommand, DirectorSettings, FaultTime};
 

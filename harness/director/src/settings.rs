@@ -1,7 +1,7 @@
 //! From a plan to the numbers and the cues of its director.
 
 use nemesis::schedule::Planned;
-use records::plan::{Plan, moment_of};
+use rundir::plan::{Plan, moment_of};
 use stores::system::StoreFacts;
 use suite::{FaultStep, SCRIPTED, Suite};
 

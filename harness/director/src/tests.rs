@@ -1,7 +1,7 @@
 //! The director in virtual time, driven by a cluster that answers as the test says.
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use records::{Nanos, Phase};
+use rundir::{Nanos, Phase};
 use workloads::{Context, Step, Workload};
 
 use super::{

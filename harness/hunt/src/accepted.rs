@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use basics::exit::Failure;
 use checker::history::visible;
 use judge::RECOVERS;
+use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
 use super::cause::{Cause, WRONG_VALUE};

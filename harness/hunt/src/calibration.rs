@@ -7,18 +7,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
 use checker::params::Param;
 use events::moment::Moment;
 use judge::{Check, JudgeLimits, Judged};
-use records::plan::{Demands, Plan, StartCopy};
-use records::rundir::RunDir;
-use records::{EndRecord, Phase};
 use report::Silent;
+use rundir::layout::RunDir;
+use rundir::plan::{Demands, Plan, StartCopy};
+use rundir::{EndRecord, Phase};
 use runs::{RunRequest, Supervision};
 use serde::{Deserialize, Serialize};
 use stores::described::Keeps;
 use suite::{FaultUse, Suite, write};
+use util::exit::{Exit, Failure};
 
 use super::failover;
 use super::lab::{self, Lab};

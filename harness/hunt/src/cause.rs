@@ -9,9 +9,9 @@ use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::traits;
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::{Blow, FaultSpan, RunRecord, Stage, StrikeRecord};
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Stage};
 use serde::{Deserialize, Serialize};
 use suite::{FaultUse, Suite};
 
@@ -122,7 +122,8 @@ impl Violated<'_> {
         let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
         let mut spans = run_files::fault_spans(self.judged);
         spans.retain(|span| span.may_have_caused(until.unwrap_or(u64::MAX)));
-        let mut strikes: Vec<&StrikeRecord> = spans.iter().filter_map(FaultSpan::crash_point).collect();
+        let mut strikes: Vec<&CrashPointHitRecord> =
+            spans.iter().filter_map(FaultSpan::crash_point).collect();
         let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
         let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
         // The likeliest culprit comes first: the last strike of the node that failed.
@@ -223,13 +224,13 @@ impl Violated<'_> {
         events.into_iter().map(|(_, event, words)| (event, words)).collect()
     }
 
-    fn of_strike(&self, strike: &StrikeRecord) -> String {
+    fn of_strike(&self, strike: &CrashPointHitRecord) -> String {
         let stage = match strike.stage {
             Stage::FirstStart => ", in the first start",
             Stage::Recovery => ", during a recovery",
             Stage::Run => "",
         };
-        let side = if strike.how == Blow::Error { "at" } else { strike.side.word() };
+        let side = if strike.how == CrashEffect::Error { "at" } else { strike.side.word() };
         format!(
             "{}{} {side} `{}`{stage}",
             strike.how.event(&strike.point),

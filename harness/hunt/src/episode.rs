@@ -1,15 +1,15 @@
 //! Draws one episode: cluster, clients, and two to six faults at moments. The subject, the seed and the guide fix it.
 
-use basics::exit::Failure;
 use checker::params::Param;
 use events::moment::Moment;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
-use records::Stage;
+use rundir::Stage;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN, write};
+use util::exit::Failure;
 
 use super::memory::Memory;
 use super::storms::{self, round};

@@ -7,14 +7,14 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use basics::exit::Failure;
 use events::moment::Moment;
 use judge::Judged;
-use records::plan::Plan;
-use records::{FaultOutcome, Phase, RunEvent};
 use report::Reporter;
+use rundir::plan::Plan;
+use rundir::{FaultOutcome, Phase, RunEvent};
 use runs::{RunRequest, Runner, Supervision};
 use suite::{FaultPlan, FaultStep, FaultUse};
+use util::exit::Failure;
 
 use super::run_files;
 

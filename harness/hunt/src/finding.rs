@@ -3,11 +3,11 @@
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-use basics::shell;
 use checker::history::visible;
 use checker::verdict::counted;
 use report::cut;
 use serde::{Deserialize, Serialize};
+use util::shell;
 
 use super::cause::Cause;
 use super::true_speed::TrueSpeed;

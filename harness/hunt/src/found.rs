@@ -5,9 +5,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use basics::files;
-use basics::files::named;
 use suite::{Expect, Suite};
+use util::files;
+use util::files::named;
 use yaml::diagnostics::Diagnostics;
 
 use super::store::Store;

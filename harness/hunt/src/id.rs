@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
-use records::{last_words, without_numbers};
+use rundir::{crash_message, without_numbers};
 
 use super::cause::Cause;
 
@@ -121,7 +121,7 @@ pub(super) fn symptom(line: &str) -> String {
         }
         _ => word.to_owned(),
     };
-    let words = last_words::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
+    let words = crash_message::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
     let text = words.collect::<Vec<_>>().join(" ");
     let text = symptom_before_data(&text);
     let text = text.trim_start_matches(|c: char| !c.is_alphabetic());

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use basics::exit::Exit;
+use util::exit::Exit;
 
 use super::accepted::{Accepted, Decision};
 use super::earlier::{Evidence, Outcome, SuiteRuns};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rand::SeedableRng;
-use records::Stage;
+use rundir::Stage;
 use suite::FaultStep;
 
 use super::cause::Cause;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use records::rundir;
+use rundir::layout;
 use suite::Suite;
 
 use super::accepted::Decision;
@@ -88,7 +88,7 @@ impl<'a> Keeper<'a> {
             super::lab::remove_run(Path::new(&run));
         }
         if let Some(worst) = needed.first() {
-            rundir::make_latest(worst.directory());
+            layout::make_latest(worst.directory());
         }
     }
 

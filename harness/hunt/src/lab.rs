@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::{fmt, fs};
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::Verdict;
 use judge::{Check, Judged};
-use records::plan::{Demands, Plan};
 use report::{Reporter, Silent};
+use rundir::plan::{Demands, Plan};
 use runs::{RunRequest, Runner, Supervision};
 use serde::Serialize;
 use suite::Suite;
+use util::exit::{Exit, Failure};
 
 /// Draws the plan of a suite that no command line names. Its run is reproduced by `replay`, and does not move `latest`.
 pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, Failure> {
@@ -150,7 +150,7 @@ pub fn discard(judged: &Judged) {
 
 pub(super) fn remove_run(directory: &Path) {
     let _ = fs::remove_dir_all(directory);
-    let latest = directory.with_file_name(records::rundir::LATEST);
+    let latest = directory.with_file_name(rundir::layout::LATEST);
     if !latest.exists() {
         let _ = fs::remove_file(latest);
     }

@@ -44,4 +44,4 @@ mod traps;
 pub mod travel;
 pub mod true_speed;
 
-pub use basics::exit::Failure;
+pub use util::exit::Failure;

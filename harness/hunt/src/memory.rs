@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use records::plan::Plan;
-use records::{FaultEvent, FaultLine, RunRecord, Stage};
+use rundir::plan::Plan;
+use rundir::{FaultEvent, FaultLine, RunRecord, Stage};
 use serde::{Deserialize, Serialize};
 use suite::{FaultPlan, FaultStep};
 

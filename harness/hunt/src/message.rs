@@ -4,7 +4,7 @@
 //! any script and at any length: words, operators, error names, error codes and source lines.
 
 use checker::history::visible;
-use records::{last_words, without_numbers};
+use rundir::{crash_message, without_numbers};
 use stores::logs::without_colours;
 
 const SOURCE_EXTENSIONS: [&str; 22] = [
@@ -32,7 +32,7 @@ struct Token<'a> {
 pub(super) fn normalise(line: &str) -> String {
     let line = without_colours(line.as_bytes());
     let line = String::from_utf8_lossy(&line).replace("µs", "us").replace("μs", "us");
-    let line = last_words::without_date(line.trim()).split_whitespace().collect::<Vec<_>>().join(" ");
+    let line = crash_message::without_date(line.trim()).split_whitespace().collect::<Vec<_>>().join(" ");
     let line = line
         .strip_prefix("AM")
         .or(line.strip_prefix("PM"))
@@ -191,11 +191,11 @@ fn before_data(text: &str) -> &str {
     if is_data && words(before) >= WORDS_MIN { before } else { text }
 }
 
-/// Whether a text is nothing but a source location, such as `. #cluster.c:1043`.
+/// Whether a text is nothing but a source location, such as `. #cluster.c:104`.
 fn is_only_a_location(text: &str) -> bool {
-    let text = text.trim_matches(|sign: char| !sign.is_alphanumeric());
-    let tokens = tokens(text);
-    !text.contains(' ') && !tokens.is_empty() && is_source_line(&tokens, tokens.len() - 1)
+    let Some((file, _line)) = text.trim_start_matches(['.', ' ', '#']).rsplit_once(':') else { return false };
+    let Some((name, extension)) = file.rsplit_once('.') else { return false };
+    !name.contains(' ') && SOURCE_EXTENSIONS.contains(&extension)
 }
 
 #[cfg(test)]

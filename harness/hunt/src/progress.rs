@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use basics::exit::{Exit, Failure};
-use basics::files::shown;
 use judge::Judged;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
-use records::{Lack, Stage};
+use rundir::{Lack, Stage};
 use suite::{FaultPlan, Suite};
+use util::exit::{Exit, Failure};
+use util::files::shown;
 
 use super::coverage::DRAWN_EPISODES_MIN;
 use super::earlier::SuiteRuns;

@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
-use basics::files::named;
 use checker::params::Param;
 use judge::{Check, JudgeLimits, Judged, NODES_STAY_UP};
 use nemesis::target::Target;
-use records::plan::{Demands, Plan};
-use records::rundir::RunDir;
-use records::{EndRecord, Phase, RunRecord};
+use rundir::layout::RunDir;
+use rundir::plan::{Demands, Plan};
+use rundir::{EndRecord, Phase, RunRecord};
 use suite::Suite;
+use util::files::named;
 
 use super::run_files;
 use super::storms::round;

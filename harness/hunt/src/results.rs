@@ -9,9 +9,9 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use basics::exit::Exit;
-use basics::files::named;
-use basics::{files, shell};
+use util::exit::Exit;
+use util::files::named;
+use util::{files, shell};
 
 use super::earlier;
 use super::finding::Finding;

@@ -1,8 +1,8 @@
 //! Reads the files of a judged run. Invariant: a missing or damaged file is no error, because a search kills many of its runs.
 
 use judge::Judged;
-use records::rundir::RunDir;
-use records::{FaultLine, FaultSpan, Phase, RunRecord};
+use rundir::layout::RunDir;
+use rundir::{FaultLine, FaultSpan, Phase, RunRecord};
 
 /// The record that a run writes at its end. A killed run has none.
 pub fn record(judged: &Judged) -> Option<RunRecord> {

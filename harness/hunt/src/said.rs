@@ -6,9 +6,9 @@ use std::path::Path;
 
 use events::checks::is_forbidden;
 use events::reported::Reported;
-use records::ExitRecord;
-use records::last_words::{self, Alarm};
-use records::rundir::RunDir;
+use rundir::ExitRecord;
+use rundir::crash_message::{self, Alarm};
+use rundir::layout::RunDir;
 
 use super::{id, message};
 
@@ -56,7 +56,7 @@ impl Said {
         let node = run.join("nodes").join(&exit.node);
         let mut logs =
             ["stderr.log", "stdout.log"].into_iter().filter_map(|name| tail(&node.join(name)).ok());
-        let Some(crash) = logs.find_map(|lines| last_words::in_full(&lines, words)) else {
+        let Some(crash) = logs.find_map(|lines| crash_message::in_full(&lines, words)) else {
             return Self::of_line(run, words);
         };
         // An ordinary last line says little, so the way in which the process exited counts too.
@@ -81,7 +81,7 @@ impl Said {
                 "an assertion of the store has failed: {}",
                 checker::history::visible(&failed.message)
             );
-            let location = failed.location.as_deref().map(last_words::source_location);
+            let location = failed.location.as_deref().map(crash_message::source_location);
             Self::new(dir.path(), &line, &format!("assertion: {}", failed.message), location)
         };
         judge::failed_assertions(dir).into_iter().map(said).collect()

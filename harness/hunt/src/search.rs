@@ -8,15 +8,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
-use basics::files::shown;
 use checker::verdict::Verdict;
 use judge::{Check, Judged, RECOVERS};
-use records::plan::{Plan, StartCopy};
-use records::{Lack, OutageEnd, Phase, RunEvent, RunRecord};
 use report::{Reporter, terminal};
+use rundir::plan::{Plan, StartCopy};
+use rundir::{Lack, OutageEnd, Phase, RunEvent, RunRecord};
 use runs::Supervision;
 use suite::Suite;
+use util::exit::{Exit, Failure};
+use util::files::shown;
 
 use super::accepted::Accepted;
 use super::calibration::FirstRun;

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use judge::{Check, NODES_STAY_UP, RECOVERS};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde::{Deserialize, Serialize};
 use suite::{EvidenceSource, Vocabulary};
 
@@ -62,8 +62,8 @@ fn judges_internal_events(check: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use records::plan::Plan;
-    use records::{ExitRecord, RunRecord};
+    use rundir::plan::Plan;
+    use rundir::{ExitRecord, RunRecord};
 
     use super::*;
 

@@ -9,7 +9,7 @@ use nemesis::traits::{self, SwarmGroup};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
-use records::Lack;
+use rundir::Lack;
 
 /// Each name of the grammar, with its alternatives.
 type Grammar = Vec<(String, Vec<String>)>;

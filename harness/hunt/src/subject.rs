@@ -3,8 +3,6 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use basics::exit::Failure;
-use basics::suggest::one_of;
 use checker::params::Params;
 use events::EventKinds;
 use events::moment::Moment;
@@ -12,6 +10,8 @@ use stores::search::{SearchProfile, Timers};
 use stores::system::NodeId;
 use suite::{CheckUse, EvidenceSource, ProgramUse, STRICT_CHECKS, Suite, SystemUse, Vocabulary};
 use tempfile::TempDir;
+use util::exit::Failure;
+use util::suggest::one_of;
 
 use super::calibration::{FirstRun, Pace};
 use super::coverage::{DRAWN_EPISODES_MIN, Needs};

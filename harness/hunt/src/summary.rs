@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use basics::exit::Exit;
 use checker::verdict::counted;
 use events::moment::Moment;
 use serde::{Deserialize, Serialize};
+use util::exit::Exit;
 
 use super::coverage::{self, Coverage, add_counts};
 use super::earlier::Earlier;

@@ -3,10 +3,10 @@
 //! Invariant: a drawn episode counts if any of its faults struck. That one of them was skipped is usual, and only the sums can tell
 //! whether a kind of fault never works.
 
-use basics::exit::Exit;
 use judge::Judged;
-use records::{FaultOutcome, Phase, RunRecord, without_numbers};
+use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
 use suite::Suite;
+use util::exit::Exit;
 
 use super::coverage::{self, Coverage, Needs, Skipped};
 use super::run_files;

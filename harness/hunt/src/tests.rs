@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use basics::exit::Exit;
 use rand::SeedableRng;
 use suite::{FaultPlan, FaultStep, Problems, Suite, write};
+use util::exit::Exit;
 
 use super::coverage::{Coverage, Needs, Skipped, calls_needed};
 use super::episode::{Episode, Guide};

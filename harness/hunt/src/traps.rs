@@ -6,7 +6,7 @@ use nemesis::traits::{CRASH_AT, timed_fault};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha12Rng;
-use records::{Blow, Side, Stage};
+use rundir::{CrashEffect, Side, Stage};
 
 use super::coverage::sum;
 use super::memory::{self, Memory, PointMemory};
@@ -19,24 +19,24 @@ const POINTS: usize = 40;
 const WORTH_SHARE_MIN: f64 = 0.3;
 
 /// A blow, its side, whether all nodes get it at once, and how likely it is to come first. Ordinary events do.
-const WAYS: [(Blow, Side, bool, f64); 10] = [
-    (Blow::Kill, Side::Before, false, 3.0),
-    (Blow::Kill, Side::After, true, 3.0),
-    (Blow::Kill, Side::Before, true, 3.0),
-    (Blow::Kill, Side::After, false, 0.5),
-    (Blow::PowerFailure, Side::After, true, 1.5),
-    (Blow::PowerFailure, Side::Before, true, 1.0),
-    (Blow::PowerFailure, Side::Before, false, 1.0),
-    (Blow::Error, Side::Before, false, 0.7),
-    (Blow::Error, Side::Before, true, 0.7),
-    (Blow::Hold, Side::Before, false, 0.4),
+const WAYS: [(CrashEffect, Side, bool, f64); 10] = [
+    (CrashEffect::Kill, Side::Before, false, 3.0),
+    (CrashEffect::Kill, Side::After, true, 3.0),
+    (CrashEffect::Kill, Side::Before, true, 3.0),
+    (CrashEffect::Kill, Side::After, false, 0.5),
+    (CrashEffect::PowerFailure, Side::After, true, 1.5),
+    (CrashEffect::PowerFailure, Side::Before, true, 1.0),
+    (CrashEffect::PowerFailure, Side::Before, false, 1.0),
+    (CrashEffect::Error, Side::Before, false, 0.7),
+    (CrashEffect::Error, Side::Before, true, 0.7),
+    (CrashEffect::Hold, Side::Before, false, 0.4),
 ];
 
 /// The `crash-at` of one episode.
 #[derive(Clone, Debug)]
 pub(super) struct TrapChoice {
     pub(super) stage: Stage,
-    blow: Blow,
+    blow: CrashEffect,
     side: Side,
     pub(super) is_together: bool,
     points: Vec<String>,
@@ -133,7 +133,7 @@ impl TrapChoice {
     /// The step, as a suite has it. `beats` gives a time in nanoseconds.
     pub(super) fn step(&self, beats: impl Fn(f64) -> u64, random: &mut ChaCha12Rng) -> String {
         let time = |count| units::duration_text(beats(count));
-        let down = if self.blow == Blow::Hold {
+        let down = if self.blow == CrashEffect::Hold {
             random.random_range(0.3..2.0)
         } else {
             random.random_range(0.02..0.3)

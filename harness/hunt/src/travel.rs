@@ -7,11 +7,11 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use basics::exit::Failure;
-use basics::shell;
 use checker::history::visible;
 use stores::described::Description;
 use suite::{Suite, SystemUse};
+use util::exit::Failure;
+use util::shell;
 
 use super::replay::Recorded;
 use super::shrink::Draft;

@@ -5,13 +5,13 @@
 
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::counted;
 use judge::{Check, Judged, RECOVERS};
-use records::Phase;
-use records::plan::Plan;
+use rundir::Phase;
+use rundir::plan::Plan;
 use serde::{Deserialize, Serialize};
 use suite::Suite;
+use util::exit::{Exit, Failure};
 
 use super::cause::is_value_check;
 use super::finding::Finding;

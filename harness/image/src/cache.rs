@@ -8,7 +8,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use basics::files::{cache, named};
+use util::files::{cache, named};
 
 use crate::paths::remove;
 use crate::{CONFIG, ROOT, UnpackError, layer, layout};

@@ -58,7 +58,7 @@ impl UnpackError {
             }
             Self::Cache(_) => format!(
                 "make room in {}, or set XDG_CACHE_HOME to another directory",
-                basics::files::cache().display()
+                util::files::cache().display()
             ),
         }
     }

@@ -8,7 +8,7 @@ use std::time::Instant;
 use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use suite::{CheckUse, Suite};
 
 use super::evidence::RecordedRun;

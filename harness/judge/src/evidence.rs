@@ -15,8 +15,8 @@ use checker::trace::{PackedTrace, Trace};
 use checker::verdict::{Budget, Cause};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
-use records::rundir::RunDir;
-use records::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StoryLine};
+use rundir::layout::RunDir;
+use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
 use super::reported::assertions::Assertions;
 use super::{FaultCounts, JudgeLimits};
@@ -37,7 +37,7 @@ pub struct RecordedRun {
     pub assertions: Assertions,
     pub faults: FaultsRecord,
     /// The steps of the choreography, as far as they were taken.
-    pub steps: Vec<StoryLine>,
+    pub steps: Vec<StepRecord>,
     /// The file that tells what the nodes held in memory.
     pub memory: Option<PathBuf>,
     /// `None` if the recording process did not live to write it.
@@ -112,7 +112,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
     recorded.faults = FaultsRecord::of(dir.fault_spans());
     recorded.remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);
-    recorded.steps = dir.story_lines();
+    recorded.steps = dir.step_records();
     recorded.memory = Some(dir.file(MEMORY));
     recorded
 }

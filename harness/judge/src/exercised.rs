@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
 use checker::verdict::counted;
-use records::plan::Plan;
-use records::{FaultOutcome, FaultSpan, Nanos, without_numbers};
+use rundir::plan::Plan;
+use rundir::{FaultOutcome, FaultSpan, Nanos, without_numbers};
 use serde::{Deserialize, Serialize};
 
 use super::evidence::RecordedRun;
@@ -207,8 +207,8 @@ fn was_skipped_in_peace(kind: &str, spans: &[FaultSpan]) -> bool {
 #[cfg(test)]
 mod tests {
     use nemesis::target::Effect;
-    use records::plan::Demands;
-    use records::{FaultEvent, FaultLine, LeaderRecord, Phase, PhaseRecord, RunRecord};
+    use rundir::plan::Demands;
+    use rundir::{FaultEvent, FaultLine, LeaderRecord, Phase, PhaseRecord, RunRecord};
 
     use super::*;
 

@@ -4,8 +4,8 @@
 //! over a failure of the harness: what was seen was seen. An expected violation makes up for everything except an
 //! unexpected one. Only then come the reasons why there is no verdict, and only then the thresholds.
 
-use basics::exit::Exit;
 use checker::verdict::Verdict;
+use util::exit::Exit;
 
 use super::judged::{Check, Expected, JudgedThreshold, ThresholdMeaning};
 

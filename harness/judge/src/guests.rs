@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
-use records::guests::{CommandRecord, GuestRecord};
+use rundir::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
 
 use super::evidence::RecordedRun;

@@ -113,7 +113,7 @@ mod tests {
         let mut checks: Vec<Check> = suite.checks.iter().map(check).collect();
         mark(&mut checks, &suite);
         let (exit, _) = crate::expectation::result(&checks, &[], crate::RunContext::default());
-        exit == basics::exit::Exit::AsExpected
+        exit == util::exit::Exit::AsExpected
     }
 
     #[test]

@@ -3,11 +3,11 @@
 use std::io;
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::{Coverage, Verdict};
-use records::rundir::RunDir;
-use records::{CallCounts, StoryLine};
+use rundir::layout::RunDir;
+use rundir::{CallCounts, StepRecord};
 use serde::{Deserialize, Serialize};
+use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
 
@@ -20,7 +20,7 @@ pub struct Judged {
     /// The suite's name.
     pub suite: String,
     pub seed: u64,
-    #[serde(serialize_with = "records::rundir::path_as_text")]
+    #[serde(serialize_with = "rundir::layout::path_as_text")]
     pub directory: PathBuf,
     /// "5 nodes of raftkv".
     pub cluster: String,
@@ -54,13 +54,13 @@ pub struct Judged {
     pub unavailable: Option<String>,
     /// The kind of that requirement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lack: Option<records::Lack>,
+    pub lack: Option<rundir::Lack>,
     /// Which step of the choreography did not come about, why, and the last view of every node, a line each.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,
     /// The story of the choreography.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub steps: Vec<StoryLine>,
+    pub steps: Vec<StepRecord>,
     /// Further remarks for the reader: a history that is cut off, a fault that had no effect.
     pub remarks: Vec<String>,
     /// The command that runs the same plan again.

@@ -4,7 +4,7 @@
 
 use checker::history::visible;
 use events::moment::Moment;
-use records::plan::Plan;
+use rundir::plan::Plan;
 use suite::FaultStep;
 
 use super::evidence::RecordedRun;

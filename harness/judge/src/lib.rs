@@ -24,7 +24,6 @@ use std::collections::BTreeSet;
 use std::io;
 use std::sync::{Mutex, PoisonError};
 
-use basics::exit::Exit;
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, traces_again};
@@ -32,13 +31,14 @@ pub use exercised::{Exercised, Skipped};
 use expectation::{Interrupted, RunContext};
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
 pub use limits::{JudgeLimits, MemoryCeiling};
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::{EndRecord, Lack, StepFailure};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::lanes::reported_lanes;
 pub use reported::reports;
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{EndRecord, Lack, StepFailure};
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
+use util::exit::Exit;
 
 /// The check that a healed cluster acknowledges writes again. Part of every run.
 pub const RECOVERS: &str = "recovers";
@@ -208,7 +208,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     let counts = recorded.history.counts().all();
     let judged = Judged {
-        format: records::rundir::FORMAT,
+        format: rundir::layout::FORMAT,
         suite: suite.title(),
         seed: plan.seed,
         directory: dir.path().to_owned(),
@@ -217,7 +217,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         exit,
         headline,
         lasted: lasted(&recorded),
-        calls: records::CallCounts { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
+        calls: rundir::CallCounts { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
         faults: recorded.faults.counts,
         exercised,
         first_violation: first_violation(&checks),
@@ -230,7 +230,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         missed,
         steps: recorded.steps.clone(),
         remarks: recorded.remarks.clone(),
-        reproduce: if plan.has_command() { plan.reproduce() } else { records::rundir::reproduce(dir.path()) },
+        reproduce: if plan.has_command() { plan.reproduce() } else { rundir::layout::reproduce(dir.path()) },
     };
     let room = limits.memory.saturating_sub(recorded.history.bytes());
     Ok(Judgement { judged, recorded, plan, room })

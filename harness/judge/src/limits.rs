@@ -7,10 +7,10 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use basics::allocator;
-use basics::exit::Exit;
 use checker::verdict::{Cause, Verdict};
 use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
+use util::allocator;
+use util::exit::Exit;
 
 /// The most memory where nothing else is said.
 const USUAL: u64 = 2 << 30;

@@ -5,7 +5,7 @@ mod memory;
 
 use checker::history::{Moment, Recording};
 use leadership::Leadership;
-use records::{LeaderRecord, Phase, PhaseRecord};
+use rundir::{LeaderRecord, Phase, PhaseRecord};
 use suite::{Suite, Unit, WorseDirection};
 
 use super::evidence::RecordedRun;

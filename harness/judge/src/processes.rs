@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use checker::verdict::{Coverage, Evidence, Verdict};
-use records::{DeathRecord, ExitRecord, RunRecord};
+use rundir::{DeathRecord, ExitRecord, RunRecord};
 use suite::Suite;
 
 use super::{undecided, violated};

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
-use records::plan::Plan;
-use records::{
-    EndRecord, Nanos, Outage, OutageEnd, Phase, RunRecord, StrikeRecord, Unformed, is_between_final_reads,
+use rundir::plan::Plan;
+use rundir::{
+    CrashPointHitRecord, EndRecord, Nanos, Outage, OutageEnd, Phase, RunRecord, Unformed,
+    is_between_final_reads,
 };
 use stores::system::NodeId;
 use suite::{SCRIPTED, Suite};
@@ -74,7 +75,7 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
     ))
 }
 
-fn of_strike(strike: &StrikeRecord) -> Evidence {
+fn of_strike(strike: &CrashPointHitRecord) -> Evidence {
     let what =
         format!("{} {} `{}`", strike.how.event(&strike.point), strike.side.word(), visible(&strike.point));
     Evidence { start: strike.at, end: Some(strike.at), who: stores::ids::list(&strike.nodes), what }

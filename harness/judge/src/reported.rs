@@ -13,8 +13,8 @@ use checker::properties;
 use checker::verdict::{Coverage, Evidence, Verdict};
 use events::checks::{evidence, is_forbidden};
 use events::reported::{Report, Reported};
-use records::rundir::RunDir;
-use records::{CatchUp, REPORTS};
+use rundir::layout::RunDir;
+use rundir::{CatchUp, REPORTS};
 use stores::system::StoreFacts;
 use suite::{CheckUse, Suite};
 
@@ -86,7 +86,7 @@ fn commit_advances(catch_up: Option<&CatchUp>) -> Verdict {
     let Some(first) = standing.first() else {
         return holds(*examined, if *examined == 0 { UNIT } else { "nodes" });
     };
-    let item = |one: &records::StandingNode| Evidence {
+    let item = |one: &rundir::StandingNode| Evidence {
         start: *from,
         end: Some(*until),
         who: one.node.to_string(),
@@ -138,7 +138,7 @@ pub(super) fn troubles(suite: &Suite, dir: &RunDir) -> Vec<Trouble> {
             is_excused: line.is_excused,
             count: 0,
         };
-        kinds.entry((line.is_excused, records::without_numbers(&line.text))).or_insert_with(first).count += 1;
+        kinds.entry((line.is_excused, rundir::without_numbers(&line.text))).or_insert_with(first).count += 1;
     }
     let mut kinds: Vec<Trouble> = kinds.into_values().collect();
     kinds.sort_by_key(|trouble| (trouble.is_excused, trouble.first.start));

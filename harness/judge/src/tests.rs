@@ -5,7 +5,7 @@ use std::time::Duration;
 use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recorder, Reply, Value};
 use checker::verdict::{Cause, Verdict};
-use records::{Phase, PhaseRecord, RunRecord};
+use rundir::{Phase, PhaseRecord, RunRecord};
 
 use super::recovery::not_recovered;
 use super::*;
@@ -49,7 +49,7 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     std::fs::write(dir.file("history.jsonl"), history).unwrap();
     let node = dir.file("nodes").join("n1");
     std::fs::create_dir_all(&node).unwrap();
-    std::fs::write(records::trace_file(&node), votes).unwrap();
+    std::fs::write(rundir::trace_file(&node), votes).unwrap();
     let phase = |phase, events| PhaseRecord { phase, at: 0, events };
     let phases = vec![phase(Phase::Faults, 0), phase(Phase::FinalReads, 2 * calls as usize)];
     let record = RunRecord { phases, ..RunRecord::empty() };

@@ -9,8 +9,8 @@ use checker::history::{Outcome, visible};
 use checker::params::Param;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Coverage, Verdict};
-use records::is_between_final_reads;
-use records::rundir::RunDir;
+use rundir::is_between_final_reads;
+use rundir::layout::RunDir;
 use stores::system::{NodeId, StoreFacts};
 use suite::{CheckUse, Expect, Suite};
 
@@ -193,7 +193,7 @@ fn has_observation(recorded: &RecordedRun) -> bool {
 #[cfg(test)]
 mod tests {
     use checker::history::{Key, Op, ProcessId, Recorder, Reply, Value};
-    use records::RunRecord;
+    use rundir::RunRecord;
 
     use super::*;
     use crate::Expected;

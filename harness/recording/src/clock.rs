@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use records::{Nanos, Started};
+use rundir::{Nanos, Started};
 
 /// A clock that starts at zero, and goes as fast as the clocks of the nodes.
 #[derive(Clone, Copy, Debug)]

@@ -5,7 +5,7 @@ use std::{fmt, io};
 use cluster::cluster::StartError;
 use cluster::control::ControlError;
 use nemesis::nemesis::NemesisError;
-use records::{Lack, RunEvent};
+use rundir::{Lack, RunEvent};
 
 /// No kind is a verdict on the store.
 #[derive(Clone, Debug, PartialEq, Eq)]

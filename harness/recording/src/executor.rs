@@ -20,7 +20,7 @@ use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Cut, Target};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
-use records::FaultEvent;
+use rundir::FaultEvent;
 use script::model::{BeforeStart, Signal};
 use stores::ids::list;
 use stores::messages::MessageOrder;

@@ -10,17 +10,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use checker::params::Params;
 use cluster::control::ClusterControl;
 use events::moment::aim;
-use nemesis::aim::{Aimer, Shot};
 use nemesis::baseline::Difference;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Fault, Injection, TargetChoice};
 use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Effect, Target};
+use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::Rng;
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::{FaultEvent, FaultLine, RunEvent};
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{FaultEvent, FaultLine, RunEvent};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
@@ -67,7 +67,7 @@ impl Fault for Given {
 pub(super) struct FaultExecutor {
     pub(super) nemesis: Nemesis,
     control: Arc<dyn ClusterControl>,
-    aimer: Mutex<Aimer>,
+    selector: Mutex<TargetSelector>,
     clock: RunClock,
     nodes: u16,
     /// How many hosts a fault may name. A choreography can name the spare ones too.
@@ -92,13 +92,13 @@ impl FaultExecutor {
         clock: RunClock,
     ) -> Result<Self> {
         let ledger = dir.file("ledger.jsonl");
-        let ledger = File::create(&ledger).map_err(|error| basics::files::named(&ledger, error))?;
+        let ledger = File::create(&ledger).map_err(|error| util::files::named(&ledger, error))?;
         let record = Record { file: LineFile::create(&dir.file("faults.jsonl"))?, known: BTreeMap::new() };
         let (system, is_scripted) = (&plan.suite.system, plan.suite.script.is_some());
         Ok(Self {
             nemesis: Nemesis::new(Arc::clone(&control), Box::new(ledger))?,
             control,
-            aimer: Mutex::new(Aimer::new(system.facts(), plan.seed)),
+            selector: Mutex::new(TargetSelector::new(system.facts(), plan.seed)),
             clock,
             nodes: system.nodes,
             hosts: system.nodes + if is_scripted { system.spares } else { 0 },
@@ -119,14 +119,14 @@ impl FaultExecutor {
         if self.is_ordered {
             snapshot.active.0.retain(|(_, target)| !target.is_ambient());
         }
-        let shot = Shot {
+        let shot = TargetRequest {
             kind: entry,
             settings: &settings,
             hosts: self.hosts.into(),
             shard: &|node| self.control.shard(node),
         };
         let (fault, chosen) =
-            self.aimer.lock().unwrap_or_else(PoisonError::into_inner).aim(&shot, &snapshot, random)?;
+            self.selector.lock().unwrap_or_else(PoisonError::into_inner).aim(&shot, &snapshot, random)?;
         let is_free =
             |target: &&Target| target.processes().iter().all(|node| snapshot.obstacle(*node).is_none());
         let target = recorded.filter(is_free).cloned().unwrap_or(chosen);

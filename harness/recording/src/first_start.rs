@@ -9,8 +9,8 @@ use cluster::cluster::{Cluster, StartError};
 use cluster::control::{ClusterControl, ProcessState};
 use nemesis::claims::FaultId;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
-use records::plan::Plan;
-use records::{Blow, ExitRecord, RunRecord, Unformed};
+use rundir::plan::Plan;
+use rundir::{CrashEffect, ExitRecord, RunRecord, Unformed};
 
 use super::clock::RunClock;
 use super::error::Result;
@@ -98,7 +98,7 @@ pub(super) fn after_failure(
 
 /// Records a cluster that did not come up after faults in its first start.
 pub(super) fn note_unformed(record: &mut RunRecord, unformed: Unformed) {
-    if record.strikes.iter().any(|strike| strike.how == Blow::Error) {
+    if record.strikes.iter().any(|strike| strike.how == CrashEffect::Error) {
         let why = unformed.why;
         record.undecided_start =
             Some(format!("after an I/O error in its first start, a node may wait for its operator: {why}"));

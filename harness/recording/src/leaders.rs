@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use records::{LeaderRecord, Nanos};
+use rundir::{LeaderRecord, Nanos};
 use stores::system::{NodeId, Role, View};
 
 /// The leaders of a run so far.

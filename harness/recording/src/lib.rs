@@ -3,9 +3,7 @@
 //! Started by the crate `runs` for each run, so that its death, however it dies, ends a run and nothing else. It
 //! judges nothing.
 
-mod aftermath;
 mod clock;
-pub mod cold;
 mod descriptors;
 mod error;
 mod executor;
@@ -19,12 +17,14 @@ mod observation;
 mod output;
 mod planned;
 mod points;
+mod post_run_probes;
 pub mod recorder;
 pub mod reporter;
 mod scripted;
 mod speed;
 mod timeline;
 mod traffic;
+pub mod warm_up_failure;
 mod watch;
 
 use std::collections::BTreeMap;
@@ -32,8 +32,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use aftermath::Aftermath;
-use basics::exit::Exit;
 use clock::RunClock;
 pub use clock::raw_now;
 use cluster::clock::NodeClock;
@@ -52,10 +50,11 @@ use guests::{GuestArgs, Guests};
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
+use post_run_probes::Aftermath;
 use recorder::HistoryFile;
-use records::plan::{Packets, Plan, StartCopy};
-use records::rundir::RunDir;
-use records::{EndRecord, Lack, Outage, OutageEnd, Phase, RunEvent, RunRecord, Unformed};
+use rundir::layout::RunDir;
+use rundir::plan::{Packets, Plan, StartCopy};
+use rundir::{EndRecord, Lack, Outage, OutageEnd, Phase, RunEvent, RunRecord, Unformed};
 use script::model::Script;
 use scripted::ScriptRunner;
 use stores::system::NodeId;
@@ -63,6 +62,7 @@ use suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite};
 use timeline::{Incoming, Timeline, TimelineState};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+use util::exit::Exit;
 use workloads::Workload;
 
 /// How long the nodes of a new cluster may take until all of them answer.
@@ -188,7 +188,7 @@ async fn run(args: &Args, outside: u32) -> Result {
         let errors = timeline.warm_up_errors();
         if record.strikes.is_empty() {
             // The nodes must still run for this.
-            setup_error = Some(RecordingError::Setup(cold::never_warm(errors, &cluster)));
+            setup_error = Some(RecordingError::Setup(warm_up_failure::warm_up_failed(errors, &cluster)));
         } else {
             let of_calls =
                 format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
@@ -390,7 +390,7 @@ async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
         }
     }
     match record.recovered_after {
-        Some(_) if plan.demands.every_node => record.silent = aftermath.call_roll(healed.at).await,
+        Some(_) if plan.demands.every_node => record.silent = aftermath.probe_nodes(healed.at).await,
         // Other suites ask for an outage.
         None if plan.demands.confirmed_outage && plan.suite.expect == Expect::Safe => {
             // A permanent fault has ended by now, so a recovery says nothing.

@@ -5,8 +5,8 @@
 //! not seen.
 
 use cluster::cluster::Cluster;
-use records::rundir::RunDir;
-use records::{MEMORY, MemorySample, Nanos};
+use rundir::layout::RunDir;
+use rundir::{MEMORY, MemorySample, Nanos};
 
 use crate::error::Result;
 use crate::recorder::LineFile;

@@ -9,7 +9,7 @@ use director::player::ScriptEvent;
 use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
 use events::{Followed, NodeEvent, Source};
-use records::{Nanos, Phase};
+use rundir::{Nanos, Phase};
 use stores::system::{NodeId, Role};
 
 use super::error::Result;

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use records::Nanos;
+use rundir::Nanos;
 use suite::Suite;
 
 use super::clock::RunClock;

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use records::RunEvent;
+use rundir::RunEvent;
 
 /// How often progress is reported.
 pub(super) const PROGRESS_EVERY: std::time::Duration = std::time::Duration::from_millis(200);

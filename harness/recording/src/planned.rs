@@ -4,7 +4,7 @@ use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
 use nemesis::claims::FaultId;
 use nemesis::fault::Injection;
-use records::Nanos;
+use rundir::Nanos;
 use stores::system::NodeId;
 
 use super::error::{Result, failed};

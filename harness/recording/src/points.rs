@@ -1,8 +1,8 @@
 //! The crash points of a run: whether they are watched, and their part of the record.
 
 use cluster::cluster::{Cluster, CrashPoints};
-use records::plan::Plan;
-use records::{Lack, PointRecord, RunRecord, StrikeRecord};
+use rundir::plan::Plan;
+use rundir::{CrashPointHitRecord, Lack, PointRecord, RunRecord};
 
 use super::clock::RunClock;
 use super::error::{RecordingError, Result};
@@ -21,7 +21,7 @@ pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
 pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     let points =
         cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
-    let strikes = cluster.strikes().into_iter().map(|strike| StrikeRecord {
+    let strikes = cluster.strikes().into_iter().map(|strike| CrashPointHitRecord {
         at: clock.at(strike.at),
         point: strike.point,
         stage: strike.stage,

@@ -25,7 +25,7 @@ pub struct LineFile {
 
 impl LineFile {
     pub fn create(path: &Path) -> io::Result<Self> {
-        let file = File::create(path).map_err(|error| basics::files::named(path, error))?;
+        let file = File::create(path).map_err(|error| util::files::named(path, error))?;
         Ok(Self { path: path.to_owned(), file, buffer: String::with_capacity(BUFFER), written: 0 })
     }
 

@@ -14,8 +14,8 @@ use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, 
 use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
 use nemesis::fault::Spare;
-use records::rundir::RunDir;
-use records::{Nanos, RunEvent};
+use rundir::layout::RunDir;
+use rundir::{Nanos, RunEvent};
 use stores::client::{Client, Completion};
 use stores::order::{MemberChange, Order};
 use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};

@@ -18,8 +18,8 @@ use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
 use events::EventKind;
 use events::moment::Moment;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
-use records::plan::Plan;
-use records::{
+use rundir::plan::Plan;
+use rundir::{
     DeathRecord, EndRecord, ExitRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
     is_between_final_reads,
 };
@@ -27,9 +27,7 @@ use stores::client::{Client, Completion};
 use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
-use super::aftermath::{Aftermath, Examples, Patience};
 use super::clock::RunClock;
-use super::cold::CallErrors;
 use super::faults::FaultExecutor;
 use super::guests::{GuestEvent, Guests};
 use super::leaders::LeaderWatch;
@@ -37,8 +35,10 @@ use super::memory::Memory;
 use super::observation::{self, Need};
 use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
+use super::post_run_probes::{Aftermath, Examples, InterruptibleWait};
 use super::scripted::{ScriptRunner, StepCall};
 use super::traffic::Traffic;
+use super::warm_up_failure::CallErrors;
 use super::watch::NodeWatch;
 use crate::error::{Result, failed};
 use crate::recorder::HistoryFile;
@@ -207,7 +207,7 @@ impl Timeline {
             }
             Poll::Pending
         });
-        let patience = Patience { clock: self.clock, calls: self.director.calls(), interruption };
+        let patience = InterruptibleWait { clock: self.clock, calls: self.director.calls(), interruption };
         Aftermath {
             plan,
             cluster: self.cluster,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, Endpoint, Link};
-use records::rundir::RunDir;
-use records::{LinkTraffic, Nanos, TRAFFIC, TrafficSample};
+use rundir::layout::RunDir;
+use rundir::{LinkTraffic, Nanos, TRAFFIC, TrafficSample};
 use stores::system::NodeId;
 
 use crate::error::Result;

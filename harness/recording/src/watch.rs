@@ -16,7 +16,7 @@ use events::{
     Details, EventKind, EventKinds, Followed, Follower, Group, Happening, Nanos, NodeEvent, Source,
     TraceLines, ViewChanges,
 };
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use stores::facts::ToldEvents;
 use stores::system::{NodeId, Role, View};
 
@@ -71,7 +71,7 @@ impl NodeWatch {
             ))
         };
         let reports =
-            (!facts.roles.is_empty()).then(|| LineFile::create(&dir.file(records::REPORTS))).transpose()?;
+            (!facts.roles.is_empty()).then(|| LineFile::create(&dir.file(rundir::REPORTS))).transpose()?;
         let sources_file =
             reports.is_some().then(|| LineFile::create(&dir.file(USED_SOURCES))).transpose()?;
         let reporter = (reports.is_some() || kinds.has(EventKind::Log))

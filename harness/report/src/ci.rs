@@ -3,9 +3,9 @@
 //! Invariant: recorded texts are untrusted. They stand in code blocks or are escaped, so they never become markup or a command.
 //! Reference: "Workflow commands for GitHub Actions".
 
-use basics::exit::Exit;
 use checker::verdict::{Verdict, counted, render};
 use judge::Judged;
+use util::exit::Exit;
 
 use super::{cut, word};
 

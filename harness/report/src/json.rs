@@ -1,11 +1,11 @@
 //! Results for programs: one document at the end, or one line per event.
 
-use basics::stdout::print;
 use judge::Judged;
-use records::RunEvent;
-use records::plan::Plan;
+use rundir::RunEvent;
+use rundir::plan::Plan;
 use serde::Serialize;
 use serde_json::json;
+use util::stdout::print;
 
 use super::Reporter;
 

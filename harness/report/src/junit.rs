@@ -8,11 +8,11 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use basics::exit::Exit;
-use basics::files;
 use checker::verdict::Verdict;
 use judge::Judged;
 use quick_junit::{NonSuccessKind, Property, Report, TestCase, TestCaseStatus, TestSuite};
+use util::exit::Exit;
+use util::files;
 
 use super::cut;
 

@@ -11,12 +11,12 @@ mod style;
 pub mod terminal;
 pub mod timeline;
 
-use basics::exit::Exit;
 use judge::Judged;
 pub use junit::{NotRun, write as write_junit};
-use records::RunEvent;
-use records::plan::Plan;
+use rundir::RunEvent;
+use rundir::plan::Plan;
 pub use style::Style;
+use util::exit::Exit;
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

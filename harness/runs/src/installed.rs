@@ -3,7 +3,7 @@
 //! Invariant: "this host cannot run it" is said only if a program is missing. A build of the user's own that fails is an error,
 //! because CI servers show the former as a test that was skipped.
 
-mod carried;
+mod bundle;
 mod fingerprint;
 
 use std::collections::BTreeMap;
@@ -12,12 +12,12 @@ use std::process::ExitStatus;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use checker::history::visible;
 use report::terminal;
 use stores::system::{HostCommand, Purpose, Unavailable};
 use suite::Suite;
+use util::exit::{Exit, Failure};
+use util::shell;
 
 use crate::Runner;
 use crate::guard::{self, Guarded};
@@ -50,7 +50,7 @@ impl From<Unavailable> for ProbeError {
 pub(super) struct Builds {
     /// The results of the builds so far, by their folders and commands.
     results: Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>,
-    lists: carried::Lists,
+    lists: bundle::Lists,
     fingerprints: fingerprint::Fingerprints,
 }
 

@@ -29,17 +29,17 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use basics::exit::{Exit, Failure};
 use interrupt::Interrupt;
 use judge::{ControlRun, Judged};
-use records::plan::{self, Demands, Packets, Plan};
-use records::rundir::RunDir;
 use report::Reporter;
 pub use resolved::{FILE as RESOLVED, is_unchanged as is_resolved_unchanged};
+use rundir::layout::RunDir;
+use rundir::plan::{self, Demands, Packets, Plan};
 use session::Session;
 pub use session::{After, Guests};
 use suite::Suite;
 pub use supervision::Supervision;
+use util::exit::{Exit, Failure};
 
 /// A run that a command asks for.
 pub struct RunRequest<'a> {
@@ -128,7 +128,7 @@ impl Runner {
     /// The file of the program `raftcheck`. It is an error if the running one was replaced or removed.
     pub fn executable(&self) -> io::Result<PathBuf> {
         if let Some(path) = &self.executable {
-            return path.canonicalize().map_err(|error| basics::files::named(path, error));
+            return path.canonicalize().map_err(|error| util::files::named(path, error));
         }
         let replaced = "the file of raftcheck was replaced or removed while it ran: start the command again";
         Some(std::env::current_exe()?).filter(|path| path.exists()).ok_or_else(|| io::Error::other(replaced))

@@ -8,10 +8,10 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::{fs, io};
 
-use basics::files::named;
 use judge::Judged;
-use records::plan::Plan;
 use report::terminal;
+use rundir::plan::Plan;
+use util::files::named;
 
 /// The stores that were seen to count from `n1`, by folder and name. Their further runs get those names at once.
 #[derive(Debug, Default)]

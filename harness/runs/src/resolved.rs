@@ -5,10 +5,10 @@
 
 use std::{fmt, fs, io};
 
-use basics::files::named;
-use records::rundir::{PLAN, RunDir};
+use rundir::layout::{PLAN, RunDir};
 use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use util::files::named;
 
 /// The name of the file in a run directory.
 pub const FILE: &str = "resolved.yaml";
@@ -134,7 +134,7 @@ impl<'de> Visitor<'de> for OrderedVisitor {
 
 #[cfg(test)]
 mod tests {
-    use records::plan::Plan;
+    use rundir::plan::Plan;
     use stores::system::NodeId;
     use suite::Suite;
 

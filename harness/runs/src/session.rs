@@ -11,16 +11,16 @@ use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 
-use basics::files::named;
 use judge::{JudgeLimits, Judged, RecorderExit};
 use nix::sys::signal::{SigSet, SigmaskHow, Signal};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
-use records::RunEvent;
-use records::plan::Plan;
-use records::rundir::RunDir;
 use report::{Reporter, html};
+use rundir::RunEvent;
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
 use serde_json::json;
+use util::files::named;
 
 use super::supervision::{Supervision, Supervisor};
 use crate::{RunRequest, Runner, resolved};
@@ -58,7 +58,7 @@ pub struct Guests<'a> {
 impl Guests<'_> {
     /// The command as a shell reads it.
     pub(super) fn command_text(&self) -> Option<String> {
-        let words: Vec<String> = self.command.iter().map(basics::shell::quote).collect();
+        let words: Vec<String> = self.command.iter().map(util::shell::quote).collect();
         (!words.is_empty()).then(|| words.join(" "))
     }
 
@@ -213,7 +213,7 @@ fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
     let kernel = nix::sys::utsname::uname().ok();
     let text = |value: Option<OsString>| value.map(|value| value.to_string_lossy().into_owned());
     json!({
-        "format": records::rundir::FORMAT,
+        "format": rundir::layout::FORMAT,
         "raftcheck": env!("CARGO_PKG_VERSION"),
         "system": system_version,
         "fingerprint": fingerprint,

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use judge::Check;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use suite::Suite;
 
 use crate::Runner;

@@ -141,7 +141,7 @@ fn name(expr: &Expr, name: &str, context: &CheckContext<'_>, out: &mut Vec<Parse
     let mut known: Vec<&str> = context.names.bindings.keys().map(String::as_str).collect();
     known.extend(&WORDS[..6]);
     let label =
-        basics::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
+        util::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
     let problem =
         ParseError::new(expr.range.clone(), format!("`{name}` is used before it is bound")).label(label);
     out.push(problem.help(format!("bind it in a step before: `let: {{ {name}: leader() }}`")));
@@ -246,10 +246,10 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
         EventKind::named(given).is_some() || LogEvent::ALL.iter().any(|event| event.name() == given);
     if takes == Parameter::Event && is_an_event {
         let message = format!("`{}` does not tell the event `{given}`", context.system);
-        let help = format!("it tells {}", basics::suggest::one_of(&known));
+        let help = format!("it tells {}", util::suggest::one_of(&known));
         return out.push(ParseError::new(arg.range.clone(), message).label("this can never hold").help(help));
     }
-    let label = basics::suggest::did_you_mean(given, &known).unwrap_or_else(|| match takes {
+    let label = util::suggest::did_you_mean(given, &known).unwrap_or_else(|| match takes {
         Parameter::Operation if names.orders.contains(given) => "this is an order".to_owned(),
         Parameter::Operation | Parameter::Begun => "no step before begins it".to_owned(),
         Parameter::Label | Parameter::Messages => "no step before has this label".to_owned(),
@@ -265,7 +265,7 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
         }
         Parameter::Label => problem.help(format!("name the step: `label: {given}` beside its verb")),
         _ if known.is_empty() => problem,
-        _ => problem.help(format!("there is {}", basics::suggest::one_of(&known))),
+        _ => problem.help(format!("there is {}", util::suggest::one_of(&known))),
     });
 }
 

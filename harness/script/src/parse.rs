@@ -386,7 +386,7 @@ impl Parser {
         let Some(function) = Function::named(name) else {
             let names: Vec<&str> = Function::ALL.iter().map(|function| function.name()).collect();
             let label =
-                basics::suggest::did_you_mean(name, &names).unwrap_or_else(|| "unknown function".to_owned());
+                util::suggest::did_you_mean(name, &names).unwrap_or_else(|| "unknown function".to_owned());
             let help = match name {
                 "get" | "read" | "value" => {
                     "read it in a step before, `- get: { key: k, as: r }`, and ask for `reply(r)`"

@@ -1,12 +1,12 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
-use basics::suggest;
 use stores::described::steps::is_queued;
 use stores::described::{
     CallStep, CallTemplate, ClientDescription, FUNCTIONS, Paging, RequestTemplate, TLS_FILES, Transport,
     placeholders,
 };
 use stores::facts::CallLimits;
+use util::suggest;
 
 use super::known::can_be_a_name;
 use super::requests::{self, pointer, port, request};

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use basics::suggest;
 use stores::described::{FUNCTIONS, Placeholder, is_script, placeholders};
+use util::suggest;
 
 use super::OF_NODES;
 use yaml::diagnostics::{Diagnostic, Diagnostics, SourceSpan};

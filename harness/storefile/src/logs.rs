@@ -4,8 +4,8 @@
 
 use std::path::{Component, Path};
 
-use basics::suggest;
 use stores::logs::{LogEvent, LogRules, PatternSet, capture_names, shipped};
+use util::suggest;
 use vocabulary::event::EventKinds;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};

@@ -2,7 +2,7 @@
 //!
 //! Invariant: each role is read as if the file had only that kind of node. Its keys lie over those at the top that it inherits.
 
-use basics::suggest;
+use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};

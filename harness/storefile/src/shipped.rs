@@ -47,7 +47,7 @@ pub fn unpack(store: &Description) -> Result<(), Unavailable> {
             return Ok(());
         }
         fs::create_dir_all(&store.folder)?;
-        basics::files::replace(&path, text.as_bytes())
+        util::files::replace(&path, text.as_bytes())
     };
     files(&store.name).try_for_each(write).map_err(|error| Unavailable {
         what: format!("the files of {} cannot be written to {}: {error}", store.name, store.folder.display()),
@@ -64,5 +64,5 @@ pub fn is_folder_of(store: &str, path: &Path) -> bool {
 fn folder(store: &str) -> PathBuf {
     let mut content = DefaultHasher::new();
     files(store).for_each(|file| file.hash(&mut content));
-    basics::files::cache().join(format!("{store}-{:016x}", content.finish()))
+    util::files::cache().join(format!("{store}-{:016x}", content.finish()))
 }

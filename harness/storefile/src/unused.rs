@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use basics::suggest;
 use stores::described::{Description, RequestTemplate, Transport, placeholders};
+use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::items;
 use yaml::tree::{MapEntry, YamlNode, YamlValue};

@@ -1,6 +1,6 @@
 //! The kinds of values that many keys of a store file have: words, numbers, texts, commands and maps.
 
-use basics::suggest;
+use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
 use yaml::scalars;

@@ -343,8 +343,8 @@ impl SystemUse {
             image.unpacked = image::place(&file).unwrap_or_default();
         }
         if let Some(Description { folder, .. }) = &mut description {
-            *folder =
-                cluster::plain::folder(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+            *folder = cluster::path_alias::folder(folder)
+                .map_err(|error| format!("{}: {error}", folder.display()))?;
         }
         stores::build(super::built_in_systems(), &self.system, description, &self.options())
     }

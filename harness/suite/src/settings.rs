@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use basics::suggest;
 use checker::params::{Param, Params, Setting, SettingType};
+use util::suggest;
 
 pub(super) use yaml::words::{malformed, word};
 

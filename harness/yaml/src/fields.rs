@@ -3,7 +3,7 @@
 //! Invariant: a key that is read is also in the list of what is allowed, because both are the same call. Deliberately
 //! absent: values of any type; see `settings.rs`.
 
-use basics::suggest;
+use util::suggest;
 
 use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};

@@ -1,7 +1,7 @@
 //! Single values that are one of some words, or have a form.
 
-use basics::suggest;
 use units::UnitError;
+use util::suggest;
 
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::tree::YamlNode;

@@ -14,7 +14,7 @@
 
 use cluster::cluster::FailingDisk;
 use cluster::order::{Failpoint, FailpointAction, OrderKind};
-use cluster::points::{self, Blow, Side, Stage, Trap};
+use cluster::points::{self, ArmedCrashPoint, CrashEffect, Side, Stage};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
@@ -75,7 +75,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         },
         Setting {
             name: "how",
-            kind: SettingType::Word(&Blow::WORDS),
+            kind: SettingType::Word(&CrashEffect::WORDS),
             default: Some("kill"),
             doc: "What happens at an operation on a file.",
         },
@@ -128,22 +128,23 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
 /// A crash point is in the class of the fault that has the same effect.
 fn class_id(params: &Params) -> String {
     let how = settings::text(params, "how").unwrap_or_default();
-    let effect = Blow::ALL.into_iter().find(|effect| effect.word() == how).unwrap_or(Blow::Kill);
+    let effect =
+        CrashEffect::ALL.into_iter().find(|effect| effect.word() == how).unwrap_or(CrashEffect::Kill);
     let class = match effect {
-        Blow::Kill => FaultClass::KILL,
-        Blow::PowerFailure => FaultClass::POWER_FAILURE,
-        Blow::Error => FaultClass::DISK_ERROR,
-        Blow::Hold => FaultClass::SLOW_DISK,
+        CrashEffect::Kill => FaultClass::KILL,
+        CrashEffect::PowerFailure => FaultClass::POWER_FAILURE,
+        CrashEffect::Error => FaultClass::DISK_ERROR,
+        CrashEffect::Hold => FaultClass::SLOW_DISK,
     };
     class.id.to_owned()
 }
 
-pub(crate) fn timed_fault(effect: Blow) -> &'static str {
+pub(crate) fn timed_fault(effect: CrashEffect) -> &'static str {
     match effect {
-        Blow::Kill => super::kill::KIND.name,
-        Blow::PowerFailure => super::power_failure::KIND.name,
-        Blow::Error => super::disk_error::KIND.name,
-        Blow::Hold => super::disk_slow::KIND.name,
+        CrashEffect::Kill => super::kill::KIND.name,
+        CrashEffect::PowerFailure => super::power_failure::KIND.name,
+        CrashEffect::Error => super::disk_error::KIND.name,
+        CrashEffect::Hold => super::disk_slow::KIND.name,
     }
 }
 
@@ -151,7 +152,7 @@ struct CrashAt {
     selector: Selector,
     limit: Limit,
     /// It has no nodes yet. Failpoints use only its `points` and its `skip`.
-    trap: Trap,
+    trap: ArmedCrashPoint,
     is_at_files: bool,
 }
 
@@ -168,7 +169,7 @@ pub fn strikes_first_start(fault: &str, params: &Params) -> bool {
 
 fn needs(params: &Params) -> Requirements {
     let is_at_files = strikes_at_files(KIND.name, params);
-    let loses_power = is_at_files && settings::text(params, "how") == Ok(Blow::PowerFailure.word());
+    let loses_power = is_at_files && settings::text(params, "how") == Ok(CrashEffect::PowerFailure.word());
     Requirements {
         order: (!is_at_files).then_some(OrderKind::Failpoint),
         disk: loses_power.then(FailingDisk::default),
@@ -198,11 +199,11 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         }
     }
     let is_plain = (trap.blow, trap.side, trap.strikes, trap.together_ms, trap.stage)
-        == (Blow::Kill, Side::Before, 1, 0, None);
+        == (CrashEffect::Kill, Side::Before, 1, 0, None);
     if !is_at_files && !is_plain {
         return Err("this `point` is a failpoint, which only kills. `how`, `side`, `strikes`, `together` and `during` are for files".to_owned());
     }
-    if (trap.blow, trap.side) == (Blow::Error, Side::After) {
+    if (trap.blow, trap.side) == (CrashEffect::Error, Side::After) {
         return Err("`side` cannot be `after`: a call that fails is not carried out".to_owned());
     }
     let (selector, limit) = (Selector::read(params, nodes)?, Limit::read(params)?);
@@ -218,7 +219,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 /// A plan of an earlier release has only `point` and `skip`.
-fn trap(params: &Params) -> Result<Trap, String> {
+fn trap(params: &Params) -> Result<ArmedCrashPoint, String> {
     let is_given = |name: &&str| params.0.contains_key(*name);
     let word = |name| Some(name).filter(is_given).map(|name| settings::text(params, name)).transpose();
     let millis = |name| {
@@ -226,10 +227,10 @@ fn trap(params: &Params) -> Result<Trap, String> {
         time.map(|time| time.unwrap_or_default().as_nanos().div_ceil(1_000_000) as u64)
     };
     let (how, during) = (word("how")?, word("during")?);
-    Ok(Trap {
+    Ok(ArmedCrashPoint {
         nodes: Vec::new(),
         points: settings::words(params, "point")?.into_iter().map(str::to_owned).collect(),
-        blow: Blow::ALL.into_iter().find(|blow| Some(blow.word()) == how).unwrap_or(Blow::Kill),
+        blow: CrashEffect::ALL.into_iter().find(|blow| Some(blow.word()) == how).unwrap_or(CrashEffect::Kill),
         side: if word("side")? == Some(Side::After.word()) { Side::After } else { Side::Before },
         stage: Stage::ALL.into_iter().find(|stage| Some(stage.word()) == during),
         skip: settings::count(params, "skip")?,
@@ -242,7 +243,7 @@ fn trap(params: &Params) -> Result<Trap, String> {
 impl Fault for CrashAt {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         if self.is_at_files {
-            let target = |nodes| Target::Trapped(Trap { nodes, ..self.trap.clone() });
+            let target = |nodes| Target::Trapped(ArmedCrashPoint { nodes, ..self.trap.clone() });
             return choose_within((self.selector, self.limit), snapshot, rng, target);
         }
         let point = self.trap.points.choose(rng).cloned().unwrap_or_default();

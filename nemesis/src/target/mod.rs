@@ -6,6 +6,7 @@
 pub mod acted;
 pub mod armed;
 mod clocks;
+mod crash_points;
 pub mod damage;
 mod disks;
 mod edits;
@@ -18,11 +19,10 @@ mod orders;
 mod processes;
 pub mod rejoined;
 pub mod restarts;
-mod trapped;
 pub mod twins;
 
 use cluster::control::{ClusterControl, Link, LinkRule};
-use cluster::points::Trap;
+use cluster::points::ArmedCrashPoint;
 use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
@@ -90,7 +90,7 @@ pub enum Target {
     /// A member that leaves or joins by the actions of the store file.
     Rejoined(Rejoined),
     /// Nodes that are struck at the crash points of their files.
-    Trapped(Trap),
+    Trapped(ArmedCrashPoint),
 }
 
 impl Target {

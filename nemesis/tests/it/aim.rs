@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster::system::{NodeId, Role, StoreFacts, View};
-use nemesis::aim::{Aimer, Shot};
 use nemesis::claims::{Claims, FaultId};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::Target;
+use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use stores::roles::RoleFacts;
@@ -44,10 +44,14 @@ fn aimed(
     );
     params.0.insert("groups".to_owned(), Param::List(Vec::new()));
     let shard = |node: NodeId| (node.0 > 3).then(|| (node.0 % 3).to_string());
-    let shot =
-        Shot { kind: nemesis::faults::find(fault).unwrap(), settings: &params, hosts: 9, shard: &shard };
-    let (mut aimer, mut random) = (Aimer::new(facts, 1), ChaCha12Rng::seed_from_u64(1));
-    (0..count).map(|_| aimer.aim(&shot, &snapshot, &mut random).map(|(_, target)| target)).collect()
+    let shot = TargetRequest {
+        kind: nemesis::faults::find(fault).unwrap(),
+        settings: &params,
+        hosts: 9,
+        shard: &shard,
+    };
+    let (mut selector, mut random) = (TargetSelector::new(facts, 1), ChaCha12Rng::seed_from_u64(1));
+    (0..count).map(|_| selector.aim(&shot, &snapshot, &mut random).map(|(_, target)| target)).collect()
 }
 
 fn killed(settings: &[(&str, &str)], active: &Claims, count: usize) -> Vec<Vec<u16>> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cluster::points::Blow;
+use cluster::points::CrashEffect;
 use nemesis::faults::registry;
 use nemesis::traits;
 use vocabulary::params::Params;
@@ -58,7 +58,7 @@ fn settings_can_decide_the_class_and_the_phrase() {
 
 #[test]
 fn each_effect_of_a_crash_point_has_one_timed_fault() {
-    for effect in Blow::ALL {
+    for effect in CrashEffect::ALL {
         assert_eq!(traits::crash_effect(traits::timed_fault(effect)), Some(effect));
     }
     assert_eq!(traits::crash_effect("stop"), None);
@@ -74,7 +74,7 @@ const MAY_NAME_FAULTS: [&str; 6] = [
     "harness/recording/src/executor.rs",
     // `doctor` and `try` each inject a few chosen faults as samples.
     "src/cli/doctor/faults.rs",
-    "harness/trial/src/actions.rs",
+    "harness/preflight/src/actions.rs",
 ];
 
 fn sources_in(folder: &Path, found: &mut Vec<PathBuf>) {

@@ -161,7 +161,7 @@ pub struct Raft {
     asker: u64,
     /// The role to take up with the first input.
     starts_as: Option<StartRole>,
-    courtesy: PriorityState,
+    priority_state: PriorityState,
     transfers: Transfers,
     leading: Option<LeaderState>,
     /// The last entry that a witness has acknowledged and forgotten.
@@ -229,7 +229,7 @@ impl Raft {
             own_vote: OwnVote::None,
             asker: config.seed,
             starts_as: None,
-            courtesy: PriorityState::new(now),
+            priority_state: PriorityState::new(now),
             transfers: Transfers::default(),
             leading: None,
             promised: 0,

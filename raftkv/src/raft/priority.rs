@@ -46,24 +46,24 @@ impl Raft {
         let own = self.priority(self.id);
         let preferred =
             self.configuration().voters().iter().filter(|&&node| self.priority(node) > own).count();
-        let gives_way = self.courtesy.passed < preferred;
-        self.courtesy.passed += usize::from(gives_way);
+        let gives_way = self.priority_state.passed < preferred;
+        self.priority_state.passed += usize::from(gives_way);
         gives_way
     }
 
     /// `leader` was heard, so the preferred node had its chance; and if it is preferred itself, it can win.
     pub(super) fn reset_priority_state(&mut self, now: Micros, leader: NodeId) {
-        self.courtesy.passed = 0;
+        self.priority_state.passed = 0;
         if self.priority(leader) > self.priority(self.id) {
-            self.courtesy = PriorityState::new(now);
+            self.priority_state = PriorityState::new(now);
         }
     }
 
     /// This node begins to lead. Others get the time to be heard before it looks for a better one. A node that could not win from it
     /// before may have deposed it by trying, so that changes nothing about the wait.
     pub(super) fn postpone_offer(&mut self, now: Micros) {
-        self.courtesy.next_offer =
-            self.courtesy.next_offer.max(now.plus_millis(self.election_timeout.range.max));
+        self.priority_state.next_offer =
+            self.priority_state.next_offer.max(now.plus_millis(self.election_timeout.range.max));
     }
 
     /// A leader hands over to a voter that is preferred to it and has everything that is committed, once it knows how much
@@ -71,7 +71,7 @@ impl Raft {
     pub(super) fn offer_leadership(&mut self, now: Micros) {
         let Some(leading) = &self.leading else { return };
         let has_committed = self.log.term(self.commit) == Some(self.term);
-        if !has_committed || now < self.courtesy.next_offer || self.transfers.target().is_some() {
+        if !has_committed || now < self.priority_state.next_offer || self.transfers.target().is_some() {
             return;
         }
         let own = self.priority(self.id);
@@ -85,9 +85,9 @@ impl Raft {
         let Some((_, _, target)) = self.configuration().voters().iter().filter_map(suitable).max() else {
             return;
         };
-        let timeouts = OFFER_EVERY_TIMEOUTS << self.courtesy.offers.min(DOUBLINGS_MAX);
-        self.courtesy.next_offer = now.plus_millis(timeouts * self.election_timeout.range.max);
-        self.courtesy.offers += 1;
+        let timeouts = OFFER_EVERY_TIMEOUTS << self.priority_state.offers.min(DOUBLINGS_MAX);
+        self.priority_state.next_offer = now.plus_millis(timeouts * self.election_timeout.range.max);
+        self.priority_state.offers += 1;
         self.begin_transfer(now, target, None);
     }
 }

@@ -39,7 +39,7 @@ impl World {
                 scheduled.event,
                 SimEvent::Fault
                     | SimEvent::Desert { .. }
-                    | SimEvent::Strike(_)
+                    | SimEvent::CrashPointHit(_)
                     | SimEvent::Change
                     | SimEvent::Restart(_)
                     | SimEvent::Room(_)

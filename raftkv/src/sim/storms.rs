@@ -311,13 +311,13 @@ impl World {
     fn strike(&mut self, delay_us: u64, strike: StormAction) {
         // Links may be cut in the middle of a step: what it sends is lost. Nodes are left alone until the step is over.
         if delay_us == 0 && matches!(strike, StormAction::Divide(_)) {
-            self.carry_out_strike(strike);
+            self.inject_at_point(strike);
         } else {
-            self.schedule(delay_us, SimEvent::Strike(strike));
+            self.schedule(delay_us, SimEvent::CrashPointHit(strike));
         }
     }
 
-    pub(super) fn carry_out_strike(&mut self, strike: StormAction) {
+    pub(super) fn inject_at_point(&mut self, strike: StormAction) {
         match strike {
             StormAction::Change(id) => self.order_change(id),
             StormAction::Divide(id) => self.divide_around(id),

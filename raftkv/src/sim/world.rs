@@ -41,7 +41,7 @@ pub(super) enum SimEvent {
     Fault,
     Change,
     Desert { leader: NodeId, other: NodeId, rest: AfterDesertion },
-    Strike(StormAction),
+    CrashPointHit(StormAction),
 }
 
 #[derive(Debug)]
@@ -304,7 +304,7 @@ impl World {
             SimEvent::Operation => self.begin_operation(),
             SimEvent::Fault => self.begin_fault(),
             SimEvent::Change => self.begin_change(),
-            SimEvent::Strike(strike) => self.carry_out_strike(strike),
+            SimEvent::CrashPointHit(strike) => self.inject_at_point(strike),
             SimEvent::Desert { leader, other, rest } => self.desert(leader, other, rest),
         }
     }

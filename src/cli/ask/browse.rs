@@ -2,10 +2,10 @@
 //!
 //! Invariant: a terminal and a pipe show the same menus. On a terminal you type a number, and elsewhere each line has its command.
 
-use basics::exit::Failure;
 use checker::history::visible;
 use report::terminal::print;
 use suite::Language;
+use util::exit::Failure;
 
 use super::pick;
 use super::show::word;

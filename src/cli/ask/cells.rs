@@ -6,12 +6,12 @@
 use std::path::Path;
 use std::time::Instant;
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use judge::Judged;
 use report::Silent;
 use runs::{RunRequest, random_seed};
 use suite::Suite;
+use util::exit::{Exit, Failure};
+use util::shell;
 
 use crate::catalogue::results::{CellResult, Sample};
 use crate::catalogue::{CatalogueEntry, Runs};

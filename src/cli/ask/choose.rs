@@ -2,9 +2,9 @@
 //!
 //! Invariant: a question that is not clear gets no answer. Only the user picks among candidates. No suite is read here.
 
-use basics::exit::{Exit, Failure};
 use report::terminal::print;
 use suite::Language;
+use util::exit::{Exit, Failure};
 
 use super::show::word;
 use super::{Args, browse, json, pick, show};

@@ -10,7 +10,7 @@ use crate::catalogue::results::Results;
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Heading, group_title};
 
 pub(super) fn print(document: &Value) {
-    basics::stdout::print(&format!("{document:#}\n"));
+    util::stdout::print(&format!("{document:#}\n"));
 }
 
 /// All questions and their groups.

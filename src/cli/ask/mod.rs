@@ -14,12 +14,12 @@ mod verdict;
 
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
 use cells::{CellRunner, EntryOutcome};
 use checker::verdict::counted;
 use choose::Chosen;
 use report::terminal::{busy, note, print};
 use suite::Language;
+use util::exit::{Exit, Failure};
 
 use super::failure;
 use crate::catalogue::results::{EntryResult, Results, digest, host};

@@ -5,9 +5,9 @@
 use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
 
-use basics::stdout;
 use report::terminal::print;
 use suite::Language;
+use util::stdout;
 
 use super::show::word;
 use crate::catalogue::Heading;

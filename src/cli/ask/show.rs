@@ -153,7 +153,7 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
 /// The way to the pages of the runs in a folder.
 pub(super) fn pages(folder: &Path, language: Language) -> String {
     let opening = word(language, "每次运行的页面: ", "A page for each run: ");
-    format!("\n{opening}raftcheck report {}\n", basics::shell::path(folder))
+    format!("\n{opening}raftcheck report {}\n", util::shell::path(folder))
 }
 
 /// The sources of an answer, on one line. Chinese has its own names for the two texts of Raft; other titles stay.

@@ -5,12 +5,12 @@
 use std::fmt::Write as _;
 use std::io::IsTerminal as _;
 
-use basics::exit::Exit;
 use checker::verdict::Verdict;
 use judge::Judged;
 use report::terminal::columns;
 use report::{Style, html};
 use suite::{Language, Suite};
+use util::exit::Exit;
 
 use super::cells::FinishedCell;
 use super::sentence::{Mark, outcome, sentence, telling};
@@ -39,7 +39,7 @@ pub(super) fn cell(
     }));
     // A path seldom fits a terminal, and cannot be broken. There, one line below the cells leads to all pages.
     let page = cell.run.filter(|_| cell.exit != Exit::AsExpected || !std::io::stdout().is_terminal());
-    lines.extend(page.map(|run| style.faint(&basics::files::shown(&run.directory.join(html::FILE)))));
+    lines.extend(page.map(|run| style.faint(&util::files::shown(&run.directory.join(html::FILE)))));
     // A suite without a matrix has no situation beside its question.
     let head = if result.cell.is_empty() && !lines.is_empty() {
         lines.remove(0)

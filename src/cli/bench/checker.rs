@@ -11,10 +11,10 @@ use ::checker::generate::{BARS, BenchCase};
 use ::checker::history::History;
 use ::checker::linearizability::{FailedCas, check};
 use ::checker::verdict::{Budget, Verdict};
-use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde::{Deserialize, Serialize};
+use util::exit::{Exit, Failure};
+use util::stdout::print;
 
 use super::{greedy, large, porcupine, recorded};
 use crate::cli::child::{self, StderrMode};

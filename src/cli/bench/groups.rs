@@ -5,9 +5,9 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use basics::exit::Exit;
-use basics::stdout;
 use serde_json::Value as Json;
+use util::exit::Exit;
+use util::stdout;
 
 /// Groups, the way to shard, and whether leaders are balanced.
 const ROWS: [(u64, &str, &str); 5] =

@@ -7,10 +7,10 @@
 use std::ffi::OsStr;
 use std::time::Instant;
 
-use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde::Serialize;
+use util::exit::{Exit, Failure};
+use util::stdout::print;
 
 use super::number;
 use crate::cli::child::{self, StderrMode};

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
 use cluster::clock::NodeClock;
 use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::sandbox::{self, Entered};
 use cluster::switch::Switch;
 use stores::system::NodeId;
+use util::exit::{Exit, Failure};
 
 use super::{CLOCK, CUT, PATCH, SANDBOX, SYNC, Sample, network, victim};
 use crate::cli::child::{self, StderrMode};

@@ -17,9 +17,9 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use Bar::{AtLeast, AtMost};
-use basics::exit::{Exit, Failure};
-use basics::{files, stdout};
 use serde::{Deserialize, Serialize};
+use util::exit::{Exit, Failure};
+use util::{files, stdout};
 
 use crate::interrupt;
 

@@ -8,11 +8,11 @@ use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use basics::exit::Failure;
 use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::hosts::{Hosts, node_address};
 use cluster::network::{Network, NetworkKind};
 use stores::system::NodeId;
+use util::exit::Failure;
 
 use super::{ADDED, KERNEL_STREAM, KERNEL_TRIP, SEEN_CUT, SEEN_KERNEL_CUT, STREAM, Sample};
 

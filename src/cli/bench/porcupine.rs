@@ -9,12 +9,12 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use basics::stdout::print;
 use checker::generate::BARS;
 use checker::history::{History, Op, Reply, Value};
 use checker::linearizability::{FailedCas, check};
 use checker::verdict::{Budget, Verdict};
 use serde_json::json;
+use util::stdout::print;
 
 const MODULE: &str = "github.com/anishathalye/porcupine";
 const TIME: Duration = Duration::from_secs(10);

@@ -7,12 +7,12 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use checker::history::formats::{self, CasFailure, Specification};
 use checker::linearizability::{FailedCas, check_recording};
 use checker::verdict::{Budget, Verdict};
 use serde::Serialize;
+use util::exit::{Exit, Failure};
+use util::stdout::print;
 
 use super::checker::{GREEDY_MEMORY_BYTES, GREEDY_TIME, MEMORY_BYTES, TIME};
 use super::{greedy, number};

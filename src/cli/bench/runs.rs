@@ -2,16 +2,16 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use basics::exit::{Exit, Failure};
 use checker::trace::{TraceBuilder, TraceEventKind, TracedRole};
 use judge::Judged;
 use nix::sys::resource::{UsageWho, getrusage};
 use recording::processor_ns;
-use records::rundir::RunDir;
-use records::{Phase, Started};
 use report::Silent;
+use rundir::layout::RunDir;
+use rundir::{Phase, Started};
 use runs::RunRequest;
 use tempfile::TempDir;
+use util::exit::{Exit, Failure};
 
 use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, PROCESSOR, RATE, Sample};
 use crate::cli::failure;
@@ -86,7 +86,7 @@ fn under_load() -> Result<Vec<Sample>, Failure> {
 fn first_leader(dir: &RunDir, started: &Started) -> Result<u64, Failure> {
     let mut builder = TraceBuilder::new(started.clock_origin);
     for (node, directory) in dir.node_dirs()? {
-        let text = std::fs::read(records::trace_file(&directory))?;
+        let text = std::fs::read(rundir::trace_file(&directory))?;
         builder.read(&node, text.split(|byte| *byte == b'\n')).map_err(Failure::harness)?;
     }
     let trace = builder.finish();

@@ -6,13 +6,13 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use basics::exit::{Exit, Failure};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, NodeClock, TRUE_SPEED_PPM};
 use cluster::control::NodeSignal;
 use cluster::hosts::Hosts;
 use cluster::process::{Interposers, NodeProcess, ProcessHome};
 use recording::raw_now;
 use stores::system::{NodeCommand, NodeId};
+use util::exit::{Exit, Failure};
 
 use super::{SEEN_CLOCK, Sample};
 use crate::interrupt::runner;

@@ -2,9 +2,9 @@
 //!
 //! Invariant: the runs are alike but for the network, and are made one after the other.
 
-use basics::exit::Failure;
 use checker::history::jsonl;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
+use util::exit::Failure;
 
 use super::runs::{self, Measured};
 use super::{Sample, WRITE, WRITE_RATIO};

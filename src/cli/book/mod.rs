@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use basics::exit::{Exit, Failure};
-use basics::files::named;
-use basics::shell;
 use checker::verdict::counted;
 use report::terminal::{busy, note, print};
+use util::exit::{Exit, Failure};
+use util::files::named;
+use util::shell;
 
 use crate::catalogue::Catalogue;
 use crate::catalogue::results::{Results, digest};

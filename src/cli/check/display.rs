@@ -1,15 +1,15 @@
 //! `--explain` and `--html`: a verdict in words and as a page.
 
-use basics::exit::{Exit, Failure};
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
 use checker::transactions::{Fate, Objects, RecordedTransactions};
 use checker::verdict::Verdict;
 use judge::Judgement;
-use records::rundir::RunDir;
 use report::explain::{self, ExplainContext, Explanation, LineMapping};
 use report::html::{self, CallEnd, Chart, HistoryTimeline, Page, Tone, VerdictCard};
+use rundir::layout::RunDir;
+use util::exit::{Exit, Failure};
 
 use super::names::ProcessNames;
 use super::options::DisplayOptions;
@@ -198,7 +198,7 @@ fn page(
         tone,
         headline,
         facts: Vec::new(),
-        repeat: Some(basics::shell::typed()),
+        repeat: Some(util::shell::typed()),
         findings,
         timeline: HistoryTimeline::default(),
         picture: chart,

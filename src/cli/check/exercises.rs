@@ -1,11 +1,11 @@
 //! A recorded history of logs, ids or echoes, from its operations to a verdict.
 
-use basics::exit::Exit;
 use checker::history::formats::Recorded;
 use checker::history::visible;
 use checker::properties::RecordedExercise;
 use checker::verdict::{Verdict, counted};
 use serde_json::json;
+use util::exit::Exit;
 
 use super::history::Cost;
 use super::names::ProcessNames;

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
 use checker::history::formats::{
     self, CasFailure, Clock, Format, Keys, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
@@ -15,6 +14,7 @@ use checker::transactions::Isolation;
 use checker::verdict::{Budget, Caller, Cause, Evidence, Verdict, counted};
 use judge::JudgeLimits;
 use stores::facts::Exercise;
+use util::exit::{Exit, Failure};
 
 use super::deadline::Deadline;
 use super::display::{self, JudgedOperations};

@@ -6,8 +6,8 @@ use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::{Path, PathBuf};
 
-use basics::exit::Failure;
 use flate2::read::MultiGzDecoder;
+use util::exit::Failure;
 
 use super::encoding;
 

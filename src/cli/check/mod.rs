@@ -18,14 +18,14 @@ mod transactions;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
-use basics::exit::{Exit, Failure};
 #[cfg(feature = "developer-tools")]
 use checker::history::formats::{Format, Reading};
 use deadline::Deadline;
 use judge::{JudgeLimits, Judged};
 use options::Options;
-use records::rundir::RunDir;
 use report::{Reporter, terminal};
+use rundir::layout::RunDir;
+use util::exit::{Exit, Failure};
 
 use super::{Output, failure};
 

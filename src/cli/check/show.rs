@@ -2,13 +2,13 @@
 
 use std::fmt::Write as _;
 
-use basics::exit::Exit;
-use basics::stdout::print;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted, render, render_since};
 use report::{Style, explain, terminal};
 use serde_json::json;
+use util::exit::Exit;
+use util::stdout::print;
 
 use super::history::{Cost, JudgedHistory};
 use super::options::Options;

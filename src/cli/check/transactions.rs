@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 use std::io::Read;
 
-use basics::exit::{Exit, Failure};
 use checker::history::formats::{ReadError, Recorded};
 use checker::history::visible;
 use checker::transactions::{self, Fate, MicroOp, Objects, RecordedTransactions, Transactions};
 use checker::verdict::{Budget, Verdict, counted};
 use serde_json::json;
+use util::exit::{Exit, Failure};
 
 use super::display;
 use super::history::{Cost, InputCount, unreadable};

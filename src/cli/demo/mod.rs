@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
 use judge::Judged;
 use report::terminal::print;
 use runs::{RunRequest, random_seed};
+use util::exit::{Exit, Failure};
 
 use super::{Output, OutputFormat};
 use crate::interrupt;

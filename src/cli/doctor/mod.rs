@@ -7,8 +7,6 @@ use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
-use basics::stdout;
 use cluster::clock::NodeClock;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
@@ -19,6 +17,8 @@ use report::terminal;
 use serde::{Deserialize, Serialize};
 use stores::registry::{BUNDLED, SystemOptions, registry};
 use stores::system::NodeId;
+use util::exit::{Exit, Failure};
+use util::stdout;
 
 use super::Rows;
 use super::child::{self, StderrMode};

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use super::run::sources::{self, Source};
-use super::{amount, carried, failure, stores};
+use super::{amount, builtin_suites, failure, stores};
 use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
 use crate::hunt::found::{self, Kept};
@@ -283,7 +283,7 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
     let is_suite = match std::fs::read(&args.subject) {
         _ if vocabulary.system(&word).is_some() => false,
         Ok(bytes) => suite::has_system(&bytes),
-        Err(_) => carried::find(&word).is_some(),
+        Err(_) => builtin_suites::find(&word).is_some(),
     };
     if !is_suite {
         let word = args.store.as_ref().map_or(word, |store| store.display().to_string());

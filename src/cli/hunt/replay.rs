@@ -16,11 +16,11 @@ use crate::hunt::lab::{Lab, Rate, violations};
 use crate::hunt::replay::{Omission, Recorded};
 use crate::hunt::run_files;
 use crate::judge::{Check, Judged};
+use crate::layout;
 use crate::plan::Plan;
-use crate::records::EndRecord;
 use crate::report::terminal::note;
 use crate::report::{self, OutputFormat, Reporter, Silent};
-use crate::rundir;
+use crate::rundir::EndRecord;
 use crate::runs::{RunRequest, Supervision};
 
 /// The file that the run directory gets.
@@ -203,9 +203,9 @@ impl Args {
 
 /// Points `latest` at a replay, unless it leads to the replayed run. People go on with `shrink .../latest`.
 fn move_latest(replay: &Path, replayed: &Path) {
-    let latest = replay.with_file_name(rundir::LATEST).canonicalize().ok();
+    let latest = replay.with_file_name(layout::LATEST).canonicalize().ok();
     if latest.is_none() || latest != replayed.canonicalize().ok() {
-        rundir::make_latest(replay);
+        layout::make_latest(replay);
     }
 }
 

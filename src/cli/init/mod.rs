@@ -4,11 +4,11 @@ use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::Path;
 
-use basics::exit::{Exit, Failure};
 use clap::builder::PossibleValuesParser;
 use report::terminal;
 use stores::registry::BUNDLED;
 use suite::shipped;
+use util::exit::{Exit, Failure};
 
 /// The arguments of `raftcheck init`.
 #[derive(Clone, Debug, clap::Args)]

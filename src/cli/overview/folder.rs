@@ -5,13 +5,13 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use basics::exit::{Exit, Failure};
-use basics::files::named;
 use hunt::results::{self, Stored};
 use judge::Judged;
-use records::rundir::{self, RunDir};
 use report::html::{self, overview};
 use report::terminal;
+use rundir::layout::{self, RunDir};
+use util::exit::{Exit, Failure};
+use util::files::named;
 
 use super::replaced::{self, Origin};
 
@@ -60,7 +60,7 @@ impl Results {
     }
 
     fn collect(&mut self, dir: &Path, depth: usize) -> io::Result<()> {
-        if dir.join(rundir::PLAN).is_file() {
+        if dir.join(layout::PLAN).is_file() {
             match StoredRun::read(dir) {
                 Ok(run) => self.runs.push(run),
                 Err(_) if RunDir::open(dir).is_ok_and(|run| run.is_going_on()) => {
@@ -100,7 +100,7 @@ fn is_copy_of_latest(path: &Path) -> bool {
         let judged = Judged::from_json(&fs::read(path.join("verdict.json")).ok()?).ok()?;
         Some(path.with_file_name(judged.directory.file_name()?))
     };
-    path.ends_with(rundir::LATEST) && original().is_some_and(|original| original != path && original.is_dir())
+    path.ends_with(layout::LATEST) && original().is_some_and(|original| original != path && original.is_dir())
 }
 
 impl StoredRun {
@@ -111,8 +111,8 @@ impl StoredRun {
         let is_old_episode =
             judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");
         let mut origin = None;
-        if is_old_episode || judged.reproduce == rundir::reproduce(&judged.directory) {
-            judged.reproduce = rundir::reproduce(dir);
+        if is_old_episode || judged.reproduce == layout::reproduce(&judged.directory) {
+            judged.reproduce = layout::reproduce(dir);
         } else if let Ok(bytes) = fs::read(dir.join("env.json")) {
             origin = serde_json::from_slice(&bytes).ok();
         }

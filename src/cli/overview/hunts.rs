@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use basics::exit::Exit;
 use checker::verdict::counted;
 use hunt::earlier::{self, Earlier};
 use hunt::finding::Finding;
@@ -11,6 +10,7 @@ use hunt::memory::PointMemory;
 use hunt::results::{self, Stored};
 use hunt::summary::Summary;
 use report::html::overview::{EarlierFinding, Group, Part, Reach, Run};
+use util::exit::Exit;
 
 use super::folder::StoredRun;
 

@@ -10,14 +10,14 @@ mod runs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use basics::exit::{Exit, Failure};
-use basics::{files, stdout};
 use checker::verdict::counted;
 use folder::Results;
 use judge::JudgeLimits;
-use records::rundir::{self, RunDir};
 use report::html::overview::{self, Overview};
 use report::{html, terminal};
+use rundir::layout::{self, RunDir};
+use util::exit::{Exit, Failure};
+use util::{files, stdout};
 
 /// The arguments of `raftcheck report`.
 #[derive(Clone, Debug, clap::Args)]
@@ -42,7 +42,7 @@ enum Format {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let out = Path::new(super::finding::OUT);
     let path = &if args.path == out { args.path.clone() } else { super::finding::run_of(&args.path, out)? };
-    let is_run = path.join(rundir::PLAN).is_file();
+    let is_run = path.join(layout::PLAN).is_file();
     let text = match args.format {
         Format::Markdown if is_run || !path.is_dir() => super::explain::draft(path)?,
         Format::Markdown => {

@@ -6,8 +6,8 @@
 use std::collections::HashMap;
 use std::path::Path;
 
-use basics::exit::Exit;
 use judge::Judged;
+use util::exit::Exit;
 
 use super::folder::StoredRun;
 

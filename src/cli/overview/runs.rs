@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use basics::exit::Exit;
 use checker::verdict::{Verdict, counted};
 use hunt::severity::Severity;
 use judge::Check;
-use records::rundir::RunDir;
 use report::html::overview::{Cell, Group, Part, Reach, SuiteRuns};
+use rundir::layout::RunDir;
+use util::exit::Exit;
 
 use super::folder::StoredRun;
 

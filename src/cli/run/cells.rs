@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use basics::exit::Failure;
 use judge::Judged;
+use util::exit::Failure;
 
 use super::Job;
 use super::sources::LoadedSuite;

@@ -4,11 +4,11 @@
 
 use std::fmt::Write as _;
 
-use basics::exit::{Exit, Failure};
-use basics::stdout;
-use records::plan::{self, Plan};
 use report::terminal;
+use rundir::plan::{self, Plan};
 use serde::Serialize;
+use util::exit::{Exit, Failure};
+use util::stdout;
 
 use super::sources::LoadedSuite;
 use super::{Args, Job};

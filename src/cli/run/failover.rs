@@ -10,7 +10,7 @@ use units::duration_text;
 
 use super::sources::LoadedSuite;
 use super::{Args, Job};
-use crate::cli::carried;
+use crate::cli::builtin_suites;
 use crate::hunt::failover::{self, Measured, NoFailover};
 use crate::hunt::lab;
 use crate::interrupt::runner;
@@ -32,7 +32,7 @@ pub(super) fn applies(args: &Args, one: &LoadedSuite) -> bool {
 }
 
 fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
-    args.store.is_some() && !one.is_found && carried::all().any(|suite| suite.text == &*one.text)
+    args.store.is_some() && !one.is_found && builtin_suites::all().any(|suite| suite.text == &*one.text)
 }
 
 /// Fits the built-in suites as far as that needs no run: their workload, and their faults if the store file states its failover.

@@ -2,8 +2,8 @@
 //!
 //! Invariant: a bound on a count follows the length, so a short run is not vacuous only because it is short.
 
-use basics::exit::Failure;
 use suite::{BoundComparison, SCRIPTED, Suite};
+use util::exit::Failure;
 
 use super::sources::LoadedSuite;
 use super::{Args, Job};

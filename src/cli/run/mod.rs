@@ -12,19 +12,19 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
 use hunt::accepted::Accepted;
 use hunt::found;
 use judge::{Check, Judged};
-use records::plan::{Demands, Packets};
 use report::terminal;
 use report::{NotRun, Reporter};
+use rundir::plan::{Demands, Packets};
 use runs::{After, Guests, RunRequest, random_seed};
 use sources::LoadedSuite;
 use suite::Replaced;
+use util::exit::{Exit, Failure};
+use util::shell;
 
 use super::up::host::Host;
 use super::up::program;

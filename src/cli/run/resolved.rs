@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use basics::exit::Failure;
 use hunt::replay::Recorded;
-use records::rundir::PLAN;
 use report::terminal;
+use rundir::layout::PLAN;
 use suite::{Replaced, Suite};
+use util::exit::Failure;
 
 /// The run directory, if this file is its `resolved.yaml`.
 pub(super) fn run_of(file: &Path) -> Option<&Path> {

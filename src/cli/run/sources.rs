@@ -8,20 +8,20 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use report::terminal;
 use suite::{Replaced, Suite, Vocabulary};
+use util::exit::{Exit, Failure};
+use util::shell;
 
 use crate::catalogue::Catalogue;
-use crate::cli::carried::{self, Carried};
+use crate::cli::builtin_suites::{self, BuiltinSuite};
 use crate::cli::{failure, stores};
 
 /// Where a suite comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::cli) enum Source {
     File(PathBuf),
-    Carried(Carried),
+    BuiltinSuite(BuiltinSuite),
 }
 
 /// A suite that was read, or a cell of one, with the text that it was read from.
@@ -55,8 +55,8 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
             files.extend(found.into_iter().map(Source::File));
             continue;
         }
-        let carried = path.to_str().filter(|_| is_absent(path)).and_then(carried::find);
-        files.push(carried.map_or_else(|| Source::File(path.clone()), Source::Carried));
+        let carried = path.to_str().filter(|_| is_absent(path)).and_then(builtin_suites::find);
+        files.push(carried.map_or_else(|| Source::File(path.clone()), Source::BuiltinSuite));
     }
     let mut seen = BTreeSet::new();
     files.retain(|file| seen.insert(file.word()));
@@ -65,7 +65,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
 
 /// Whether a word is a suite file, a folder or a built-in suite.
 pub(super) fn names_suites(word: &Path) -> bool {
-    word.is_dir() || suite::is_suite(word) || word.to_str().and_then(carried::find).is_some()
+    word.is_dir() || suite::is_suite(word) || word.to_str().and_then(builtin_suites::find).is_some()
 }
 
 fn is_absent(path: &Path) -> bool {
@@ -89,20 +89,20 @@ impl Source {
     fn name(&self) -> String {
         match self {
             Source::File(path) => path.display().to_string(),
-            Source::Carried(suite) => suite.name().to_owned(),
+            Source::BuiltinSuite(suite) => suite.name().to_owned(),
         }
     }
 
     fn word(&self) -> String {
         match self {
             Source::File(path) => shell::path(path),
-            Source::Carried(suite) => suite.name().to_owned(),
+            Source::BuiltinSuite(suite) => suite.name().to_owned(),
         }
     }
 
     fn read(&self) -> Result<Vec<u8>, Failure> {
         match self {
-            Source::Carried(suite) => Ok(suite.text.as_bytes().to_owned()),
+            Source::BuiltinSuite(suite) => Ok(suite.text.as_bytes().to_owned()),
             Source::File(path) => std::fs::read(path).map_err(|error| match error.kind() {
                 ErrorKind::NotFound => Failure::usage(format!("{}: {}", path.display(), not_found(path))),
                 _ => Failure::usage(format!("{}: {error}", path.display())),
@@ -114,7 +114,7 @@ impl Source {
 /// The message for a path that does not exist. It suggests the suite that the user may have meant.
 fn not_found(path: &Path) -> String {
     const NEITHER: &str = "there is no such file, and raftcheck carries no suite of that name";
-    let carried: Vec<&str> = carried::all().map(Carried::name).collect();
+    let carried: Vec<&str> = builtin_suites::all().map(BuiltinSuite::name).collect();
     let name = path.file_stem().map(|name| name.to_string_lossy()).unwrap_or_default();
     if let Some(suite) = carried.iter().find(|suite| **suite == name) {
         return format!(
@@ -124,7 +124,7 @@ fn not_found(path: &Path) -> String {
     if Catalogue::get().is_ok_and(|catalogue| catalogue.entry(&name).is_some()) {
         return format!("{NEITHER}; it is a question: raftcheck ask {name}");
     }
-    match basics::suggest::did_you_mean(&name, &carried) {
+    match util::suggest::did_you_mean(&name, &carried) {
         Some(near) => format!("{NEITHER}; {near}"),
         None => format!("{NEITHER}; see `raftcheck list suites`, or write one with `raftcheck init --suite`"),
     }

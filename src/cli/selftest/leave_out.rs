@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use basics::exit::Exit;
 use checker::verdict::counted;
 use report::terminal::print;
 use script::model::Verb;
 use suite::{Expect, Suite};
+use util::exit::Exit;
 
 use crate::catalogue::{CatalogueEntry, Runs};
 use crate::cli::ask::cells::CellRunner;

@@ -8,10 +8,10 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::PathBuf;
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::counted;
 use report::Style;
 use report::terminal::print;
+use util::exit::{Exit, Failure};
 
 use super::ask::cells::{CellRunner, EntryOutcome};
 use super::ask::choose::of_group;

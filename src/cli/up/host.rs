@@ -11,17 +11,17 @@ use std::sync::mpsc::{Sender, channel};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use basics::exit::Failure;
 use checker::history::visible;
 use judge::Judged;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use records::plan::Plan;
-use records::{Phase, RunEvent};
 use report::terminal;
 use report::{OutputFormat, Reporter};
+use rundir::plan::Plan;
+use rundir::{Phase, RunEvent};
 use runs::{Guests, RunRequest};
 use serde_json::json;
+use util::exit::Failure;
 
 use super::program;
 use super::socket::{Connection, Place};

@@ -11,19 +11,19 @@ mod socket;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use basics::exit::{Exit, Failure};
-use basics::shell;
 use host::Host;
 use judge::Judged;
 use prompt::{Line, Prompt};
-use records::plan::Demands;
 use report::OutputFormat;
 use report::terminal;
+use rundir::plan::Demands;
 use runs::{Guests, RunRequest, random_seed};
 use serde_json::json;
 use socket::Connection;
 use suite::Suite;
 use suite::live::Opening;
+use util::exit::{Exit, Failure};
+use util::shell;
 
 use super::{Output, failure, stores};
 use crate::interrupt::{self, runner};
@@ -117,7 +117,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let reporter = args.output.reporter(1);
     let host = Host { out: &args.out, reporter: reporter.as_ref(), format: args.output.format };
     let judged = [session(args, &host, request)?];
-    records::rundir::make_latest(&judged[0].directory);
+    rundir::layout::make_latest(&judged[0].directory);
     reporter.judged(&judged[0]);
     reporter.finished(&judged);
     let saved = failure::exit_of(keep(&judged[0], args));

@@ -11,8 +11,6 @@ use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Command, ExitStatus};
 
-use basics::exit::Failure;
-use basics::shell;
 use cluster::machine::{FileCover, RESOLVER_FILES, hide_name_cache};
 use nix::fcntl::{OFlag, open};
 use nix::mount::{MsFlags, mount};
@@ -21,6 +19,8 @@ use nix::sys::signal::{SigSet, Signal};
 use nix::sys::stat::Mode;
 use nix::unistd::{getegid, geteuid};
 use serde_json::json;
+use util::exit::Failure;
+use util::shell;
 
 use super::socket::Connection;
 

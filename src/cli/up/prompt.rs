@@ -8,11 +8,11 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Instant;
 
-use basics::exit::Failure;
-use basics::{files, shell};
 use checker::history::visible;
 use report::terminal;
 use serde_json::{Value, json};
+use util::exit::Failure;
+use util::{files, shell};
 
 use super::editor::Editor;
 use super::program;

@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use basics::exit::Failure;
-use basics::shell;
 use nix::sys::socket::{getsockopt, sockopt};
 use nix::unistd::geteuid;
 use serde_json::Value;
 use tempfile::TempDir;
+use util::exit::Failure;
+use util::shell;
 
 const PREFIX: &str = "raftcheck-up-";
 const FILE: &str = "socket";

@@ -8,9 +8,9 @@
 use super::plan::{CallEvent, SweepPlan};
 use super::{Ended, InitialValue, SweepOptions, Width, sweep_all};
 use crate::linearizability::facts::Facts;
-use crate::linearizability::ration::with_ration;
 use crate::linearizability::search::Unknowns;
 use crate::linearizability::shrink::KeptCall;
+use crate::linearizability::sub_budget::with_sub_budget;
 use crate::linearizability::{Call, OPEN};
 use crate::verdict::Budget;
 
@@ -41,7 +41,7 @@ pub(in crate::linearizability) fn is_contradiction(stretch: &[KeptCall<'_>], bud
     let all_options = [free, SweepOptions { unknowns: Unknowns::Counted, ..free }];
     let needed = if plan.kinds.is_empty() { 1 } else { 2 };
     all_options.into_iter().take(needed).any(|options| {
-        with_ration(budget, LOOKS, |budget| {
+        with_sub_budget(budget, LOOKS, |budget| {
             matches!(sweep_all(&plan, options, InitialValue::Whatever, budget), (Ended::NoWay, _))
         })
     })

@@ -6,12 +6,12 @@
 //!
 //! This is for tests and for the example `twin`, which runs as long as one likes. It is no part of the interface.
 
-mod stories;
+mod histories;
 
 use super::kinds::{CallTies, Judge, JudgedAgainst, Kind, OfModel};
-use super::ration::with_ration;
 use super::search::{self, SearchResult};
 use super::shrink::{self, KeptCall};
+use super::sub_budget::with_sub_budget;
 use super::{Call, Decision, KeyResult, OPEN, brute, decide, explained, orders, witness};
 use crate::generate::Random;
 use crate::history::formats::Specification;
@@ -21,7 +21,7 @@ use crate::model::{
     UnorderedQueue,
 };
 use crate::verdict::{Budget, Cause};
-use stories::{Appends, CallGenerator, Extent, RegisterKind, story};
+use histories::{Appends, CallGenerator, Extent, RegisterKind, story};
 
 /// The result of comparing many histories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -194,7 +194,7 @@ fn large<M: Model>(
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
     honest_rule(calls, model, kind, report, about);
     for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Opaque(model)))] {
-        match with_ration(&budget, LOOKS, |budget| decide(calls, against, budget)) {
+        match with_sub_budget(&budget, LOOKS, |budget| decide(calls, against, budget)) {
             Decision::Holds(_) => report.hold += 1,
             Decision::Undecided(Cause::Time { .. } | Cause::Memory { .. }) => report.undecided += 1,
             Decision::Undecided(cause) => panic!("{cause:?}: {}", about()),

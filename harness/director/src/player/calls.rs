@@ -1,7 +1,7 @@
 //! The operations of a choreography: how they begin, who sends them again, and when their steps go on.
 
 use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum};
-use records::{Nanos, StepStatus};
+use rundir::{Nanos, StepStatus};
 use script::eval::{EvalContext, ExprValue, stored};
 use script::expr::Text;
 use script::model::{OpExpect, Retries, RunMode, StepOperation as Called, Verb};

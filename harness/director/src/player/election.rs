@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use cluster::control::{Endpoint, Link, ProcessState};
-use records::Nanos;
+use rundir::Nanos;
 use script::eval::EvalContext;
 use script::expr::{Comparison, Expr, ExprKind, Function};
 use stores::system::{NodeId, Role, View};

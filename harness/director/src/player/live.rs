@@ -4,7 +4,7 @@
 //! nothing but itself.
 
 use events::moment::Moment;
-use records::Nanos;
+use rundir::Nanos;
 use script::model::ScriptStep;
 
 use super::program::Opcode;

@@ -24,8 +24,8 @@ use events::moment::Moment;
 pub use last::LastClient;
 use live::Supply;
 use program::{Opcode, Program};
-use records::{Nanos, StepFailure, StoryLine};
 use results::BegunOrder;
+use rundir::{Nanos, StepFailure, StepRecord};
 use script::model::{Script, ScriptStep};
 use script::scene::{ObservedNode, Scene};
 use stores::client::RequestNumber;
@@ -86,7 +86,7 @@ pub enum ScriptCommand {
     /// Call this, and tell [`ScriptEvent::Ended`].
     Invoke(Invocation),
     /// Write this into the story of the run.
-    Tell(StoryLine),
+    Tell(StepRecord),
     /// A choreography that stays open waits for its next step. The last one came about, or was missed like this.
     Settled(Option<StepFailure>),
 }

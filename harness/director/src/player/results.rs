@@ -5,7 +5,7 @@
 
 use checker::history::{Outcome, Reply};
 use nemesis::select::Selector;
-use records::{Nanos, StepStatus, StoryLine};
+use rundir::{Nanos, StepRecord, StepStatus};
 use script::model::{OrderExpect, StartExpect, Verb};
 use script::scene;
 
@@ -63,7 +63,7 @@ impl Player {
         let line = self.title(order.step).line;
         let seen = format!("{how}: {}", result.said);
         let (step, came) = (order.text, StepStatus::Done);
-        out.push(ScriptCommand::Tell(StoryLine {
+        out.push(ScriptCommand::Tell(StepRecord {
             from: order.from,
             t: now,
             line,

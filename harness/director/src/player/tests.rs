@@ -3,7 +3,7 @@
 use checker::history::{Key, Op, Outcome, Reply, Value};
 use cluster::control::ProcessState;
 use events::moment::Moment;
-use records::{Nanos, StepStatus, StoryLine};
+use rundir::{Nanos, StepRecord, StepStatus};
 use stores::order::Order;
 use stores::system::{NodeId, Role, View, WriteMode};
 use stores::view::Membership;
@@ -19,7 +19,7 @@ struct Play {
     player: Player,
     now: Nanos,
     commands: Vec<ScriptCommand>,
-    story: Vec<StoryLine>,
+    story: Vec<StepRecord>,
 }
 
 impl Play {

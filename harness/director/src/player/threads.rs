@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use events::moment::{ACTOR, Moment};
-use records::{Nanos, StepFailure, StepStatus, StoryLine};
+use rundir::{Nanos, StepFailure, StepRecord, StepStatus};
 use script::eval::{Bindings, EvalContext, ExprValue};
 use script::expr::{Expr, ExprKind, Function, Text};
 use script::model::{RunMode, Verb};
@@ -217,7 +217,7 @@ impl Player {
             self.scene.labels.insert(label.clone(), now);
         }
         let (line, step, label, note) = (title.line, title.text, title.label, title.note);
-        out.push(ScriptCommand::Tell(StoryLine { from, t: now, line, step, label, note, seen, came }));
+        out.push(ScriptCommand::Tell(StepRecord { from, t: now, line, step, label, note, seen, came }));
     }
 
     pub(super) fn miss(&mut self, index: usize, now: Nanos, why: String, out: &mut Vec<ScriptCommand>) {

@@ -5,8 +5,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::counted;
+use util::exit::{Exit, Failure};
 
 use super::draft::Draft;
 use super::kills::Hit;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use records::StoryLine;
+use rundir::StepRecord;
 use script::model::{BeforeStart, Script, ScriptStep, Signal, Verb};
 use suite::{SCRIPTED, Suite};
 use yaml::diagnostics::Diagnostics;
@@ -72,7 +72,7 @@ impl Choreography {
     }
 
     /// The steps that had begun at this time of their run.
-    pub(super) fn until(&self, script: &Script, story: &[StoryLine], until: u64) -> Self {
+    pub(super) fn until(&self, script: &Script, story: &[StepRecord], until: u64) -> Self {
         // A line of a procedure may have been played earlier. Its step then stays.
         let began = |step: &ScriptStep| {
             let lines: BTreeSet<usize> = within(step).iter().map(|step| step.line).collect();

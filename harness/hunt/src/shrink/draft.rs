@@ -2,8 +2,8 @@
 //!
 //! Invariant: a draft without some parts has the other ones in their order.
 
-use basics::exit::Failure;
 use suite::{Suite, write};
+use util::exit::Failure;
 
 use super::choreography::Choreography;
 use super::faults::{self, Part};

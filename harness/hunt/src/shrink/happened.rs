@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use basics::exit::Failure;
 use checker::params::Param;
 use judge::{Check, NODES_STAY_UP, RECOVERS};
-use records::plan::{Plan, moment_of};
-use records::{Phase, StrikeRecord};
+use rundir::plan::{Plan, moment_of};
+use rundir::{CrashPointHitRecord, Phase};
 use suite::{FaultPlan, FaultStep, FaultUse, SEED, Suite, WHEN};
+use util::exit::Failure;
 
 use super::draft::Draft;
 use super::faults::{self, at_points, is_trap, with_plan};
@@ -165,7 +165,7 @@ fn begun(plan: &FaultPlan, recorded: &Recorded, until: u64) -> BTreeMap<usize, B
 }
 
 /// The strikes until then, the likeliest culprit last. `None` if nobody can tell which fault has made them.
-fn strikes<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<Vec<&'r StrikeRecord>> {
+fn strikes<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<Vec<&'r CrashPointHitRecord>> {
     let traps: Vec<&FaultUse> = faults::uses(whole).filter(|used| is_trap(used)).collect();
     // With `skip`, the other points count too.
     let skips = |trap: &FaultUse| nemesis::settings::count(&trap.settings, "skip").is_ok_and(|skip| skip > 0);

@@ -8,10 +8,10 @@ use std::path::Path;
 
 use checker::params::Param;
 use nemesis::traits::{self, CRASH_AT};
-use records::Blow;
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::timed_log::{self, LineKind, TIMED_LOG};
+use rundir::CrashEffect;
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::timed_log::{self, LineKind, TIMED_LOG};
 use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults::{self, length_ns, needs_actor};
@@ -32,7 +32,7 @@ pub(super) struct Hit {
 
 /// Whether a fault kills nodes in a way that a crash point can too.
 pub(super) fn is_kill(fault: &str) -> bool {
-    matches!(traits::crash_effect(fault), Some(Blow::Kill | Blow::PowerFailure))
+    matches!(traits::crash_effect(fault), Some(CrashEffect::Kill | CrashEffect::PowerFailure))
 }
 
 /// The hits of a run until this time, the last one first.

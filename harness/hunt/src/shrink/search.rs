@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use basics::exit::{Exit, Failure};
 use checker::verdict::counted;
 use suite::Suite;
+use util::exit::{Exit, Failure};
 
 use super::book::{Book, Entry, Limits, Listener, Next};
 use super::draft::Draft;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use basics::exit::{Exit, Failure};
 use checker::params::Param;
 use suite::Suite;
+use util::exit::{Exit, Failure};
 
 use super::kills::Hit;
 use super::search::clean_runs_to_refuse;

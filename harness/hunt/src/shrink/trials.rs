@@ -8,15 +8,15 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
 use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
-use records::RunRecord;
-use records::plan::Demands;
-use records::rundir::RunDir;
 use report::Silent;
+use rundir::RunRecord;
+use rundir::layout::RunDir;
+use rundir::plan::Demands;
 use runs::Supervision;
 use runs::interrupt::Interrupt;
 use suite::Suite;
+use util::exit::{Exit, Failure};
 
 use super::draft::Draft;
 use super::faults;

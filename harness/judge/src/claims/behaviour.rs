@@ -160,7 +160,7 @@ fn words(wanted: ClaimedEvent, followed: &Followed<TracedNode>, trace: &Trace) -
 #[cfg(test)]
 mod tests {
     use checker::trace::TraceBuilder;
-    use records::{EndRecord, Phase, PhaseRecord, RunRecord};
+    use rundir::{EndRecord, Phase, PhaseRecord, RunRecord};
     use suite::RunSection;
 
     use super::*;

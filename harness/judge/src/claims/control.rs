@@ -6,7 +6,7 @@
 use std::path::PathBuf;
 
 use checker::verdict::{Evidence, Verdict};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde::{Deserialize, Serialize};
 use suite::{Claim, Degrades, Factor, Suite, WorseDirection};
 
@@ -21,7 +21,7 @@ pub const CONTROL: &str = "control.json";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ControlRun {
     pub cell: String,
-    #[serde(serialize_with = "records::rundir::path_as_text")]
+    #[serde(serialize_with = "rundir::layout::path_as_text")]
     pub directory: PathBuf,
     /// Each measure that a claim names, such as `latency.p99` or `memory.max of n1`, with its value.
     /// The value is `None` if it could not be measured on a whole run.

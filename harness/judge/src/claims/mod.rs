@@ -10,8 +10,8 @@ mod liveness;
 
 use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict};
 pub use control::{CONTROL, ControlRun};
-use records::rundir::RunDir;
-use records::{Phase, StoryLine};
+use rundir::layout::RunDir;
+use rundir::{Phase, StepRecord};
 use suite::{Claim, ProgressKind, RunSection, Suite};
 
 use super::evidence::RecordedRun;
@@ -113,7 +113,7 @@ fn label_begin(label: &str, recorded: &RecordedRun) -> Result<u64, String> {
     labelled(label, recorded).map(|step| step.from)
 }
 
-fn labelled<'r>(label: &str, recorded: &'r RecordedRun) -> Result<&'r StoryLine, String> {
+fn labelled<'r>(label: &str, recorded: &'r RecordedRun) -> Result<&'r StepRecord, String> {
     let found = recorded.steps.iter().rev().find(|step| step.label.as_deref() == Some(label));
     found.ok_or_else(|| format!("no step called `{label}` is on record"))
 }

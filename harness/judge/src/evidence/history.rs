@@ -6,11 +6,11 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 
-use basics::files::named;
 use checker::history::jsonl::{Ending, JsonlReader};
 use checker::history::{Event, EventBody, Malformed, Recorder};
 use checker::verdict::{Budget, Cause};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
+use util::files::named;
 
 use super::RecordedRun;
 

@@ -3,14 +3,14 @@
 use std::fs::File;
 use std::io::{self, BufReader};
 
-use basics::files::named;
 use checker::trace::{self, PackedTrace, TraceSource};
 use checker::verdict::Budget;
 use nemesis::fault::Spare;
-use records::rundir::RunDir;
-use records::{Started, trace_file};
+use rundir::layout::RunDir;
+use rundir::{Started, trace_file};
 use stores::system::NodeId;
 use suite::SystemUse;
+use util::files::named;
 
 use super::RecordedRun;
 
@@ -83,7 +83,7 @@ fn is_spare(system: &SystemUse, host: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use records::plan::Plan;
+    use rundir::plan::Plan;
 
     use super::*;
 

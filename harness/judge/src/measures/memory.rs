@@ -1,6 +1,6 @@
 //! The memory of the nodes during the faults, from samples of their processes.
 
-use records::MemorySample;
+use rundir::MemorySample;
 
 use super::Window;
 

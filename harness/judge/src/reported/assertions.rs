@@ -8,7 +8,7 @@ use std::fs;
 
 use checker::history::visible;
 use checker::verdict::{Evidence, Verdict, counted};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde::Deserialize;
 use serde_json::Value as Json;
 use stores::described::ASSERTIONS_FILES;

@@ -9,7 +9,7 @@ use checker::trace::{self, Trace, TraceSource};
 use checker::verdict::Budget;
 use events::Happening;
 use events::reported::{Report, Reported};
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde_json::{Value as Json, json};
 use stores::system::{NodeId, Role};
 

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 
 use checker::history::visible;
 use events::reported::{ReportSource, STATUS_NUMBERS, USED_SOURCES, UsedSource};
-use records::REPORTS;
-use records::rundir::RunDir;
+use rundir::REPORTS;
+use rundir::layout::RunDir;
 use stores::logs::{LogEvent, shipped};
 use stores::roles::RoleFacts;
 use stores::system::{NodeId, StoreFacts};

@@ -8,9 +8,9 @@ use std::collections::VecDeque;
 use cluster::cluster::{ClockSource, FailingDisk};
 use director::RunEnd;
 use director::player::ScriptEvent;
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::{Nanos, Phase, StepFailure, StoryLine};
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{Nanos, Phase, StepFailure, StepRecord};
 use script::model::{Script, ScriptStep};
 use serde_json::json;
 use suite::live::{Given, Played, Transcript};
@@ -81,7 +81,7 @@ impl Guests {
                 let mut plan = plan.clone();
                 plan.suite.script = Some(script);
                 dir.write_plan(&plan)?;
-                Ok(basics::files::replace(&dir.file(SUITE), text.as_bytes())?)
+                Ok(util::files::replace(&dir.file(SUITE), text.as_bytes())?)
             }
             // A very long session is no suite. Its verdict does not depend on that.
             Err(why) => Ok(std::fs::write(
@@ -91,7 +91,7 @@ impl Guests {
         }
     }
 
-    pub(crate) fn hear_story(&mut self, line: &StoryLine) {
+    pub(crate) fn hear_story(&mut self, line: &StepRecord) {
         if let Some(steps) = &mut self.steps {
             steps.said.extend(Some(line.seen.clone()).filter(|seen| !seen.is_empty()));
         }

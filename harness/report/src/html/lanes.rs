@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::counted;
 use nemesis::target::Effect;
-use records::{FaultOutcome, FaultSpan, Nanos, TrafficSample};
+use rundir::{FaultOutcome, FaultSpan, Nanos, TrafficSample};
 use serde::Serialize;
 
 use super::escape::{clip, cost};
@@ -290,7 +290,7 @@ fn traffic(samples: &[TrafficSample]) -> Traffic {
 
 #[cfg(test)]
 mod tests {
-    use records::LinkTraffic;
+    use rundir::LinkTraffic;
     use stores::system::NodeId;
 
     use super::*;

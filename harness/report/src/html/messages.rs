@@ -10,7 +10,7 @@ use checker::trace::{
     ConfigState, PackedTrace, SnapshotState, TraceEvent, TraceEventKind, TracedNode, TracedRole,
 };
 use nemesis::target::Effect;
-use records::{FaultOutcome, FaultSpan, StoryLine};
+use rundir::{FaultOutcome, FaultSpan, StepRecord};
 
 use super::sequence::{RowShape, Sequence, SequenceRow};
 use super::{items, steps};
@@ -23,7 +23,7 @@ const ROWS: usize = 60;
 pub(super) fn around(
     trace: &PackedTrace,
     faults: &[FaultSpan],
-    steps: &[StoryLine],
+    steps: &[StepRecord],
     actors: &[Actor],
 ) -> Option<Sequence> {
     if trace.is_empty() {
@@ -41,7 +41,7 @@ pub(super) fn around(
         )),
         words: format!("{}: {}", actor.letter, actor.what),
     });
-    let steps: Vec<&StoryLine> = steps.iter().filter(|step| steps::interferes(step)).collect();
+    let steps: Vec<&StepRecord> = steps.iter().filter(|step| steps::interferes(step)).collect();
     let faults = faults.iter().flat_map(|fault| fault_rows(fault, &steps));
     let step_rows =
         steps.iter().map(|step| SequenceRow { at: step.from, shape: RowShape::Fault, words: step.text() });
@@ -64,7 +64,7 @@ pub(super) fn around(
 }
 
 /// The beginning and the end of a fault, unless a step shows them in the words of the suite.
-fn fault_rows(fault: &FaultSpan, steps: &[&StoryLine]) -> Vec<SequenceRow> {
+fn fault_rows(fault: &FaultSpan, steps: &[&StepRecord]) -> Vec<SequenceRow> {
     let is_in_step = |at| steps.iter().any(|step| steps::is_during(step, at));
     let name = format!("{} {}", fault.kind, fault.target);
     let mut rows = Vec::new();

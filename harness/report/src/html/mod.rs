@@ -47,7 +47,7 @@ pub fn write(path: &Path, page: &Page) -> io::Result<()> {
 }
 
 fn write_text(path: &Path, text: &str) -> io::Result<()> {
-    let named = |error| basics::files::named(path, error);
+    let named = |error| util::files::named(path, error);
     // A pipe or a device cannot be replaced.
     if path.symlink_metadata().is_ok_and(|found| !found.is_file()) {
         return std::fs::write(path, text).map_err(named);

@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use basics::exit::Exit;
 use checker::verdict::counted;
+use util::exit::Exit;
 
 use super::escape::{address, clip, html, prose};
 use super::frame::{self, pill};

@@ -1,8 +1,8 @@
 //! The content of a page, as a value.
 
-use basics::exit::Exit;
 use checker::history::formats::Clock;
 use serde::{Serialize, Serializer};
+use util::exit::Exit;
 
 use super::HistoryTimeline;
 use super::escape::clip;

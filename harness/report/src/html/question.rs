@@ -2,10 +2,10 @@
 //!
 //! Invariant: "safe" and "unsafe" stand only for a run that came out as expected.
 
-use basics::exit::Exit;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde::Deserialize;
 use suite::{Claim, Expect};
+use util::exit::Exit;
 
 use super::page::Tone;
 

@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use basics::exit::Exit;
 use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording, visible};
 use checker::linearizability::FailedCas;
@@ -10,9 +9,10 @@ use checker::properties::{self, PropertyInput};
 use checker::verdict::{Budget, Verdict};
 use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use nemesis::target::Effect;
-use records::plan::Plan;
-use records::rundir::RunDir;
-use records::{ExitRecord, FaultOutcome, FaultSpan, PhaseRecord, UndoneFault};
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{ExitRecord, FaultOutcome, FaultSpan, PhaseRecord, UndoneFault};
+use util::exit::Exit;
 
 use super::escape::clip;
 use super::page::{Chart, Mark, Page, Table, Tone, VerdictCard};

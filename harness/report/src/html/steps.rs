@@ -2,7 +2,7 @@
 //!
 //! Invariant: however many steps there were, the last one is shown, because a run that missed a step ended there.
 
-use records::{FaultSpan, Nanos, StepStatus, StoryLine};
+use rundir::{FaultSpan, Nanos, StepRecord, StepStatus};
 
 use super::escape::clip;
 use super::page::{Band, Table};
@@ -17,21 +17,21 @@ const ORDINARY: &str = "wait assert if let repeat for-each parallel call begin r
                         campaign elect timers";
 
 /// Whether a step has done something to the store that may be the cause of a violation, such as `wipe`.
-pub(super) fn interferes(step: &StoryLine) -> bool {
+pub(super) fn interferes(step: &StepRecord) -> bool {
     let verb = step.step.split([':', ' ']).next().unwrap_or_default();
     step.came == StepStatus::Done && ORDINARY.split(' ').all(|ordinary| ordinary != verb)
 }
 
-pub(super) fn is_during(step: &StoryLine, at: Nanos) -> bool {
+pub(super) fn is_during(step: &StepRecord, at: Nanos) -> bool {
     (step.from..=step.t).contains(&at)
 }
 
 /// The steps that interfered without a fault, as bands beside those of the faults.
-pub(super) fn bands(steps: &[StoryLine], faults: &[FaultSpan]) -> Vec<Band> {
+pub(super) fn bands(steps: &[StepRecord], faults: &[FaultSpan]) -> Vec<Band> {
     let of_plan = faults.iter().filter(|fault| fault.crash_point().is_none());
     let times: Vec<Nanos> = of_plan.flat_map(|fault| [Some(fault.start), fault.end()]).flatten().collect();
-    let has_no_fault = |step: &&StoryLine| !times.iter().any(|at| is_during(step, *at));
-    let band = |step: &StoryLine| Band {
+    let has_no_fault = |step: &&StepRecord| !times.iter().any(|at| is_during(step, *at));
+    let band = |step: &StepRecord| Band {
         from: step.from,
         to: Some(step.t),
         label: clip(&step.step, LONG),
@@ -41,7 +41,7 @@ pub(super) fn bands(steps: &[StoryLine], faults: &[FaultSpan]) -> Vec<Band> {
 }
 
 /// The table; `None` of a run without steps.
-pub(super) fn table(steps: &[StoryLine]) -> Option<Table> {
+pub(super) fn table(steps: &[StepRecord]) -> Option<Table> {
     let last = steps.last()?;
     let mut rows: Vec<Vec<String>> = steps.iter().take(STEPS).map(row).collect();
     if steps.len() > STEPS {
@@ -55,7 +55,7 @@ pub(super) fn table(steps: &[StoryLine]) -> Option<Table> {
 
 const HEAD: [&str; 6] = ["line", "step", "began", "done", "seen", "label, note"];
 
-fn row(step: &StoryLine) -> Vec<String> {
+fn row(step: &StepRecord) -> Vec<String> {
     let at = |time: u64| format!("{:.1} ms", time as f64 / 1e6);
     let seen = match step.came {
         StepStatus::Done => step.seen.clone(),
@@ -77,8 +77,8 @@ fn row(step: &StoryLine) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn step(line: usize, came: StepStatus) -> StoryLine {
-        StoryLine {
+    fn step(line: usize, came: StepStatus) -> StepRecord {
+        StepRecord {
             from: 1_500_000,
             t: 2_000_000,
             line,
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn of_many_steps_the_last_one_is_there() {
-        let mut steps: Vec<StoryLine> = (0..900).map(|line| step(line, StepStatus::Done)).collect();
+        let mut steps: Vec<StepRecord> = (0..900).map(|line| step(line, StepStatus::Done)).collect();
         steps.push(step(900, StepStatus::Missed));
         let table = table(&steps).expect("there are steps");
         assert_eq!(table.rows.len(), STEPS + 1);

@@ -2,8 +2,8 @@
 //!
 //! Invariant: the time and the fault in force always get their room. The counts and the leader follow if they fit.
 
-use records::plan::Plan;
-use records::{CallCounts, Phase};
+use rundir::plan::Plan;
+use rundir::{CallCounts, Phase};
 
 use crate::terminal::{columns, shorten};
 

@@ -8,12 +8,12 @@ mod live;
 use std::fmt::Write as _;
 use std::sync::{Mutex, PoisonError};
 
-use basics::exit::Exit;
-use basics::shell;
 use checker::verdict::counted;
 use judge::{Check, Judged};
-use records::plan::Plan;
-use records::{Phase, RunEvent, StepStatus, StoryLine};
+use rundir::plan::Plan;
+use rundir::{Phase, RunEvent, StepRecord, StepStatus};
+use util::exit::Exit;
+use util::shell;
 
 use super::{OutputFormat, Reporter, Style};
 use crate::terminal::{self, Busy};
@@ -91,7 +91,7 @@ impl Reporter for Human {
             RunEvent::Kept { hint } => {
                 progress.line = busy("the nodes keep running until Ctrl-C");
                 // It has commands to copy, so it is not wrapped.
-                basics::stdout::print(&format!("{hint}\n"));
+                util::stdout::print(&format!("{hint}\n"));
             }
             RunEvent::Finished { .. } => progress.line = busy("judging"),
             _ => {}
@@ -226,7 +226,7 @@ const OF_ONE_LINE: usize = 8;
 fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
     let is_plain_pass = judged.exit == Exit::AsExpected && !judged.checks.iter().any(Check::is_violated);
     if detail == Detail::Short && is_plain_pass && judged.steps.len() > STEPS_OF_A_PASS {
-        let others: Vec<StoryLine> =
+        let others: Vec<StepRecord> =
             judged.steps.iter().filter(|step| step.came != StepStatus::Done).cloned().collect();
         let done = counted((judged.steps.len() - others.len()) as u64, "steps");
         return format!(
@@ -238,7 +238,7 @@ fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
     steps(&judged.steps, style)
 }
 
-fn steps(all: &[StoryLine], style: Style) -> String {
+fn steps(all: &[StepRecord], style: Style) -> String {
     let mut text = String::new();
     for steps in all.chunk_by(is_one_more) {
         // `elect` of a node that cannot win makes a hundred steps of one line.
@@ -254,11 +254,11 @@ fn steps(all: &[StoryLine], style: Style) -> String {
 }
 
 /// Whether a step is one of the same line that went as well.
-fn is_one_more(step: &StoryLine, next: &StoryLine) -> bool {
+fn is_one_more(step: &StepRecord, next: &StepRecord) -> bool {
     step.line == next.line && next.came != StepStatus::Missed
 }
 
-fn step_text(step: &StoryLine, style: Style) -> String {
+fn step_text(step: &StepRecord, style: Style) -> String {
     let mark = match step.came {
         StepStatus::Done => ' ',
         StepStatus::Otherwise => '-',

@@ -20,7 +20,7 @@ pub fn print(text: &str) {
     let text = fit(text);
     // The status line takes this lock first too.
     let _stdout = io::stdout().lock();
-    status::without_line(|| basics::stdout::print(&text));
+    status::without_line(|| util::stdout::print(&text));
 }
 
 /// Prints a line to standard error, wrapped if that is a terminal. Use it in the place of `eprintln!`.

@@ -60,7 +60,7 @@ pub fn busy(what: &str) -> Busy {
 pub fn quiet() -> Busy {
     let hidden = begin(Text::Hidden);
     // What `draw` has left there must not erase a prompt later.
-    basics::stdout::note(io::stdout().flush());
+    util::stdout::note(io::stdout().flush());
     hidden
 }
 

@@ -1,6 +1,6 @@
 //! The few lines that say why a node has crashed: its crash message, and the frames or lines next to it.
 
-use records::{ExitRecord, last_words};
+use rundir::{ExitRecord, crash_message};
 
 use super::message;
 
@@ -18,7 +18,7 @@ pub(super) struct Excerpt {
 
 pub(super) fn excerpt(lines: &[&str]) -> Option<Excerpt> {
     let is_frame = |at: usize| lines.get(at).is_some_and(|line| message::is_frame(line));
-    let crash_message = last_words::place(lines, |line| message::alarm(&message::of(line)))?;
+    let crash_message = crash_message::place(lines, |line| message::alarm(&message::of(line)))?;
     let next = crash_message + 1;
     let near = if is_frame(next) {
         crash_message..crash_message + TRAILING

@@ -7,7 +7,7 @@ use std::fs;
 
 use checker::history::visible;
 use judge::Judgement;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde_json::Value as Json;
 
 use super::local_paths::LocalPaths;

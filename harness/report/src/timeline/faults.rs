@@ -1,7 +1,7 @@
 //! The faults and steps of a run that its timeline shows.
 
 use judge::RecordedRun;
-use records::{CRASH_AT, FaultSpan, StoryLine};
+use rundir::{CRASH_AT, FaultSpan, StepRecord};
 
 use super::relevance::Relevance;
 use super::rows::{Row, RowKind};
@@ -13,6 +13,6 @@ pub(super) fn injected(recorded: &RecordedRun) -> Vec<FaultSpan> {
     recorded.faults.spans.iter().filter(is_shown).cloned().collect()
 }
 
-pub(super) fn steps(steps: &[StoryLine]) -> Vec<Row> {
+pub(super) fn steps(steps: &[StepRecord]) -> Vec<Row> {
     steps.iter().map(|step| Row::new(step.t, RowKind::Step, step.text(), Relevance::Unusual)).collect()
 }

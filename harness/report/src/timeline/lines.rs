@@ -7,10 +7,10 @@ use std::fs::File;
 use std::io::{BufRead, BufReader};
 
 use events::reported::{Report, Reported};
-use records::Nanos;
-use records::last_words::Alarm;
-use records::rundir::RunDir;
-use records::timed_log::{self, ExitCause, TIMED_LOG};
+use rundir::Nanos;
+use rundir::crash_message::Alarm;
+use rundir::layout::RunDir;
+use rundir::timed_log::{self, ExitCause, TIMED_LOG};
 use stores::logs::{Finding, LogEvent, without_colours};
 
 use super::usual::Usual;

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use records::plan::Plan;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
 
 /// Folders, each with what replaces it and the slash after it. An inner folder comes before an outer one.
 pub(super) struct LocalPaths(Vec<(PathBuf, &'static str)>);

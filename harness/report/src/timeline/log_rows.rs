@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::Evidence;
-use records::Nanos;
+use rundir::Nanos;
 
 use super::lines::{Line, LineClass};
 use super::relevance::{self, DUPLICATE_PENALTY, PROOF_NODE_BONUS, Relevance};

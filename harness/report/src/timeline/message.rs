@@ -1,7 +1,7 @@
 //! What a line of a log says: its message without the stamps of its logger, its shape, and how alarming it is.
 
-use records::last_words::Alarm;
-pub(super) use records::last_words::is_frame;
+use rundir::crash_message::Alarm;
+pub(super) use rundir::crash_message::is_frame;
 use serde_json::Value as Json;
 
 /// This many characters of a message distinguish it from others.
@@ -23,7 +23,7 @@ pub(super) fn of(line: &str) -> String {
         let short = method.rmatch_indices('.').nth(1).map_or(method, |(at, _)| &method[at + 1..]);
         return format!("  at {short}({place}");
     }
-    let mut rest = records::last_words::without_date(line.trim_end());
+    let mut rest = rundir::crash_message::without_date(line.trim_end());
     while let Some((_, after)) = rest.split_once(' ').filter(|(word, _)| is_stamp(word)) {
         rest = after.trim_start();
     }
@@ -83,7 +83,7 @@ fn without_folders(message: &str) -> String {
 
 /// What all lines of one statement in a program have in common.
 pub(super) fn shape(message: &str) -> String {
-    let mut shape = records::without_numbers(message[..message.floor_char_boundary(4 * SHAPE_LENGTH)].trim());
+    let mut shape = rundir::without_numbers(message[..message.floor_char_boundary(4 * SHAPE_LENGTH)].trim());
     shape.truncate(shape.floor_char_boundary(SHAPE_LENGTH));
     shape
 }

@@ -23,15 +23,15 @@ use std::collections::BTreeMap;
 use checker::history::{Operation, Outcome, Recording};
 use checker::verdict::{Counterexample, Evidence, Verdict};
 use judge::{Check, Judgement};
-use records::rundir::RunDir;
-use records::{ExitRecord, FaultSpan, Nanos};
+use rundir::layout::RunDir;
+use rundir::{ExitRecord, FaultSpan, Nanos};
 
 pub use draft::draft;
 pub use lines::{Line, LineClass};
-pub use records::timed_log::LineKind;
 use relevance::Relevance;
 pub use roles::{NodeState, NodeTimeline, RoleSpan};
 pub use rows::{Row, RowKind};
+pub use rundir::timed_log::LineKind;
 pub use usual::learn;
 
 const SECOND: Nanos = 1_000_000_000;
@@ -224,7 +224,7 @@ fn outage_rows(history: &Recording, end: Nanos) -> (Option<Nanos>, Vec<Row>) {
     for call in history.operations().filter(|call| (last.unwrap_or(0)..=end).contains(&call.invoked.time)) {
         if let Some(Outcome::Failed(why) | Outcome::Unknown(why)) = call.outcome {
             let why = why.to_string();
-            errors.entry(records::without_numbers(&why)).or_insert((0, why)).0 += 1;
+            errors.entry(rundir::without_numbers(&why)).or_insert((0, why)).0 += 1;
         }
     }
     let mut errors: Vec<(u64, String)> = errors.into_values().collect();

@@ -2,7 +2,7 @@
 //!
 //! Invariant: all scores are in this file, and none of them depends on a store.
 
-use records::Nanos;
+use rundir::Nanos;
 
 /// How much a row says about a violation, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

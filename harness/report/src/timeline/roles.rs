@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use events::StretchEnd;
 use events::reported::{Report, Reported, Status};
 use judge::Judgement;
-use records::Nanos;
-use records::rundir::RunDir;
+use rundir::Nanos;
+use rundir::layout::RunDir;
 use stores::system::{NodeId, Role};
 
 use super::LineKind;

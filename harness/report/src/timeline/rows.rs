@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::{Caller, Evidence};
-use records::{FaultSpan, Nanos};
+use rundir::{FaultSpan, Nanos};
 
 use super::lines::{Line, LineClass};
 use super::relevance::{self, Relevance, SHOWN_FROM};

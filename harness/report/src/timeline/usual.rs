@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 
-use basics::exit::Exit;
-use basics::files;
 use judge::Judgement;
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde::{Deserialize, Serialize};
+use util::exit::Exit;
+use util::files;
 
 use super::{lines, message};
 

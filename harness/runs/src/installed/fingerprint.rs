@@ -15,7 +15,7 @@ use crc32fast::Hasher;
 use stores::described::Description;
 use suite::SystemUse;
 
-use super::carried;
+use super::bundle;
 use crate::Runner;
 
 /// The fingerprints so far. The key is the store with its folder and its settings.
@@ -53,12 +53,12 @@ fn compute(system: &SystemUse) -> String {
 
 fn files_of(store: &Description, system: &SystemUse) -> BTreeSet<PathBuf> {
     let mut files = BTreeSet::new();
-    for source in carried::needed(store, system) {
+    for source in bundle::needed(store, system) {
         let source = store.folder.join(source);
         files.extend(named_in(&source, &store.folder));
         files.insert(source);
     }
-    for word in carried::words_of_store(store, system) {
+    for word in bundle::words_of_store(store, system) {
         files.extend(file_named(&word, &store.folder));
     }
     files.retain(|file| file.extension().is_none_or(|extension| extension != "log"));
@@ -72,7 +72,7 @@ fn named_in(source: &Path, folder: &Path) -> Vec<PathBuf> {
         return Vec::new();
     }
     let text = fs::read_to_string(source).unwrap_or_default();
-    let names: BTreeSet<&str> = carried::words(&text).map(|word| word.trim_start_matches('/')).collect();
+    let names: BTreeSet<&str> = bundle::words(&text).map(|word| word.trim_start_matches('/')).collect();
     let places = [folder, source.parent().unwrap_or(folder)];
     let candidates = names.into_iter().flat_map(|name| places.map(|place| place.join(name)));
     candidates.filter(|path| path.is_file()).collect()

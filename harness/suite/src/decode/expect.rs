@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use basics::suggest;
 use events::EventKinds;
+use util::suggest;
 
 use super::system::SystemSection;
 use super::{checks, unknown};

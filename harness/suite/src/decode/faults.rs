@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use checker::params::Param;
 use events::moment::aim;
-use nemesis::aim::ROLE;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
+use nemesis::target_selector::ROLE;
 use nemesis::traits::ACTION;
 use stores::system::NodeId;
 

@@ -5,7 +5,7 @@
 //! problem points at where the cell or the suite says so. Invariant: what comes out for a cell could have been written
 //! as a suite of its own.
 
-use basics::suggest;
+use util::suggest;
 
 use super::called;
 use super::template::CellValues;

@@ -21,7 +21,6 @@ mod template;
 mod thresholds;
 mod workload;
 
-use basics::suggest;
 pub use checks::STRICT_CHECKS;
 pub(super) use checks::TIMEOUT;
 pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
@@ -35,6 +34,7 @@ pub(super) use steps::{BESIDE, OP_TIMEOUT as STEP_TIMEOUT, VERBS, WITHIN};
 pub use system::speed;
 pub(super) use system::{NODES, NODES_MAX, SystemSection};
 pub(super) use thresholds::Bound;
+use util::suggest;
 pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};
 
 pub(super) use yaml::words::{DIRECTORY_NAMES, names_a_directory};

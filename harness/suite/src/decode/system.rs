@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use basics::suggest;
 use cluster::network::NetworkKind;
+use util::suggest;
 
 use super::{misfit, programs, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};

@@ -4,7 +4,7 @@
 //! scalar. Invariant: filling in keeps every place, and a suite grows only up to a limit, however often a template stands
 //! in it. Deliberately absent: expressions, defaults, and templates in keys.
 
-use basics::suggest;
+use util::suggest;
 
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};

@@ -1,6 +1,6 @@
 //! `thresholds:` bounds on what was measured.
 
-use basics::suggest;
+use util::suggest;
 
 use super::faults::SectionPresence;
 use super::steps::HasSteps;

@@ -1,8 +1,8 @@
 //! `workload:` what the clients do, how many they are, and how fast.
 
-use basics::suggest;
 use checker::params::Params;
 use script::model::Script;
+use util::suggest;
 
 use super::steps::HasSteps;
 use super::system::SystemSection;

@@ -1,10 +1,10 @@
 //! The arguments of steps: expressions, nodes, numbers, durations, names.
 
-use basics::suggest;
 use script::check::demand;
 use script::expr::{Text, Type, WORDS};
 use script::model::Nodes;
 use script::parse::{self, ParseError};
+use util::suggest;
 
 use super::Reader;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};

@@ -1,10 +1,10 @@
 //! Verbs that wait, decide, bind and repeat, and the calls of procedures.
 
-use basics::suggest;
 use events::moment::{ACTOR, Moment};
 use script::check::NameScope;
 use script::expr::{Text, Type};
 use script::model::{ScriptStep, Verb};
+use util::suggest;
 
 use super::super::{moments, unknown};
 use super::args::{count, duration, is_name};

@@ -16,12 +16,12 @@ mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use basics::suggest;
 use events::{EventKind, EventKinds};
 use nemesis::faults::TWO_NAMES;
 use script::check::{CheckContext, NameScope};
 use script::expr::Function;
 use script::model::{Finish, Script, ScriptStep, Verb};
+use util::suggest;
 
 use super::system::SystemSection;
 use super::time;

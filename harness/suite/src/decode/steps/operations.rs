@@ -1,10 +1,10 @@
 //! Verbs that are operations of clients: `put`, `get`, `delete`, `cas`, `append`, `add`, `members`, `lock`, `unlock`, `begin`,
 //! `retry`.
 
-use basics::suggest;
 use script::expr::{Text, Type};
 use script::model::{OpExpect, OpFunction, Retries, RunMode, ScriptCall, StepOperation, Verb, WriteUse};
 use stores::system::ReadMode;
+use util::suggest;
 
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};

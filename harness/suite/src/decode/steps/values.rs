@@ -5,10 +5,10 @@
 //! quotes that it needs. What names are bound to may also be a node or a condition, and those may have quotes. Deliberately
 //! absent: the types of YAML. `1.10`, `on` and `12:30` are no numbers of a store.
 
-use basics::suggest;
 use script::check::check;
 use script::expr::{Expr, ExprKind, Text, Type};
 use script::parse;
+use util::suggest;
 
 use super::Reader;
 use crate::diagnostics::{Diagnostic, Diagnostics};

@@ -8,7 +8,7 @@
 use super::facts::{Facts, Version};
 use super::{Call, OPEN};
 
-pub(super) struct Foresight<'f> {
+pub(super) struct Pruning<'f> {
     facts: &'f Facts,
     /// By position of the call: whether it has an end.
     ends: Vec<bool>,
@@ -22,7 +22,7 @@ pub(super) struct Foresight<'f> {
     before: Vec<Version>,
 }
 
-impl<'f> Foresight<'f> {
+impl<'f> Pruning<'f> {
     /// Nothing is placed.
     pub(super) fn new(calls: &[Call<'_>], facts: &'f Facts) -> Self {
         let versions = facts.registers().len();
@@ -34,7 +34,7 @@ impl<'f> Foresight<'f> {
                 facts.saw(at).iter().for_each(|&version| wanted[version as usize] += 1);
             }
         }
-        Foresight { facts, ends, held: facts.initial().to_vec(), wanted, to_come, before: Vec::new() }
+        Pruning { facts, ends, held: facts.initial().to_vec(), wanted, to_come, before: Vec::new() }
     }
 
     /// Whether an order may go on with this call.

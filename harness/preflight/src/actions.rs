@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use checker::params::{Param, Params};
 use cluster::control::ClusterControl;
-use nemesis::aim::{Aimer, Shot};
 use nemesis::claims::{Claims, FaultId};
 use nemesis::fault::{FaultKind, Injection};
 use nemesis::nemesis::Nemesis;
 use nemesis::snapshot::ClusterSnapshot;
+use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use stores::obstacle::excerpt;
@@ -91,13 +91,19 @@ impl Trial {
         let control: Arc<dyn ClusterControl> = self.cluster.clone();
         let nemesis = Nemesis::new(Arc::clone(&control), Box::new(std::io::sink()))
             .map_err(|error| error.to_string())?;
-        let (mut aimer, mut random) = (Aimer::new(self.facts.clone(), 0), ChaCha12Rng::seed_from_u64(1));
-        let shot = Shot { kind, settings, hosts: control.nodes().len(), shard: &|node| control.shard(node) };
+        let (mut selector, mut random) =
+            (TargetSelector::new(self.facts.clone(), 0), ChaCha12Rng::seed_from_u64(1));
+        let shot = TargetRequest {
+            kind,
+            settings,
+            hosts: control.nodes().len(),
+            shard: &|node| control.shard(node),
+        };
         let deadline = Instant::now() + self.facts.recovery.unwrap_or_default().max(ELECTION_LIMIT);
         let is_election = matches!(kind.name, "transfer-leader" | "campaign");
         for id in (1..).map(FaultId) {
             let begun = Instant::now();
-            let why = match aimer.aim(&shot, &self.snapshot().await, &mut random) {
+            let why = match selector.aim(&shot, &self.snapshot().await, &mut random) {
                 Err(why) => why,
                 Ok((fault, target)) => {
                     nemesis.begin(id, kind.name, target.clone()).map_err(|error| error.to_string())?;

@@ -4,9 +4,9 @@
 
 use std::time::{Duration, Instant};
 
-use basics::stdout;
 use checker::history::{Op, Outcome, Reply, Value};
 use stores::obstacle::excerpt;
+use util::stdout;
 
 /// One entry of the report. Further lines of the text stand below the first.
 pub(super) fn say(what: &str, text: &str) {

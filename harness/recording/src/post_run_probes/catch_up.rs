@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use cluster::cluster::Life;
 use cluster::control::{ClusterControl, ProcessState};
-use records::{CatchUp, StandingNode};
+use rundir::{CatchUp, StandingNode};
 use stores::system::{NodeId, StoreFacts};
 
 use super::{Aftermath, PROCESS, RETRY_AFTER};

@@ -8,8 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use basics::exit::Failure;
-use basics::{files, shell};
 use checker::params::Param;
 use cluster::bridge::ONLY_CUTS;
 use cluster::cluster::FailingDisk;
@@ -23,6 +21,8 @@ use rand_chacha::ChaCha12Rng;
 use script::model::Script;
 use serde::{Deserialize, Serialize};
 use suite::{FaultPlan, FaultStep, FaultUse, SCRIPTED, SEED, Suite, SystemUse, WHEN};
+use util::exit::Failure;
+use util::{files, shell};
 
 /// Everything about a run that is decided before it begins.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -149,7 +149,7 @@ impl Plan {
         Ok(Self {
             permanent,
             targets: BTreeMap::new(),
-            format: crate::rundir::FORMAT,
+            format: crate::layout::FORMAT,
             seed,
             command: command.to_owned(),
             beside: None,
@@ -237,7 +237,7 @@ pub fn write_system(path: &Path, system: &SystemUse) -> io::Result<()> {
 
 /// Reads a file of [`write_system`]. The error names the file.
 pub fn read_system(path: &Path) -> io::Result<SystemUse> {
-    crate::rundir::parse_file(path)
+    crate::layout::parse_file(path)
 }
 
 /// Why the network of the suite cannot do what its faults need; `None` if it can.

@@ -50,7 +50,7 @@ impl CallErrors {
             self.steady = Some((outlook, before.map_or(now, |(_, times)| times.start)..now));
         }
         let code = obstacle::code_of(words);
-        let name = format!("{code}{}", records::without_numbers(&excerpt(&words[code.len()..])));
+        let name = format!("{code}{}", rundir::without_numbers(&excerpt(&words[code.len()..])));
         if self.kinds.len() < KINDS_MAX || self.kinds.contains_key(&name) {
             let kind =
                 self.kinds.entry(name).or_insert(Kind { words: String::new(), count: 0, is_of_cas: true });
@@ -115,7 +115,7 @@ fn blame(words: &str, cluster: &Cluster) -> String {
             )
         }
         (_, Some((_, cure))) => format!("\n  the store file does not fit the store\n  to fix it: {cure}"),
-        (_, None) => match deaf_port(words, cluster) {
+        (_, None) => match unbound_port(words, cluster) {
             Some(deaf) => format!("\n  {deaf}"),
             None if speaker == Speaker::Program => {
                 format!("\n  the client program reported this; {LOG}{}", last_words_of_nodes(cluster))
@@ -126,7 +126,7 @@ fn blame(words: &str, cluster: &Cluster) -> String {
 }
 
 /// The obstacle, if connections are refused because no node listens where the clients call.
-pub fn deaf_port(words: &str, cluster: &Cluster) -> Option<Obstacle> {
+pub fn unbound_port(words: &str, cluster: &Cluster) -> Option<Obstacle> {
     let port = cluster.system().facts().stated_port.filter(|_| words.to_lowercase().contains("refused"))?;
     let deaf = cluster.members().iter().map(|(node, address)| {
         obstacle::of_sockets(*node, SocketAddr::new(*address, port), &cluster.listens(*node))
@@ -141,7 +141,7 @@ fn last_words_of_nodes(cluster: &Cluster) -> String {
 }
 
 /// Why a cluster that answers, but acknowledges too little, cannot be tested.
-pub(super) fn never_warm(errors: &CallErrors, cluster: &Cluster) -> String {
+pub(super) fn warm_up_failed(errors: &CallErrors, cluster: &Cluster) -> String {
     let is_of_program = errors.most_frequent().is_some_and(|words| obstacle::of_program(words).is_some());
     let what = if is_of_program {
         "the client program does not work"

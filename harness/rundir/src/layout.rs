@@ -11,15 +11,15 @@ use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
-pub use basics::files::named;
-use basics::{files, shell};
 use nemesis::ledger::{self, LedgerEntry};
 use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
+pub use util::files::named;
+use util::{files, shell};
 
 use crate::plan::Plan;
-use crate::{FaultLine, FaultSpan, RunRecord, Started, StoryLine, TrafficSample};
+use crate::{FaultLine, FaultSpan, RunRecord, Started, StepRecord, TrafficSample};
 
 /// The file of the [`Plan`]. A directory that has it is a run directory.
 pub const PLAN: &str = "plan.json";
@@ -194,7 +194,7 @@ impl RunDir {
     }
 
     /// The lines of `steps.jsonl`, as far as they can be read.
-    pub fn story_lines(&self) -> Vec<StoryLine> {
+    pub fn step_records(&self) -> Vec<StepRecord> {
         self.lines("steps.jsonl")
     }
 

@@ -8,7 +8,7 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{fs, io};
 
-use records::rundir::RunDir;
+use rundir::layout::RunDir;
 use serde_json::Value;
 use stores::described::Description;
 use suite::SystemUse;

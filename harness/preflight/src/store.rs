@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Op, Outcome};
 use cluster::cluster::Cluster;
-use recording::cold::{self, CallErrors};
+use recording::warm_up_failure::{self, CallErrors};
 use stores::client::Client;
 use stores::described::maelstrom::Exercise;
 use stores::facts::{Speaker, StoreFacts};
@@ -116,7 +116,7 @@ impl Trial {
                 return Err(errors);
             }
             if let Some(words) = errors.most_frequent().filter(|_| !is_told && begun.elapsed() > QUIET) {
-                let why = self.deaf_port(&errors).map_or_else(|| excerpt(words), |deaf| deaf.cause);
+                let why = self.unbound_port(&errors).map_or_else(|| excerpt(words), |deaf| deaf.cause);
                 say("waiting", &format!("for a write to succeed, for up to {limit:?}. So far: {why}"));
                 is_told = true;
             }
@@ -129,15 +129,15 @@ impl Trial {
         if self.system.startup().is_some() {
             return errors.are_steadily(Outlook::Lasting);
         }
-        let deaf = self.deaf_port(errors);
+        let deaf = self.unbound_port(errors);
         errors.are_steadily(Outlook::Doubtful)
             || deaf
                 .and_then(|deaf| deaf.outlook.patience())
                 .is_some_and(|patience| begun.elapsed() > patience)
     }
 
-    fn deaf_port(&self, errors: &CallErrors) -> Option<Obstacle> {
-        cold::deaf_port(errors.most_frequent()?, &self.cluster)
+    fn unbound_port(&self, errors: &CallErrors) -> Option<Obstacle> {
+        warm_up_failure::unbound_port(errors.most_frequent()?, &self.cluster)
     }
 
     /// Turns to transactions on registers, if the store has those and none on lists.

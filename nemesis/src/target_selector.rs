@@ -24,7 +24,7 @@ use crate::{settings, traits};
 pub const ROLE: &str = "role";
 
 /// What aiming has to know of a store, and to remember during a run.
-pub struct Aimer {
+pub struct TargetSelector {
     facts: StoreFacts,
     /// The shard that has the first turn.
     seed: u64,
@@ -33,7 +33,7 @@ pub struct Aimer {
 }
 
 /// A fault of the registry that is due.
-pub struct Shot<'a> {
+pub struct TargetRequest<'a> {
     pub kind: &'a FaultKind,
     pub settings: &'a Params,
     /// How many hosts it may name.
@@ -44,7 +44,7 @@ pub struct Shot<'a> {
 
 type Aimed = (Box<dyn Fault>, Target);
 
-impl Aimer {
+impl TargetSelector {
     pub fn new(facts: StoreFacts, seed: u64) -> Self {
         Self { facts, seed, turns: [0; 2] }
     }
@@ -52,7 +52,7 @@ impl Aimer {
     /// Makes the fault and chooses its target. `Err` says why it has none now.
     pub fn aim(
         &mut self,
-        shot: &Shot<'_>,
+        shot: &TargetRequest<'_>,
         snapshot: &ClusterSnapshot,
         rng: &mut dyn Rng,
     ) -> Result<Aimed, String> {
@@ -78,7 +78,7 @@ impl Aimer {
     }
 
     /// The groups that a fault can strike, in the order of their turns.
-    fn groups(&self, shot: &Shot<'_>, snapshot: &ClusterSnapshot) -> Vec<Vec<NodeId>> {
+    fn groups(&self, shot: &TargetRequest<'_>, snapshot: &ClusterSnapshot) -> Vec<Vec<NodeId>> {
         let mut groups: BTreeMap<_, Vec<NodeId>> = BTreeMap::new();
         for node in snapshot
             .ids()
@@ -108,7 +108,7 @@ impl Aimer {
         groups
     }
 
-    fn can_take(&self, role: &RoleFacts, shot: &Shot<'_>) -> bool {
+    fn can_take(&self, role: &RoleFacts, shot: &TargetRequest<'_>) -> bool {
         let (needs, text) =
             ((shot.kind.needs)(shot.settings), |name| settings::text(shot.settings, name).ok());
         let is_last = self.facts.roles.last().is_some_and(|last| last.name == role.name);
@@ -122,7 +122,7 @@ impl Aimer {
 
     fn within(
         &self,
-        shot: &Shot<'_>,
+        shot: &TargetRequest<'_>,
         group: &[NodeId],
         (whole, turn): (&ClusterSnapshot, usize),
         rng: &mut dyn Rng,

@@ -4,8 +4,8 @@
 //! of a client to a verdict. Ctrl-C ends it at once.
 
 mod catch_up;
+mod node_liveness;
 mod outage;
-mod roll_call;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,8 +14,8 @@ use std::time::Duration;
 
 use checker::history::{Op, ProcessId};
 use cluster::cluster::Cluster;
-use records::plan::Plan;
-use records::{CallCounts, Phase, RunEvent};
+use rundir::plan::Plan;
+use rundir::{CallCounts, Phase, RunEvent};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
@@ -73,11 +73,11 @@ pub(super) struct Aftermath<'a> {
     pub(super) cluster: Arc<Cluster>,
     pub(super) examples: Examples,
     pub(super) leaders: LeaderWatch,
-    pub(super) patience: Patience,
+    pub(super) patience: InterruptibleWait,
 }
 
 /// Waits for something, and keeps the user informed and in control meanwhile.
-pub(super) struct Patience {
+pub(super) struct InterruptibleWait {
     pub(super) clock: RunClock,
     pub(super) calls: CallCounts,
     pub(super) interruption: Interruption,
@@ -86,7 +86,7 @@ pub(super) struct Patience {
 /// Is ready each time that the user wants the run to end.
 pub(super) type Interruption = Box<dyn FnMut(&mut Context<'_>) -> Poll<()>>;
 
-impl Patience {
+impl InterruptibleWait {
     /// The result of `work`, or `None` if the user ends the run first. The live line shows `what`.
     async fn with<T>(&mut self, what: &str, work: impl Future<Output = T>) -> Option<T> {
         let mut work = std::pin::pin!(work);

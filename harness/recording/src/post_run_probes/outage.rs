@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome};
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
-use records::{Outage, OutageEnd};
+use rundir::{Outage, OutageEnd};
 use stores::described::Keeps;
 use tokio::task::JoinSet;
 

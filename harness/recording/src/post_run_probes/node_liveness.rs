@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome};
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ProcessState};
-use records::{Nanos, SilentNode};
+use rundir::{Nanos, SilentNode};
 use stores::client::Client;
 use stores::facts::Speaker;
 use stores::system::{Direct, NodeId};
@@ -32,7 +32,7 @@ enum Absence {
 
 impl Aftermath<'_> {
     /// The nodes that serve nothing when their time for recovery is over. It began at `healed`.
-    pub(crate) async fn call_roll(&mut self, healed: Nanos) -> Vec<SilentNode> {
+    pub(crate) async fn probe_nodes(&mut self, healed: Nanos) -> Vec<SilentNode> {
         let recovered = self.patience.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
         let deadline = recovered.max(Some(Instant::now() + PATIENCE_MIN));
         let (mut pending, mut serving) =

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use checker::history::{Op, Outcome, ProcessId, Reply};
-use recording::cold::CallErrors;
+use recording::warm_up_failure::CallErrors;
 use stores::client::{Client, Completion};
 use stores::system::NodeId;
 

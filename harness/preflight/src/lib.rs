@@ -22,14 +22,14 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use basics::exit::Exit;
-use basics::files::named;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium, Pace};
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use store::{ELECTION_LIMIT, Trial};
 use stores::system::{NodeId, Obstacle, Outlook};
 use tokio::signal::unix::{SignalKind, signal};
+use util::exit::Exit;
+use util::files::named;
 
 use crate::report::{say, took};
 
@@ -91,7 +91,7 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
 
 async fn run(directory: &Path) -> Result<Exit, String> {
     let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
-    let system_use = records::plan::read_system(&file).map_err(|error| error.to_string())?;
+    let system_use = rundir::plan::read_system(&file).map_err(|error| error.to_string())?;
     stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
     let system = system_use.build()?;
     let begun = Instant::now();

@@ -5,7 +5,7 @@
 
 /// A suite that the program carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Carried {
+pub(super) struct BuiltinSuite {
     /// The file in the repository, from `suites/` on.
     file: &'static str,
     pub(super) text: &'static str,
@@ -17,15 +17,15 @@ const SHORT: usize = 20;
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));
 
 /// The suites, sorted by name.
-pub(super) fn all() -> impl Iterator<Item = Carried> {
-    FILES.iter().map(|&(file, text)| Carried { file, text })
+pub(super) fn all() -> impl Iterator<Item = BuiltinSuite> {
+    FILES.iter().map(|&(file, text)| BuiltinSuite { file, text })
 }
 
-pub(super) fn find(name: &str) -> Option<Carried> {
+pub(super) fn find(name: &str) -> Option<BuiltinSuite> {
     all().find(|one| one.name() == name)
 }
 
-impl Carried {
+impl BuiltinSuite {
     pub(super) fn name(self) -> &'static str {
         self.file.trim_end_matches(".yaml")
     }

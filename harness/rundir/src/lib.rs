@@ -5,17 +5,17 @@
 
 mod fault_span;
 pub mod guests;
+pub mod layout;
 pub mod plan;
 mod run_event;
-pub mod rundir;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
-use cluster::last_words::Alarm;
-pub use cluster::points::{Blow, Side, Stage, without_numbers};
-pub use cluster::{last_words, timed_log};
+use cluster::crash_message::Alarm;
+pub use cluster::points::{CrashEffect, Side, Stage, without_numbers};
+pub use cluster::{crash_message, timed_log};
 pub use events::Nanos;
 pub use fault_span::{CRASH_AT, FaultOutcome, FaultSpan, UndoneFault};
 use nemesis::target::Effect;
@@ -103,7 +103,7 @@ pub struct RunRecord {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<PointRecord>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub strikes: Vec<StrikeRecord>,
+    pub strikes: Vec<CrashPointHitRecord>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unformed: Option<Unformed>,
     /// Why the store is not to blame for a cluster that never came up after a fault in its first start.
@@ -131,12 +131,12 @@ pub struct PointRecord {
 
 /// A strike at a crash point.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StrikeRecord {
+pub struct CrashPointHitRecord {
     pub at: Nanos,
     pub point: String,
     pub stage: Stage,
     pub nodes: Vec<NodeId>,
-    pub how: Blow,
+    pub how: CrashEffect,
     pub side: Side,
 }
 
@@ -162,7 +162,7 @@ impl RunRecord {
     /// The record of a complete run in which nothing happened.
     pub fn empty() -> Self {
         Self {
-            format: crate::rundir::FORMAT,
+            format: crate::layout::FORMAT,
             end: EndRecord::Complete,
             calls: CallCounts::default(),
             phases: Vec::new(),
@@ -376,7 +376,7 @@ pub enum FaultEvent {
 
 /// One line of the story of a choreography: `steps.jsonl`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StoryLine {
+pub struct StepRecord {
     /// When the step began, in nanoseconds since the start of the run.
     pub from: Nanos,
     /// When it was done.
@@ -394,7 +394,7 @@ pub struct StoryLine {
     pub came: StepStatus,
 }
 
-impl StoryLine {
+impl StepRecord {
     /// One line for people.
     pub fn text(&self) -> String {
         let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };

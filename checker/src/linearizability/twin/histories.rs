@@ -11,7 +11,7 @@ use crate::model::{
 use crate::sort;
 
 /// The parameters that all calls of one history share.
-pub(super) struct StoryContext {
+pub(super) struct HistoryContext {
     /// Values are used once each.
     unique: bool,
     /// How many values there are, unless they are unique.
@@ -57,7 +57,7 @@ impl Pace {
 /// How calls of a model are made up.
 pub(super) trait CallGenerator<T>: Model {
     /// A call by this process, the n-th of the history.
-    fn call(&self, mix: T, process: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op;
+    fn call(&self, mix: T, process: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op;
 
     /// The replies that the operation could get in this state.
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply>;
@@ -86,7 +86,7 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     random: &mut Random,
 ) -> (Vec<Owned>, Vec<usize>) {
     let honest = extent != Extent::Small;
-    let mut context = StoryContext {
+    let mut context = HistoryContext {
         unique: random.below(2) == 0,
         domain: 1 + random.below(3),
         lost: random.below(4),
@@ -178,7 +178,7 @@ fn other(function: &str, argument: Value) -> Op {
     Op::Other { key: key(), function: function.into(), argument }
 }
 
-impl StoryContext {
+impl HistoryContext {
     fn value(&self, n: u64, random: &mut Random) -> Value {
         if self.unique { int(n) } else { int(1 + random.below(self.domain)) }
     }
@@ -193,7 +193,7 @@ pub(super) enum RegisterKind {
 }
 
 impl CallGenerator<RegisterKind> for Register {
-    fn call(&self, mix: RegisterKind, _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, mix: RegisterKind, _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         let key = key();
         match (random.below(8), mix) {
             (0..=2, _) => Op::Read { key },
@@ -249,7 +249,7 @@ pub(super) enum Appends {
 const TEXT: &str = "text";
 
 /// A piece of what is in this key.
-fn piece(key: &Key, n: u64, context: &StoryContext, random: &mut Random) -> Value {
+fn piece(key: &Key, n: u64, context: &HistoryContext, random: &mut Random) -> Value {
     match (&*key.0 == TEXT, context.unique) {
         (false, _) => context.value(n, random),
         (true, true) => Value::Text(format!("{n}.").into()),
@@ -268,7 +268,7 @@ fn whole(key: &Key, n: u64, random: &mut Random) -> Value {
 }
 
 impl CallGenerator<Appends> for List {
-    fn call(&self, mix: Appends, _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, mix: Appends, _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         let key = if mix == Appends::ToTexts { Key::new(TEXT) } else { key() };
         let value = piece(&key, n, context, random);
         match (random.below(12), mix) {
@@ -316,7 +316,7 @@ impl CallGenerator<Appends> for List {
 }
 
 impl CallGenerator<()> for GrowSet {
-    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         match random.below(2) {
             0 => Op::Members { key: key() },
             _ => Op::Add { key: key(), value: context.value(n, random) },
@@ -336,7 +336,7 @@ impl CallGenerator<()> for GrowSet {
 }
 
 impl CallGenerator<()> for Counter {
-    fn call(&self, _: (), _: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, _: u64, context: &HistoryContext, random: &mut Random) -> Op {
         let by = match context.variant {
             0 => 1,
             1 => 2,
@@ -361,7 +361,7 @@ impl CallGenerator<()> for Counter {
     }
 }
 
-fn passing(n: u64, context: &StoryContext, random: &mut Random) -> Op {
+fn passing(n: u64, context: &HistoryContext, random: &mut Random) -> Op {
     match random.below(2) {
         0 => other("dequeue", Value::Nil),
         _ => other("enqueue", context.value(n, random)),
@@ -384,7 +384,7 @@ fn false_take(op: &Op, n: u64, random: &mut Random) -> Reply {
 }
 
 impl CallGenerator<()> for FifoQueue {
-    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         passing(n, context, random)
     }
 
@@ -398,7 +398,7 @@ impl CallGenerator<()> for FifoQueue {
 }
 
 impl CallGenerator<()> for UnorderedQueue {
-    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         passing(n, context, random)
     }
 
@@ -416,7 +416,7 @@ fn turn(random: &mut Random) -> &'static str {
 }
 
 impl CallGenerator<()> for Mutex {
-    fn call(&self, _: (), _: u64, _: u64, _: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, _: u64, _: &HistoryContext, random: &mut Random) -> Op {
         other(turn(random), Value::Nil)
     }
 
@@ -430,12 +430,12 @@ impl CallGenerator<()> for Mutex {
 }
 
 /// Mostly the process itself; at times a name that several share.
-fn owner_of(process: u64, context: &StoryContext) -> Value {
+fn owner_of(process: u64, context: &HistoryContext) -> Value {
     if context.variant == 0 { int(process % 2) } else { int(process) }
 }
 
 impl CallGenerator<()> for OwnerMutex {
-    fn call(&self, _: (), process: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), process: u64, _: u64, context: &HistoryContext, random: &mut Random) -> Op {
         other(turn(random), owner_of(process, context))
     }
 
@@ -449,7 +449,7 @@ impl CallGenerator<()> for OwnerMutex {
 }
 
 impl CallGenerator<()> for FencedLock {
-    fn call(&self, _: (), process: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), process: u64, _: u64, context: &HistoryContext, random: &mut Random) -> Op {
         other(turn(random), owner_of(process, context))
     }
 
@@ -470,7 +470,7 @@ impl CallGenerator<()> for FencedLock {
 }
 
 impl MultiRegister {
-    fn step_of(context: &StoryContext, n: u64, random: &mut Random) -> Value {
+    fn step_of(context: &HistoryContext, n: u64, random: &mut Random) -> Value {
         let register = int(random.below(1 + context.variant.min(2)));
         let word = |word: &str| Value::Text(word.into());
         let parts = match random.below(8) {
@@ -483,7 +483,7 @@ impl MultiRegister {
 }
 
 impl CallGenerator<()> for MultiRegister {
-    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, n: u64, context: &HistoryContext, random: &mut Random) -> Op {
         let steps = (0..1 + random.below(2)).map(|_| Self::step_of(context, n, random)).collect();
         other("txn", Value::List(steps))
     }

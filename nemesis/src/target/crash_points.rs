@@ -5,14 +5,14 @@
 
 use cluster::control::{ClusterControl, ProcessState};
 use cluster::ids::list;
-use cluster::points::{Blow, Strike, Trap};
+use cluster::points::{ArmedCrashPoint, CrashEffect, CrashPointHit};
 use cluster::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back};
 use crate::outcome::{Effect, Injection, Undone};
 
-impl Family for Trap {
+impl Family for ArmedCrashPoint {
     fn describe(&self) -> String {
         let points = match &self.points[..] {
             [one] => format!("`{}`", one.escape_debug()),
@@ -31,7 +31,7 @@ impl Family for Trap {
 
     fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
         Box::pin(async {
-            match control.set_trap(self) {
+            match control.arm_crash_point(self) {
                 Ok(()) => Injection::installed(format!(
                     "the kernel asks before each change of a file of {}",
                     list(&self.nodes)
@@ -50,10 +50,10 @@ impl Family for Trap {
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async {
-            let strikes = control.remove_trap(self).await;
+            let strikes = control.disarm_crash_point(self).await;
             // An error may have ended one server of a node, and not the node.
             let has_erred = |node: &NodeId| {
-                strikes.iter().any(|strike| strike.blow == Blow::Error && strike.nodes.contains(node))
+                strikes.iter().any(|strike| strike.blow == CrashEffect::Error && strike.nodes.contains(node))
             };
             let mut erred = self.nodes.clone();
             erred.retain(|node| has_erred(node) && control.process(*node) == ProcessState::Running);
@@ -65,8 +65,8 @@ impl Family for Trap {
     }
 }
 
-fn in_words(strike: &Strike) -> String {
-    let Strike { point, nodes, blow, side, losses, .. } = strike;
+fn in_words(strike: &CrashPointHit) -> String {
+    let CrashPointHit { point, nodes, blow, side, losses, .. } = strike;
     let losses = if losses.is_empty() { String::new() } else { format!(" ({})", losses.join(", ")) };
     format!("{} of {} {} `{point}`{losses}", blow.event(point), list(nodes), side.word())
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use nemesis::target::Effect;
 
-use crate::{FaultEvent, FaultLine, Nanos, Phase, RunRecord, StrikeRecord};
+use crate::{CrashPointHitRecord, FaultEvent, FaultLine, Nanos, Phase, RunRecord};
 
 /// The kind of fault that waits for a node to reach a crash point.
 pub const CRASH_AT: &str = "crash-at";
@@ -40,7 +40,7 @@ pub enum FaultOutcome {
     /// Only the attempt to undo it was recorded.
     Unrecorded,
     /// A node hit an armed crash point. The `crash-at` fault that armed it has a span of its own.
-    CrashPoint(StrikeRecord),
+    CrashPoint(CrashPointHitRecord),
 }
 
 /// The end of a fault.
@@ -113,8 +113,8 @@ impl FaultSpan {
         }
     }
 
-    fn at_crash_point(injection: &StrikeRecord) -> Self {
-        let StrikeRecord { at, point, nodes, how, side, .. } = injection;
+    fn at_crash_point(injection: &CrashPointHitRecord) -> Self {
+        let CrashPointHitRecord { at, point, nodes, how, side, .. } = injection;
         Self {
             id: None,
             kind: CRASH_AT.to_owned(),
@@ -155,7 +155,7 @@ impl FaultSpan {
     }
 
     /// The record of an injection at a crash point.
-    pub fn crash_point(&self) -> Option<&StrikeRecord> {
+    pub fn crash_point(&self) -> Option<&CrashPointHitRecord> {
         match &self.outcome {
             FaultOutcome::CrashPoint(injection) => Some(injection),
             _ => None,
@@ -168,7 +168,7 @@ mod tests {
     use stores::system::NodeId;
 
     use super::*;
-    use crate::{Blow, PhaseRecord, Side, Stage};
+    use crate::{CrashEffect, PhaseRecord, Side, Stage};
 
     fn line(t: Nanos, id: u64, event: FaultEvent) -> FaultLine {
         FaultLine { t, id, fault: "kill".to_owned(), what: "n1".to_owned(), event }
@@ -191,12 +191,12 @@ mod tests {
         let lines =
             [line(21, 1, installed(20)), line(30, 0, installed(10)), line(40, 0, undone(Effect::Seen))];
         let mut record = RunRecord::empty();
-        record.strikes.push(StrikeRecord {
+        record.strikes.push(CrashPointHitRecord {
             at: 15,
             point: "sync log".to_owned(),
             stage: Stage::Run,
             nodes: vec![NodeId(2)],
-            how: Blow::Kill,
+            how: CrashEffect::Kill,
             side: Side::After,
         });
         let spans = FaultSpan::all(&lines, Some(&record));

@@ -17,7 +17,7 @@ use super::node::NodeHost;
 use super::starting::first_answer;
 use crate::control::ClusterControl;
 use crate::disk::{DiskEdit, Survival};
-use crate::points::{Arrival, Blow, Side, Stage, Strike, Trap};
+use crate::points::{ArmedCrashPoint, Arrival, CrashEffect, CrashPointHit, Side, Stage};
 use crate::process::{NodeProcess, ThrottleState};
 use crate::process_state::NodeSignal;
 use crate::spawn;
@@ -29,12 +29,12 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(20);
 const RETURN_LIMIT: Duration = Duration::from_secs(10);
 
 /// A trap that is set, and the strikes that it will have made.
-pub(super) type SetTrap = (Trap, oneshot::Receiver<Vec<Strike>>);
+pub(super) type ArmedEntry = (ArmedCrashPoint, oneshot::Receiver<Vec<CrashPointHit>>);
 
 /// The task of one trap.
-struct Striker {
+struct Injector {
     cluster: Arc<Cluster>,
-    trap: Trap,
+    trap: ArmedCrashPoint,
     arrivals: UnboundedReceiver<Arrival>,
     /// The processes that have got an error, and may end of it.
     erred: Vec<(NodeId, Arc<NodeProcess>)>,
@@ -50,7 +50,7 @@ impl Cluster {
     }
 
     /// All strikes at points, oldest first.
-    pub fn strikes(&self) -> Vec<Strike> {
+    pub fn strikes(&self) -> Vec<CrashPointHit> {
         self.points.as_ref().map(|book| book.strikes()).unwrap_or_default()
     }
 
@@ -59,18 +59,18 @@ impl Cluster {
         self.points.iter().for_each(|book| book.end_first_start());
     }
 
-    pub(super) fn set_trap_now(&self, trap: &Trap) -> Result<(), ControlError> {
+    pub(super) fn arm_crash_point_now(&self, trap: &ArmedCrashPoint) -> Result<(), ControlError> {
         let unwatched = || ControlError::Unsupported("the files of these nodes are not watched".to_owned());
         let (book, cluster) = self.points.as_ref().zip(self.this.upgrade()).ok_or_else(unwatched)?;
         let striker =
-            Striker { cluster, trap: trap.clone(), arrivals: book.set(trap.clone()), erred: Vec::new() };
+            Injector { cluster, trap: trap.clone(), arrivals: book.set(trap.clone()), erred: Vec::new() };
         let (tell, strikes) = oneshot::channel();
         spawn::task(async move { drop(tell.send(striker.run().await)) });
         self.traps.lock().unwrap_or_else(PoisonError::into_inner).push((trap.clone(), strikes));
         Ok(())
     }
 
-    pub(super) async fn take_trap_away(&self, trap: &Trap) -> Vec<Strike> {
+    pub(super) async fn disarm(&self, trap: &ArmedCrashPoint) -> Vec<CrashPointHit> {
         self.points.iter().for_each(|book| book.take_away(trap));
         let set = {
             let mut traps = self.traps.lock().unwrap_or_else(PoisonError::into_inner);
@@ -82,15 +82,15 @@ impl Cluster {
         }
     }
 
-    pub(super) fn take_all_traps_away(&self) {
+    pub(super) fn disarm_all(&self) {
         for (trap, _) in self.traps.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
             self.points.iter().for_each(|book| book.take_away(&trap));
         }
     }
 }
 
-impl Striker {
-    async fn run(mut self) -> Vec<Strike> {
+impl Injector {
+    async fn run(mut self) -> Vec<CrashPointHit> {
         let mut strikes = Vec::new();
         while let Some(first) = self.next_arrival().await {
             let caught = self.gather(first).await;
@@ -103,7 +103,7 @@ impl Striker {
             let has_more = (strikes.len() as u64) < self.trap.strikes;
             // Clients need a cluster that works between two strikes. In other stages the next point may come at once.
             let rests = self.trap.stage == Some(Stage::Run);
-            if matches!(self.trap.blow, Blow::Kill | Blow::PowerFailure) {
+            if matches!(self.trap.blow, CrashEffect::Kill | CrashEffect::PowerFailure) {
                 self.wait(Duration::from_millis(self.trap.down_ms)).await;
                 self.set_open(has_more && !rests);
                 for node in &victims {
@@ -176,9 +176,9 @@ impl Striker {
     }
 
     /// `None` if no process was there to be struck.
-    async fn strike(&mut self, caught: Vec<Caught>) -> Option<Strike> {
+    async fn strike(&mut self, caught: Vec<Caught>) -> Option<CrashPointHit> {
         let (point, stage) = caught.first().map(|(first, _)| (first.point.clone(), first.stage))?;
-        let Trap { blow, side, .. } = self.trap;
+        let ArmedCrashPoint { blow, side, .. } = self.trap;
         let mut ready = Vec::new();
         for (arrival, process) in caught {
             if side == Side::Before || arrival.call.finish_and_stop().await {
@@ -187,42 +187,51 @@ impl Striker {
                 let _ = process.hold(ThrottleState::Going);
             }
         }
-        let mut strike =
-            Strike { at: Instant::now(), point, stage, nodes: Vec::new(), blow, side, losses: Vec::new() };
+        let mut strike = CrashPointHit {
+            at: Instant::now(),
+            point,
+            stage,
+            nodes: Vec::new(),
+            blow,
+            side,
+            losses: Vec::new(),
+        };
         match blow {
             // All get their signal before any is waited for.
-            Blow::Kill | Blow::PowerFailure => {
+            CrashEffect::Kill | CrashEffect::PowerFailure => {
                 ready.retain(|(_, process)| process.signal(NodeSignal::Kill).unwrap_or(false))
             }
-            Blow::Error => {
+            CrashEffect::Error => {
                 ready.iter().for_each(|(_, process)| process.note_error());
                 ready.retain(|(arrival, _)| arrival.call.fail());
                 self.erred.extend(ready.iter().map(|(arrival, process)| (arrival.node, Arc::clone(process))));
             }
-            Blow::Hold => self.wait(Duration::from_millis(self.trap.down_ms)).await,
+            CrashEffect::Hold => self.wait(Duration::from_millis(self.trap.down_ms)).await,
         }
         for (arrival, process) in &ready {
             match blow {
-                Blow::Kill | Blow::PowerFailure => self.bury(arrival.node, process, &mut strike).await,
-                Blow::Hold if side == Side::After => drop(process.hold(ThrottleState::Going)),
-                Blow::Error | Blow::Hold => {}
+                CrashEffect::Kill | CrashEffect::PowerFailure => {
+                    self.bury(arrival.node, process, &mut strike).await
+                }
+                CrashEffect::Hold if side == Side::After => drop(process.hold(ThrottleState::Going)),
+                CrashEffect::Error | CrashEffect::Hold => {}
             }
             strike.nodes.push(arrival.node);
         }
         strike.nodes.sort_unstable();
-        if blow == Blow::PowerFailure && strike.losses.is_empty() {
-            strike.blow = Blow::Kill;
+        if blow == CrashEffect::PowerFailure && strike.losses.is_empty() {
+            strike.blow = CrashEffect::Kill;
         }
         (!strike.nodes.is_empty()).then_some(strike)
     }
 
     /// Waits until a killed process is gone, and takes its unsynced data if the power fails.
-    async fn bury(&self, node: NodeId, process: &NodeProcess, strike: &mut Strike) {
+    async fn bury(&self, node: NodeId, process: &NodeProcess, strike: &mut CrashPointHit) {
         let disk = self.cluster.node(node).ok().and_then(|host| host.disk.as_ref());
         let failing = disk.and_then(|disk| disk.fail_waiting());
         let _ = tokio::time::timeout(super::SETTLE_LIMIT, process.exited()).await;
         drop(failing);
-        if strike.blow == Blow::PowerFailure {
+        if strike.blow == CrashEffect::PowerFailure {
             match self
                 .cluster
                 .edit_disk(node, DiskEdit::PowerFailure { survival: Survival::Nothing }, 0)
