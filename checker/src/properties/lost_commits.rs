@@ -53,9 +53,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         Some(_) => return of_counters(run, budget),
         None => {}
     }
-    let is_final = |call: &Call<'_>| {
-        call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
-    };
+    let is_final = |call: &Call<'_>| is_final_read(run, from, call);
     let (mut undecided, mut tally, mut unread) = (None, Tally::default(), Vec::<&Key>::new());
     for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
         if (budget.expired)() {
@@ -64,8 +62,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         if calls.iter().any(|call| Turn::of(call.op).is_some()) {
             continue;
         }
-        let acknowledged =
-            calls.iter().filter(|call| !call.is_read_only() && call.ret != OPEN).count() as u64;
+        let acknowledged = acknowledged(&calls);
         let updates = certain_updates(&calls);
         let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final(call)).copied().collect();
         let timeline = Timeline::of(&updates);
@@ -97,6 +94,57 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             evidence(format!("{} keys were never read at the end, {first} among them", unread.len()))
         }
     }
+}
+
+/// The losses of all keys.
+#[derive(Default)]
+pub(super) struct Losses<'h> {
+    pub(super) checked: u64,
+    pub(super) lost: u64,
+    /// The keys that have lost an update.
+    pub(super) keys: FxHashSet<&'h Key>,
+}
+
+/// Judges each key as the check does, and goes on after a loss. A key that cannot be decided does not count.
+pub(super) fn count<'h>(run: &PackedRun<'h>, budget: &Budget<'_>) -> Result<Losses<'h>, Cause> {
+    let mut losses = Losses::default();
+    let Some(from) = run.final_reads_from else { return Ok(losses) };
+    for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
+        if (budget.expired)() {
+            return Err(Cause::Time { reached: format!("key {key}") });
+        }
+        if calls.iter().any(|call| Turn::of(call.op).is_some()) {
+            continue;
+        }
+        let updates = certain_updates(&calls);
+        let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
+        let is_rolled_back = Timeline::of(&updates).is_some_and(|timeline| timeline.rolled_back().is_some());
+        let lost = match judge_key(&updates, &reads, budget) {
+            KeyVerdict::Lost(_) if only_grows(&updates) => missing_elements(&updates, &reads)?.len() as u64,
+            KeyVerdict::Lost(_) => 1,
+            _ if is_rolled_back => 1,
+            KeyVerdict::Kept => 0,
+            KeyVerdict::NotRead | KeyVerdict::Undecided(_) => continue,
+        };
+        losses.checked += acknowledged(&calls);
+        losses.lost += lost;
+        if lost > 0 {
+            losses.keys.insert(key);
+        }
+    }
+    Ok(losses)
+}
+
+fn is_final_read(run: &PackedRun<'_>, from: usize, call: &Call<'_>) -> bool {
+    call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
+}
+
+fn acknowledged(calls: &[Call<'_>]) -> u64 {
+    calls.iter().filter(|call| !call.is_read_only() && call.ret != OPEN).count() as u64
+}
+
+fn only_grows(updates: &[Call<'_>]) -> bool {
+    updates.iter().all(|call| matches!(call.op, Op::Append { .. } | Op::Add { .. }))
 }
 
 fn violated(recording: &Recording, (judged, found): Proof<'_>) -> Verdict {
@@ -147,7 +195,7 @@ fn judge_key<'h>(updates: &[Call<'h>], reads: &[Call<'h>], budget: &Budget<'_>) 
     if updates.is_empty() {
         return KeyVerdict::Kept;
     }
-    if updates.iter().all(|call| matches!(call.op, Op::Append { .. } | Op::Add { .. })) {
+    if only_grows(updates) {
         return match missing_element(updates, reads) {
             Ok(loss) => loss.map_or(KeyVerdict::Kept, KeyVerdict::Lost),
             Err(cause) => KeyVerdict::Undecided(cause),
@@ -169,9 +217,17 @@ fn judge_key<'h>(updates: &[Call<'h>], reads: &[Call<'h>], budget: &Budget<'_>) 
 type Proof<'h> = (Vec<Call<'h>>, Contradiction);
 type Loss<'h> = Option<Proof<'h>>;
 
-/// Lists and sets only grow: what was certain before a read began must be in it. An element is gone only if no
-/// final read shows it: each of them may come from a node that lags in something else.
 fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<'h>, Cause> {
+    Ok(missing_elements(updates, reads)?.first().map(|&(gone, read)| {
+        let item = gone.puts().map(Value::to_string).unwrap_or_default();
+        let why = format!("{item} of {gone} is gone: the final read ({read}) does not show it");
+        (vec![gone, read], Contradiction { calls: vec![0, 1], why })
+    }))
+}
+
+/// Lists and sets only grow: what was certain before a read began must be in it. An element is gone only if no
+/// final read shows it: each of them may come from a node that lags in something else. Returns each such update with a read.
+fn missing_elements<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Vec<(Call<'h>, Call<'h>)>, Cause> {
     let mut shown: FxHashSet<&Value> = FxHashSet::default();
     for read in reads {
         match read.observes() {
@@ -182,12 +238,7 @@ fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<
         }
     }
     let gone = updates.iter().filter(|call| call.puts().is_some_and(|item| !shown.contains(item)));
-    let mut gone = gone.filter_map(|call| Some((*call, *reads.iter().find(|read| call.ret < read.call)?)));
-    Ok(gone.next().map(|(gone, read)| {
-        let item = gone.puts().map(Value::to_string).unwrap_or_default();
-        let why = format!("{item} of {gone} is gone: the final read ({read}) does not show it");
-        (vec![gone, read], Contradiction { calls: vec![0, 1], why })
-    }))
+    Ok(gone.filter_map(|call| Some((*call, *reads.iter().find(|read| call.ret < read.call)?))).collect())
 }
 
 /// Registers: some order of the updates must end in what the read saw.

@@ -4,6 +4,7 @@
 //! events that prove it, "holds" only if it looked at everything that it needs, and "inconclusive" otherwise; what a
 //! trace does not tell is never guessed.
 
+mod anomalies;
 mod by_index;
 mod by_key;
 mod commit_has_quorum;
@@ -47,6 +48,7 @@ mod watch_order;
 #[cfg(test)]
 mod tests;
 
+pub use anomalies::{Anomalies, StaleRead, count_anomalies};
 pub use converges::converges_within;
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;

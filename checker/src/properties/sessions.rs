@@ -152,6 +152,12 @@ impl<'h> SessionIndex<'h> {
         (returned(self.recording, replaced) < operation.invoked.index).then_some(replaced as usize)
     }
 
+    /// How long the value that this read saw had been replaced when the read began. `None` unless the read is stale.
+    pub(super) fn age(&self, read: usize) -> Option<u64> {
+        let returned = self.operation(self.replaced(read)?).acknowledged()?;
+        Some(self.operation(read).invoked.time.saturating_sub(returned.time))
+    }
+
     /// Whether what this read saw is certainly older than that update.
     pub(super) fn precedes(&self, read: usize, update: usize) -> bool {
         let operation = self.operation(read);

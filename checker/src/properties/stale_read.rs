@@ -48,10 +48,10 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         if let Some(cause) = sessions.over(read) {
             return Verdict::Inconclusive(cause);
         }
-        let Some(update) = sessions.replaced(read) else { continue };
-        let Some(returned) = sessions.operation(update).acknowledged() else { continue };
-        let age = sessions.operation(read).invoked.time.saturating_sub(returned.time);
-        if oldest.is_none_or(|(most, ..)| age > most) {
+        let Some(age) = sessions.age(read) else { continue };
+        if oldest.is_none_or(|(most, ..)| age > most)
+            && let Some(update) = sessions.replaced(read)
+        {
             oldest = Some((age, read, update));
         }
     }

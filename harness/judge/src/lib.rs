@@ -9,6 +9,7 @@ mod evidence;
 mod exercised;
 mod expectation;
 mod guests;
+mod impact;
 mod implied;
 mod judged;
 mod kept;

@@ -122,3 +122,33 @@ fn nodes_that_commit_by_themselves_need_not_agree() {
         "lost commit",
     );
 }
+
+/// The checked updates, the lost updates, and the ages of the stale reads in milliseconds.
+fn counts(lines: &str) -> (u64, u64, Vec<u64>) {
+    let (history, final_reads_from) = history(lines);
+    let recording = Recording::of(history).unwrap();
+    let run = PackedRun { history: &recording, final_reads_from, trace: &PackedTrace::default() };
+    let found = count_anomalies(&run, &BUDGET).unwrap();
+    let ages = found.stale_reads.iter().map(|read| read.age_ns / 1_000_000).collect();
+    (found.checked_updates, found.lost_updates, ages)
+}
+
+#[test]
+fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
+    let registers = "1 invoke write once-1 1\n1 ok\n1 invoke write once-2 2\n1 ok\n1 invoke write once-3 3\n1 ok
+                     3 invoke write once-4 4\n3 info\n1 invoke write once-5 5\n1 ok\nfinal
+                     2 invoke read once-1\n2 ok 1\n2 invoke read once-2\n2 ok nil
+                     2 invoke read once-3\n2 ok nil\n2 invoke read once-4\n2 ok nil";
+    assert_eq!(counts(registers), (3, 2, vec![]), "a lost write is no stale read");
+    let list = "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n1 invoke append l 3\n1 ok
+                3 invoke append l 4\n3 info\nfinal\n2 invoke read l\n2 ok [1]";
+    assert_eq!(counts(list), (3, 2, vec![]));
+}
+
+#[test]
+fn each_stale_read_is_counted_with_its_age() {
+    let twice = format!("{TWO_WRITES}\n2 invoke read r\n2 ok 1\n2 invoke read r\n2 ok 1\n{COVERED}");
+    assert_eq!(counts(&twice), (3, 0, vec![1, 3]));
+    let unknown = "1 invoke write r 1\n1 ok\n3 invoke write r 2\n3 info\n2 invoke read r\n2 ok 1";
+    assert_eq!(counts(unknown), (0, 0, vec![]));
+}

@@ -6,7 +6,9 @@
 //!
 //! Left out on purpose: rates. A single answer ends a stretch.
 
-use checker::history::Operation;
+use std::ops::Range;
+
+use checker::history::{Operation, Reply};
 use checker::verdict::{Evidence, Verdict};
 use events::moment::Moment;
 use suite::{Liveness, ProgressKind, duration_text};
@@ -97,6 +99,17 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
     Ok(violated(summary, vec![shown(longest)]))
 }
 
+/// The length of the longest stretch, for clients that never stop asking. A compare-and-set that is refused has written nothing.
+pub(crate) fn longest_outage(recorded: &RecordedRun, of: ProgressKind, span: Range<u64>) -> Option<u64> {
+    let counts = |one: &Operation<'_>| is_of_kind(one, of) && !matches!(one.reply(), Some(Reply::Mismatch(_)));
+    let window = Window { from: span.start, to: span.end };
+    longest(&stretches(recorded.history.operations().filter(counts), window, u64::MAX)).map(Stretch::length)
+}
+
+fn is_of_kind(operation: &Operation<'_>, kind: ProgressKind) -> bool {
+    workloads::is_write(operation.op) != (kind == ProgressKind::Reads)
+}
+
 fn longest(stretches: &[Stretch]) -> Option<Stretch> {
     stretches.iter().copied().max_by_key(|stretch| stretch.length())
 }
@@ -112,7 +125,7 @@ fn shown(stretch: Stretch) -> Evidence {
 }
 
 fn asked(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Vec<Stretch> {
-    let wanted = |one: &Operation<'_>| workloads::is_write(one.op) != (claim.of == ProgressKind::Reads);
+    let wanted = |one: &Operation<'_>| is_of_kind(one, claim.of);
     stretches(recorded.history.operations().filter(wanted), window, claim.bound_ns / 4)
 }
 
@@ -311,6 +324,15 @@ mod tests {
         };
         let claim = claim(of, bound_ms);
         [mark(live(&claim, WINDOW, recorded)), mark(stalls(&claim, WINDOW, recorded))].iter().collect()
+    }
+
+    #[test]
+    fn the_longest_outage_spans_retries_and_ends_with_its_span() {
+        let run = writes(&[(100, 110, '+'), (200, 700, '?'), (900, 910, '-'), (1500, 1600, '+'), (1700, 1710, '+')]);
+        assert_eq!(run.longest_outage(ProgressKind::Writes, 0..2000 * MS), Some(1400 * MS));
+        assert_eq!(run.longest_outage(ProgressKind::Writes, 0..600 * MS), Some(400 * MS));
+        assert_eq!(run.longest_outage(ProgressKind::Writes, 1650 * MS..2000 * MS), Some(10 * MS));
+        assert_eq!(run.longest_outage(ProgressKind::Reads, 0..2000 * MS), None);
     }
 
     #[test]

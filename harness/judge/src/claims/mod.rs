@@ -10,6 +10,7 @@ mod liveness;
 
 use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict};
 pub use control::{CONTROL, ControlRun};
+pub(super) use liveness::longest_outage;
 use rundir::layout::RunDir;
 use rundir::{Phase, StepRecord};
 use suite::{Claim, ProgressKind, RunSection, Suite};

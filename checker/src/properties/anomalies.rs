@@ -1,0 +1,48 @@
+//! Counts the lost updates and the stale reads of a history. `lost-commits` and `stale-read` show only one of each.
+//!
+//! Invariant: everything that is counted would violate one of those checks by itself, so the counts are lower bounds.
+
+use super::sessions::SessionIndex;
+use super::{PackedRun, lost_commits};
+use crate::verdict::{Budget, Cause};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Anomalies {
+    /// The acknowledged updates of the keys that were judged against a final read.
+    pub checked_updates: u64,
+    /// Each element that a set or a list has lost, and one for each register that has lost any update.
+    pub lost_updates: u64,
+    /// Without the reads of keys that have lost an update: after a loss, every read looks stale.
+    pub stale_reads: Vec<StaleRead>,
+}
+
+/// A read that missed an update which was acknowledged before the read began.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StaleRead {
+    /// When it was answered, in nanoseconds since the start of the run.
+    pub returned: u64,
+    /// The time from that acknowledgement to the start of the read.
+    pub age_ns: u64,
+}
+
+/// Fails if the budget is over first.
+pub fn count_anomalies(run: &PackedRun<'_>, budget: &Budget<'_>) -> Result<Anomalies, Cause> {
+    let losses = lost_commits::count(run, budget)?;
+    let sessions = SessionIndex::of(run.history, budget)?;
+    let mut stale_reads = Vec::new();
+    for (position, _) in sessions.reads() {
+        if let Some(cause) = sessions.over(position) {
+            return Err(cause);
+        }
+        let read = sessions.operation(position);
+        if let Some(age_ns) = sessions.age(position)
+            && let Some(returned) = read.acknowledged()
+            && !losses.keys.contains(read.op.key())
+        {
+            stale_reads.push(StaleRead { returned: returned.time, age_ns });
+        }
+    }
+    Ok(Anomalies { checked_updates: losses.checked, lost_updates: losses.lost, stale_reads })
+}
