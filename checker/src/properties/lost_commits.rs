@@ -117,7 +117,8 @@ pub(super) fn count<'h>(run: &PackedRun<'h>, budget: &Budget<'_>) -> Result<Loss
             continue;
         }
         let updates = certain_updates(&calls);
-        let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
+        let reads: Vec<Call<'_>> =
+            calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
         let is_rolled_back = Timeline::of(&updates).is_some_and(|timeline| timeline.rolled_back().is_some());
         let lost = match judge_key(&updates, &reads, budget) {
             KeyVerdict::Lost(_) if only_grows(&updates) => missing_elements(&updates, &reads)?.len() as u64,
@@ -227,7 +228,10 @@ fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<
 
 /// Lists and sets only grow: what was certain before a read began must be in it. An element is gone only if no
 /// final read shows it: each of them may come from a node that lags in something else. Returns each such update with a read.
-fn missing_elements<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Vec<(Call<'h>, Call<'h>)>, Cause> {
+fn missing_elements<'h>(
+    updates: &[Call<'h>],
+    reads: &[Call<'h>],
+) -> Result<Vec<(Call<'h>, Call<'h>)>, Cause> {
     let mut shown: FxHashSet<&Value> = FxHashSet::default();
     for read in reads {
         match read.observes() {

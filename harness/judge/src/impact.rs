@@ -21,7 +21,8 @@ impl RecordedRun {
             return None;
         }
         let trace = PackedTrace::default();
-        let run = PackedRun { history: &self.history, final_reads_from: self.final_reads_from(), trace: &trace };
+        let run =
+            PackedRun { history: &self.history, final_reads_from: self.final_reads_from(), trace: &trace };
         let begun = Instant::now();
         let expired = || begun.elapsed() > COUNTING_TIMEOUT;
         count_anomalies(&run, &Budget { expired: &expired, memory_bytes: JudgeLimits::default().memory }).ok()

@@ -135,7 +135,8 @@ fn counts(lines: &str) -> (u64, u64, Vec<u64>) {
 
 #[test]
 fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
-    let registers = "1 invoke write once-1 1\n1 ok\n1 invoke write once-2 2\n1 ok\n1 invoke write once-3 3\n1 ok
+    let registers =
+        "1 invoke write once-1 1\n1 ok\n1 invoke write once-2 2\n1 ok\n1 invoke write once-3 3\n1 ok
                      3 invoke write once-4 4\n3 info\n1 invoke write once-5 5\n1 ok\nfinal
                      2 invoke read once-1\n2 ok 1\n2 invoke read once-2\n2 ok nil
                      2 invoke read once-3\n2 ok nil\n2 invoke read once-4\n2 ok nil";

@@ -101,7 +101,8 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
 
 /// The length of the longest stretch, for clients that never stop asking. A compare-and-set that is refused has written nothing.
 pub(crate) fn longest_outage(recorded: &RecordedRun, of: ProgressKind, span: Range<u64>) -> Option<u64> {
-    let counts = |one: &Operation<'_>| is_of_kind(one, of) && !matches!(one.reply(), Some(Reply::Mismatch(_)));
+    let counts =
+        |one: &Operation<'_>| is_of_kind(one, of) && !matches!(one.reply(), Some(Reply::Mismatch(_)));
     let window = Window { from: span.start, to: span.end };
     longest(&stretches(recorded.history.operations().filter(counts), window, u64::MAX)).map(Stretch::length)
 }
@@ -328,7 +329,13 @@ mod tests {
 
     #[test]
     fn the_longest_outage_spans_retries_and_ends_with_its_span() {
-        let run = writes(&[(100, 110, '+'), (200, 700, '?'), (900, 910, '-'), (1500, 1600, '+'), (1700, 1710, '+')]);
+        let run = writes(&[
+            (100, 110, '+'),
+            (200, 700, '?'),
+            (900, 910, '-'),
+            (1500, 1600, '+'),
+            (1700, 1710, '+'),
+        ]);
         assert_eq!(run.longest_outage(ProgressKind::Writes, 0..2000 * MS), Some(1400 * MS));
         assert_eq!(run.longest_outage(ProgressKind::Writes, 0..600 * MS), Some(400 * MS));
         assert_eq!(run.longest_outage(ProgressKind::Writes, 1650 * MS..2000 * MS), Some(10 * MS));
