@@ -3,6 +3,8 @@
 //! Invariant: the directory itself stays, because it may be a mount; a copy is whole before anything is removed for it; all
 //! of it is synced before the proof is given. The caller sees to it that nobody uses the directory.
 
+pub mod storage;
+
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
@@ -10,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
+use stores::storage::{FileKind, Storage};
 
 use crate::edit::DataEdit;
 
@@ -19,11 +22,14 @@ pub(crate) struct EditPaths {
     pub(crate) copies: PathBuf,
     /// The data of the other node of a swap.
     pub(crate) other: Option<PathBuf>,
+    /// What `{log}`, `{vote}` and `{snapshot}` stand for.
+    pub(crate) storage: Storage,
 }
 
 /// Why an edit was not made.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum DataError {
+#[non_exhaustive]
+pub enum DataError {
     /// There is nothing that it could have changed; nothing was.
     #[error("{0}")]
     Nothing(String),
@@ -47,12 +53,12 @@ pub(crate) fn edit(paths: &EditPaths, edit: &DataEdit) -> Result<String, DataErr
         }
         DataEdit::Save { name } => save(data, &copy(paths, name)?, name),
         DataEdit::Restore { name, .. } => restore(data, &copy(paths, name)?, name),
-        DataEdit::RestoreFile { name, file } => restore_file(data, &copy(paths, name)?, name, file),
+        DataEdit::RestoreFile { name, file } => restore_file(paths, name, file),
         DataEdit::Swap { .. } => swap(paths),
-        DataEdit::FlipBits { file, bits, seed } => flip_bits(data, file, *bits, *seed),
-        DataEdit::Truncate { file, bytes } => truncate(data, file, *bytes),
+        DataEdit::FlipBits { file, bits, seed } => flip_bits(paths, file, *bits, *seed),
+        DataEdit::Truncate { file, bytes } => truncate(paths, file, *bytes),
         DataEdit::DeleteFile { file } => {
-            let (name, path) = one_file(data, file)?;
+            let (name, path) = one_file(data, &paths.storage, file)?;
             let length = fs::metadata(&path).map_err(failed("look at", &path))?.len();
             fs::remove_file(&path).map_err(failed("remove", &path))?;
             sync_directory(path.parent().unwrap_or(data))?;
@@ -91,11 +97,13 @@ fn restore(data: &Path, copy: &Path, name: &str) -> Result<String, DataError> {
 }
 
 /// The others stay as they are, so what they say of this one may not be true any more.
-fn restore_file(data: &Path, copy: &Path, name: &str, pattern: &str) -> Result<String, DataError> {
+fn restore_file(paths: &EditPaths, name: &str, pattern: &str) -> Result<String, DataError> {
+    let data = paths.data.as_path();
+    let copy = copy(paths, name)?;
     if !copy.is_dir() {
         return Err(DataError::Nothing(format!("there is no copy of the name {name}")));
     }
-    let (file, source) = one_file(copy, pattern)?;
+    let (file, source) = one_file(&copy, &paths.storage, pattern)?;
     let target = data.join(&file);
     // The target of a link in a volume is a path of the container. Here it would be one of the host.
     if target.ancestors().take_while(|part| *part != data).any(Path::is_symlink) {
@@ -145,19 +153,23 @@ fn swap(paths: &EditPaths) -> Result<String, DataError> {
     Ok(format!("exchanged {first} files for {second}"))
 }
 
-fn flip_bits(data: &Path, pattern: &str, bits: u32, seed: u64) -> Result<String, DataError> {
-    let (name, path) = one_file(data, pattern)?;
-    let bytes = fs::read(&path).map_err(failed("read", &path))?;
+fn flip_bits(paths: &EditPaths, pattern: &str, bits: u32, seed: u64) -> Result<String, DataError> {
+    let (name, path) = one_file(&paths.data, &paths.storage, pattern)?;
     // Logs are often zeroed in advance; what lies after the last byte that was written is not worth a drawing.
-    let written = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    let mut bytes = vec![0; storage::written_length(&path)? as usize];
+    File::open(&path).and_then(|file| file.read_exact_at(&mut bytes, 0)).map_err(failed("read", &path))?;
+    // A placeholder asks for damage to data, so it skips the padding between records too.
+    let skips_zeros = FileKind::in_placeholder(pattern).is_some();
+    let candidates: Vec<usize> = (0..bytes.len()).filter(|at| !skips_zeros || bytes[*at] != 0).collect();
+    let written = candidates.len();
     if written == 0 || bits == 0 {
         return Err(DataError::Nothing(format!("{name} has no byte to flip a bit of")));
     }
     let wanted = usize::try_from(bits).unwrap_or(usize::MAX).min(written);
     let mut rng = ChaCha12Rng::seed_from_u64(seed);
-    let offsets = rand::seq::index::sample(&mut rng, written, wanted);
+    let drawn = rand::seq::index::sample(&mut rng, written, wanted);
     let file = OpenOptions::new().write(true).open(&path).map_err(failed("open", &path))?;
-    for offset in offsets.iter() {
+    for offset in drawn.iter().map(|place| candidates[place]) {
         let changed = bytes[offset] ^ (1 << rng.random_range(0..8));
         file.write_all_at(&[changed], offset as u64).map_err(failed("write", &path))?;
     }
@@ -165,8 +177,12 @@ fn flip_bits(data: &Path, pattern: &str, bits: u32, seed: u64) -> Result<String,
     Ok(format!("flipped {wanted} bits of {name}, drawn from seed {seed}"))
 }
 
-fn truncate(data: &Path, pattern: &str, bytes: u64) -> Result<String, DataError> {
-    let (name, path) = one_file(data, pattern)?;
+fn truncate(paths: &EditPaths, pattern: &str, bytes: u64) -> Result<String, DataError> {
+    if let Some(kind) = FileKind::in_placeholder(pattern) {
+        let file = storage::target(&paths.data, &paths.storage, kind)?;
+        return storage::lose_tail(&file, file.written.saturating_sub(bytes));
+    }
+    let (name, path) = one_file(&paths.data, &paths.storage, pattern)?;
     let length = fs::metadata(&path).map_err(failed("look at", &path))?.len();
     let cut = length.min(bytes);
     if cut == 0 {
@@ -178,8 +194,11 @@ fn truncate(data: &Path, pattern: &str, bytes: u64) -> Result<String, DataError>
     Ok(format!("cut {cut} of {length} bytes off {name}"))
 }
 
-/// The first file by name that matches: its name relative to the directory, and its path.
-fn one_file(data: &Path, pattern: &str) -> Result<(String, PathBuf), DataError> {
+/// The file that a placeholder stands for, or the first one by name that matches: its name relative to the directory, and its path.
+fn one_file(data: &Path, storage: &Storage, pattern: &str) -> Result<(String, PathBuf), DataError> {
+    if let Some(kind) = FileKind::in_placeholder(pattern) {
+        return storage::target(data, storage, kind).map(|file| (file.name, file.path));
+    }
     let there = files(data)?;
     let names: Vec<String> = there.iter().map(|path| path.display().to_string()).collect();
     match names.iter().position(|name| matches(pattern.as_bytes(), name.as_bytes())) {
@@ -250,7 +269,10 @@ fn copy_files(from: &Path, to: &Path) -> Result<usize, DataError> {
                 .map_err(failed("copy", &source))?;
         } else if about.is_file() {
             fs::copy(&source, &target).map_err(failed("copy", &source))?;
-            File::open(&target).and_then(|file| file.sync_all()).map_err(failed("sync", &target))?;
+            let file = File::open(&target).map_err(failed("open", &target))?;
+            // The time tells which segment of a log is the newest.
+            about.modified().and_then(|time| file.set_modified(time)).map_err(failed("copy", &source))?;
+            file.sync_all().map_err(failed("sync", &target))?;
             count += 1;
         }
     }
@@ -275,7 +297,12 @@ mod tests {
         fs::write(at("data/identity"), "n1").unwrap();
         fs::write(at("data/wal/01.log"), [1, 2, 3, 0, 0]).unwrap();
         fs::write(at("other/identity"), "n2").unwrap();
-        let paths = EditPaths { data: at("data"), copies: at("copies"), other: Some(at("other")) };
+        let paths = EditPaths {
+            data: at("data"),
+            copies: at("copies"),
+            other: Some(at("other")),
+            storage: Storage::default(),
+        };
         (directory, paths)
     }
 

@@ -9,7 +9,7 @@ pub mod clock;
 pub mod cluster;
 pub mod control;
 pub mod crash_message;
-mod data;
+pub mod data;
 pub mod disk;
 pub mod hosts;
 pub mod limits;
@@ -35,7 +35,7 @@ pub mod switch;
 pub mod timed_log;
 mod tracer;
 
-pub use stores::{client, edit, ids, messages, order, system, view};
+pub use stores::{client, edit, ids, messages, order, storage, system, view};
 
 /// The stores that raftcheck can run.
 pub mod systems {

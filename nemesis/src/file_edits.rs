@@ -1,10 +1,12 @@
-//! The common part of the faults that edit the files of the bundled node: the choice of nodes.
+//! The common part of the faults that edit the log or the vote of a node: the choice of nodes, and what the store must offer.
 
-use cluster::system::FileEdit;
+use cluster::storage::FileKind;
+use cluster::system::{FileEdit, StoreFacts};
 use rand::Rng;
 use vocabulary::params::Params;
 
 use crate::fault::{Fault, Requirements, TargetChoice};
+use crate::faults::{data_damage, lose_term, lose_vote, truncate_log};
 use crate::select::{Limit, Selector, take_out};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Edited, Target};
@@ -16,8 +18,30 @@ pub(crate) struct Editing {
     edit: FileEdit,
 }
 
+/// The needs of an edit that must know the format of the files.
 pub(crate) fn needs(params: &Params) -> Requirements {
     Requirements { edits: true, ..Selector::needs(params) }
+}
+
+/// The kind of file that this fault damages, if it finds its files by their kind.
+pub fn files_needed(fault: &str, params: &Params) -> Option<FileKind> {
+    if fault == truncate_log::KIND.name {
+        Some(FileKind::Log)
+    } else if fault == lose_vote::KIND.name || fault == lose_term::KIND.name {
+        Some(FileKind::Vote)
+    } else if fault == data_damage::KIND.name {
+        data_damage::kind_of_file(params)
+    } else {
+        None
+    }
+}
+
+pub(crate) fn without_log(_: &Params, store: &StoreFacts) -> Option<String> {
+    Some(store.missing_for_edit(FileKind::Log)?.to_string())
+}
+
+pub(crate) fn without_vote(_: &Params, store: &StoreFacts) -> Option<String> {
+    Some(store.missing_for_edit(FileKind::Vote)?.to_string())
 }
 
 impl Editing {

@@ -36,6 +36,7 @@ mod moves;
 mod outage;
 mod outcome;
 
+pub use file_edits::files_needed;
 pub use target::{armed, damage, gated, limited, members, restarts, twins};
 
 #[deprecated(note = "renamed to `snapshot`")]

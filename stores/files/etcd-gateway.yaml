@@ -50,6 +50,11 @@ actions:
     - { post: /v3/maintenance/status, body: "{}", take: { revision: /header/revision } }
     - { post: /v3/kv/compaction, body: '{"revision": "{revision}", "physical": true}' }
   defragment: { post: /v3/maintenance/defragment, body: "{}" }
+storage:
+  log: etcd/member/wal/*.wal
+  vote: { none: etcd writes its term and vote into the log }
+  # These are the snapshots of Raft, with its members. The keys are in snap/db, which is a live database.
+  snapshot: etcd/member/snap/*.snap
 recovery: 30s
 
 client:

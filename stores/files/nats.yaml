@@ -27,6 +27,11 @@ leader: { get: "/jsz?streams=true", port: 8222, value: /account_details/0/stream
 logs: nats
 actions:
   step-down: { call: step-down, target: leader }
+# These are the files of the bucket's Raft group, whose name begins with `S-`. The values themselves are in `$G/streams`.
+storage:
+  log: js/jetstream/$SYS/_js_/S-*/msgs/*.blk
+  vote: js/jetstream/$SYS/_js_/S-*/tav.idx
+  snapshot: js/jetstream/$SYS/_js_/S-*/snapshots/snap.*
 # The bucket is made once, when all nodes are up.
 prepare: client
 # Elections begin after 4 to 9 s, which cannot be set.

@@ -25,6 +25,9 @@ roles:
       --listen-client-urls http://{address}:2379 --advertise-client-urls http://{address}:2379
     leader: { get: /debug/vars, value: /raft.status/raftState, has: StateLeader, term: /raft.status/term }
     logs: etcd-raft
+    storage:
+      log: etcd/member/wal/*.wal
+      vote: { none: etcd writes its term and vote into the log }
   db:
     lists:
       dcs: { of: etcd, each: "{address}:2379" }
@@ -43,7 +46,7 @@ roles:
             synchronous_mode_strict: {synchronous}
             postgresql:
               use_pg_rewind: true
-              parameters: { shared_buffers: 16MB, unix_socket_directories: "", wal_log_hints: "on", wal_keep_size: 64MB, deadlock_timeout: 50ms }
+              parameters: { shared_buffers: 16MB, unix_socket_directories: "", wal_log_hints: "on", wal_recycle: "off", wal_keep_size: 64MB, deadlock_timeout: 50ms }
           initdb: [data-checksums, { wal-segsize: "1" }]
         postgresql:
           listen: "{address}:5432"
@@ -62,6 +65,11 @@ roles:
     # The tables are made once all standbys stream.
     prepare: client
     logs: postgresql
+    # A recycled segment ends in old records, and damage to its end would hit those. So `wal_recycle` is off.
+    storage:
+      log: pg/pg_wal/0000*
+      vote: { none: the databases do not vote. They compete for a key in etcd }
+      snapshot: { none: PostgreSQL writes its checkpoints into the files of the tables }
     actions:
       # With `synchronous: on`, Patroni refuses every candidate but the synchronous standby.
       transfer-leader: { post: /switchover, port: 8008, body: '{"leader": "{name}", "candidate": "{target}"}', within: 30s }

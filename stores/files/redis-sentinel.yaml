@@ -62,6 +62,11 @@ logs: redis
 actions:
   take-snapshot: { resp: BGSAVE }
   failover: { resp: SENTINEL FAILOVER m, port: 26379 }
+storage:
+  log: appendonlydir/*.incr.aof
+  vote: { none: a sentinel writes the epoch of its vote into its configuration file }
+  # With `appendonly`, a node starts from this file and its log, and never reads dump.rdb.
+  snapshot: appendonlydir/*.base.rdb
 # The sentinels find each other after some 2 s. Before that nobody could replace a master.
 prepare: { resp: "SENTINEL CKQUORUM m", port: 26379, has: "OK {count} " }
 # A failover takes 2 to 3 s, and 30 s more if a sentinel was paused or its clock moved ("TILT mode").

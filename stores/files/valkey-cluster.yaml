@@ -50,6 +50,10 @@ actions:
     run: valkey-cli --cluster reshard {address}:{port} --cluster-from {id} --cluster-to {target-id} --cluster-slots 400 --cluster-yes
     undo: { run: "valkey-cli --cluster fix {address}:{port} --cluster-yes" }
     within: 1m
+storage:
+  log: appendonlydir/*.incr.aof
+  vote: { none: the epoch of the last vote shares nodes.conf with the identity of the node }
+  snapshot: appendonlydir/*.base.rdb
 recovery: 20s
 
 client:

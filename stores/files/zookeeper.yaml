@@ -38,6 +38,11 @@ leader: { line: srvr, has: "Mode: leader", term: "Zxid:" }
 logs: zookeeper
 # It is no commit index: a new leader begins at the start of its epoch, and goes back if it is deposed at once.
 status: { line: srvr, applied: "Zxid:" }
+storage:
+  log: version-2/log.*
+  # A server stores no vote. These epochs are its promise to follow no older leader.
+  vote: [version-2/acceptedEpoch, version-2/currentEpoch]
+  snapshot: version-2/snapshot.*
 recovery: 20s
 startup: 60s
 

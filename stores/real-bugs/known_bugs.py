@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+BUGS = Path(__file__).with_name("bugs.toml")
 PATTERNS = ("weight", "symptom", "point", "workload")
-SOURCES = ("apt", "conda-forge", "pip")
+SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 
 
 @dataclass(frozen=True)
@@ -126,5 +127,5 @@ def parse(text: str) -> Catalogue:
     return Catalogue(subjects, bugs)
 
 
-def load() -> Catalogue:
-    return parse(Path(__file__).with_name("bugs.toml").read_text())
+def load(file: Path = BUGS) -> Catalogue:
+    return parse(file.read_text())

@@ -14,6 +14,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import debian_sid
 import known_bugs
 from known_bugs import Group, Subject
 from table import Result, Score
@@ -45,6 +46,8 @@ def version_of(subject: Subject, package: str, prefix: Path) -> str:
             answer = output("dpkg-query", "-W", "-f", "${db:Status-Status} ${Version}", package)
             found = re.match(r"installed (?:\d+:)?([\d.]+)", answer)
             return found[1] if found else ""
+        if subject.source == "debian-sid":
+            return debian_sid.version(output, prefix, package)
         if subject.source == "pip":
             program = "import importlib.metadata, sys; print(importlib.metadata.version(sys.argv[1]))"
             return output(prefix / "bin/python", "-c", program, package).strip()
@@ -63,6 +66,8 @@ def install(subject: Subject, prefix: Path) -> str:
         if subject.source == "apt":
             sudo = ["sudo"] if os.geteuid() else []
             output(*sudo, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y", *missing)
+        elif subject.source == "debian-sid":
+            debian_sid.install(output, prefix, subject.packages)
         elif subject.source == "pip":
             output(sys.executable, "-m", "venv", prefix)
             output(prefix / "bin/python", "-m", "pip", "install", *pinned)
@@ -89,7 +94,7 @@ def hunt(raftcheck: str, time: str, subject: Subject, prefix: Path, folder: Path
     command = [raftcheck, "hunt", subject.store, "--keep-going", "--for", time, "--format", "json"]
     command += ["--out", str(folder / "out"), "--found", str(folder / "found"), *settings(subject, prefix)]
     environment = dict(os.environ)
-    if subject.source == "conda-forge":
+    if subject.source in ("conda-forge", "debian-sid"):
         # A store file takes the store's tools from PATH, such as valkey-cli.
         environment["PATH"] = os.pathsep.join([str(prefix / "bin"), *os.get_exec_path()])
     with (folder / "hunt.log").open("w") as log:
@@ -118,6 +123,7 @@ def parser() -> argparse.ArgumentParser:
     add("--raftcheck", default="raftcheck", metavar="PATH", help="the program that hunts (default: %(default)s)")
     add("--for", dest="time", default="10m", help="how long to hunt each subject (default: %(default)s)")
     add("--only", nargs="+", action="extend", metavar="NAME", help="stores or subjects, such as nats or nats-2.9.10")
+    add("--catalogue", type=Path, default=known_bugs.BUGS, metavar="FILE", help="subjects and bugs (default: bugs.toml)")
     work = "where programs and results go (default: %(default)s)"
     add("--work", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=work)
     mode = parser.add_mutually_exclusive_group()
@@ -130,9 +136,9 @@ def main(arguments: list[str]) -> int:
     usage = parser()
     options = usage.parse_args(arguments)
     try:
-        known = known_bugs.load()
-    except ValueError as error:
-        usage.error(f"bugs.toml: {error}")
+        known = known_bugs.load(options.catalogue)
+    except (OSError, ValueError) as error:
+        usage.error(f"{options.catalogue.name}: {error}")
     for name in options.only or []:
         if not any(name in (subject.name, subject.store) for subject in known.subjects):
             usage.error(f"{name} is no subject. Choose from {', '.join(subject.name for subject in known.subjects)}")
@@ -148,7 +154,7 @@ def main(arguments: list[str]) -> int:
         if not options.results_only:
             try:
                 warning = install(subject, prefix)
-            except Failed as error:
+            except (Failed, OSError) as error:
                 results[subject.name] = Result(problem=f"cannot be installed: {error}")
                 print(f"{subject.name}: {results[subject.name].problem}", file=sys.stderr)
                 continue

@@ -3,6 +3,7 @@
 import contextlib
 import io
 import json
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -10,6 +11,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+import debian_sid
 import known_bugs
 import score
 from known_bugs import Group
@@ -78,7 +80,8 @@ class Matching(unittest.TestCase):
                 known_bugs.parse(TEXT.replace(right, wrong))
 
     def test_the_shipped_catalogue_names_shipped_stores(self) -> None:
-        for subject in known_bugs.load().subjects:
+        current = known_bugs.load(Path(__file__).resolve().parents[1] / "current/subjects.toml")
+        for subject in known_bugs.load().subjects + current.subjects:
             self.assertTrue((Path(__file__).resolve().parents[1] / f"files/{subject.store}.yaml").exists())
 
 
@@ -150,6 +153,29 @@ class Command(unittest.TestCase):
         code, text = self.run_score("--results-only")
         self.assertEqual(code, 0)
         self.assertIn("* kv-2: no verdict: exit code 70", text)
+
+
+class DebianSid(unittest.TestCase):
+    def test_a_program_runs_through_the_loader_of_a_dependency(self) -> None:
+        work = Path(self.enterContext(tempfile.TemporaryDirectory(suffix=" with a space")))
+        prefix = work / "prefix"
+        files = {"kv": "usr/sbin/kv", "libc": "usr/lib/any/ld-linux-any.so.2", "tool": "usr/bin/tool"}
+
+        def download(*_: object) -> None:
+            (prefix / "apt/cache/archives").mkdir(parents=True)
+            for name, file in files.items():
+                control = f"Package: {name}\nVersion: 1:2.5.1-3\nArchitecture: all\nMaintainer: a\nDescription: a\n"
+                for path, text in [("DEBIAN/control", control), (file, '#!/bin/sh\nbasename "$3"; echo "$4"\n')]:
+                    (work / name / path).parent.mkdir(parents=True, mode=0o755)
+                    (work / name / path).write_text(text)
+                    (work / name / path).chmod(0o755)
+                score.output("dpkg-deb", "--build", work / name, prefix / f"apt/cache/archives/{name}_2.5.1_all.deb")
+
+        subject = known_bugs.Subject("kv", "2.5.0", "debian-sid", ["kv"])
+        with mock.patch.object(debian_sid, "download", download):
+            self.assertEqual(score.install(subject, prefix), "kv is 2.5.1, not 2.5.0")
+        self.assertEqual([path.name for path in (prefix / "bin").iterdir()], ["kv"])
+        self.assertEqual(subprocess.check_output([prefix / "bin/kv", "a b"], text=True), "kv\na b\n")
 
 
 if __name__ == "__main__":

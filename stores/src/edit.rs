@@ -1,7 +1,8 @@
 //! Changes to what a node that is down has stored.
 //!
 //! Invariant: no correct node ever takes these code paths. A [`FileEdit`] knows the system's own formats and is carried out
-//! by the system's own program; a [`DataEdit`] knows only files, so it is there for every system. Both name in one line what
+//! by the system's own program, or approximated on the files that [`crate::storage`] names;
+//! a [`DataEdit`] knows only files, so it is there for every system. Both name in one line what
 //! they changed, and fail where there was nothing to change.
 //! Deliberately lacks what a disk does by itself (power failures, rollbacks), which are edits of the disk that it lies on.
 

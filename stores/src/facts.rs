@@ -8,9 +8,11 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 
+use crate::ids::NodeId;
 use crate::obstacle::{self, Outlook};
 use crate::roles::RoleFacts;
 use crate::search::SearchProfile;
+use crate::storage::{FileKind, MissingFiles, Storage};
 
 /// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
 #[derive(Clone, Debug, Default)]
@@ -60,6 +62,29 @@ pub struct StoreFacts {
     pub prepare_is_one_request: bool,
     /// Whether other rules are all that [`crate::system::Capabilities::starts`] allows.
     pub starts_by_rules_only: bool,
+    /// The files of the nodes that clients call.
+    pub storage: Storage,
+    /// Whether a program of the store edits its files, as [`crate::system::Capabilities::edits`] says.
+    pub has_editor: bool,
+}
+
+impl StoreFacts {
+    pub fn storage_of(&self, node: NodeId) -> &Storage {
+        self.role_of(node).map_or(&self.storage, |role| &role.storage)
+    }
+
+    /// Why a [`crate::edit::FileEdit`] of this kind of file is impossible at every node.
+    pub fn missing_for_edit(&self, kind: FileKind) -> Option<MissingFiles> {
+        if self.has_editor { None } else { self.missing_everywhere(kind) }
+    }
+
+    /// Why no node is known to have files of this kind.
+    pub fn missing_everywhere(&self, kind: FileKind) -> Option<MissingFiles> {
+        if self.roles.iter().any(|role| role.storage.missing(kind).is_none()) {
+            return None;
+        }
+        self.storage.missing(kind)
+    }
 }
 
 /// The load that a slow store, or a slow client program, can take. `None`: no limit is stated.

@@ -25,6 +25,7 @@ pub mod registry;
 pub mod roles;
 pub mod rules;
 pub mod search;
+pub mod storage;
 pub mod system;
 pub mod view;
 

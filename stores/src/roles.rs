@@ -7,6 +7,7 @@ use crate::facts::StoreFacts;
 use crate::ids::NodeId;
 use crate::logs::LogRules;
 use crate::order::OrderKind;
+use crate::storage::Storage;
 use crate::view::ViewField;
 
 /// The facts about one kind of node. A store file without `roles` has one, without a name.
@@ -29,6 +30,7 @@ pub struct RoleFacts {
     pub actions: Vec<ActionFacts>,
     /// `None` unless members can be removed and added.
     pub rejoin: Option<Rejoin>,
+    pub storage: Storage,
 }
 
 /// The fields of a view that are evidence. The store file has stated their meaning.

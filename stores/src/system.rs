@@ -128,7 +128,7 @@ impl Capabilities {
             sampled: kinds_if(self.roles, EventKinds::of(&[EventKind::Role])),
             reported: EventKinds::NONE,
         };
-        StoreFacts { events, has_registers: true, ..StoreFacts::default() }
+        StoreFacts { events, has_registers: true, has_editor: self.edits, ..StoreFacts::default() }
     }
 }
 

@@ -6,6 +6,7 @@ mod maelstrom;
 mod paths;
 mod real;
 mod reports;
+mod storage;
 
 use std::path::Path;
 

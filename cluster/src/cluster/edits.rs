@@ -4,12 +4,13 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
 use stores::error::ControlError;
+use stores::storage::FileKind;
 
 use crate::control::no_disk;
 use crate::data;
 use crate::disk::{DiskEdit, DiskEditError};
 use crate::edit::{DataEdit, FileEdit};
-use crate::system::NodeId;
+use crate::system::{NodeCommand, NodeId};
 use crate::timed_log::LineKind;
 
 use super::Cluster;
@@ -56,10 +57,36 @@ impl Cluster {
         if !node.is_down().await {
             return Err(ControlError::WrongState(format!("{id} is not down")));
         }
-        let Some(command) = self.system.edit(&node.spec(&self.nodes), &edit) else {
-            let message = format!("{} cannot change the files of a stopped node", self.system.name());
-            return Err(ControlError::Unsupported(message));
+        let proof = match self.system.edit(&node.spec(&self.nodes), &edit) {
+            Some(command) => self.run_editor(node, command).await?,
+            None => self.edit_named_files(node, edit).await?,
         };
+        node.note_damage();
+        if let Some(disk) = &node.disk {
+            disk.make_durable();
+        }
+        Ok(proof)
+    }
+
+    /// Makes the edit on the files that the store names, without knowing their format.
+    async fn edit_named_files(&self, node: &NodeHost, edit: FileEdit) -> Result<String, ControlError> {
+        let name = self.system.name();
+        let Some(kind) = FileKind::of_edit(&edit) else {
+            return Err(ControlError::Unsupported(format!(
+                "{name} cannot change the files of a stopped node"
+            )));
+        };
+        let storage = self.system.facts().storage_of(node.host()).clone();
+        if let Some(missing) = storage.missing(kind) {
+            return Err(ControlError::Unsupported(format!("{name}: {missing}")));
+        }
+        let directory = node.data_dir().to_owned();
+        edit_in_background(node.host(), move || data::storage::edit(&directory, &storage, &edit)).await
+    }
+
+    /// Runs the store's own program for edits, and returns its proof.
+    async fn run_editor(&self, node: &NodeHost, command: NodeCommand) -> Result<String, ControlError> {
+        let id = node.host();
         let runs = node.identity().program.clone();
         let command = self.programs.run(&runs, self.system.as_ref(), command)?;
         let failed = |what: String| ControlError::Failed(format!("editing the files of {id}: {what}"));
@@ -70,10 +97,6 @@ impl Cluster {
         if !output.status.success() {
             let said = String::from_utf8_lossy(&output.stderr);
             return Err(failed(format!("{}: {}", output.status, said.trim())));
-        }
-        node.note_damage();
-        if let Some(disk) = &node.disk {
-            disk.make_durable();
         }
         let proof = String::from_utf8_lossy(&output.stdout);
         match proof.lines().next() {
@@ -110,14 +133,10 @@ impl Cluster {
             data: node.data_dir().to_owned(),
             copies: copies.clone(),
             other: other.map(|other| other.data_dir().to_owned()),
+            storage: self.system.facts().storage_of(id).clone(),
         };
         let to_do = edit.clone();
-        let done = tokio::task::spawn_blocking(move || data::edit(&paths, &to_do)).await;
-        let proof =
-            done.map_err(|error| ControlError::Failed(error.to_string()))?.map_err(|error| match error {
-                data::DataError::Nothing(why) => ControlError::WrongState(format!("{id}: {why}")),
-                data::DataError::Io { .. } => ControlError::Failed(format!("{id}: {error}")),
-            })?;
+        let proof = edit_in_background(id, move || data::edit(&paths, &to_do)).await?;
         held.iter().for_each(|node| self.note_data_edit(node, &edit));
         held.iter().filter_map(|node| node.disk.as_ref()).for_each(|disk| disk.make_durable());
         if matches!(edit, DataEdit::Wipe | DataEdit::Restore { .. } | DataEdit::Swap { .. }) {
@@ -125,6 +144,18 @@ impl Cluster {
         }
         Ok(proof)
     }
+}
+
+/// Runs an edit of a node's files on a thread that may block.
+async fn edit_in_background(
+    id: NodeId,
+    edit: impl FnOnce() -> Result<String, data::DataError> + Send + 'static,
+) -> Result<String, ControlError> {
+    let done = tokio::task::spawn_blocking(edit).await;
+    done.map_err(|error| ControlError::Failed(error.to_string()))?.map_err(|error| match error {
+        data::DataError::Nothing(why) => ControlError::WrongState(format!("{id}: {why}")),
+        data::DataError::Io { .. } => ControlError::Failed(format!("{id}: {error}")),
+    })
 }
 
 /// A host loses its shared memory in a power failure, and when its whole disk is replaced.

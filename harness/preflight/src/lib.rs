@@ -14,6 +14,7 @@ mod logs;
 mod pace;
 mod report;
 mod script;
+mod storage;
 mod store;
 #[cfg(test)]
 mod tests;
@@ -160,6 +161,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
             mistakes.extend(trial.failover(killed).await.err().or_else(|| trial.ended(&others)));
             if mistakes.is_empty() {
                 mistakes.extend(trial.actions().await);
+                mistakes.extend(trial.storage());
             }
         }
         Ok(_) => {}

@@ -16,6 +16,7 @@ mod roles;
 mod rows;
 mod schema;
 pub mod shipped;
+mod storage;
 #[cfg(test)]
 mod tests;
 mod unused;

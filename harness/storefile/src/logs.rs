@@ -2,8 +2,6 @@
 //!
 //! Invariant: every pattern that was read compiles, and each of its named groups means something.
 
-use std::path::{Component, Path};
-
 use stores::logs::{LogEvent, LogRules, PatternSet, capture_names, shipped};
 use util::suggest;
 use vocabulary::event::EventKinds;
@@ -12,7 +10,7 @@ use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{YamlNode, YamlValue};
 use yaml::words::word;
 
-use super::values::entries;
+use super::values::{below_data, entries};
 
 /// `logs: etcd-raft`, or a map.
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> LogRules {
@@ -85,15 +83,14 @@ fn pattern(node: &YamlNode, captures: &[&str], out: &mut Diagnostics) -> Option<
 /// A path below the data directory, with or without `{data}/`.
 fn file(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "the name of a log file", out)?.text;
-    let path = text.strip_prefix("{data}/").unwrap_or(text);
-    let is_plain = |part| matches!(part, Component::Normal(_));
-    if path.is_empty() || path.contains('{') || !Path::new(path).components().all(is_plain) {
+    let path = below_data(text);
+    if path.is_none() {
         let help = "write a path below `{data}`, such as `log/server.log` or `log/*.log`";
         out.push(
             Diagnostic::new(node.place.clone(), format!("`{text}` names no log file of a node")).help(help),
         );
     }
-    Some(path.to_owned())
+    path.map(str::to_owned)
 }
 
 /// `trace: all`, or the kinds of events that the nodes write.

@@ -13,7 +13,7 @@ use super::calls::Shared;
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
 use super::values::{choice, entries, environment, text, words};
-use super::{OF_NODES, logs, names, operator, requests};
+use super::{OF_NODES, logs, names, operator, requests, storage};
 
 /// Reads these keys into a description that has all others. `chosen` are the settings.
 pub(crate) fn read(
@@ -54,6 +54,7 @@ pub(crate) fn read(
         ["ready", "leader"].map(|name| requests::probe(&fields.take(name)?.value, name, &known, out));
     part.prepare = fields.take("prepare").and_then(|entry| requests::prepare(&entry.value, &known, out));
     part.logs = fields.take("logs").map(|entry| logs::read(&entry.value, out)).unwrap_or_default();
+    part.storage = fields.take("storage").map(|entry| storage::read(&entry.value, out)).unwrap_or_default();
     part.status =
         fields.take("status").map(|entry| operator::status(&entry.value, &known, out)).unwrap_or_default();
     part.membership =

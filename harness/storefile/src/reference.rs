@@ -13,7 +13,7 @@ for the nodes are required. `raftcheck schema --store` prints a JSON schema for 
 /// The keys of one map.
 type Keys = fn() -> Vec<Key>;
 
-const SECTIONS: [(&str, &str, Keys); 21] = [
+const SECTIONS: [(&str, &str, Keys); 22] = [
     ("The store", "", schema::of_store),
     ("A node", "These keys stand at the top of the file, or in a role.", schema::of_node),
     ("A role", "It also has the keys of a node. See [roles](store-clusters.md#roles).", schema::of_role),
@@ -32,6 +32,11 @@ const SECTIONS: [(&str, &str, Keys); 21] = [
         schema::of_status,
     ),
     ("`membership`", "It is a request with these keys.", schema::of_membership),
+    (
+        "`storage`",
+        "Each is a pattern below `{data}`, a list of patterns, or `{ none: REASON }`. See [log, vote and snapshot files](store-storage.md).",
+        schema::of_storage,
+    ),
     (
         "Known actions",
         "Any other name is an [action of your own](store-actions.md#actions-of-your-own).",

@@ -153,6 +153,11 @@ pub(crate) fn of_node() -> Vec<Key> {
             "A request whose answer lists the members.",
         ),
         key("actions", map(either(action, steps())), "What an operator can ask of the store, by name."),
+        key(
+            "storage",
+            object(of_storage()),
+            "The files in which a node keeps its log, its vote and its snapshots.",
+        ),
     ]
 }
 
@@ -282,6 +287,19 @@ pub(crate) fn of_logs() -> Vec<Key> {
             text(),
             "For a node with several Raft groups: a pattern that captures the `group` of a line.",
         ),
+    ]
+}
+
+pub(crate) fn of_storage() -> Vec<Key> {
+    let files = || either(some(text()), object([key("none", text(), "")]));
+    vec![
+        key("log", files(), "The segments of the log, for `truncate-log`, `torn-write` and {log}."),
+        key(
+            "vote",
+            files(),
+            "The files that hold only the term and the vote, for `lose-vote`, `lose-term` and {vote}.",
+        ),
+        key("snapshot", files(), "The snapshots, for {snapshot}."),
     ]
 }
 

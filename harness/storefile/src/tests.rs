@@ -101,6 +101,30 @@ fn a_key_of_a_request_without_effect_gets_a_warning() {
 }
 
 #[test]
+fn storage_names_files_below_the_data_directory_or_says_why_there_are_none() {
+    use stores::storage::FileKind;
+
+    let read = |storage: &str| {
+        read_store("jar.yaml", format!("{STORE}storage: {storage}\n").as_bytes(), Path::new("/"))
+    };
+    let storage = read("{ log: ['{data}/wal/*', old/*], vote: { none: it is in the log } }").unwrap().storage;
+    assert_eq!(storage.patterns(FileKind::Log).unwrap(), ["wal/*", "old/*"]);
+    assert_eq!(storage.missing(FileKind::Vote).unwrap().reason.as_deref(), Some("it is in the log"));
+    assert_eq!(storage.missing(FileKind::Snapshot).unwrap().reason, None);
+    for (wrong, said) in [
+        ("{ log: ../wal }", "names no file in the data directory"),
+        ("{ log: /var/wal }", "names no file in the data directory"),
+        ("{ log: '{name}/wal' }", "Write `*`"),
+        ("{ log: [] }", "names no file"),
+        ("{ vote: {} }", "none"),
+        ("{ snapshots: a }", "`snapshot`"),
+    ] {
+        let problems = read(wrong).unwrap_err().to_string();
+        assert!(problems.contains(said), "{wrong}: {problems}");
+    }
+}
+
+#[test]
 fn a_key_without_its_companion_gets_a_warning() {
     for (line, said) in [
         ("settings: { sync: [on, off] } # {sync}", "`sync` has no effect"),

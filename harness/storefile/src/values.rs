@@ -1,5 +1,7 @@
 //! The kinds of values that many keys of a store file have: words, numbers, texts, commands and maps.
 
+use std::path::{Component, Path};
+
 use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
@@ -159,4 +161,14 @@ pub(crate) fn environment(
         known.check(text, &entry.value.place, out);
         known.warn_of_variables(text, &entry.value.place, out);
     })
+}
+
+/// A path below the data directory, without its optional `{data}/`. `None` if it may lie elsewhere, or has a placeholder.
+pub(crate) fn below_data(text: &str) -> Option<&str> {
+    let path = text.strip_prefix("{data}/").unwrap_or(text);
+    let is_plain = |part| matches!(part, Component::Normal(_));
+    if path.is_empty() || path.contains('{') || !Path::new(path).components().all(is_plain) {
+        return None;
+    }
+    Some(path)
 }

@@ -10,7 +10,8 @@
 //! * `restore-file`, `restore`: take the file, or all files, back by `age`. The node is killed twice, first for the copy.
 //! * `swap`: exchanges the data of the target and another node.
 //!
-//! The first file that matches `file` is used, and `*` matches any text. Unlike `disk-damage`, this needs no FUSE.
+//! The first file that matches `file` is used, and `*` matches any text. `"{log}"`, `"{vote}"` and `"{snapshot}"` stand for the newest
+//! [file of that kind](store-storage.md). Unlike `disk-damage`, this needs no FUSE.
 //!
 //! **Raft does not survive a node that forgets its promises**, so such a suite usually expects a violation. Checksums can find
 //! flipped bits. A node that refuses to start keeps the others safe, and its absence is reported.
@@ -19,6 +20,8 @@
 
 use std::time::Duration;
 
+use cluster::storage::FileKind;
+use cluster::system::StoreFacts;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
@@ -86,8 +89,17 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     swarm_group: None,
-    overrides: Overrides::NONE,
+    overrides: Overrides { unsupported: Some(unsupported), ..Overrides::NONE },
 };
+
+/// The kind of file that `file` stands for, if it is a placeholder.
+pub(crate) fn kind_of_file(params: &Params) -> Option<FileKind> {
+    FileKind::in_placeholder(settings::text(params, "file").ok()?)
+}
+
+fn unsupported(params: &Params, store: &StoreFacts) -> Option<String> {
+    Some(store.missing_everywhere(kind_of_file(params)?)?.to_string())
+}
 
 struct DataDamage {
     selector: Selector,

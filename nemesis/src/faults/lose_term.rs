@@ -7,14 +7,17 @@
 //! The node returns in the term of its last entry. It may then obey deposed leaders, and vote twice. **Raft is not safe against
 //! this.** If its last entry is of the current term, only the vote is lost.
 //!
-//! You see the forgotten term and vote.
+//! A store file needs [`storage.vote`](store-storage.md). Those files are removed.
+//!
+//! You see the forgotten term and vote, or the removed files.
 
 use cluster::system::FileEdit;
 use vocabulary::params::Params;
 
 use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
-use crate::file_edits::{Editing, needs};
+use crate::file_edits::{Editing, without_vote};
+use crate::select::Selector;
 use crate::settings::{FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -22,7 +25,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
     summary: "Kills nodes and makes them forget their term and their vote.",
     source: include_str!("lose_term.rs"),
     settings: &[TARGET, FOR, LIMIT],
-    needs,
+    needs: Selector::needs,
     build,
 };
 
@@ -32,7 +35,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     swarm_group: None,
-    overrides: Overrides::NONE,
+    overrides: Overrides { unsupported: Some(without_vote), ..Overrides::NONE },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -7,14 +7,17 @@
 //! The term stays. A second vote in one term can elect two leaders, so **Raft is not safe against this**. The node must return
 //! during that election, so keep `for` short.
 //!
-//! You see the forgotten vote.
+//! A store file needs [`storage.vote`](store-storage.md). Those files are removed, so the term is lost too.
+//!
+//! You see the forgotten vote, or the removed files.
 
 use cluster::system::FileEdit;
 use vocabulary::params::Params;
 
 use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
-use crate::file_edits::{Editing, needs};
+use crate::file_edits::{Editing, without_vote};
+use crate::select::Selector;
 use crate::settings::{FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -22,7 +25,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
     summary: "Kills nodes and makes them forget their vote.",
     source: include_str!("lose_vote.rs"),
     settings: &[TARGET, FOR, LIMIT],
-    needs,
+    needs: Selector::needs,
     build,
 };
 
@@ -32,7 +35,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     swarm_group: None,
-    overrides: Overrides::NONE,
+    overrides: Overrides { unsupported: Some(without_vote), ..Overrides::NONE },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

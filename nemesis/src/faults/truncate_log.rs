@@ -7,14 +7,17 @@
 //! This models a disk that forgets acknowledged entries. **Raft is not safe against this**, because a committed entry may lose
 //! its majority. If you expect no violation, aim at one node that no commit has counted.
 //!
-//! You see the removed entries.
+//! A store file needs [`storage.log`](store-storage.md). The format of that log is unknown, so a sector of 512 bytes counts as one entry.
+//!
+//! You see the removed entries or bytes.
 
 use cluster::system::FileEdit;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind};
-use crate::file_edits::{Editing, needs};
+use crate::file_edits::{Editing, without_log};
+use crate::select::Selector;
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -32,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         FOR,
         LIMIT,
     ],
-    needs,
+    needs: Selector::needs,
     build,
 };
 
@@ -42,7 +45,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     swarm_group: None,
-    overrides: Overrides::NONE,
+    overrides: Overrides { unsupported: Some(without_log), ..Overrides::NONE },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -129,8 +129,15 @@ fn needs_follow_from_the_settings() {
     assert_eq!(needs("partition: { shape: majority, target: leader }"), (false, false));
     assert_eq!(needs("partition: { shape: isolate, target: follower }"), (true, false));
     assert_eq!(needs("network: { target: leader, loss: 1% }"), (true, false));
-    assert_eq!(needs("truncate-log: {}"), (false, true));
-    assert_eq!(needs("lose-vote: { target: follower }"), (true, true));
+    assert_eq!(needs("corrupt-record: {}"), (false, true));
+    assert_eq!(needs("lose-vote: { target: follower }"), (true, false));
+    let files = |entry: &str| {
+        let (kind, params) = read(entry);
+        nemesis::files_needed(kind.name, &params).map(|files| files.key())
+    };
+    assert_eq!(files("truncate-log: {}"), Some("storage.log"));
+    assert_eq!(files("lose-vote: {}"), Some("storage.vote"));
+    assert_eq!(files("data-damage: {}"), None);
     let disk = |entry: &str| {
         let (kind, params) = read(entry);
         (kind.needs)(&params).disk.map(|disk| (disk.metadata, disk.past))

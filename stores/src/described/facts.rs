@@ -104,6 +104,7 @@ impl Description {
             orders: self.orders().collect(),
             actions: own.map(facts).collect(),
             rejoin: self.rejoin(),
+            storage: self.storage.clone(),
             ..RoleFacts::default()
         }
     }
@@ -139,6 +140,7 @@ impl Description {
             limits: self.client.limits,
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,
+            storage: self.front().storage.clone(),
             prepare_is_one_request: self.parts().filter_map(|part| part.prepare.as_ref()).all(|probe| {
                 matches!(probe.request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))
             }),

@@ -39,6 +39,7 @@ use serde::{Deserialize, Serialize};
 use crate::facts::CallLimits;
 pub use crate::facts::Keeps;
 use crate::logs::LogRules;
+use crate::storage::Storage;
 pub use answers::answers_with_a_value;
 pub use deployment::{Image, NodeRole, Restart, Service};
 pub use fill::{Placeholder, placeholders};
@@ -132,6 +133,9 @@ pub struct Description {
     pub trace: Vec<String>,
     /// Whether anything needs the certificates of the run.
     pub has_certificates: bool,
+    /// The files of the log, the vote and the snapshots.
+    #[serde(skip_serializing_if = "Storage::is_empty")]
+    pub storage: Storage,
 }
 
 impl Description {

@@ -1,7 +1,17 @@
 //! Edits of a stopped node's files as arguments of `node-edit`, the node's own program for that.
 
 use crate::edit::{FileEdit, SeedEntry};
+use crate::storage::{FileKind, Storage};
 use crate::view::Vote;
+
+/// The files of a node. Its vote is a record of the log, which `node-edit` can remove.
+pub(super) fn storage() -> Storage {
+    let mut storage = Storage::default();
+    storage.set_patterns(FileKind::Log, vec!["wal/*.wal".to_owned()]);
+    storage.set_patterns(FileKind::Vote, vec!["wal/*.wal".to_owned()]);
+    storage.set_patterns(FileKind::Snapshot, vec!["snapshots/*.snap".to_owned()]);
+    storage
+}
 
 /// The words after `node-edit --data-dir DIR`.
 pub(super) fn arguments(edit: &FileEdit) -> Vec<String> {

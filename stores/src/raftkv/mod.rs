@@ -150,7 +150,12 @@ impl System for RaftKv {
     }
 
     fn facts(&self) -> StoreFacts {
-        StoreFacts { search: search::PROFILE, has_first_command: true, ..self.capabilities().facts() }
+        StoreFacts {
+            search: search::PROFILE,
+            has_first_command: true,
+            storage: edits::storage(),
+            ..self.capabilities().facts()
+        }
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

@@ -3,6 +3,7 @@
 use script::expr::Type;
 use script::model::{EditUse, Verb};
 use stores::edit::{DataEdit, FileEdit};
+use stores::storage::{FileKind, MissingFiles};
 
 use super::super::unknown;
 use super::args::{count, possible, required};
@@ -14,14 +15,31 @@ use crate::fields::{Fields, items, scalar};
 const FILE: (&str, &str) = ("file", "file: wal/*");
 
 impl<'r, 'n> Reader<'r, 'n> {
-    /// Refuses an edit in the system's own terms if it knows none.
+    /// Refuses an edit that needs the format of the files, or files that the store does not name.
     fn can_be_edited(&self, given: &Given<'_>, out: &mut Diagnostics) -> Option<()> {
         let Some(system) = self.system.entry.filter(|system| !system.capabilities.edits) else {
             return Some(());
         };
+        let kind = match given.verb {
+            "truncate-log" | "torn-write" => Some(FileKind::Log),
+            "lose-vote" | "lose-term" => Some(FileKind::Vote),
+            _ => None,
+        };
+        if let Some(kind) = kind {
+            return refuse_missing(system.entry.name, system.facts.missing_everywhere(kind), given, out);
+        }
         let message = format!("`{}` cannot change the files of a stopped node", system.entry.name);
         out.push(Diagnostic::new(given.place.clone(), message).label("this step can never be taken"));
         None
+    }
+
+    /// The `file` of a step. A placeholder is refused if the store does not name such files.
+    fn file(&self, given: &Given<'_>, node: &super::YamlNode, out: &mut Diagnostics) -> Option<String> {
+        let text = &scalar(node, "a file", out)?.text;
+        if let (Some(system), Some(kind)) = (self.system.entry, FileKind::in_placeholder(text)) {
+            refuse_missing(system.entry.name, system.facts.missing_everywhere(kind), given, out)?;
+        }
+        Some(text.clone())
     }
 
     pub(super) fn plain_edit(
@@ -110,12 +128,14 @@ impl<'r, 'n> Reader<'r, 'n> {
                 required(fields, ("with", "with: n2"), out, read).map(EditUse::Swap)
             }
             "flip-bits" => {
-                let file = required(fields, FILE, out, file);
+                let file =
+                    required(fields, FILE, out, |node: &'n _, out: &mut _| reader.file(given, node, out));
                 let bits = |node: &'n _, out: &mut _| count(node, "bits", 1, out);
                 let bits = possible(fields, "bits", 1, out, bits).and_then(|bits| bits.try_into().ok());
                 file.zip(bits).map(|(file, bits)| EditUse::FlipBits { file, bits })
             }
-            _ => required(fields, FILE, out, file).map(EditUse::DeleteFile),
+            _ => required(fields, FILE, out, |node: &'n _, out: &mut _| reader.file(given, node, out))
+                .map(EditUse::DeleteFile),
         })?;
         Some(Verb::Edit { nodes, edit })
     }
@@ -131,8 +151,16 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-fn file(node: &super::YamlNode, out: &mut Diagnostics) -> Option<String> {
-    Some(scalar(node, "a file", out)?.text.clone())
+fn refuse_missing(
+    store: &str,
+    missing: Option<MissingFiles>,
+    given: &Given<'_>,
+    out: &mut Diagnostics,
+) -> Option<()> {
+    let Some(missing) = missing else { return Some(()) };
+    let message = format!("`{}` cannot be done to `{store}`: {missing}", given.verb);
+    out.push(Diagnostic::new(given.place.clone(), message).label("this step can never be taken"));
+    None
 }
 
 /// Terms of entries, which never fall.
