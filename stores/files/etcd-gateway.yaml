@@ -83,6 +83,27 @@ client:
     value: /kvs/*/value
     decode: base64
     missing: { status: 200, lacks: '"kvs"' }
+  # A lock is a key with a lease of 2 s that nobody renews. Its token is the revision that created the key.
+  acquire:
+    - { post: /v3/lease/grant, body: '{"TTL": 2}', take: { lease: /ID } }
+    - post: /v3/kv/txn
+      body: >-
+        {"compare": [{"key": "{key:base64}", "target": "CREATE", "create_revision": 0}],
+         "success": [{"request_put": {"key": "{key:base64}", "value": "{owner:base64}", "lease": "{lease}"}}]}
+      value: /header/revision
+      mismatch: { status: 200, lacks: '"succeeded"' }
+  release:
+    post: /v3/kv/txn
+    body: >-
+      {"compare": [{"key": "{key:base64}", "target": "VALUE", "value": "{owner:base64}"}],
+       "success": [{"request_delete_range": {"key": "{key:base64}"}}]}
+    mismatch: { status: 200, lacks: '"succeeded"' }
+  fenced-write:
+    post: /v3/kv/txn
+    body: >-
+      {"compare": [{"key": "{lock:base64}", "target": "CREATE", "create_revision": "{token}"}],
+       "success": [{"request_put": {"key": "{key:base64}", "value": "{value:base64}"}}]}
+    mismatch: { status: 200, lacks: '"succeeded"' }
   change: { post: /v3/kv/put, body: '{"key": "{key:base64}", "value": "{value:base64}"}', value: /header/revision }
   erase: { post: /v3/kv/deleterange, body: '{"key": "{key:base64}"}', value: /header/revision, missing: { status: 200, lacks: '"deleted"' } }
   watch:

@@ -104,6 +104,19 @@ class Session:
                 if error.code != NODE_EXISTS:
                     raise
 
+    def append(self, path: str, value: int) -> None:
+        """Replaces the list by a longer one, unless it has changed since it was read."""
+        try:
+            found, version = self.get(path)
+        except Unknown as error:
+            raise NoEffect(f"nothing was written yet: {error}") from error
+        except NoEffect as error:
+            if error.code != NO_NODE:
+                raise
+            self.request(CREATE, text(path) + text(json.dumps([value])) + OPEN_TO_ALL + struct.pack(">i", 0))
+            return
+        self.set(path, [*found, value], version)
+
 
 class Client:
     def __init__(self, start):
@@ -116,6 +129,9 @@ class Client:
         path = f"/{call['key']}"
         if call["op"] == "write":
             self.session.put(path, call["value"])
+            return {"ok": None}
+        if call["op"] == "append":
+            self.session.append(path, call["value"])
             return {"ok": None}
         if call["op"] == "read":
             if self.start["settings"]["reads"] == "after-write":
