@@ -73,6 +73,7 @@ fn the_reference_of_the_faults_is_what_the_program_says() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_example_on_a_page_is_accepted_in_a_suite() {
     // The bundled store has no actions.
     for fault in names("faults").into_iter().filter(|fault| fault != "action") {

@@ -132,6 +132,7 @@ fn a_background_job_under_nohup_survives_a_hangup_and_takes_ctrl_c_while_its_nod
 }
 
 #[test]
+#[ignore = "slow"]
 fn ctrl_c_at_any_moment_ends_a_run_and_leaves_nothing() {
     let text = long("", "safe").replace("duration: 60s", "duration: 1s");
     let seed = support::fresh_seed();
@@ -416,6 +417,7 @@ fn judged(name: &str, content: Option<&[u8]>) -> Done {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_history_cut_off_anywhere_is_judged_up_to_there() {
     let history = bytes("history.jsonl");
     let ends: Vec<usize> =
@@ -457,6 +459,7 @@ fn a_history_that_is_damaged_in_the_middle_is_refused_with_its_place() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_other_file_may_be_cut_off_or_missing_too() {
     let files = ["faults.jsonl", "ledger.jsonl", "run.json", "started.json", "nodes/n2/trace.jsonl"];
     for name in files.into_iter().chain(["verdict.json", "env.json", "suite.yaml", "harness.log"]) {

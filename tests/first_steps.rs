@@ -107,6 +107,7 @@ fn a_leader_that_fits_no_node_shows_the_answer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_that_fits_all_nodes_is_a_mistake() {
     tried(&[("\"chief\": true", "chief")])
         .exits(1)

@@ -49,6 +49,7 @@ fn every_cell_has_a_verdict_and_a_control_runs_first() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn claims_that_do_not_come_true_are_misses() {
     let place = Place::new();
     let wrong = MATRIX

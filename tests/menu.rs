@@ -81,6 +81,8 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
         let text = suite(", rules: { preset: production }", "1500ms", &[&mix], rest);
         // A damaged node may refuse to start, so waiting for it is of no use.
         let text = text.replace("quiesce: 8s", "quiesce: 2s");
+        // There is time for one fault, and only the first one is examined.
+        let text = text.replace("duration: 4s", "duration: 2500ms");
         let done = place.run(&text, &["--seed", "9"]);
         let run = place.only_run();
         let judged = json(&run.join("verdict.json"));

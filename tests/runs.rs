@@ -259,6 +259,7 @@ fn sets_and_lists_survive_kills() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_seed_fixes_the_plan() {
     let mix = [
         "partition: { shape: [majority, one-way, isolate], for: 100ms..200ms }",

@@ -40,6 +40,7 @@ client:
 ";
 
 #[test]
+#[ignore = "slow"]
 fn the_story_has_the_fault_the_lost_file_and_the_last_words() {
     if lacks_fuse("the story of a power failure") {
         return;

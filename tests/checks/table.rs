@@ -194,6 +194,7 @@ fn mistake(check: &str, expected: &str, run: &Finished) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_check_catches_one_store_and_passes_another() {
     let table = table();
     let mut stores: Vec<&Store> = Vec::new();

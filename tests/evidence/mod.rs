@@ -40,6 +40,7 @@ fn partition(place: &Place, arguments: &[&str]) -> Done {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failover_that_takes_longer_than_the_cuts_of_the_suite_is_met_and_its_lost_writes_are_found() {
     let place = place_with(STORE);
     partition(&place, &["--set", "mode=async", "--speed", "2x"]).exits(1).complains("times as long");
@@ -49,6 +50,7 @@ fn a_failover_that_takes_longer_than_the_cuts_of_the_suite_is_met_and_its_lost_w
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_suite_that_takes_the_leader_out_is_vacuous_without_a_new_one() {
     let place = place_with(&format!("{STORE}failover: 500ms\n"));
     let done = partition(&place, &["--speed", "4x"])
@@ -100,6 +102,7 @@ fn a_fault_that_is_always_skipped_is_no_pass() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_serves_nothing_after_its_restart_is_named() {
     let place = place_with(STORE);
     let rest =

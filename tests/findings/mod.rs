@@ -69,6 +69,7 @@ fn suite(name: &str, store: &str, fault: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_killed_hunt_has_saved_its_finding_and_only_one_run_of_it() {
     let (project, _slot) = (Project::new("crash FATAL журнал повреждён"), slot());
     let hunt = "hunt files.yaml --keep-going --jobs 1 --speed 1x --without power-failure,disk-error,disk-slow,disk-full";

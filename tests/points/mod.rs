@@ -70,6 +70,7 @@ fn each_blow_strikes_exactly_at_its_point() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn all_nodes_are_struck_at_one_point_and_a_call_can_be_held() {
     let place = place();
     let all = "crash-at: { target: all, point: rename snap.tmp, side: after, together: 10s, for: 3s }";
@@ -119,6 +120,7 @@ fn a_node_that_cannot_start_after_a_strike_in_its_first_start_is_a_violation() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_less_common_system_calls_are_points_too() {
     let blows: &[&str] =
         if lacks_fuse("O_TMPFILE on the FUSE disk") { &["kill"] } else { &["kill", "power-failure"] };

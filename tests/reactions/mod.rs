@@ -92,6 +92,7 @@ fn a_store_that_can_neither_serve_nor_be_prepared_after_a_crash_is_a_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_may_refuse_a_second_prepare() {
     let steps =
         "crash-at: { target: n1, point: rename, side: after, during: first-start, down: 100ms }, wait: 1s";

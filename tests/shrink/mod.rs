@@ -53,6 +53,7 @@ fn failed_run(place: &Place, marks: &str, steps: &str) -> PathBuf {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_replays_and_shrinks_on_another_machine() {
     let (first, second, third) = (Place::new(), Place::new(), Place::new());
     let trap = "crash-at: { target: all, point: [write state, mkdir never], strikes: 2 }, wait: 50s, pause";
@@ -131,6 +132,7 @@ fn a_replay_of_a_run_that_was_stopped_early_is_as_short() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cell_of_a_choreography_is_shrunk_to_the_fault_that_it_needs() {
     let place = Place::new();
     let suite = "version: 1

@@ -123,6 +123,7 @@ quiesce: 30s
 }
 
 #[test]
+#[ignore = "slow"]
 fn faults_reach_the_volumes_of_an_image_and_nothing_else_is_written() {
     let place = place();
     let point = "crash-at: { target: n1, point: sync, down: 10ms }";

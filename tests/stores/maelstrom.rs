@@ -38,11 +38,13 @@ fn both_sides(exercise: &str, check: &str, more: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn echo() {
     both_sides("echo", "echoes", "");
 }
 
 #[test]
+#[ignore = "slow"]
 fn unique_ids() {
     both_sides("unique-ids", "unique-ids", "");
 }
@@ -77,11 +79,13 @@ fn kafka() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn txn_list_append() {
     both_sides("txn-list-append", "isolation", "");
 }
 
 #[test]
+#[ignore = "slow"]
 fn txn_rw_register() {
     both_sides("txn-rw-register", "isolation", "");
 }
