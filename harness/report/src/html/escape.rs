@@ -39,7 +39,7 @@ pub(super) fn unquoted(text: &str) -> String {
 }
 
 /// A relative path as the address of a link. No name can turn it into the address of another place.
-pub(super) fn address(path: &Path) -> String {
+pub fn address(path: &Path) -> String {
     let encoded = |&byte: &u8| {
         if byte.is_ascii_alphanumeric() || b"/-._".contains(&byte) {
             char::from(byte).to_string()

@@ -11,6 +11,7 @@ mod document;
 mod escape;
 mod figures;
 mod frame;
+pub mod grid;
 mod items;
 mod keys;
 mod lanes;
