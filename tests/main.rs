@@ -29,6 +29,7 @@ mod networks;
 mod nothing_left;
 mod outputs;
 mod pages;
+mod parts;
 mod points;
 mod reactions;
 mod releases;

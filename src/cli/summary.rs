@@ -31,7 +31,8 @@ pub(super) struct Args {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let results = Results::below(&args.dir)?;
     results.warn();
-    let Results { hunts, runs: stored, left_out } = results;
+    let part_note = results.part_note();
+    let Results { hunts, runs: stored, left_out, .. } = results;
     let mut runs = Vec::new();
     let mut earlier = Vec::new();
     let mut gone = Vec::new();
@@ -69,8 +70,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     if !runs.is_empty() {
         let current = hunts.iter().filter(|hunt| !hunt.is_earlier());
-        let beside = current.fold(of_unread, |worst, hunt| worst.worst(hunt.summary.exit()));
+        let mut beside = current.fold(of_unread, |worst, hunt| worst.worst(hunt.summary.exit()));
+        if part_note.is_some() {
+            beside = beside.worst(Exit::Inconclusive);
+        }
         stdout::print(&ci::markdown(&runs, beside));
+    }
+    if let Some(note) = part_note {
+        stdout::print(&format!("{note}\n\n"));
     }
     if !left_out.is_empty() {
         stdout::print(&format!(

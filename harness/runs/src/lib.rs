@@ -20,6 +20,7 @@ mod in_order;
 mod installed;
 pub mod interrupt;
 mod node_names;
+pub mod part;
 mod resolved;
 mod session;
 mod supervision;

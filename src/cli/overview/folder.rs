@@ -13,14 +13,22 @@ use rundir::layout::{self, RunDir};
 use util::exit::{Exit, Failure};
 use util::files::named;
 
+use runs::part::Part;
+use runs::part::merge::{self, PartResult, Problem};
+
 use super::replaced::{self, Origin};
+use crate::cli::run::part_file::RunPart;
 
 #[derive(Default)]
 pub(in crate::cli) struct Results {
     pub(in crate::cli) runs: Vec<StoredRun>,
     pub(in crate::cli) hunts: Vec<Stored>,
+    /// The results of `run --part`.
+    run_parts: Vec<RunPart>,
     /// A sentence for each result that cannot be read. It does not hide the others.
     pub(in crate::cli) left_out: Vec<String>,
+    /// Set if the folder holds exactly one of several parts of a `run`.
+    only_part: Option<Part>,
 }
 
 pub(in crate::cli) struct StoredRun {
@@ -43,16 +51,37 @@ impl Results {
     pub(super) fn within(folder: &Path, depth: usize) -> Result<Self, Failure> {
         let mut results = Self::default();
         results.collect(folder, depth).map_err(Failure::usage)?;
-        if results.runs.is_empty() && results.hunts.is_empty() {
+        if results.runs.is_empty() && results.hunts.is_empty() && results.run_parts.is_empty() {
             let damage: String = results.left_out.iter().map(|why| format!("\n{why}")).collect();
             return Err(Failure::usage(format!(
                 "{} has no results. Name the --out folder of a run or a hunt{damage}",
                 folder.display()
             )));
         }
+        let is_one_part = results.run_parts.len() == 1;
+        for problem in results.problems_of_parts() {
+            // The folder of one job is not expected to hold the other parts.
+            if is_one_part && matches!(problem, Problem::Missing(_)) {
+                results.only_part = Some(results.run_parts[0].part());
+            } else {
+                results.left_out.push(problem.to_string());
+            }
+        }
         let earlier = replaced::of(&results.runs);
         results.runs.iter_mut().zip(earlier).for_each(|(run, is_earlier)| run.is_earlier = is_earlier);
         Ok(results)
+    }
+
+    fn problems_of_parts(&self) -> Vec<Problem> {
+        if self.run_parts.is_empty() { Vec::new() } else { merge::problems(&self.run_parts) }
+    }
+
+    /// Says that the runs are only one part, if they are.
+    pub(in crate::cli) fn part_note(&self) -> Option<String> {
+        let part = self.only_part?;
+        Some(format!(
+            "These runs are only part {part}. `raftcheck run --merge` gives the result of all parts."
+        ))
     }
 
     pub(in crate::cli) fn warn(&self) {
@@ -81,6 +110,8 @@ impl Results {
                 self.collect(path, depth - 1).map_err(|error| error.to_string())
             } else if results::is_result(path) {
                 Stored::read(path).map(|hunt| self.hunts.push(hunt))
+            } else if RunPart::has_name(path) {
+                RunPart::read(path).map(|part| self.run_parts.push(part)).map_err(|failure| failure.message)
             } else {
                 Ok(())
             };

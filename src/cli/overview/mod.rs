@@ -93,7 +93,9 @@ fn write(folder: &Path, results: Results) -> io::Result<PathBuf> {
     Ok(page)
 }
 
-fn of(folder: &Path, Results { mut runs, hunts, left_out }: Results) -> Overview {
+fn of(folder: &Path, results: Results) -> Overview {
+    let part_note = results.part_note();
+    let Results { mut runs, hunts, left_out, .. } = results;
     let mut parts = hunts::parts(folder, hunts, &mut runs);
     let mut counts = Vec::from_iter((!parts.is_empty()).then(|| counted(parts.len() as u64, "hunts")));
     if !runs.is_empty() {
@@ -116,5 +118,5 @@ fn of(folder: &Path, Results { mut runs, hunts, left_out }: Results) -> Overview
     }
     let whole = folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
     let title = format!("Results in {}", whole.file_name().unwrap_or(whole.as_os_str()).display());
-    Overview { title, exit, headline, parts, notes: left_out }
+    Overview { title, exit, headline, parts, notes: left_out.into_iter().chain(part_note).collect() }
 }

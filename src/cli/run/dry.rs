@@ -10,6 +10,7 @@ use serde::Serialize;
 use util::exit::{Exit, Failure};
 use util::stdout;
 
+use super::share::Share;
 use super::sources::LoadedSuite;
 use super::{Args, Job};
 use crate::cli::OutputFormat;
@@ -47,7 +48,7 @@ pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Resu
     let suites: Vec<(LoadedSuite, String)> = loaded.iter().map(|one| (one.clone(), String::new())).collect();
     let mut text = String::new();
     let mut runs = Vec::new();
-    for job in super::jobs(&suites, first_seed, args.runs) {
+    for job in super::jobs(&suites, first_seed, &Share::of(args, loaded)) {
         let plan =
             job.run(args).plan().map_err(|error| Failure::usage(format!("{}: {error}", job.loaded.file)))?;
         let suite = &job.loaded.suite;

@@ -4,7 +4,10 @@ mod cells;
 mod dry;
 mod failover;
 mod load;
+mod merge;
+pub(super) mod part_file;
 mod resolved;
+mod share;
 pub(super) mod sources;
 
 use std::collections::BTreeSet;
@@ -17,10 +20,13 @@ use cluster::network::NetworkKind;
 use hunt::accepted::Accepted;
 use hunt::found;
 use judge::{Check, Judged};
+use part_file::PartFile;
 use report::terminal;
 use report::{NotRun, Reporter};
 use rundir::plan::{Demands, Packets};
+use runs::part::Part;
 use runs::{After, Guests, RunRequest, random_seed};
+use share::Share;
 use sources::LoadedSuite;
 use suite::Replaced;
 use util::exit::{Exit, Failure};
@@ -36,7 +42,7 @@ use crate::interrupt::runner;
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`)
-    #[arg(required_unless_present = "command", value_name = "FILE|DIR|NAME")]
+    #[arg(required_unless_present_any = ["command", "merge"], value_name = "FILE|DIR|NAME")]
     paths: Vec<PathBuf>,
     /// The seed of the first run; random if not given
     #[arg(long)]
@@ -56,6 +62,13 @@ pub(super) struct Args {
     /// Run only this cell of the suites' matrices; may be given several times
     #[arg(long, value_name = "NAME")]
     cell: Vec<String>,
+    /// Make only this share of the runs, such as 2/5. `auto` asks Slurm, GitLab or Buildkite; on Kubernetes, write auto/5
+    #[arg(long, value_name = "I/N|auto", conflicts_with = "keep_running")]
+    part: Option<Part>,
+    /// Join the results of parts instead of running. Name their run-*.json files, or folders that hold them
+    #[arg(long, value_name = "FILE|DIR", num_args = 1..)]
+    #[arg(conflicts_with_all = ["paths", "command", "part", "store", "set", "cell", "seed", "runs", "dry_run"])]
+    merge: Vec<PathBuf>,
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
@@ -129,6 +142,9 @@ struct Job<'a> {
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    if !args.merge.is_empty() {
+        return merge::main(args);
+    }
     let args = &with_suites_after_dashes(args.clone());
     let loaded = wanted(args)?;
     program::must_exist(&args.command)?;
@@ -139,14 +155,23 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     super::can_write_runs(&args.out, loaded.iter().map(|one| one.suite.title()))?;
     args.output.can_write()?;
     interrupt::watch()?;
+    let share = Share::of(args, &loaded);
+    let part_file = args.part.map(|part| PartFile::begin(args, part, &loaded)).transpose()?;
     let (mut ready, mut not_run) = probe(loaded);
+    if let Some(file) = &part_file {
+        file.set_stores(&ready);
+    }
+    ready.retain(|(one, _)| share.runs_of(one).next().is_some());
     let measured = failover::fit_to_measured(args, &mut ready, first);
-    let jobs = jobs(&ready, first, args.runs);
+    let jobs = jobs(&ready, first, &share);
+    if jobs.is_empty() && not_run.is_empty() {
+        terminal::note("note: there are more parts than runs, so this part has nothing to do");
+    }
     if measured.is_empty() {
         load::must_leave_a_fault(args, &jobs)?;
     }
     let reporter = args.output.reporter(jobs.len());
-    let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref());
+    let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref(), part_file.as_ref());
     // A violation in the measurement of the failover must not hide behind runs that pass.
     if !judged.iter().flat_map(|run| &run.checks).any(Check::is_unexpected) {
         measured.iter().for_each(|run| reporter.judged(run));
@@ -165,6 +190,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     // Ctrl-C is how nodes that were kept running are let go; a run that it cut short says so itself.
     if interrupt::interrupted() && !args.keep_running {
         exit = exit.worst(Exit::Interrupted);
+    }
+    if let Some(file) = &part_file {
+        exit = exit.worst(failure::exit_of(file.finish(&judged, &not_run, exit)));
     }
     Ok(exit.worst(failure::exit_of(args.output.write_junit(&judged, &not_run))))
 }
@@ -252,9 +280,9 @@ fn is_kept(args: &Args, one: &LoadedSuite) -> bool {
 }
 
 /// The runs of these suites, each with its system's version.
-fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, runs: u64) -> Vec<Job<'a>> {
+fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, share: &Share) -> Vec<Job<'a>> {
     let of_suite = |(loaded, version): &'a (LoadedSuite, String)| {
-        (0..runs).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
+        share.runs_of(loaded).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
     };
     suites.iter().flat_map(of_suite).collect()
 }
@@ -281,7 +309,12 @@ fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) 
 }
 
 /// Makes the runs, `--jobs` of them at a time. Runs that are compared with another cell come after all others.
-fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Judged>, Vec<NotRun>) {
+fn carry_out(
+    args: &Args,
+    jobs: &[Job<'_>],
+    reporter: &dyn Reporter,
+    part_file: Option<&PartFile>,
+) -> (Vec<Judged>, Vec<NotRun>) {
     let (later, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|number| jobs[*number].loaded.suite.control().is_some());
     let (mut judged, mut failures) = (Vec::new(), Vec::new());
@@ -303,6 +336,9 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
             })?;
             let _alone = reporting.lock();
             reporter.judged(&done);
+            if let Some(file) = part_file {
+                file.keep_violation(&done);
+            }
             Ok((*number, done))
         };
         for result in runner().in_order(args.jobs as usize, &numbers, work, |_| ()) {

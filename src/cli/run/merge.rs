@@ -1,0 +1,50 @@
+//! `raftcheck run --merge`: the results of the parts of one command, as one report and one exit code.
+
+use report::{NotRun, OutputFormat, terminal};
+use runs::part::merge;
+use util::exit::{Exit, Failure};
+use util::stdout;
+
+use super::Args;
+use super::part_file::RunPart;
+use crate::cli::failure;
+
+/// A reporter that expects several runs prints one line for each.
+const SEVERAL: usize = 2;
+
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    args.output.can_write()?;
+    let files = merge::files(&args.merge, &RunPart::has_name);
+    if files.is_empty() {
+        return Err(Failure::usage(
+            "these folders hold no file run-I-of-N.json. Each `raftcheck run --part I/N` writes one into its --out folder",
+        ));
+    }
+    let parts = files.iter().map(|file| RunPart::read(file)).collect::<Result<Vec<_>, _>>()?;
+    let mut not_run: Vec<NotRun> = Vec::new();
+    for one in parts.iter().flat_map(RunPart::not_run) {
+        // Every part reports a store that is not installed.
+        if not_run.iter().all(|known| known.suite != one.suite || known.why != one.why) {
+            not_run.push(one);
+        }
+    }
+    for problem in merge::problems(&parts) {
+        not_run.push(NotRun { suite: "parts".to_owned(), exit: problem.exit(), why: problem.to_string() });
+    }
+    let of_parts = parts.iter().filter_map(|part| part.exit).fold(Exit::AsExpected, Exit::worst);
+    let runs: Vec<_> = parts.into_iter().flat_map(|part| part.runs).collect();
+    let exits = runs.iter().map(|run| run.exit).chain(not_run.iter().map(|one| one.exit));
+    let exit = exits.fold(of_parts, Exit::worst);
+
+    if args.output.format == OutputFormat::Json {
+        let problems: Vec<&str> = not_run.iter().map(|one| one.why.as_str()).collect();
+        let document = serde_json::json!({ "format": 1, "exit": exit, "problems": problems, "runs": runs });
+        stdout::print(&format!("{document:#}\n"));
+    } else {
+        let reporter = args.output.reporter(runs.len().max(SEVERAL));
+        runs.iter().for_each(|run| reporter.judged(run));
+        reporter.finished(&runs);
+    }
+    not_run.iter().for_each(|one| terminal::note(&format!("error: {}", one.why)));
+    Ok(exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run))))
+}

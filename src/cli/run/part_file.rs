@@ -1,0 +1,234 @@
+//! `run-I-of-N.json`: what one part of a `run` was asked to do, and how it ended.
+//!
+//! Invariant: the file is on disk as unfinished before the first run, so a killed part never leaves an older pass behind.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use judge::Judged;
+use report::{NotRun, terminal};
+use runs::part::Part;
+use runs::part::merge::{self, PartResult};
+use serde::{Deserialize, Serialize};
+use util::exit::{Exit, Failure};
+use util::{files, shell};
+
+use super::Args;
+use super::sources::LoadedSuite;
+use crate::interrupt::runner;
+
+const FORMAT: u32 = 1;
+const COMMAND: &str = "run";
+
+#[derive(Serialize, Deserialize)]
+pub(in crate::cli) struct RunPart {
+    #[serde(skip)]
+    file: PathBuf,
+    format: u32,
+    release: String,
+    part: Part,
+    /// The suites of all parts, in the order in which they are dealt out.
+    suites: Vec<SuiteId>,
+    /// The options that change what is run.
+    options: BTreeMap<String, String>,
+    /// The store of each suite that this host could run, by the position of the suite.
+    stores: BTreeMap<usize, StoreId>,
+    /// `None` until the part has finished.
+    pub(super) exit: Option<Exit>,
+    pub(super) runs: Vec<Judged>,
+    not_run: Vec<Skipped>,
+}
+
+#[derive(PartialEq, Serialize, Deserialize)]
+struct SuiteId {
+    title: String,
+    checksum: u32,
+}
+
+#[derive(PartialEq, Serialize, Deserialize)]
+struct StoreId {
+    name: String,
+    version: String,
+    fingerprint: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Skipped {
+    suite: String,
+    exit: Exit,
+    why: String,
+}
+
+impl RunPart {
+    pub(in crate::cli) fn has_name(file: &Path) -> bool {
+        merge::is_result_of(COMMAND, file)
+    }
+
+    /// Reads the file. Run directories that lie beside it get the paths that they have on this machine.
+    pub(in crate::cli) fn read(file: &Path) -> Result<Self, Failure> {
+        let mut stored: Self = merge::read(file, "the result of `run --part`", FORMAT)?;
+        stored.file = file.to_owned();
+        for run in &mut stored.runs {
+            let folder = file.parent().unwrap_or(file);
+            let here = folder.join(&run.suite).join(run.directory.file_name().unwrap_or_default());
+            if here.is_dir() {
+                run.directory = here;
+            }
+        }
+        Ok(stored)
+    }
+
+    pub(super) fn not_run(&self) -> impl Iterator<Item = NotRun> {
+        self.not_run.iter().map(|one| NotRun {
+            suite: one.suite.clone(),
+            exit: one.exit,
+            why: one.why.clone(),
+        })
+    }
+
+    fn write(&self) -> Result<(), Failure> {
+        let text = serde_json::to_string_pretty(self).map_err(Failure::harness)? + "\n";
+        files::replace(&self.file, text.as_bytes())
+            .map_err(|error| Failure::harness(format!("the result of this part was not written: {error}")))
+    }
+
+    fn other_command(&self, other: &Self) -> Option<String> {
+        if self.suites != other.suites {
+            let lacks = |own: &'_ Self, other: &Self| {
+                own.suites.iter().find(|suite| !other.suites.contains(suite)).map(|suite| suite.title.clone())
+            };
+            return Some(match lacks(self, other).or_else(|| lacks(other, self)) {
+                Some(title) => format!("the suite {title} is missing from one of them, or differs"),
+                None => "its suites are in another order".to_owned(),
+            });
+        }
+        let mut names = self.options.keys().chain(other.options.keys());
+        let name = names.find(|name| self.options.get(*name) != other.options.get(*name))?;
+        Some(format!("they differ in {name}"))
+    }
+}
+
+impl PartResult for RunPart {
+    fn file(&self) -> &Path {
+        &self.file
+    }
+
+    fn part(&self) -> Part {
+        self.part
+    }
+
+    fn is_finished(&self) -> bool {
+        self.exit.is_some()
+    }
+
+    fn difference(&self, other: &Self) -> Option<String> {
+        let other_store = |(position, own): (&usize, &StoreId)| {
+            let others = other.stores.get(position)?;
+            if own == others {
+                None
+            } else if own.name != others.name || own.version != others.version {
+                Some(format!(
+                    "it tested {} ({}), not {} ({})",
+                    own.name, own.version, others.name, others.version
+                ))
+            } else {
+                Some(format!(
+                    "the file, the settings or the programs of {} differ. Give all parts one build",
+                    own.name
+                ))
+            }
+        };
+        self.other_command(other).or_else(|| self.stores.iter().find_map(other_store))
+    }
+}
+
+/// The file of the part that this command runs.
+pub(super) struct PartFile(Mutex<RunPart>);
+
+impl PartFile {
+    pub(super) fn begin(args: &Args, part: Part, loaded: &[LoadedSuite]) -> Result<Self, Failure> {
+        let result = RunPart {
+            file: args.out.join(part.file_stem(COMMAND) + ".json"),
+            format: FORMAT,
+            release: env!("CARGO_PKG_VERSION").to_owned(),
+            part,
+            suites: loaded.iter().map(suite_id).collect(),
+            options: options(args),
+            stores: BTreeMap::new(),
+            exit: None,
+            runs: Vec::new(),
+            not_run: Vec::new(),
+        };
+        if RunPart::read(&result.file).is_ok_and(|earlier| earlier.other_command(&result).is_some()) {
+            terminal::note(&format!(
+                "warning: {} was the result of another command, and is replaced. To merge both, give each its own --out",
+                result.file.display()
+            ));
+        }
+        std::fs::create_dir_all(&args.out).map_err(|error| files::named(&args.out, error))?;
+        result.write()?;
+        Ok(Self(Mutex::new(result)))
+    }
+
+    /// Records the stores of these suites, each of which comes with its store's version.
+    pub(super) fn set_stores(&self, ready: &[(LoadedSuite, String)]) {
+        let mut result = self.result();
+        for (one, version) in ready {
+            let system = &one.suite.system;
+            let id = suite_id(one);
+            let Some(position) = result.suites.iter().position(|suite| *suite == id) else { continue };
+            let name = system.described.as_ref().map_or(&system.system, |store| &store.name).clone();
+            let store = StoreId { name, version: version.clone(), fingerprint: runner().fingerprint(system) };
+            result.stores.insert(position, store);
+        }
+    }
+
+    /// Saves the first violation at once, so that it reaches the merge even if this part is killed later.
+    pub(super) fn keep_violation(&self, judged: &Judged) {
+        let mut result = self.result();
+        if judged.exit == Exit::Differs && result.runs.is_empty() {
+            result.runs.push(judged.clone());
+            // `finish` writes the file again, and reports a failure.
+            let _ = result.write();
+        }
+    }
+
+    pub(super) fn finish(&self, runs: &[Judged], not_run: &[NotRun], exit: Exit) -> Result<(), Failure> {
+        let mut result = self.result();
+        result.runs = runs.to_vec();
+        let skipped =
+            |one: &NotRun| Skipped { suite: one.suite.clone(), exit: one.exit, why: one.why.clone() };
+        result.not_run = not_run.iter().map(skipped).collect();
+        if !crate::interrupt::interrupted() {
+            result.exit = Some(exit);
+        }
+        result.write()
+    }
+
+    fn result(&self) -> MutexGuard<'_, RunPart> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn suite_id(one: &LoadedSuite) -> SuiteId {
+    SuiteId { title: one.suite.title(), checksum: crc32fast::hash(one.text.as_bytes()) }
+}
+
+fn options(args: &Args) -> BTreeMap<String, String> {
+    let command: Vec<String> = args.command.iter().map(shell::quote).collect();
+    let options = [
+        ("--runs", Some(args.runs.to_string())),
+        ("--seed", args.seed.map(|seed| seed.to_string())),
+        ("--for", args.duration_ns.map(units::duration_text)),
+        ("--clients", args.clients.map(|clients| clients.to_string())),
+        ("--workload", args.workload.clone()),
+        ("--nodes", args.nodes.map(|nodes| nodes.to_string())),
+        ("--set", Some(args.set.join(" "))),
+        ("--net", args.net.map(|net| format!("{net:?}").to_lowercase())),
+        ("--speed", args.speed.map(|speed| speed.to_string())),
+        ("the command after --", Some(command.join(" "))),
+    ];
+    let given = options.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+    given.filter(|(_, value)| !value.is_empty()).collect()
+}

@@ -1,0 +1,73 @@
+//! `run --part` and `run --merge`: every run is made exactly once, and only all parts of one command merge into a pass.
+
+use std::fs;
+
+use serde_json::Value;
+
+use crate::support::{Done, Place, finish, json, raftcheck};
+
+const SUITE: &str = "version: 1\nname: short\nsystem: { use: raftkv, nodes: 1, data: memory }\n\
+                     steps: [put: { key: a, value: 1 }]\nexpect: safe\n";
+
+fn merge(place: &Place) -> Done {
+    finish(raftcheck(&["run", "--merge"]).arg(place.out()))
+}
+
+#[test]
+fn the_parts_share_out_the_runs_as_the_scheduler_says() {
+    let place = Place::new();
+    let mut lines = Vec::new();
+    for task in ["10", "15", "20"] {
+        let mut command = raftcheck(&["run", "partition", "kill", "--runs", "2", "--seed", "7", "--dry-run"]);
+        command.args(["--part", "auto"]).current_dir(place.path()).env_clear().envs([
+            ("SLURM_ARRAY_TASK_ID", task),
+            ("SLURM_ARRAY_TASK_MIN", "10"),
+            ("SLURM_ARRAY_TASK_MAX", "20"),
+            ("SLURM_ARRAY_TASK_STEP", "5"),
+            ("SLURM_ARRAY_TASK_COUNT", "3"),
+        ]);
+        let done = finish(&mut command).exits(0);
+        assert!(!done.stdout.is_empty(), "{done}");
+        lines.extend(done.stdout.lines().map(str::to_owned));
+    }
+    lines.sort();
+    let all = [
+        "kill: kill seed 7",
+        "kill: kill seed 8",
+        "partition: partition seed 7",
+        "partition: partition seed 8",
+    ];
+    assert_eq!(lines, all);
+    finish(raftcheck(&["run", "kill", "--part", "auto"]).env_clear()).exits(64).complains("no parallel job");
+}
+
+#[test]
+fn only_all_parts_of_one_command_merge_into_a_pass() {
+    let place = Place::new();
+    place.run(SUITE, &["--part", "1/2"]).exits(0);
+    merge(&place).exits(2).complains("part 2/2 is missing");
+    let summary = finish(raftcheck(&["summary"]).arg(place.out())).prints("only part 1/2");
+    assert!(!summary.stdout.contains("PASS"), "{summary}");
+
+    place.run(SUITE, &["--part", "2/2"]).exits(0).complains("nothing to do");
+    merge(&place).exits(0).prints("1 of 1 run as expected");
+
+    let second = place.out().join("run-2-of-2.json");
+    let original = json(&second);
+    assert_eq!(original["format"], 1);
+    let merge_with = |pointer: &str, value: Value| {
+        let mut changed = original.clone();
+        *changed.pointer_mut(pointer).unwrap() = value;
+        fs::write(&second, changed.to_string()).unwrap();
+        merge(&place)
+    };
+    merge_with("/exit", Value::Null).exits(2).complains("part 2/2 did not finish");
+    merge_with("/exit", "differs".into()).exits(1);
+    merge_with("/part/0", 1.into()).exits(64).complains("both part 1/2");
+    merge_with("/part/1", 3.into()).exits(64).complains("one of 3 parts");
+    merge_with("/stores/0/fingerprint", "other".into()).exits(64).complains("programs of raftkv differ");
+    merge_with("/format", 2.into()).exits(64).complains("newer release");
+
+    place.run(&SUITE.replace("value: 1", "value: 2"), &["--part", "2/2"]).exits(0);
+    merge(&place).exits(64).complains("the suite short");
+}
