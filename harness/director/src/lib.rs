@@ -19,7 +19,7 @@ use phases::Phases;
 use player::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
 use rundir::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
 use script::model::{Finish, Script};
-use stores::system::NodeId;
+use stores::system::{NodeId, System};
 use workloads::Workload;
 
 /// The first process of the client that comes after the steps, far from those of the steps.
@@ -208,13 +208,20 @@ impl Director {
 
     /// Takes the steps of a choreography in the place of planned faults.
     #[must_use]
-    pub fn playing(mut self, script: &Script, nodes: u16, spares: u16) -> Self {
+    pub fn playing(mut self, script: &Script, store: &dyn System, nodes: u16, spares: u16) -> Self {
         let first = match self.settings.background {
             Background::Clients => STEPS_BESIDE_CLIENTS_FROM,
             Background::Nobody => 1,
         };
-        self.player = Some((Player::new(script, nodes, spares, first), script.finish));
+        let mut player = Player::new(script, nodes, spares, first);
+        player.set_store(store);
+        self.player = Some((player, script.finish));
         self
+    }
+
+    /// The members that steps have removed from the cluster. They are not expected to serve.
+    pub fn removed_members(&self) -> Vec<NodeId> {
+        self.player.iter().flat_map(|(player, _)| player.removed()).copied().collect()
     }
 
     /// Takes more steps after those of the choreography, until [`ScriptEvent::Closed`].

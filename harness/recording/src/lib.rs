@@ -331,7 +331,7 @@ fn timeline(
         .transpose()?;
     let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
-        director = director.playing(script, suite.system.nodes, suite.system.spares);
+        director = director.playing(script, &**cluster.system(), suite.system.nodes, suite.system.spares);
     }
     if is_live {
         director.stay_open();

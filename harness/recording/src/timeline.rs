@@ -213,6 +213,7 @@ impl Timeline {
             cluster: self.cluster,
             examples: self.state.examples,
             leaders: self.state.leaders,
+            removed: self.director.removed_members(),
             patience,
         }
     }
@@ -317,6 +318,11 @@ impl Timeline {
                 // For steps, `leader` is that of the nodes that clients call.
                 if let Some(view) = view.as_mut().filter(|_| !self.facts.serves(node)) {
                     (view.role, view.leader) = (None, None);
+                }
+                if let Some(shard) = self.cluster.shard(node)
+                    && let Some(end) = self.tell_steps(now, ScriptEvent::Shard { node, shard })?
+                {
+                    return Ok(Some(end));
                 }
                 let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
                 if let Some(end) = self.tell_steps(now, event)? {

@@ -14,7 +14,7 @@ use stores::system::{NodeId, Role as Played, View};
 use stores::view::{Lease, Vote};
 
 use super::expr::{Comparison, EventFilter, Expr, ExprKind, Function, Sign, role_word};
-use super::scene::{ObservedNode, Scene};
+use super::scene::{Group, ObservedNode, Scene};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoleValue {
@@ -231,6 +231,16 @@ impl EvalContext<'_> {
                 let without = self.nodes(args.first()?)?;
                 Some(ExprValue::Nodes(self.scene.members.difference(&without).copied().collect()))
             }
+            Function::Primaries => self.primaries().map(ExprValue::Nodes),
+            Function::Peers => Some(ExprValue::Nodes(self.scene.peers(&self.nodes(args.first()?)?))),
+            Function::Majority => Some(ExprValue::Nodes(self.scene.majority(node(0)?))),
+            Function::Half => Some(ExprValue::Nodes(self.scene.half(node(0)?))),
+            Function::First => self.nodes(args.first()?)?.first().copied().map(ExprValue::Node),
+            Function::Crashed => self.crashed().map(ExprValue::Nodes),
+            Function::Ready => {
+                let seen = self.scene.nodes.get(&node(0)?)?;
+                (seen.asked? >= self.since).then_some(ExprValue::Truth(seen.view.is_some()))
+            }
             Function::Match | Function::Next => {
                 let follower = node(1)?;
                 let progress =
@@ -287,6 +297,31 @@ impl EvalContext<'_> {
             }
             _ => return None,
         }))
+    }
+
+    /// Unknown while no node leads.
+    fn primaries(&self) -> Option<BTreeSet<NodeId>> {
+        if self.scene.is_leaderless {
+            let is_called =
+                |node: &NodeId| self.scene.nodes.get(node).is_some_and(|seen| !seen.group.is_internal);
+            return Some(BTreeSet::from([self.scene.current_members().find(is_called)?]));
+        }
+        let mut claims: BTreeMap<&Group, Vec<_>> = BTreeMap::new();
+        for (term, node) in self.playing(RoleValue::Leader)? {
+            claims.entry(&self.scene.nodes.get(&node)?.group).or_default().push((node, term));
+        }
+        let leaders: BTreeSet<NodeId> = claims.into_values().filter_map(stores::view::leader_among).collect();
+        (!leaders.is_empty()).then_some(leaders)
+    }
+
+    fn crashed(&self) -> Option<BTreeSet<NodeId>> {
+        let mut crashed = BTreeSet::new();
+        for node in self.scene.current_members() {
+            if self.process(node)?.1 == ProcessState::Down {
+                crashed.insert(node);
+            }
+        }
+        Some(crashed)
     }
 
     fn no_leader(&self) -> Option<bool> {
@@ -516,8 +551,13 @@ mod tests {
             last_log_term: Some(2),
             ..View::default()
         };
-        let seen =
-            |view, asked, process| ObservedNode { view, asked, process, process_at: 10, refused: false };
+        let seen = |view, asked, process| ObservedNode {
+            view,
+            asked,
+            process,
+            process_at: 10,
+            ..ObservedNode::default()
+        };
         let leads = view(Played::Leader, 2, Vote::For(NodeId(1)));
         scene.nodes.insert(NodeId(1), seen(Some(leads), Some(10), ProcessState::Running));
         let follows = view(Played::Follower, 2, Vote::Nobody);
@@ -557,6 +597,8 @@ mod tests {
             "last_log(n1) = 3/2 and last_index(n1) - 1 = 2",
             "term(n1) < 18446744073709551615 and 9223372036854775807 + 1 = 9223372036854775808",
             "leader() = n1 and leaders() = {n1} and others(L) = {n2, n3}",
+            "primaries() = {n1} and first(peers(L)) = n2 and majority(n3) = {n1, n3} and half(n3) = {n3}",
+            "crashed() = {n3} and crashed() != {} and ready(n1) and not ready(n3)",
             "role(n3) = down and exited(n3) and not running(n3)",
             "acked(r) and reply(r) = 7 and reply(r) > 6 and reply(r) >= reply(r) and not reply(r) > reply(r) and pending(w) and not acked(w)",
             "reply(r) = '7' and reply(r) != '007'",
@@ -567,6 +609,14 @@ mod tests {
         ] {
             assert_eq!(holds(text, 0), Some(true), "{text}");
         }
+    }
+
+    #[test]
+    fn a_store_without_a_leader_has_its_first_client_facing_node_as_its_primary() {
+        let mut scene = Scene { is_leaderless: true, ..scene() };
+        scene.nodes.get_mut(&NodeId(1)).unwrap().group.is_internal = true;
+        let context = EvalContext { scene: &scene, bindings: &Bindings::new(), now: 20, since: 15 };
+        assert_eq!(context.holds(&parse("primaries() = {n2}").unwrap()), Some(true));
     }
 
     #[test]

@@ -249,6 +249,12 @@ functions! {
     Followers = "followers"() -> Nodes, "All nodes that say that they follow.";
     Nodes = "nodes"() -> Nodes, "The first members of the cluster.";
     Others = "others"(Nodes) -> Nodes, "The first members of the cluster, without the named nodes.";
+    Primaries = "primaries"() -> Nodes, "The leader of each group that clients call. In a store that reports no leader, its first node.";
+    Peers = "peers"(Nodes) -> Nodes, "The other members of the replica group of the named nodes.";
+    Majority = "majority"(Node) -> Nodes, "The smallest majority of its group that includes the node.";
+    Half = "half"(Node) -> Nodes, "Half of its group, rounded down, including the node.";
+    First = "first"(Nodes) -> Node, "The node with the lowest number.";
+    Crashed = "crashed"() -> Nodes, "The members that have no process.";
     NoLeader = "no_leader"() -> Truth, "Every running node answers, and none leads.";
     Match = "match"(Node, Node) -> Number, "The last entry that a follower has, as far as the leader knows.";
     Next = "next"(Node, Node) -> Number, "The next entry that a leader sends to a follower.";
@@ -261,6 +267,7 @@ functions! {
     Held = "held"(Node, Point) -> Truth, "Whether it is held at a failpoint.";
     HeldBack = "held_back"(Messages) -> Number, "How many messages are held under this label.";
     Running = "running"(Node) -> Truth, "Its process runs.";
+    Ready = "ready"(Node) -> Truth, "It answers when it is asked for its status.";
     Paused = "paused"(Node) -> Truth, "Its process is stopped.";
     Exited = "exited"(Node) -> Truth, "It has no process.";
     RefusedStart = "refused_start"(Node) -> Truth, "At its last start, it ended without an answer.";
@@ -323,6 +330,13 @@ impl Function {
             | Function::Paused
             | Function::Exited
             | Function::RefusedStart
+            | Function::Ready
+            | Function::Crashed
+            | Function::Primaries
+            | Function::Peers
+            | Function::Majority
+            | Function::Half
+            | Function::First
             | Function::Nodes
             | Function::Others
             | Function::Acked
@@ -343,6 +357,10 @@ impl Function {
             self,
             Function::Nodes
                 | Function::Others
+                | Function::Peers
+                | Function::Majority
+                | Function::Half
+                | Function::First
                 | Function::Acked
                 | Function::Failed
                 | Function::Unknown

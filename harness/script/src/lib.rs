@@ -7,6 +7,7 @@
 pub mod check;
 pub mod eval;
 pub mod expr;
+mod groups;
 pub mod model;
 pub mod operation;
 pub mod parse;

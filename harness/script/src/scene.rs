@@ -18,6 +18,10 @@ pub struct Scene {
     pub nodes: BTreeMap<NodeId, ObservedNode>,
     /// The nodes of the beginning.
     pub members: BTreeSet<NodeId>,
+    /// The members that a step has removed from the cluster, and that no step has added again.
+    pub removed: BTreeSet<NodeId>,
+    /// Whether the store does not report its leader.
+    pub is_leaderless: bool,
     /// Operations by name, the latest of each.
     pub operations: BTreeMap<String, OperationState>,
     /// Moments by name.
@@ -43,12 +47,23 @@ pub struct ObservedNode {
     pub process_at: Nanos,
     /// Whether it ended instead of answering when it was started last.
     pub refused: bool,
+    pub group: Group,
+}
+
+/// The replica group of a node. In most stores, all nodes belong to the same one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Group {
+    /// The name of its role in the store file.
+    pub role: String,
+    /// Whether clients do not call the nodes of that role.
+    pub is_internal: bool,
+    pub shard: Option<String>,
 }
 
 impl Default for ObservedNode {
     fn default() -> Self {
         let process = ProcessState::Running;
-        Self { view: None, asked: None, process, process_at: 0, refused: false }
+        Self { view: None, asked: None, process, process_at: 0, refused: false, group: Group::default() }
     }
 }
 

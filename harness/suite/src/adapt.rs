@@ -2,7 +2,7 @@
 //!
 //! Invariant: each fault or call that the store lacks is a sentence for the user. What was said about the other store goes without
 //! a word: its rules, its bounds and its checks. The run then makes all checks that fit.
-//! Deliberately absent: suites of steps and matrices. Their point is one store.
+//! Steps and matrices are not changed, because they are written for one store. Portable ones are fitted by [`crate::scenario`].
 
 use events::moment::{ACTOR_TARGETS, Moment, aim};
 use stores::system::NodeId;
@@ -17,7 +17,7 @@ use crate::{scalars, settings};
 /// The keys of `system` that say nothing about the store itself.
 const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
 /// The keys of `workload` that say nothing about the operations.
-const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
+pub(crate) const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
 /// The settings of faults that a small cluster cannot have, each with the nodes that it needs.
 const NEEDS_NODES: [(&str, &str, u16); 8] = [
     ("shape", "ring", 4),
@@ -82,7 +82,7 @@ fn entry<'n>(map: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
     map.entry(key).map(|entry| &entry.value)
 }
 
-fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
+pub(crate) fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
     if let YamlValue::Scalar(scalar) = &entry(map, key)?.value { Some(&scalar.text) } else { None }
 }
 
@@ -166,7 +166,7 @@ pub(crate) fn resize(root: &mut YamlNode, nodes: u16, vocabulary: &Vocabulary, n
 }
 
 /// The value at the end of a path of keys.
-fn entry_mut<'n>(map: &'n mut YamlNode, path: &[&str]) -> Option<&'n mut YamlNode> {
+pub(crate) fn entry_mut<'n>(map: &'n mut YamlNode, path: &[&str]) -> Option<&'n mut YamlNode> {
     let Some((key, rest)) = path.split_first() else { return Some(map) };
     let YamlValue::Map(entries) = &mut map.value else { return None };
     entry_mut(&mut entries.iter_mut().find(|entry| entry.key == *key)?.value, rest)
@@ -344,13 +344,17 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
 }
 
 /// Lets a part that the suite file does not have point at a place that it has.
-fn move_to(node: &mut YamlNode, place: &SourceSpan) {
+pub(crate) fn move_to(node: &mut YamlNode, place: &SourceSpan) {
     node.place = place.clone();
-    if let YamlValue::Map(entries) = &mut node.value {
-        for entry in entries {
-            entry.key_place = place.clone();
-            move_to(&mut entry.value, place);
+    match &mut node.value {
+        YamlValue::Map(entries) => {
+            for entry in entries {
+                entry.key_place = place.clone();
+                move_to(&mut entry.value, place);
+            }
         }
+        YamlValue::List(items) => items.iter_mut().for_each(|item| move_to(item, place)),
+        YamlValue::Scalar(_) | YamlValue::Null => {}
     }
 }
 
@@ -444,7 +448,7 @@ fn strike_any(node: &mut YamlNode) {
     }
 }
 
-fn text(text: &str, place: &SourceSpan) -> YamlNode {
+pub(crate) fn text(text: &str, place: &SourceSpan) -> YamlNode {
     let scalar = YamlScalar { text: text.to_owned(), style: Quoting::Plain };
     YamlNode { place: place.clone(), value: YamlValue::Scalar(scalar) }
 }

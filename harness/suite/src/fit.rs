@@ -98,9 +98,17 @@ impl Suite {
         let slower =
             |rate: f64| (rate * before_ns as f64 / self.duration_ns as f64).round().max(RATE_MIN.min(rate));
         workload.rate = workload.rate.map(slower);
-        let patience = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
-        workload.op_timeout_ns = workload.op_timeout_ns.max(patience);
+        self.fit_timeouts(failover_ns);
         factor
+    }
+
+    /// Gives the calls of clients and of steps more time on a store with a long failover.
+    pub(crate) fn fit_timeouts(&mut self, failover_ns: u64) {
+        let least_ns = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
+        self.workload.op_timeout_ns = self.workload.op_timeout_ns.max(least_ns);
+        if let Some(script) = &mut self.script {
+            script.op_timeout_ns = script.op_timeout_ns.max(self.workload.op_timeout_ns);
+        }
     }
 }
 

@@ -11,12 +11,14 @@ mod claim;
 mod decode;
 mod entries;
 mod fit;
+mod lacks;
 pub mod live;
 mod model;
 mod naming;
 mod programs;
 mod question;
 mod registries;
+pub mod scenario;
 mod schema;
 mod settings;
 pub mod write;
@@ -72,7 +74,7 @@ pub fn read_file(
     sets: &[String],
     vocabulary: &Vocabulary,
 ) -> Result<SuiteFile, Problems> {
-    read_tree(file, bytes, sets, vocabulary, |_| {})
+    read_file_for(Replaced::default(), file, bytes, sets, vocabulary).map(|(read, _)| read)
 }
 
 /// The parts of a suite that the command line replaces.
@@ -83,6 +85,8 @@ pub struct Replaced<'a> {
     /// Another kind of workload for that store.
     pub workload: Option<&'a str>,
     pub nodes: Option<u16>,
+    /// The measured failover time of that store. Only [portable scenarios](scenario) use it.
+    pub failover_ns: Option<u64>,
 }
 
 impl<'a> Replaced<'a> {
@@ -100,6 +104,9 @@ pub fn read_file_for(
     sets: &[String],
     vocabulary: &Vocabulary,
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
+    if scenario::is_scenario(bytes) {
+        return scenario::fit_all(replaced, file, bytes, sets, vocabulary);
+    }
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
         let store = replaced.store.and_then(|name| vocabulary.system(name));
@@ -141,7 +148,7 @@ pub fn has_any_key(bytes: &[u8], keys: &[&str]) -> bool {
 
 /// Whether a file is a suite and no store file.
 pub fn has_system(bytes: &[u8]) -> bool {
-    has_any_key(bytes, &["system"])
+    has_any_key(bytes, &["system"]) || scenario::is_scenario(bytes)
 }
 
 /// Whether the name of a system is that of a file.
@@ -179,13 +186,16 @@ fn read_tree(
             let warnings = out.into_warnings(file, &source, sets);
             Ok(SuiteFile { question, suites, warnings, source })
         }
-        _ => {
-            if out.is_empty() {
-                out.push(Diagnostic::new(SourceSpan::file(0..0), "the suite cannot be read"));
-            }
-            Err(out.into_problems(file, source, sets))
-        }
+        _ => Err(problems(out, file, source, sets)),
     }
+}
+
+/// The problems of a file that could not be read. There is always at least one.
+fn problems(mut out: Diagnostics, file: &str, source: String, sets: &[String]) -> Problems {
+    if out.is_empty() {
+        out.push(Diagnostic::new(SourceSpan::file(0..0), "the suite cannot be read"));
+    }
+    out.into_problems(file, source, sets)
 }
 
 /// Steps know where they stand as bytes while they are read; a run tells lines.

@@ -7,6 +7,7 @@
 mod expectation;
 mod matrix;
 mod question;
+mod scenario;
 
 use checker::params::{Setting, SettingType};
 use events::moment::{ACTOR_TARGETS, Moment};
@@ -22,14 +23,14 @@ const SIZE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(B|kB|MB|GB|KiB|MiB|GiB) *)
 const RATE: &str = r"^[0-9]+(\.[0-9]+)?/(s|m|h)$";
 const PERCENTAGE: &str = r"^[0-9]+(\.[0-9]+)? *%$";
 
-/// The schema of a whole suite file: without a matrix, or with one whose cells fill in templates.
+/// The schema of a whole suite file: without a matrix, with one whose cells fill in templates, or a portable scenario.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
     let alone = suite(vocabulary);
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "raftcheck suite",
         "description": "A suite of raftcheck: the store, its clients, the faults and the expected verdict.",
-        "anyOf": [alone, matrix::suite(&alone, vocabulary)],
+        "anyOf": [alone, matrix::suite(&alone, vocabulary), scenario::scenario(&alone)],
     })
 }
 

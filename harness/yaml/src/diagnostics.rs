@@ -51,11 +51,35 @@ pub struct Diagnostic {
     pub also: Vec<(SourceSpan, String)>,
     /// How to put it right.
     pub help: Vec<String>,
+    /// What the store would need, if the suite itself is right.
+    pub lacks: Vec<StoreLack>,
+}
+
+/// Why a store cannot do what a suite asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StoreLack {
+    /// Its store file lacks this key, such as `actions.transfer-leader`.
+    Key(String),
+    /// No key would help, for this reason.
+    Unsupported(String),
 }
 
 impl Diagnostic {
     pub fn new(place: SourceSpan, message: impl Into<String>) -> Self {
-        Self { place, message: message.into(), label: String::new(), also: Vec::new(), help: Vec::new() }
+        Self {
+            place,
+            message: message.into(),
+            label: String::new(),
+            also: Vec::new(),
+            help: Vec::new(),
+            lacks: Vec::new(),
+        }
+    }
+
+    /// Records what the store lacks, for callers that need it as data.
+    pub fn lacks(mut self, lacks: impl IntoIterator<Item = StoreLack>) -> Self {
+        self.lacks.extend(lacks);
+        self
     }
 
     /// Writes this under the caret.

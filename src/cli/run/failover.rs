@@ -1,10 +1,11 @@
-//! With `--store`: measures how long the store needs to replace its leader, and fits the built-in suites to that.
+//! With `--store`: measures how long the store needs to replace its leader, and fits built-in suites and portable scenarios to that.
 //!
 //! Invariant: the measurement is a run like any other, with a fault that the suite has too. A violation in it is not lost.
 
 use std::collections::BTreeMap;
 
 use checker::params::{Param, Params};
+use events::{EventKind, EventKinds};
 use report::terminal;
 use units::duration_text;
 
@@ -17,7 +18,8 @@ use crate::interrupt::runner;
 use crate::judge::{Check, Judged};
 use crate::plan::Demands;
 use crate::runs::{After, RunRequest};
-use crate::suite::{FaultUse, Suite, write};
+use crate::suite::scenario::{self, ScenarioSource};
+use crate::suite::{FaultUse, Replaced, Suite, write};
 
 /// The shortest wait for a new leader.
 const PATIENCE_NS_MIN: u64 = 10_000_000_000;
@@ -33,6 +35,16 @@ pub(super) fn applies(args: &Args, one: &LoadedSuite) -> bool {
 
 fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
     args.store.is_some() && !one.is_found && builtin_suites::all().any(|suite| suite.text == &*one.text)
+}
+
+/// Whether this is a portable scenario on a store whose failover can be measured.
+fn is_measurable_scenario(args: &Args, one: &LoadedSuite) -> bool {
+    let store = one.suite.system.facts();
+    args.store.is_some()
+        && store.may_be_slow
+        && store.serving(one.suite.system.nodes).len() > 1
+        && store.events.visible().has_all(EventKinds::of(&[EventKind::Role]))
+        && scenario::is_scenario(one.text.as_bytes())
 }
 
 /// Fits the built-in suites as far as that needs no run: their workload, and their faults if the store file states its failover.
@@ -64,12 +76,19 @@ fn stated_failover_ns(suite: &Suite) -> Option<u64> {
 pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], seed: u64) -> Vec<Judged> {
     let mut known: BTreeMap<(String, u16), Option<u64>> = BTreeMap::new();
     let mut violated = Vec::new();
-    for (one, version) in
-        ready.iter_mut().filter(|(one, _)| applies(args, one) && stated_failover_ns(&one.suite).is_none())
-    {
-        let Some(fault) = fault_to_measure(&one.suite).filter(|_| !crate::interrupt::interrupted()) else {
-            continue;
+    for (one, version) in ready.iter_mut().filter(|(one, _)| stated_failover_ns(&one.suite).is_none()) {
+        if crate::interrupt::interrupted() {
+            break;
+        }
+        let is_scenario = is_measurable_scenario(args, one);
+        let fault = if is_scenario {
+            isolation_of_leader()
+        } else if applies(args, one) {
+            fault_to_measure(&one.suite)
+        } else {
+            None
         };
+        let Some(fault) = fault else { continue };
         let failover = *known.entry((fault.fault.clone(), one.suite.system.nodes)).or_insert_with(|| {
             let store = &one.suite.system.system;
             let waiting = terminal::busy(&format!("measuring how long {store} needs to replace its leader"));
@@ -79,11 +98,42 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
                 .inspect_err(|why| terminal::note(&format!("note: the faults keep their lengths: {why}")))
                 .ok()
         });
-        if let Some(failover_ns) = failover {
-            fit(args, one, failover_ns);
+        match failover {
+            Some(failover_ns) if is_scenario => fit_scenario(args, one, failover_ns),
+            Some(failover_ns) => fit(args, one, failover_ns),
+            None => {}
         }
     }
     violated
+}
+
+/// Reads a scenario again with the measured failover, and takes over the times that depend on it.
+fn fit_scenario(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
+    let (store, vocabulary) = one.suite.system.word_and_vocabulary();
+    let replaced = Replaced {
+        store: Some(&store),
+        workload: args.workload.as_deref(),
+        nodes: Some(one.suite.system.nodes),
+        failover_ns: Some(failover_ns),
+    };
+    let cell = one.suite.cell.as_deref().unwrap_or_default();
+    let source = ScenarioSource { file: &one.file, bytes: one.text.as_bytes(), cell };
+    match scenario::fit(replaced, source, &args.set, &vocabulary) {
+        Ok(scenario::Fitted { suite: fitted, .. }) => {
+            one.suite.script = fitted.script;
+            one.suite.quiesce_ns = fitted.quiesce_ns;
+            one.suite.workload.op_timeout_ns = fitted.workload.op_timeout_ns;
+            one.suite.workload.settings = fitted.workload.settings;
+        }
+        Err(unfit) => terminal::note(&format!("note: {}: the faults keep their lengths: {unfit}", one.file)),
+    }
+}
+
+/// Cuts the leader off, without an end.
+fn isolation_of_leader() -> Option<FaultUse> {
+    let partition = nemesis::faults::find("partition")?;
+    let settings = crate::suite::defaults(partition.settings);
+    Some(without_end(&FaultUse { fault: partition.name.to_owned(), weight: 1, settings }))
 }
 
 /// Says so only if the faults have changed.
@@ -102,18 +152,28 @@ fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
 /// The fault of the suite whose failover takes longest, without an end. A store notices a kill sooner than silence.
 fn fault_to_measure(suite: &Suite) -> Option<FaultUse> {
     let slowest = suite.faults_against_leader().min_by_key(|used| nemesis::traits::silence(&used.fault))?;
-    let mut settings: Params = slowest.settings.clone();
+    Some(without_end(slowest))
+}
+
+/// The same fault, aimed at the leader and lasting until the final healing.
+fn without_end(used: &FaultUse) -> FaultUse {
+    let mut settings: Params = used.settings.clone();
     settings.0.remove("for");
     if let Some(shape) = settings.0.get_mut("shape") {
         *shape = Param::List(vec![Param::Text("isolate-leader".to_owned())]);
     }
-    Some(FaultUse { fault: slowest.fault.clone(), weight: 1, settings })
+    FaultUse { fault: used.fault.clone(), weight: 1, settings }
 }
 
 /// Takes the leader out until another node leads. `Err` is the note for the user if no time could be measured.
 fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judged>) -> Result<u64, String> {
-    let mut suite =
-        Suite { name: "failover-measurement".to_owned(), thresholds: Vec::new(), ..job.loaded.suite.clone() };
+    let mut suite = Suite {
+        name: "failover-measurement".to_owned(),
+        cell: None,
+        script: None,
+        thresholds: Vec::new(),
+        ..job.loaded.suite.clone()
+    };
     let patience_ns = suite.quiesce_ns.max(PATIENCE_NS_MIN);
     suite.faults = Some(failover::faults(fault, patience_ns));
     suite.duration_ns = 2 * patience_ns;

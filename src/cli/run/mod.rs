@@ -207,7 +207,7 @@ fn with_suites_after_dashes(mut args: Args) -> Args {
 
 /// The suites and cells that are asked for, if the other arguments fit them.
 fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
-    let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, store: None };
+    let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::default() };
     let loaded = sources::load(&sources::of(&args.paths)?, &args.set, args.store.as_deref(), replaced)?;
     let mut loaded = cells::choose(loaded, &args.cell)?;
     if let Some(net) = args.net {

@@ -29,7 +29,7 @@ use rundir::{Nanos, StepFailure, StepRecord};
 use script::model::{Script, ScriptStep};
 use script::scene::{ObservedNode, Scene};
 use stores::client::RequestNumber;
-use stores::system::{NodeId, Role, View, WriteMode};
+use stores::system::{NodeId, Role, System, View, WriteMode};
 use stores::view::Vote;
 use threads::Thread;
 
@@ -51,6 +51,11 @@ pub enum ScriptEvent {
         node: NodeId,
         /// Its process now.
         process: ProcessState,
+    },
+    /// A node has reported the shard that it belongs to.
+    Shard {
+        node: NodeId,
+        shard: String,
     },
     Executed {
         ticket: u64,
@@ -188,6 +193,21 @@ impl Player {
         }
     }
 
+    /// Learns the role of each node, and whether the store reports its leader.
+    pub fn set_store(&mut self, store: &dyn System) {
+        let facts = store.facts();
+        self.scene.is_leaderless = !store.capabilities().roles;
+        for (node, seen) in &mut self.scene.nodes {
+            seen.group.role = facts.role_of(*node).map(|role| role.name.clone()).unwrap_or_default();
+            seen.group.is_internal = !facts.serves(*node);
+        }
+    }
+
+    /// The members that steps have removed from the cluster.
+    pub fn removed(&self) -> &BTreeSet<NodeId> {
+        &self.scene.removed
+    }
+
     /// Begins, or goes on because a time has come.
     pub fn tick(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
         self.go_on(now, out);
@@ -219,6 +239,11 @@ impl Player {
                 if let Some(seen) = self.scene.nodes.get_mut(&node) {
                     seen.process = process;
                     seen.process_at = now;
+                }
+            }
+            ScriptEvent::Shard { node, shard } => {
+                if let Some(seen) = self.scene.nodes.get_mut(&node) {
+                    seen.group.shard = Some(shard);
                 }
             }
             ScriptEvent::Executed { ticket, result } => self.executed(now, ticket, result, out),

@@ -6,7 +6,7 @@
 use checker::history::{Outcome, Reply};
 use nemesis::select::Selector;
 use rundir::{Nanos, StepRecord, StepStatus};
-use script::model::{OrderExpect, StartExpect, Verb};
+use script::model::{OrderExpect, OrderUse, StartExpect, Verb};
 use script::scene;
 
 use super::action::{Action, ActionResult, ActionStatus};
@@ -75,6 +75,17 @@ impl Player {
         }));
     }
 
+    /// Keeps track of the members that orders have removed.
+    fn note_members(&mut self, index: usize, order: &OrderUse, now: Nanos) {
+        let (OrderUse::Remove(member) | OrderUse::Add(member, _)) = order else { return };
+        let Some(member) = self.context(index, now).node(&member.expr) else { return };
+        if matches!(order, OrderUse::Remove(_)) {
+            self.scene.removed.insert(member);
+        } else {
+            self.scene.removed.remove(&member);
+        }
+    }
+
     pub(super) fn executed(
         &mut self,
         now: Nanos,
@@ -100,6 +111,11 @@ impl Player {
                     }
                 }
             }
+        }
+        if let Verb::Order { order, .. } = verb.as_ref()
+            && result.outcome == ActionStatus::Done
+        {
+            self.note_members(index, order, now);
         }
         // Roles come from views, and the view that tells this one may be on its way.
         if let Verb::Fault { used, .. } = verb.as_ref()

@@ -73,6 +73,8 @@ pub(super) struct Aftermath<'a> {
     pub(super) cluster: Arc<Cluster>,
     pub(super) examples: Examples,
     pub(super) leaders: LeaderWatch,
+    /// The members that steps have removed from the cluster.
+    pub(super) removed: Vec<NodeId>,
     pub(super) patience: InterruptibleWait,
 }
 

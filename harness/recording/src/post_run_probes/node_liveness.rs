@@ -37,6 +37,7 @@ impl Aftermath<'_> {
         let deadline = recovered.max(Some(Instant::now() + PATIENCE_MIN));
         let (mut pending, mut serving) =
             (self.plan.suite.system.facts().serving(self.plan.suite.system.nodes), BTreeSet::new());
+        pending.retain(|node| !self.removed.contains(node));
         loop {
             let names: Vec<String> = pending.iter().map(ToString::to_string).collect();
             let (what, asking) =

@@ -19,6 +19,14 @@ pub(super) fn keep_called(roots: &mut [&mut YamlNode]) {
     }
 }
 
+/// Removes the procedures that the steps of this root do not call.
+pub(crate) fn drop_uncalled(root: &mut YamlNode) {
+    let called = called(root);
+    if let Some(procedures) = procedures(root) {
+        procedures.retain(|procedure| called.contains(&procedure.key));
+    }
+}
+
 fn procedures(root: &mut YamlNode) -> Option<&mut Vec<MapEntry>> {
     let YamlValue::Map(entries) = &mut root.value else { return None };
     let found = entries.iter_mut().find(|entry| entry.key == "procedures")?;

@@ -319,7 +319,8 @@ pub(super) fn named_fault(
         for lack in system.lacks(found, &read.params) {
             let message =
                 format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
-            out.push(Diagnostic::new(named.place.clone(), message).label(lack));
+            let lacks = crate::lacks::of_fault(found, &read.params, system, &lack);
+            out.push(Diagnostic::new(named.place.clone(), message).label(lack).lacks(lacks));
         }
     }
     if (found.needs)(&read.params).spare.is_some()

@@ -81,6 +81,11 @@ pub(super) fn read(root: &YamlNode, matrix: &MapEntry, out: &mut Diagnostics) ->
     cells
 }
 
+/// The tree of a suite with the changes of one of its cells.
+pub(crate) fn tree_of_cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<YamlNode> {
+    cell(root, item, out).map(|(cell, _)| cell.root)
+}
+
 fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell, SourceSpan)> {
     let owner = match entry(item, "cell").map(|entry| &entry.value.value) {
         Some(YamlValue::Scalar(name)) => format!("the cell `{}`", name.text),

@@ -30,7 +30,8 @@ pub(super) fn moment(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diag
     let message = format!("`{}` does not show the moment `{name}`", store.entry.name);
     out.push(
         Diagnostic::new(node.place.clone(), message)
-            .help(format!("wait for {}", util::suggest::one_of(&visible))),
+            .help(format!("wait for {}", util::suggest::one_of(&visible)))
+            .lacks([crate::lacks::of_moment(moment)]),
     );
     None
 }

@@ -88,7 +88,7 @@ fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) ->
     read
 }
 
-fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bilingual> {
+pub(crate) fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bilingual> {
     let mut text = |name| {
         let entry = fields.require(name, &format!("{name}: ..."), out)?;
         let text = scalar(&entry.value, "text", out)?.text.trim().to_owned();

@@ -184,5 +184,6 @@ fn functions(
     let message =
         format!("the workload `{name}` calls {}, which `{on}` cannot perform", suggest::one_of(&missing));
     let help = format!("`{on}` performs {}", suggest::one_of(ops));
-    out.push(Diagnostic::new(place.clone(), message).help(help));
+    let lacks = missing.into_iter().map(crate::lacks::of_function);
+    out.push(Diagnostic::new(place.clone(), message).help(help).lacks(lacks));
 }

@@ -31,7 +31,7 @@ pub(super) fn question() -> Value {
     )
 }
 
-fn both() -> Map<String, Value> {
+pub(super) fn both() -> Map<String, Value> {
     let text = |description| json!({ "description": description, "type": ["string", "number"] });
     Map::from_iter([("zh".to_owned(), text("In Chinese.")), ("en".to_owned(), text("In English."))])
 }

@@ -5,6 +5,7 @@ mod errors;
 mod hostile;
 mod matrix;
 mod reading;
+mod scenarios;
 mod schema;
 mod steps;
 mod stores;

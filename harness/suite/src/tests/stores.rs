@@ -132,7 +132,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
                  checks: [linearizable, election-safety]\nthresholds: { ops_ok: [count>=3000] }\nexpect: safe\n";
     let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
     let read = read_file_for(
-        crate::Replaced { store: Some("my-kv.yaml"), workload: None, nodes: None },
+        crate::Replaced::store("my-kv.yaml"),
         "theirs.yaml",
         suite.as_bytes(),
         &["reads=local".to_owned()],
@@ -168,7 +168,7 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
         let needs_three = path.ends_with("replaced-disk.yaml") || path.ends_with("forgetful-disk.yaml");
         for nodes in [2, 3, 4, 7].into_iter().filter(|nodes| *nodes > 2 || !needs_three) {
             for store in [None, Some("my-kv.yaml"), Some("etcd-gateway")] {
-                let replaced = crate::Replaced { store, workload: None, nodes: Some(nodes) };
+                let replaced = crate::Replaced { store, nodes: Some(nodes), ..Default::default() };
                 if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &vocabulary) {
                     panic!("{} on {nodes} nodes of {store:?}: {problems}", path.display());
                 }

@@ -9,9 +9,9 @@ use util::suggest;
 use super::Reader;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, items, scalar};
-use crate::scalars;
 use crate::settings::{malformed, word};
 use crate::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
+use crate::{lacks, scalars};
 
 /// The types for a single node and for several nodes.
 pub(super) const NODES: [Type; 2] = [Type::Node, Type::Nodes];
@@ -65,7 +65,7 @@ pub(super) fn required<'n, T>(
 }
 
 /// A key that a verb may have, and what `read` makes of its value; `None` only for a value that is wrong.
-pub(super) fn possible<'n, T>(
+pub(crate) fn possible<'n, T>(
     fields: &mut Fields<'n>,
     key: &'static str,
     absent: T,
@@ -79,7 +79,7 @@ pub(super) fn possible<'n, T>(
 }
 
 /// A key whose value is one of some words.
-pub(super) fn one_of<T: Copy, const N: usize>(
+pub(crate) fn one_of<T: Copy, const N: usize>(
     fields: &mut Fields<'_>,
     key: &'static str,
     absent: T,
@@ -90,7 +90,7 @@ pub(super) fn one_of<T: Copy, const N: usize>(
 }
 
 /// One of some words.
-pub(super) fn choice<T: Copy, const N: usize>(
+pub(crate) fn choice<T: Copy, const N: usize>(
     node: &YamlNode,
     key: &str,
     words: [(&'static str, T); N],
@@ -166,19 +166,19 @@ impl<'r, 'n> Reader<'r, 'n> {
         wanted: &[Type],
         out: &mut Diagnostics,
     ) -> Option<(Text, Type)> {
-        let tell = |problem: ParseError, out: &mut Diagnostics| {
+        let diagnostic = |problem: ParseError| {
             let range = start + problem.range.start..start + problem.range.end;
             let mut diagnostic =
                 Diagnostic::new(part(&node.place, whole, range), problem.message).label(problem.label);
             if !problem.help.is_empty() {
                 diagnostic = diagnostic.help(problem.help);
             }
-            out.push(diagnostic);
+            diagnostic
         };
         let expr = match parse::parse(part_text) {
             Ok(expr) => expr,
             Err(problem) => {
-                tell(problem, out);
+                out.push(diagnostic(problem));
                 return None;
             }
         };
@@ -187,7 +187,10 @@ impl<'r, 'n> Reader<'r, 'n> {
         if problems.is_empty() {
             return Some((Text { text: part_text.trim().to_owned(), expr: trimmed(part_text)? }, found));
         }
-        problems.into_iter().for_each(|problem| tell(problem, out));
+        let lacks = self.system.entry.map(|store| lacks::of_expression(&expr, store)).unwrap_or_default();
+        for problem in problems {
+            out.push(diagnostic(problem).lacks(lacks.clone()));
+        }
         None
     }
 

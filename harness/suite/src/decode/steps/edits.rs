@@ -159,7 +159,8 @@ fn refuse_missing(
 ) -> Option<()> {
     let Some(missing) = missing else { return Some(()) };
     let message = format!("`{}` cannot be done to `{store}`: {missing}", given.verb);
-    out.push(Diagnostic::new(given.place.clone(), message).label("this step can never be taken"));
+    let diagnostic = Diagnostic::new(given.place.clone(), message).label("this step can never be taken");
+    out.push(diagnostic.lacks([crate::lacks::of_files(missing)]));
     None
 }
 

@@ -16,6 +16,7 @@ mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use args::{choice, one_of, possible};
 use events::{EventKind, EventKinds};
 use nemesis::faults::TWO_NAMES;
 use script::check::{CheckContext, NameScope};

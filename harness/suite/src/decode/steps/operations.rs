@@ -275,7 +275,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         if !ops.contains(&function.name()) {
             let message = format!("`{}` cannot perform {}", system.entry.name, function.name());
             let help = format!("it performs {}", suggest::one_of(ops));
-            out.push(Diagnostic::new(fields.place().clone(), message).help(help));
+            let lack = crate::lacks::of_function(function.name());
+            out.push(Diagnostic::new(fields.place().clone(), message).help(help).lacks([lack]));
         }
     }
 

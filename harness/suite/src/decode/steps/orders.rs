@@ -35,7 +35,8 @@ impl<'r, 'n> Reader<'r, 'n> {
             return Some(());
         }
         let message = format!("`{}` cannot be told to {kind}", system.entry.name);
-        out.push(Diagnostic::new(given.place.clone(), message).label("this step can never be taken"));
+        let diagnostic = Diagnostic::new(given.place.clone(), message).label("this step can never be taken");
+        out.push(diagnostic.lacks(crate::lacks::of_order(kind)));
         None
     }
 

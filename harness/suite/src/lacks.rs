@@ -1,0 +1,86 @@
+//! The key of a store file that would make a refused step, fault or workload possible.
+//!
+//! The reader attaches these to its diagnostics, so that a caller can name the key without reading a message.
+
+use checker::params::Params;
+use events::moment::Moment;
+use script::expr::{Expr, ExprKind};
+use stores::order::OrderKind;
+use stores::storage::MissingFiles;
+use stores::view::ViewField;
+
+use crate::diagnostics::StoreLack;
+use crate::entries::{FaultEntry, SystemEntry};
+
+fn key(name: &str) -> StoreLack {
+    StoreLack::Key(name.to_owned())
+}
+
+/// For a function of the clients.
+pub(crate) fn of_function(function: &str) -> StoreLack {
+    StoreLack::Key(format!("client.{function}"))
+}
+
+pub(crate) fn of_order(order: OrderKind) -> Vec<StoreLack> {
+    match order {
+        OrderKind::Campaign => vec![key("actions.campaign")],
+        OrderKind::Transfer => vec![key("actions.transfer-leader")],
+        OrderKind::Snapshot => vec![key("actions.take-snapshot")],
+        OrderKind::Members => vec![key("actions.add-member"), key("actions.remove-member")],
+        other => vec![StoreLack::Unsupported(format!("only the bundled node can be told to {other}"))],
+    }
+}
+
+pub(crate) fn of_files(missing: MissingFiles) -> StoreLack {
+    match missing.reason {
+        Some(reason) => StoreLack::Unsupported(reason),
+        None => key(missing.kind.key()),
+    }
+}
+
+pub(crate) fn of_moment(moment: Moment) -> StoreLack {
+    match moment {
+        Moment::Leader | Moment::Elected | Moment::Deposed => key("leader"),
+        _ => key("logs"),
+    }
+}
+
+/// For the functions in an expression whose answers the store does not report.
+pub(crate) fn of_expression(expr: &Expr, store: &SystemEntry) -> Vec<StoreLack> {
+    let mut lacks = Vec::new();
+    expr.walk(&mut |part| {
+        if let ExprKind::Call { function, .. } = &part.kind
+            && !store.tells.contains(function)
+        {
+            lacks.push(key(if function.reads_view() == [ViewField::Role] { "leader" } else { "status" }));
+        }
+    });
+    lacks
+}
+
+/// For a fault that was refused for the reason `why`.
+pub(crate) fn of_fault(
+    fault: &FaultEntry,
+    settings: &Params,
+    store: &SystemEntry,
+    why: &str,
+) -> Vec<StoreLack> {
+    let needs = (fault.needs)(settings);
+    let mut lacks = Vec::new();
+    if needs.roles && !store.capabilities.roles {
+        lacks.push(key("leader"));
+    }
+    if let Some(order) = needs.order.filter(|order| !store.capabilities.orders.contains(order)) {
+        lacks.extend(of_order(order));
+    }
+    if needs.returns && !store.capabilities.returns {
+        lacks.extend(of_order(OrderKind::Members));
+    }
+    if let Some(kind) = nemesis::files_needed(fault.entry.name, settings) {
+        lacks.extend(store.facts.missing_everywhere(kind).map(of_files));
+    }
+    if lacks.is_empty() {
+        lacks.push(StoreLack::Unsupported(why.to_owned()));
+    }
+    lacks
+}

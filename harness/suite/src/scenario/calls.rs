@@ -1,0 +1,84 @@
+//! Fits the calls in the steps of a scenario to the workload of a store, and leaves out optional steps that the store cannot take.
+//!
+//! Scenarios are written with `put` and `get`. One history has one model, so on a store of sets or lists they become the calls of
+//! that workload. A call that stays and cannot be made is refused by the reader, which names the missing key.
+
+use stores::order::OrderKind;
+
+use super::OPTIONAL;
+use super::outline::FLAGS;
+use crate::decode::choice;
+use crate::diagnostics::Diagnostics;
+use crate::entries::SystemEntry;
+use crate::tree::{MapEntry, YamlNode, YamlValue};
+
+/// The calls and orders that a store can take in one run.
+pub(super) struct StoreCalls<'a> {
+    pub(super) store: &'a SystemEntry,
+    /// The kind of its workload.
+    pub(super) workload: &'a str,
+}
+
+impl StoreCalls<'_> {
+    /// Fits all steps below this node.
+    pub(super) fn fit(&self, node: &mut YamlNode, out: &mut Diagnostics) {
+        match &mut node.value {
+            YamlValue::List(items) => {
+                items.retain_mut(|step| {
+                    let is_optional = take_optional(step, out);
+                    self.fit(step, out);
+                    !is_optional || self.can_take(step)
+                });
+            }
+            YamlValue::Map(entries) => {
+                for entry in entries {
+                    self.rename(entry);
+                    self.fit(&mut entry.value, out);
+                }
+            }
+            YamlValue::Scalar(_) | YamlValue::Null => {}
+        }
+    }
+
+    fn rename(&self, entry: &mut MapEntry) {
+        // Only `put` can fill a value up to a size.
+        if entry.value.entry("bytes").is_some() {
+            return;
+        }
+        let verb = match (self.workload, entry.key.as_str()) {
+            ("set", "put") => "add",
+            ("set", "get") => "members",
+            ("append", "put") => "append",
+            _ => return,
+        };
+        verb.clone_into(&mut entry.key);
+    }
+
+    fn can_take(&self, node: &YamlNode) -> bool {
+        match &node.value {
+            YamlValue::List(items) => items.iter().all(|item| self.can_take(item)),
+            YamlValue::Map(entries) => {
+                entries.iter().all(|entry| self.has_verb(&entry.key) && self.can_take(&entry.value))
+            }
+            YamlValue::Scalar(_) | YamlValue::Null => true,
+        }
+    }
+
+    fn has_verb(&self, verb: &str) -> bool {
+        let capabilities = &self.store.capabilities;
+        match verb {
+            "put" => self.workload == "register",
+            "get" => matches!(self.workload, "register" | "append"),
+            "delete" => self.workload == "register" && capabilities.ops.contains(&"delete"),
+            "snapshot" => capabilities.orders.contains(&OrderKind::Snapshot),
+            _ => true,
+        }
+    }
+}
+
+/// Removes `optional` from a step, and returns its value.
+fn take_optional(step: &mut YamlNode, out: &mut Diagnostics) -> bool {
+    let YamlValue::Map(entries) = &mut step.value else { return false };
+    let Some(at) = entries.iter().position(|entry| entry.key == OPTIONAL) else { return false };
+    choice(&entries.remove(at).value, OPTIONAL, FLAGS, out) == Some(true)
+}

@@ -1,0 +1,192 @@
+//! Portable scenarios: suites of steps that ask a question of any store, and expect no particular answer.
+//!
+//! A file with a `scenario:` section is written in terms of roles and failover times. [`fit`] turns one of its cells into an ordinary
+//! [`Suite`] for one store, so the usual reader checks it and the usual player runs it.
+//! Invariant: a cell is fitted whole or not at all. Only steps that are marked `optional` are ever left out.
+
+mod calls;
+mod failovers;
+mod fitting;
+mod outline;
+mod size;
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+pub use fitting::fit;
+pub(crate) use fitting::fit_all;
+pub use outline::outline;
+pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS};
+
+use crate::diagnostics::Problems;
+use crate::model::Suite;
+use crate::question::Bilingual;
+
+/// The label of the step that begins the fault.
+pub const FAULT: &str = "fault";
+/// The label of the step that undoes the fault.
+pub const HEALED: &str = "healed";
+/// The label of a step that is done only if the fault did not take effect. Its `note` says why.
+pub const NO_EFFECT: &str = "no_effect";
+/// The label of the step that starts crashed nodes again. It is done only if a node was down.
+pub const RESTARTED: &str = "restarted";
+
+/// A scenario with the usual clients and no fault. It shows what a store does when nothing goes wrong.
+pub const CONTROL: &str = include_str!("control.yaml");
+
+/// The key that marks a file as a portable scenario.
+const SECTION: &str = "scenario";
+/// The key beside a step that may be left out for a store that cannot take it.
+pub(crate) const OPTIONAL: &str = "optional";
+
+/// What a scenario file says about itself, for any store.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Scenario {
+    pub name: String,
+    pub topic: Topic,
+    pub question: Bilingual,
+    /// One for each cell, in the order of the file.
+    pub situations: Vec<Situation>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Topic {
+    Nodes,
+    Network,
+    Disks,
+    Clocks,
+    Operations,
+}
+
+/// What one cell does to the cluster, and what the store is entitled to meanwhile.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Situation {
+    pub cell: String,
+    pub text: Bilingual,
+    pub hits: Hits,
+    /// The role of the node that the fault hits, if that matters.
+    pub role: Option<TargetRole>,
+    pub majority: Majority,
+    /// Whether the fault is undone at once, as in a restart.
+    pub is_brief: bool,
+    pub fault_model: FaultModel,
+    pub size: ClusterSize,
+    /// Sentences by label. Each is true of a run in which the step with that label was done.
+    pub reports: BTreeMap<String, Bilingual>,
+}
+
+/// How many nodes a fault hits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Hits {
+    One,
+    Minority,
+    Majority,
+    All,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TargetRole {
+    Leader,
+    Follower,
+}
+
+/// Whether a healthy, connected majority is left during the fault. Without one, a consistent store must stall.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Majority {
+    Kept,
+    Lost,
+}
+
+/// Whether consensus promises to survive the fault. It does not promise that for lost synced data, or for a cloned node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultModel {
+    Inside,
+    Outside,
+}
+
+/// The number of client-facing nodes that a cell needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ClusterSize {
+    Any,
+    TwoOrMore,
+    ThreeOrMore,
+    FiveOrMore,
+    Even,
+    Single,
+}
+
+/// One cell of a scenario file.
+#[derive(Clone, Copy, Debug)]
+pub struct ScenarioSource<'a> {
+    /// The name of the file in messages.
+    pub file: &'a str,
+    pub bytes: &'a [u8],
+    pub cell: &'a str,
+}
+
+/// A cell that is ready to run on one store.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Fitted {
+    pub suite: Suite,
+    /// As in the file, except that a cluster of fewer than three nodes never keeps a majority.
+    pub situation: Situation,
+    /// The time that `1 failover` stands for.
+    pub failover_ns: u64,
+    /// Whether the cell names a role, and an arbitrary node took its place because the store does not report its leader.
+    pub hits_any_node: bool,
+    /// A sentence for each change that was made for this store.
+    pub notes: Vec<String>,
+}
+
+/// Why a cell cannot run on a store.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Unfit {
+    /// The store file lacks these keys, such as `actions.transfer-leader`.
+    Keys(Vec<String>),
+    /// The store file, or `--nodes`, allows no cluster of this size.
+    Size(ClusterSize),
+    /// The fault can end a node, and the store file says `keeps: nothing`.
+    KeepsNothing,
+    /// No key would help, for this reason.
+    Unsupported(String),
+    /// The scenario or a `--set` argument has a mistake.
+    Invalid(Problems),
+}
+
+/// Whether a file is a portable scenario.
+pub fn is_scenario(bytes: &[u8]) -> bool {
+    crate::has_any_key(bytes, &[SECTION])
+}
+
+impl fmt::Display for ClusterSize {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ClusterSize::Any => "any number of nodes",
+            ClusterSize::TwoOrMore => "at least two nodes",
+            ClusterSize::ThreeOrMore => "at least three nodes",
+            ClusterSize::FiveOrMore => "at least five nodes",
+            ClusterSize::Even => "an even number of nodes",
+            ClusterSize::Single => "a single node",
+        })
+    }
+}
+
+impl fmt::Display for Unfit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Unfit::Keys(keys) => write!(f, "it needs `{}` in the store file", keys.join("` and `")),
+            Unfit::Size(size) => write!(f, "it needs a replica group of {size}"),
+            Unfit::KeepsNothing => f.write_str("it can end a node, and the store file says `keeps: nothing`"),
+            Unfit::Unsupported(why) => f.write_str(why),
+            Unfit::Invalid(problems) => write!(f, "{problems}"),
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! Reads the sections `scenario:` and `situation:`, which describe a scenario without reference to a store.
+
+use std::collections::BTreeMap;
+
+use super::{ClusterSize, FaultModel, Hits, Majority, SECTION, Scenario, Situation, TargetRole, Topic};
+use crate::decode::{both_languages, choice, one_of, possible};
+use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
+use crate::fields::{Fields, scalar};
+use crate::question::Bilingual;
+use crate::tree::{self, YamlNode, YamlValue};
+use crate::{characters, encoding};
+
+pub(crate) const TOPICS: [(&str, Topic); 5] = [
+    ("nodes", Topic::Nodes),
+    ("network", Topic::Network),
+    ("disks", Topic::Disks),
+    ("clocks", Topic::Clocks),
+    ("operations", Topic::Operations),
+];
+pub(crate) const HITS: [(&str, Hits); 4] =
+    [("one", Hits::One), ("minority", Hits::Minority), ("majority", Hits::Majority), ("all", Hits::All)];
+pub(crate) const ROLES: [(&str, Option<TargetRole>); 2] =
+    [("leader", Some(TargetRole::Leader)), ("follower", Some(TargetRole::Follower))];
+pub(crate) const MAJORITIES: [(&str, Majority); 2] = [("kept", Majority::Kept), ("lost", Majority::Lost)];
+pub(crate) const FAULT_MODELS: [(&str, FaultModel); 2] =
+    [("inside", FaultModel::Inside), ("outside", FaultModel::Outside)];
+pub(crate) const SIZES: [(&str, ClusterSize); 6] = [
+    ("any", ClusterSize::Any),
+    ("2+", ClusterSize::TwoOrMore),
+    ("3+", ClusterSize::ThreeOrMore),
+    ("5+", ClusterSize::FiveOrMore),
+    ("even", ClusterSize::Even),
+    ("single", ClusterSize::Single),
+];
+pub(super) const FLAGS: [(&str, bool); 2] = [("true", true), ("false", false)];
+
+/// The key of a cell that describes it.
+pub(super) const SITUATION: &str = "situation";
+
+/// A scenario file as a tree, with its description.
+pub(super) struct ParsedScenario {
+    pub(super) scenario: Scenario,
+    pub(super) root: YamlNode,
+    pub(super) source: String,
+}
+
+/// Reads what a scenario file says about itself. Its steps are checked only by [`super::fit`].
+pub fn outline(file: &str, bytes: &[u8]) -> Result<Scenario, Problems> {
+    parse(file, bytes).map(|parsed| parsed.scenario)
+}
+
+pub(super) fn parse(file: &str, bytes: &[u8]) -> Result<ParsedScenario, Problems> {
+    let mut out = Diagnostics::default();
+    let source = encoding::text(bytes, &mut out);
+    let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
+    if let Some(mut root) = root {
+        characters::clean(&mut root, &source, &mut out);
+        if let Some(scenario) = scenario(&root, &mut out)
+            && out.is_empty()
+        {
+            return Ok(ParsedScenario { scenario, root, source });
+        }
+    }
+    Err(crate::problems(out, file, source, &[]))
+}
+
+fn scenario(root: &YamlNode, out: &mut Diagnostics) -> Option<Scenario> {
+    let mut fields = Fields::of(root, "the scenario", out)?;
+    let name = fields.require("name", "name: leader-crash", out);
+    let name = name.and_then(|entry| scalar(&entry.value, "a name", out));
+    let section = fields.require(SECTION, "scenario: { topic: nodes, en: ..., zh: ... }", out);
+    let matrix = fields.require("matrix", "matrix: [{ cell: leader, situation: { en: ..., zh: ... } }]", out);
+    let situations = matrix.and_then(|entry| situations(&entry.value, out));
+
+    let mut fields = Fields::of(&section?.value, "`scenario`", out)?;
+    let topic = fields.require("topic", "topic: nodes", out);
+    let topic = topic.and_then(|entry| choice(&entry.value, "topic", TOPICS, out));
+    let question = both_languages(&mut fields, out);
+    fields.finish(out);
+    Some(Scenario { name: name?.text.clone(), topic: topic?, question: question?, situations: situations? })
+}
+
+fn situations(matrix: &YamlNode, out: &mut Diagnostics) -> Option<Vec<Situation>> {
+    let cells = match &matrix.value {
+        YamlValue::List(cells) if !cells.is_empty() => cells,
+        _ => {
+            out.push(Diagnostic::new(matrix.place.clone(), "`matrix` is a list of at least one cell"));
+            return None;
+        }
+    };
+    let mut read: Vec<Situation> = Vec::new();
+    for cell in cells {
+        let Some(situation) = situation(cell, out) else { continue };
+        if read.iter().any(|other| other.cell == situation.cell) {
+            out.push(Diagnostic::new(
+                cell.place.clone(),
+                format!("two cells are called `{}`", situation.cell),
+            ));
+        }
+        read.push(situation);
+    }
+    Some(read)
+}
+
+fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
+    let mut fields = Fields::of(cell, "the cell", out)?;
+    let name = fields.require("cell", "cell: leader", out);
+    let name = name.and_then(|entry| scalar(&entry.value, "the name of a cell", out));
+    if let Some(expect) = fields.peek("expect") {
+        let message = "a scenario measures what a store does, so its cells expect nothing";
+        out.push(Diagnostic::new(expect.key_place.clone(), message).label("remove this"));
+    }
+    let section = fields.require(SITUATION, "situation: { en: ..., zh: ... }", out)?;
+
+    let mut fields = Fields::of(&section.value, "`situation`", out)?;
+    let text = both_languages(&mut fields, out);
+    let hits = one_of(&mut fields, "hits", Hits::One, HITS, out);
+    let role = one_of(&mut fields, "role", None, ROLES, out);
+    let majority = one_of(&mut fields, "majority", Majority::Kept, MAJORITIES, out);
+    let is_brief = one_of(&mut fields, "brief", false, FLAGS, out);
+    let fault_model = one_of(&mut fields, "fault-model", FaultModel::Inside, FAULT_MODELS, out);
+    let size = one_of(&mut fields, "size", ClusterSize::Any, SIZES, out);
+    let reports = possible(&mut fields, "reports", BTreeMap::new(), out, reports);
+    fields.finish(out);
+    Some(Situation {
+        cell: name?.text.clone(),
+        text: text?,
+        hits: hits?,
+        role: role?,
+        majority: majority?,
+        is_brief: is_brief?,
+        fault_model: fault_model?,
+        size: size?,
+        reports: reports?,
+    })
+}
+
+fn reports(node: &YamlNode, out: &mut Diagnostics) -> Option<BTreeMap<String, Bilingual>> {
+    Fields::of(node, "`reports`", out)?;
+    let mut reports = BTreeMap::new();
+    for entry in node.entries() {
+        let mut fields = Fields::of(&entry.value, format!("the report `{}`", entry.key), out)?;
+        let text = both_languages(&mut fields, out);
+        fields.finish(out);
+        reports.insert(entry.key.clone(), text?);
+    }
+    Some(reports)
+}

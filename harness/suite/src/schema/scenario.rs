@@ -1,0 +1,66 @@
+//! The schema of a portable scenario. Its sections are completed by defaults, so their keys are left to the reader.
+
+use serde_json::{Map, Value, json};
+
+use super::question::both;
+use super::{object, words};
+use crate::scenario::{FAULT_MODELS, HITS, MAJORITIES, OPTIONAL, ROLES, SIZES, TOPICS};
+
+/// The schema of a scenario, from that of a suite without a matrix.
+pub(super) fn scenario(alone: &Value) -> Value {
+    let any = |description: &str| json!({ "description": description, "type": "object" });
+    let mut steps = alone["properties"]["steps"].clone();
+    steps["items"]["properties"][OPTIONAL] = json!({ "description": "Whether the step is left out for a store that cannot take it.", "type": "boolean" });
+    let shared = [
+        ("steps".to_owned(), steps),
+        ("procedures".to_owned(), any("Steps with a name, for `call`.")),
+        ("workload".to_owned(), any("The keys of the workload that differ from the defaults.")),
+    ];
+
+    let mut cell = Map::from_iter(shared.clone());
+    cell.insert("cell".to_owned(), json!({ "description": "The name of the cell.", "type": "string" }));
+    cell.insert("values".to_owned(), any("The values of the templates in this cell."));
+    cell.insert("situation".to_owned(), situation());
+    let cell = object("A cell.", cell, &["cell", "situation"]);
+
+    let mut section = both();
+    section.insert("topic".to_owned(), choice("The part of the table that it belongs to.", &TOPICS));
+
+    let mut properties = Map::from_iter(shared);
+    for key in ["version", "name"] {
+        properties.insert(key.to_owned(), alone["properties"][key].clone());
+    }
+    properties.insert("system".to_owned(), any("The keys of the system that differ from the defaults."));
+    properties.insert("scenario".to_owned(), object("The question.", section, &["topic", "en", "zh"]));
+    properties.insert(
+        "matrix".to_owned(),
+        json!({ "description": "The cells.", "type": "array", "minItems": 1, "items": cell }),
+    );
+    object("A scenario that runs on any store.", properties, &["version", "name", "scenario", "matrix"])
+}
+
+fn situation() -> Value {
+    let reports = json!({
+        "description": "Sentences by label. Each is reported if the step with that label was done.",
+        "type": "object",
+        "additionalProperties": object("A sentence.", both(), &["en", "zh"]),
+    });
+    let keys = [
+        ("hits", choice("How many nodes the fault hits.", &HITS)),
+        ("role", choice("The role of the node that the fault hits.", &ROLES)),
+        ("majority", choice("Whether a healthy majority is left during the fault.", &MAJORITIES)),
+        ("brief", json!({ "description": "Whether the fault is undone at once.", "type": "boolean" })),
+        ("fault-model", choice("Whether consensus promises to survive the fault.", &FAULT_MODELS)),
+        ("size", choice("The number of nodes that the cell needs.", &SIZES)),
+        ("reports", reports),
+    ];
+    let mut properties = both();
+    properties.extend(keys.map(|(key, schema)| (key.to_owned(), schema)));
+    object("What the cell does to the cluster.", properties, &["en", "zh"])
+}
+
+fn choice<T>(description: &str, choices: &[(&str, T)]) -> Value {
+    let mut schema = words(choices.iter().map(|(word, _)| *word));
+    schema["description"] = Value::from(description);
+    schema
+}

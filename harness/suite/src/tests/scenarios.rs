@@ -1,0 +1,218 @@
+//! Portable scenarios: the shipped ones against several stores, and how one is fitted.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use script::model::{OpFunction, ScriptStep, Verb};
+
+use super::schema::{invalid, yaml};
+use crate::scenario::{self, ClusterSize, Fitted, Majority, ScenarioSource, Unfit};
+use crate::{Replaced, Vocabulary, read_file_for, read_store, vocabulary, with_store};
+
+const STORE: &str = "store.yaml";
+const SECOND: u64 = 1_000_000_000;
+
+const MINIMAL: &str = r#"
+name: minimal
+start: ./kv {name} {members} {data}
+leader: { get: /status, has: leader }
+client:
+  port: 8000
+  read:  { get: "/kv/{key}", missing: 404 }
+  write: { put: "/kv/{key}", body: "{value}" }
+"#;
+
+const LEADERLESS_SETS: &str = r#"
+name: sets
+start: ./sets {name} {members}
+converges: 1s
+keeps: nothing
+client:
+  port: 8000
+  add:     { put: "/{key}/{value}" }
+  members: { get: "/{key}" }
+"#;
+
+/// The usual words, and the store of this file as [`STORE`].
+fn with(store_file: &str) -> Vocabulary {
+    let store = read_store(STORE, store_file.as_bytes(), Path::new("/here"));
+    with_store(vocabulary(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
+}
+
+/// The name and the text of each shipped scenario.
+fn shipped() -> Vec<(String, String)> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites/black-box");
+    let files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    files
+        .filter(|path| crate::is_suite(path))
+        .map(|path| {
+            (path.file_stem().unwrap().to_str().unwrap().to_owned(), fs::read_to_string(path).unwrap())
+        })
+        .collect()
+}
+
+/// How many shipped scenarios have a cell that fits. No cell may have a mistake.
+fn fitting(replaced: Replaced<'_>, vocabulary: &Vocabulary) -> usize {
+    let mut names = BTreeSet::new();
+    for (name, text) in shipped() {
+        for situation in scenario::outline(&name, text.as_bytes()).unwrap().situations {
+            let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell };
+            match scenario::fit(replaced, source, &[], vocabulary) {
+                Ok(_) => drop(names.insert(name.clone())),
+                Err(Unfit::Invalid(problems)) => panic!("{replaced:?}: {problems}"),
+                Err(_) => {}
+            }
+        }
+    }
+    names.len()
+}
+
+fn scenario_with(situation: &str, steps: &str) -> String {
+    format!(
+        "version: 1\nname: x\nscenario: {{ topic: nodes, en: Why, zh: 为何 }}\nsteps: [{steps}]\n\
+         matrix: [{{ cell: only, situation: {{ en: So, zh: 如此, {situation} }} }}]\n"
+    )
+}
+
+fn fit(text: &str, replaced: Replaced<'_>, store_file: &str) -> Result<Fitted, Unfit> {
+    let source = ScenarioSource { file: "x.yaml", bytes: text.as_bytes(), cell: "only" };
+    scenario::fit(Replaced { store: Some(STORE), ..replaced }, source, &[], &with(store_file))
+}
+
+fn steps(fitted: &Fitted) -> Vec<&ScriptStep> {
+    let mut steps = Vec::new();
+    fitted.suite.script.as_ref().unwrap().walk(&mut |step| steps.push(step));
+    steps
+}
+
+#[test]
+fn most_scenarios_fit_any_store() {
+    let all = shipped().len();
+    let usual = vocabulary();
+    assert_eq!(fitting(Replaced::default(), &usual), all);
+    assert!(fitting(Replaced::store("etcd-gateway"), &usual) >= 45);
+    for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
+        assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
+    }
+    assert!(fitting(Replaced::store(STORE), &with(MINIMAL)) >= 35);
+    assert!(fitting(Replaced::store(STORE), &with(LEADERLESS_SETS)) >= 15);
+    let single = Replaced { nodes: Some(1), ..Replaced::store(STORE) };
+    assert!(fitting(single, &with(MINIMAL)) >= 15);
+}
+
+#[test]
+fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
+    let vocabulary = vocabulary();
+    let schema = crate::schema(&vocabulary);
+    let control = ("control".to_owned(), scenario::CONTROL.to_owned());
+    for (name, text) in shipped().into_iter().chain([control]) {
+        assert_eq!(invalid(&schema, &yaml(&text), &name), None);
+        let outline = scenario::outline(&name, text.as_bytes()).unwrap();
+        assert_eq!(outline.name, name);
+        for situation in outline.situations {
+            let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell };
+            let fitted = scenario::fit(Replaced::default(), source, &[], &vocabulary).unwrap();
+            let labels: BTreeSet<&str> =
+                steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();
+            let reported = situation.reports.keys().map(String::as_str);
+            for label in reported.chain([scenario::FAULT, scenario::HEALED]) {
+                assert!(labels.contains(label), "{name}/{} has no step `{label}`", situation.cell);
+            }
+        }
+    }
+}
+
+#[test]
+fn times_follow_the_measured_failover() {
+    let text = scenario_with("", "{ wait: 2.5 failovers, label: fault }");
+    let hold_ns = |failover_ns| {
+        let fitted = fit(&text, Replaced { failover_ns, ..Replaced::default() }, MINIMAL).unwrap();
+        let step = steps(&fitted).into_iter().find(|step| step.label.as_deref() == Some("fault")).unwrap();
+        let Verb::Wait { hold_ns, .. } = step.verb else { panic!("{step:?}") };
+        assert!(fitted.suite.quiesce_ns >= 10 * fitted.failover_ns);
+        hold_ns
+    };
+    assert_eq!(hold_ns(Some(4 * SECOND)), 10 * SECOND);
+    assert_eq!(hold_ns(Some(SECOND / 10)), 5 * SECOND / 2);
+    assert_eq!(hold_ns(None), 5 * SECOND / 2);
+}
+
+#[test]
+fn what_a_store_file_lacks_is_named_by_its_key() {
+    let keys = |step: &str, store_file| match fit(&scenario_with("", step), Replaced::default(), store_file) {
+        Err(Unfit::Keys(keys)) => keys,
+        other => panic!("{step}: {other:?}"),
+    };
+    assert_eq!(keys("{ transfer: { from: L } }", MINIMAL), ["actions.transfer-leader"]);
+    assert_eq!(keys("{ append: { key: k, value: 1 } }", MINIMAL), ["client.append"]);
+    assert_eq!(keys("{ truncate-log: { node: L, entries: 1 } }", MINIMAL), ["storage.log"]);
+    assert_eq!(keys("{ wait: snapshot }", MINIMAL), ["logs"]);
+    assert_eq!(
+        keys("{ fault: { remove-member: { target: L } }, label: fault }", MINIMAL),
+        ["actions.add-member", "actions.remove-member"]
+    );
+    assert_eq!(keys("{ assert: role(L) = leader }", LEADERLESS_SETS), ["leader"]);
+}
+
+#[test]
+fn an_optional_step_is_left_out_only_if_the_store_cannot_take_it() {
+    let text = scenario_with(
+        "",
+        "{ snapshot: L, optional: true, label: order }, { put: { key: k, value: 1 }, optional: true, label: write }",
+    );
+    let fitted = fit(&text, Replaced::default(), MINIMAL).unwrap();
+    let labels: Vec<&str> = steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();
+    assert!(labels.contains(&"write") && !labels.contains(&"order"), "{labels:?}");
+}
+
+#[test]
+fn a_store_of_sets_without_a_leader_gets_its_own_calls_at_any_node() {
+    let fitted = fit(&scenario_with("role: leader", "{ isolate: L }"), Replaced::default(), LEADERLESS_SETS);
+    let fitted = fitted.unwrap();
+    assert!(fitted.hits_any_node);
+    let functions: Vec<OpFunction> = steps(&fitted)
+        .iter()
+        .filter_map(|step| match &step.verb {
+            Verb::Operation(operation) => Some(operation.call.function),
+            _ => None,
+        })
+        .collect();
+    assert_eq!(functions, [OpFunction::Add, OpFunction::Members]);
+    let killed = fit(&scenario_with("", "{ kill: L }"), Replaced::default(), LEADERLESS_SETS);
+    assert_eq!(killed, Err(Unfit::KeepsNothing));
+}
+
+#[test]
+fn a_small_cluster_keeps_no_majority_and_may_be_too_small() {
+    let two = Replaced { nodes: Some(2), ..Replaced::default() };
+    let fitted = fit(&scenario_with("", "{ kill: L }"), two, MINIMAL).unwrap();
+    assert_eq!((fitted.suite.system.nodes, fitted.situation.majority), (2, Majority::Lost));
+    let refused = fit(&scenario_with("size: 3+", "{ kill: L }"), two, MINIMAL);
+    assert_eq!(refused, Err(Unfit::Size(ClusterSize::ThreeOrMore)));
+}
+
+#[test]
+fn a_cell_that_does_not_fit_is_left_out_with_a_note() {
+    let text = "version: 1\nname: x\nscenario: { topic: nodes, en: Why, zh: 为何 }\nmatrix:\n\
+        - { cell: crash, situation: { en: A, zh: 甲 }, steps: [{ kill: L }] }\n\
+        - { cell: transfer, situation: { en: B, zh: 乙 }, steps: [{ transfer: { from: L } }] }\n";
+    let (read, notes) =
+        read_file_for(Replaced::store(STORE), "x.yaml", text.as_bytes(), &[], &with(MINIMAL)).unwrap();
+    assert_eq!(read.suites.iter().map(crate::Suite::title).collect::<Vec<_>>(), ["x/crash"]);
+    let expected = "the cell `transfer` cannot run: it needs `actions.transfer-leader` in the store file";
+    assert!(notes.iter().any(|note| note == expected), "{notes:?}");
+}
+
+#[test]
+fn mistakes_in_a_scenario_are_shown_where_they_stand() {
+    let problems = |text: &str| match fit(text, Replaced::default(), MINIMAL) {
+        Err(Unfit::Invalid(problems)) => problems.to_string(),
+        other => panic!("{other:?}"),
+    };
+    let misspelt = problems(&scenario_with("", "{ kil: L }"));
+    assert!(misspelt.contains("x.yaml:4") && misspelt.contains("did you mean `kill`?"), "{misspelt}");
+    assert!(problems(&scenario_with("majority: gone", "{ kill: L }")).contains("x.yaml:5"));
+    let expecting = scenario_with("", "{ kill: L }").replace("cell: only,", "cell: only, expect: safe,");
+    assert!(problems(&expecting).contains("its cells expect nothing"));
+}

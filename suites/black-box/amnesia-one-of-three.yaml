@@ -1,0 +1,43 @@
+# Restarts a follower under its old name, with an empty data directory.
+# In the worst case, that node is the only member of the next majority that had the latest writes.
+version: 1
+name: amnesia-one-of-three
+scenario:
+  topic: disks
+  en: Is it safe if one node restarts with an empty disk?
+  zh: 一个节点带着空磁盘重启，安全吗？
+matrix:
+  - cell: follower
+    situation:
+      en: A follower restarts with an empty disk
+      zh: 一个 follower 带着空磁盘重启
+      role: follower
+      brief: true
+      fault-model: outside
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - kill: F
+        label: fault
+      - wipe: F
+      - start: { node: F, expect: any }
+        label: healed
+      - wait: 2 failovers
+  - cell: worst-case
+    situation:
+      en: A follower restarts with an empty disk, and is then the only reachable node that had the latest writes
+      zh: 一个 follower 带着空磁盘重启，而它随后是唯一可达的、曾有最新写入的节点
+      role: follower
+      majority: lost
+      fault-model: outside
+      size: 3+
+    steps:
+      - let: { F: first(peers(half(L))) }
+      - call: write-to-bare-majority
+      - kill: F
+      - wipe: F
+      - call: swap-sides
+      - start: { node: F, expect: any }
+      - call: hold
+      - heal: all
+        label: healed

@@ -1,0 +1,25 @@
+# Pauses one node after another, beginning with the leader. Each pause is long enough for an election.
+version: 1
+name: cascading-gc-pauses
+scenario:
+  topic: nodes
+  en: Is it safe if long pauses move from node to node?
+  zh: 长时间停顿在节点间轮流发生，安全吗？
+steps:
+  - for-each: { N: "L, peers(L)" }
+    do:
+      - pause: N
+        label: fault
+      - wait: 2 failovers
+      - resume: N
+        label: healed
+      - wait: write
+        within: 5 failovers
+        else: []
+matrix:
+  - cell: each-node
+    situation:
+      en: Each node in turn is paused for two failover times
+      zh: 每个节点轮流暂停两倍的故障切换时间
+      hits: all
+      size: 2+

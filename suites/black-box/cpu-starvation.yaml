@@ -1,0 +1,19 @@
+# Lets the leader run for only 10 ms in every 200 ms, like a container that has used up its CPU quota.
+version: 1
+name: cpu-starvation
+scenario:
+  topic: nodes
+  en: What happens if the leader is short of CPU?
+  zh: leader 的 CPU 不够用时会怎样？
+steps:
+  - fault: { starve: { target: L, share: 5%, period: 200ms } }
+    label: fault
+  - call: hold
+  - heal: fault
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: The leader runs for only 5 % of the time
+      zh: leader 只有 5% 的时间能运行
+      role: leader

@@ -1,0 +1,21 @@
+# Splits the cluster into two equal halves. Neither has a majority, so at most one of them may go on.
+version: 1
+name: even-cluster-2-2-split
+scenario:
+  topic: network
+  en: What happens if a cluster of an even size splits in half?
+  zh: 偶数个节点的集群对半分裂时会怎样？
+steps:
+  - partition: [half(L), peers(half(L))]
+    label: fault
+  - wait: 4 failovers
+  - heal: all
+    label: healed
+matrix:
+  - cell: halves
+    situation:
+      en: The cluster splits into two equal halves
+      zh: 集群分裂成相等的两半
+      hits: all
+      majority: lost
+      size: even

@@ -1,0 +1,34 @@
+# Lets syncs fail with EIO. Their pages never reach the disk, but only a power loss shows that.
+version: 1
+name: fsync-eio
+scenario:
+  topic: disks
+  en: Is it safe if an fsync fails?
+  zh: fsync 失败时，安全吗？
+matrix:
+  - cell: once
+    situation:
+      en: One fsync of the leader fails
+      zh: leader 的一次 fsync 失败
+      role: leader
+    steps:
+      - fault: { disk-error: { target: L, on: sync, errors: 1, limit: none } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed
+  - cell: then-power-loss
+    situation:
+      en: Syncs fail on all nodes, and then they lose power
+      zh: 所有节点的 sync 失败，随后断电
+      hits: all
+      majority: lost
+      brief: true
+    steps:
+      - fault: { disk-error: { target: all, on: sync } }
+        label: fault
+      - wait: 2s
+      - power-loss: all
+      - heal: fault
+      - call: restart-crashed
+        label: healed

@@ -1,0 +1,33 @@
+# Cuts the leader off and slows its clocks down, so that it trusts its lease long after the others have replaced it.
+version: 1
+name: lease-read-clock
+scenario:
+  topic: clocks
+  en: Are reads safe if the leader's clock is slow while it is cut off?
+  zh: leader 被隔离且时钟变慢时，读还安全吗？
+steps:
+  - assert: role(L) = leader
+    note: The fault must hit the leader.
+  - isolate: L
+    label: fault
+  - fault: { clock: { target: L, change: slow, clocks: both, drift: 95% } }
+    label: slow
+  - call: hold-and-compare
+    with: { node: L }
+  - if: not event(any, role, role = leader, since = fault)
+    label: not_replaced
+    then: []
+  - heal: slow
+  - heal: all
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: The leader is cut off, and its clocks run at a twentieth of their speed
+      zh: leader 被隔离，且其时钟只有正常速度的二十分之一
+      role: leader
+      size: 2+
+      reports:
+        not_replaced:
+          en: No other node took over, so the old leader was never deposed
+          zh: 没有其他节点接任，所以旧 leader 并未被罢免

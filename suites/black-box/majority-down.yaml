@@ -1,0 +1,28 @@
+# Kills a majority and leaves the leader running, so that a leader that acknowledges writes on its own shows.
+# The majority comes back without that leader, and such writes are lost.
+version: 1
+name: majority-down
+scenario:
+  topic: nodes
+  en: What happens if a majority of the nodes is down and comes back?
+  zh: 多数节点宕机后再恢复，会怎样？
+steps:
+  - let: { Down: peers(half(L)) }
+  - kill: Down
+    label: fault
+  - wait: 3 failovers
+  - kill: half(L)
+  - start: { node: Down, expect: any }
+  - wait: write
+    within: 5 failovers
+    else: []
+  - start: { node: half(L), expect: any }
+    label: healed
+matrix:
+  - cell: majority
+    situation:
+      en: A majority is down, and later comes back before the other nodes do
+      zh: 多数节点宕机，之后先于其余节点恢复
+      hits: majority
+      majority: lost
+      size: 2+

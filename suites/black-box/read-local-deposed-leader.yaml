@@ -1,0 +1,30 @@
+# Cuts the leader off, overwrites a key on the other side, and keeps reading that key at the old leader.
+version: 1
+name: read-local-deposed-leader
+scenario:
+  topic: network
+  en: Does a deposed leader serve stale reads?
+  zh: 被罢免的 leader 会返回过期数据吗？
+steps:
+  - assert: role(L) = leader
+    note: The fault must hit the leader.
+  - isolate: L
+    label: fault
+  - call: hold-and-compare
+    with: { node: L }
+  - if: not event(any, role, role = leader, since = fault)
+    label: not_replaced
+    then: []
+  - heal: all
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: Clients read at a leader that was cut off and replaced
+      zh: 客户端在已被隔离并替换的 leader 上读
+      role: leader
+      size: 2+
+      reports:
+        not_replaced:
+          en: No other node took over, so the old leader was never deposed
+          zh: 没有其他节点接任，所以旧 leader 并未被罢免

@@ -1,0 +1,19 @@
+# Refuses every change with EROFS, as a file system does after an error in its journal.
+version: 1
+name: read-only-fs
+scenario:
+  topic: disks
+  en: What happens if the file system turns read-only?
+  zh: 文件系统变成只读时会怎样？
+steps:
+  - fault: { disk-full: { target: L, as: read-only, limit: none } }
+    label: fault
+  - call: hold
+  - heal: fault
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: The leader's file system is read-only for a while
+      zh: leader 的文件系统一度变为只读
+      role: leader

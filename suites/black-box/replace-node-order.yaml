@@ -1,0 +1,24 @@
+# Replaces a dead follower in the recommended order: it is removed first, and then a new node is added.
+version: 1
+name: replace-node-order
+scenario:
+  topic: operations
+  en: Is it safe to replace a dead node?
+  zh: 替换一个已宕机的节点，安全吗？
+system: { spares: 1 }
+steps:
+  - let: { F: first(peers(L)) }
+  - kill: F
+    label: fault
+  - wait: 1 failover
+  - remove-member: { at: L, node: F }
+    note: The store must accept the removal.
+  - fault: { add-member: { part: voter } }
+    label: healed
+matrix:
+  - cell: remove-then-add
+    situation:
+      en: A dead follower is removed, and an empty node is added
+      zh: 移除一个已宕机的 follower，再加入一个空节点
+      role: follower
+      size: 3+

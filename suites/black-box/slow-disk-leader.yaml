@@ -1,0 +1,30 @@
+# Makes each sync of one node take 300 ms longer. Calls get more time, so that they are slow and do not time out.
+version: 1
+name: slow-disk-leader
+scenario:
+  topic: disks
+  en: What does one slow disk do?
+  zh: 一个节点的磁盘很慢会怎样？
+workload: { op-timeout: 3s }
+steps:
+  - let: { Slow: "${{ node }}" }
+  - fault: { disk-slow: { target: Slow, sync: 300ms } }
+    label: fault
+  - wait: 2 failovers
+  - call: hold
+  - heal: fault
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: Each sync of the leader takes 300 ms longer
+      zh: leader 的每次 sync 慢 300 ms
+      role: leader
+    values: { node: L }
+  - cell: follower
+    situation:
+      en: Each sync of a follower takes 300 ms longer
+      zh: 一个 follower 的每次 sync 慢 300 ms
+      role: follower
+      size: 2+
+    values: { node: first(peers(L)) }

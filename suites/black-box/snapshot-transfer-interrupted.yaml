@@ -1,0 +1,40 @@
+# Cuts a follower off until it needs a snapshot. When it is back, it is killed right after it has created or renamed a file.
+version: 1
+name: snapshot-transfer-interrupted
+scenario:
+  topic: operations
+  en: Is it safe if a node is killed while it receives a snapshot?
+  zh: 节点在接收快照时被 kill，安全吗？
+workload: { rate: 120/s }
+steps:
+  - let: { F: first(peers(L)) }
+  - put: { at: L, key: deleted, value: 1, client: writer }
+    optional: true
+  - wait: 200ms
+  - isolate: F
+    label: fault
+  - call: outrun
+    with: { node: F }
+  - fault: { crash-at: { target: F, point: [create, rename], side: after, strikes: 4, limit: none } }
+    label: crashes
+  - heal: all
+  - wait: install
+    within: 10 failovers
+    else:
+      - assert: 0 = 0
+        label: no_effect
+        note: No node reported that it installed a snapshot, so the follower caught up from the log.
+  - wait: 1 failover
+  - heal: crashes
+    label: healed
+  - call: await-nodes
+  - get: { at: F, key: deleted, client: checker }
+    optional: true
+matrix:
+  - cell: follower
+    situation:
+      en: A follower is killed while it receives a snapshot
+      zh: 一个 follower 在接收快照时被 kill
+      role: follower
+      majority: lost
+      size: 3+

@@ -1,0 +1,30 @@
+# Cuts the power while a write of many sectors is not yet synced. A random part of those sectors reaches the disk.
+version: 1
+name: wal-torn-tail
+scenario:
+  topic: disks
+  en: Does a node recover if the last write of its log is torn?
+  zh: 日志的最后一次写入只写了一半，节点能恢复吗？
+steps:
+  - fault: { disk-slow: { target: L, sync: 500ms, limit: none } }
+    label: slow
+  # One of these writes is in the batch that is being synced when the power fails.
+  - let: { V: 0 }
+  - repeat: 4
+    do:
+      - let: { V: V + 1 }
+      - begin: { put: { at: L, key: large, value: V, bytes: 16KiB, timeout: 3s } }
+        optional: true
+      - wait: 200ms
+  - fault: { power-failure: { target: L, unsynced: some, keep: 100%, torn: 100%, limit: none } }
+    label: fault
+  - heal: slow
+  - heal: fault
+    label: healed
+matrix:
+  - cell: leader
+    situation:
+      en: The leader loses power in the middle of a write
+      zh: leader 在写入途中断电
+      role: leader
+      brief: true

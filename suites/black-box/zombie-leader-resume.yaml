@@ -1,0 +1,38 @@
+# Pauses the leader until another node has taken over and overwritten a key. A read and a write wait in its sockets when it resumes.
+version: 1
+name: zombie-leader-resume
+scenario:
+  topic: nodes
+  en: Is it safe if the leader freezes and resumes after it was replaced?
+  zh: leader 卡住，被替换后又恢复运行，安全吗？
+steps:
+  - assert: role(L) = leader
+    note: The fault must hit the leader.
+  - get: { at: L, key: marker, client: reader }
+  - pause: L
+    label: fault
+  - parallel:
+      - - call: hold
+      - - call: overwrite
+          with: { node: L }
+  - if: not event(any, role, role = leader, since = fault)
+    label: not_replaced
+    then: []
+  - wait: 0.5 failovers
+  - begin: { get: { at: L, key: marker, client: reader }, as: queued_read }
+  - begin: { put: { at: L, key: queued, value: 1, client: writer }, as: queued_write }
+  - wait: 100ms
+  - resume: L
+    label: healed
+  - wait: not pending(queued_read) and not pending(queued_write)
+matrix:
+  - cell: leader
+    situation:
+      en: The leader is paused, and resumes after the others have moved on
+      zh: leader 被暂停，在其他节点继续工作之后才恢复
+      role: leader
+      size: 2+
+      reports:
+        not_replaced:
+          en: No other node took over, so the old leader was never deposed
+          zh: 没有其他节点接任，所以旧 leader 并未被罢免
