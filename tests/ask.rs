@@ -1,5 +1,7 @@
 //! `raftcheck ask` and its kin as people type them.
 
+mod measured;
+
 use std::fs::File;
 use std::io::{Read, Write};
 use std::os::fd::{AsFd, AsRawFd, FromRawFd};

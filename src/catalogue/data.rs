@@ -14,6 +14,9 @@ use super::{CatalogueEntry, EntryAnswer, FILES};
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub(super) struct TextFile {
     pub(super) id: String,
+    /// Only the general answer of a black-box scenario has a group. Other texts are in that of the answers in words.
+    pub(super) group: Option<char>,
+    #[serde(default)]
     pub(super) asked: Vec<String>,
     pub(super) question: Bilingual,
     pub(super) answer: Bilingual,

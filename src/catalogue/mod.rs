@@ -5,6 +5,7 @@
 //! yet; the index is derived from the files, and no question is named in Rust. Deliberately absent: verdicts, which come
 //! from runs ([`results`]).
 
+pub mod black_box;
 pub mod browse;
 mod data;
 mod matching;
@@ -17,7 +18,10 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use data::{NotYetFile, NumberFile, TextFile};
-pub use matching::{Heading, QueryResult, Share, Understood, find, is_chinese, share_of};
+pub use matching::{
+    Affected, Heading, QueryResult, Share, Understood, affected_nodes, find, find_for_store, is_chinese,
+    role_of, share_of,
+};
 use suite::{Bilingual, Language, SuiteFile};
 use util::exit::Failure;
 
@@ -191,6 +195,15 @@ impl Catalogue {
         self.brief_answers.get(id)
     }
 
+    /// The answer of an entry in words, which holds for Raft in general.
+    pub fn general_answer<'c>(&'c self, entry: &'c CatalogueEntry) -> Option<&'c Bilingual> {
+        match &entry.answer {
+            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
+            EntryAnswer::Words { text, .. } => Some(text),
+            EntryAnswer::NotYet => self.brief_answer(&entry.id),
+        }
+    }
+
     /// The situation of a cell in a few words, or else its name.
     pub fn situation(&self, id: &str, cell: &str, language: Language) -> String {
         let words = self.cells.get(id).and_then(|cells| cells.get(cell));
@@ -219,6 +232,11 @@ impl CatalogueEntry {
             EntryAnswer::Runs(runs) => Some(runs),
             EntryAnswer::Words { .. } | EntryAnswer::NotYet => None,
         }
+    }
+
+    /// Whether its only experiment is the black-box scenario of the same name. Its general answer is then a text.
+    pub fn has_only_scenario(&self) -> bool {
+        matches!(self.answer, EntryAnswer::Words { .. }) && self.group != Some(TEXTS)
     }
 
     /// Whether it answers numbers that are no questions.
@@ -282,7 +300,7 @@ fn words(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
     }
     Ok(CatalogueEntry {
         id: read.id,
-        group: Some(TEXTS),
+        group: Some(read.group.unwrap_or(TEXTS)),
         question: read.question,
         asked: read.asked,
         answer: EntryAnswer::Words { text: read.answer, see: read.see, shown_by: read.shown_by },

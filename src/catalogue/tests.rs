@@ -38,7 +38,7 @@ fn every_entry_is_asked_by_a_number_that_exists() {
             assert!(
                 shown_by.iter().all(|id| catalogue().entry(id).is_some_and(|other| other.runs().is_some()))
             );
-            assert!(!entry.asked.is_empty(), "{} answers nobody", entry.id);
+            assert!(!entry.asked.is_empty() || entry.has_only_scenario(), "{} answers nobody", entry.id);
             assert!(see.iter().all(|id| *id != entry.id));
         }
         for text in [&entry.question.zh, &entry.question.en] {
@@ -171,6 +171,30 @@ fn collect(folder: &Path, found: &mut Vec<std::path::PathBuf>) {
             collect(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") && !path.ends_with("tests.rs") {
             found.push(path);
+        }
+    }
+}
+
+#[test]
+fn every_suite_has_a_link_for_real_stores_and_every_link_leads_to_a_scenario() {
+    let index = black_box::BlackBoxIndex::read().unwrap();
+    for entry in catalogue().entries().filter(|entry| entry.runs().is_some() || entry.has_only_scenario()) {
+        assert!(index.link(&entry.id).is_some(), "add {} to index-black-box.yaml", entry.id);
+    }
+    for (id, link) in index.links() {
+        assert!(catalogue().entry(id).is_some(), "{id} needs a general answer: see suites/README.md");
+        for target in &link.targets {
+            assert!(
+                !index.rows_of(target).is_empty(),
+                "{id} leads to {target}, which is no scenario or cell"
+            );
+        }
+        assert!(
+            index.rows_of(id).is_empty() || link.targets[0] == *id,
+            "{id} must lead to its own scenario first"
+        );
+        for relative in index.family_of(id).unwrap_or_default() {
+            assert!(!index.rows_of(relative).is_empty(), "{relative} is no scenario");
         }
     }
 }

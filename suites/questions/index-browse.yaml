@@ -22,7 +22,7 @@ troubles:
       - name: service
         questions: [one-of-three-down, majority-down, unavailability-during-election, correlated-failure-3-of-5,
           cascading-gc-pauses, cpu-starvation, slow-follower-memory, poison-entry, two-phase-commit-blocks,
-          sync-all-replication, stranded-higher-term]
+          sync-all-replication, stranded-higher-term, rolling-restart, crash-loop, memory-exhaustion]
       - name: reads
         questions: [reads-after-restart, read-lagging-follower, read-index-new-leader-noop, majority-down]
       - name: repair
@@ -38,7 +38,8 @@ troubles:
       - name: service
         questions: [single-node-isolated, leader-loses-majority, even-cluster-2-2-split, asymmetric-link,
           network-half-open, partial-three-node-chain, partial-five-pendants, omni-quorum-loss,
-          omni-constrained-election, pre-vote-liveness-hole, prevote-leader-self, prevote-lower-term-stuck]
+          omni-constrained-election, pre-vote-liveness-hole, prevote-leader-self, prevote-lower-term-stuck,
+          flapping-link]
       - name: reads
         questions: [read-local-deposed-leader, read-index-unconfirmed, follower-read-after-partition-heal,
           lease-without-stickiness, real-etcd]
@@ -84,7 +85,7 @@ troubles:
           cloned-node-same-id, double-bootstrap, two-clusters-one-id, ip-reuse, rolling-upgrade-mixed-rules]
       - name: service
         questions: [add-empty-server, learner-promote-behind, remove-leader-step-down, removed-server-disrupts,
-          zombie-member-rejoins, prevote-mixed-upgrade, leader-priority]
+          zombie-member-rejoins, prevote-mixed-upgrade, leader-priority, rolling-restart]
       - name: repair
         questions: [t-membership, single-server-change, replace-node-order, leader-transfer, t-shard-migration,
           t-schema-change]

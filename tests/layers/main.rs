@@ -11,7 +11,7 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 15] = [
+const HARNESS: [&str; 16] = [
     "util",
     "events",
     "script",
@@ -27,6 +27,7 @@ const HARNESS: [&str; 15] = [
     "report",
     "runs",
     "hunt",
+    "answers",
 ];
 /// The most lines of Rust in one of them, tests included.
 const HARNESS_LINES_MAX: usize = 14_000;

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
+use checker::history::Reply;
 use checker::properties::{Anomalies, PackedRun, count_anomalies};
 use checker::trace::PackedTrace;
 use checker::verdict::Budget;
@@ -35,5 +36,12 @@ impl RecordedRun {
             return None;
         }
         claims::longest_outage(self, of, span)
+    }
+
+    /// When the last write before this time was acknowledged.
+    pub fn last_write_before(&self, time: Nanos) -> Option<Nanos> {
+        let writes = self.history.operations().filter(|call| workloads::is_write(call.op));
+        let applied = writes.filter(|call| !matches!(call.reply(), Some(Reply::Mismatch(_))));
+        applied.filter_map(|call| Some(call.acknowledged()?.time)).filter(|at| *at < time).max()
     }
 }

@@ -3,6 +3,7 @@
 //! Invariant: nothing is parsed or built at the start. The tables are searched where they lie in the program. `write.rs` makes them.
 
 use suite::Language;
+use suite::scenario::TargetRole;
 
 use super::share::Share;
 use super::terms::{fingerprint, rarity, terms, word};
@@ -80,11 +81,11 @@ pub(super) fn rank(text: &str) -> Ranking {
         all += weight * weight;
         familiar += if is_familiar { weight * weight } else { 0.0 };
     }
-    let asked_role = role(text);
+    let asked_role = role_of(text);
     let cosine = |sum: f32| sum / all.sqrt() / f32::from(u16::MAX);
     let score = |(sum, heading): (&f32, &'static Heading)| {
         let share = factor(terms.share, heading.share, OTHER_SHARE);
-        (cosine(*sum) * share * factor(asked_role, role(heading.en), OTHER_ROLE), heading)
+        (cosine(*sum) * share * factor(asked_role, role_of(heading.en), OTHER_ROLE), heading)
     };
     let mut entries: Vec<_> =
         sums.iter().zip(HEADINGS).map(score).filter(|(score, _)| *score > 0.0).collect();
@@ -101,10 +102,13 @@ fn factor<T: PartialEq>(asked: Option<T>, about: Option<T>, other: f32) -> f32 {
 }
 
 /// The role that a text names, if that is only one.
-fn role(text: &str) -> Option<&'static str> {
+pub fn role_of(text: &str) -> Option<TargetRole> {
     let text = text.to_lowercase();
-    let mut named = ["leader", "follower"].into_iter().filter(|role| text.contains(role));
-    named.next().filter(|_| named.next().is_none())
+    match (text.contains("leader"), text.contains("follower")) {
+        (true, false) => Some(TargetRole::Leader),
+        (false, true) => Some(TargetRole::Follower),
+        _ => None,
+    }
 }
 
 /// The name or the number of the question that has exactly these words.

@@ -3,6 +3,7 @@
 //! Invariant: words get an answer only if one entry stands out. Otherwise they get candidates, because the nearest entry may have the
 //! opposite answer. No suite is read for that. `docs/ask.md` has the method and its figures.
 
+mod affected;
 mod index;
 mod share;
 mod terms;
@@ -10,10 +11,13 @@ mod terms;
 #[cfg(test)]
 mod tests;
 
-pub use index::Heading;
+pub use affected::{Affected, affected_nodes};
+pub use index::{Heading, role_of};
 use index::{Ranking, rank};
 pub use share::Share;
 pub use terms::is_chinese;
+
+use super::black_box::{BlackBoxIndex, Relation};
 
 /// How many similar names an error offers.
 const NEAREST: usize = 3;
@@ -25,6 +29,8 @@ const LEAD_MIN: f32 = 1.25;
 const FIT_OF_ANSWER_MIN: f32 = 0.085;
 /// With less [`Ranking::fit`], a text is about another subject.
 const FIT_MIN: f32 = 0.035;
+/// Someone who names a store more likely means a fault than a rule of Raft. So other entries get this factor.
+const NOT_MEASURABLE: f32 = 0.75;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum QueryResult {
@@ -47,6 +53,26 @@ pub struct Understood {
 }
 
 pub fn find(query: &str) -> QueryResult {
+    find_by(query, &rank)
+}
+
+/// Like [`find`], for a question about a real store. Entries that lead to the same experiment do not compete with each other.
+pub fn find_for_store(query: &str, index: &BlackBoxIndex) -> QueryResult {
+    find_by(query, &|text| {
+        let mut ranking = rank(text);
+        for (score, heading) in &mut ranking.entries {
+            if index.link(heading.id).is_none_or(|link| link.relation != Relation::Same) {
+                *score *= NOT_MEASURABLE;
+            }
+        }
+        ranking.entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+        let mut experiments = std::collections::BTreeSet::new();
+        ranking.entries.retain(|(_, heading)| experiments.insert(index.experiment_of(heading.id)));
+        ranking
+    })
+}
+
+fn find_by(query: &str, rank: &dyn Fn(&str) -> Ranking) -> QueryResult {
     let query = query.trim();
     if let Some(heading) = Heading::of(&query.to_lowercase()) {
         return QueryResult::Named(heading.id);
@@ -65,7 +91,7 @@ pub fn find(query: &str) -> QueryResult {
     if is_word && query.contains('-') && Heading::listed().any(is_misspelt) {
         return QueryResult::Near(alike(query));
     }
-    match understand(query) {
+    match understand(query, rank) {
         nothing if is_word && nothing == Understood::default() => QueryResult::Near(alike(query)),
         understood => QueryResult::Words(understood),
     }
@@ -76,7 +102,7 @@ pub fn share_of(text: &str) -> Option<Share> {
     terms::terms(text).share
 }
 
-fn understand(query: &str) -> Understood {
+fn understand(query: &str, rank: &dyn Fn(&str) -> Ranking) -> Understood {
     if let Some(name) = index::known(query) {
         return Understood { meant: vec![name], candidates: Vec::new() };
     }

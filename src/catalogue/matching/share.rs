@@ -22,7 +22,7 @@ const CHINESE: &str = "一二三四五六七八九";
 const LOST: &str = "down die dies died dead dying crash crashes crashed fail fails failed failing failure failures broken broke \
     break breaks kill kills killed lose loses lost losing offline off gone dark wipe wiped unreachable stop stops stopped \
     挂 宕 坏 死 崩 停 关 丢 倒 故障 没了 少了 掉线 离线 失联 断电 掉电 清空 连不上";
-const LEFT: &str =
+pub(super) const LEFT: &str =
     "left remain remains remaining alive up online survive survives survived 剩 活着 存活 在线";
 /// A number before one of these counts something else than nodes.
 const OTHER_UNITS: &str = "ms s second seconds minute minutes hour hours day days week weeks times gb mb data datacenter \
@@ -90,7 +90,7 @@ fn of_minority(words: &[String]) -> Option<Share> {
 }
 
 /// The distance to the nearest word of loss or survival, and its list.
-fn fate(words: &[String], at: usize) -> Option<(usize, &'static str)> {
+pub(super) fn fate(words: &[String], at: usize) -> Option<(usize, &'static str)> {
     (1..=DISTANCE_MAX).find_map(|distance| {
         // Before a number, "up" belongs to a verb: "set up", "fills up".
         let places = [Some(at + distance), at.checked_sub(distance).filter(|before| words[*before] != "up")];
@@ -100,7 +100,7 @@ fn fate(words: &[String], at: usize) -> Option<(usize, &'static str)> {
 }
 
 /// The number of nodes that the word at this place gives.
-fn count(words: &[String], at: usize) -> Option<u32> {
+pub(super) fn count(words: &[String], at: usize) -> Option<u32> {
     let word = words[at].as_str();
     let english = || ENGLISH.iter().position(|name| *name == word).map(|below| below as u32 + 1);
     let before = |list| at.checked_sub(1).is_some_and(|before| begins(words, before, list));
@@ -128,7 +128,7 @@ fn chinese(word: &str) -> Option<u32> {
 }
 
 /// Makes one word of 二, 十 and 一.
-fn join_tens(words: &mut Vec<String>) {
+pub(super) fn join_tens(words: &mut Vec<String>) {
     words.dedup_by(|next, word| {
         let joins =
             (next == "十" || word.ends_with('十')) && chinese(word).is_some() && chinese(next).is_some();
@@ -140,7 +140,7 @@ fn join_tens(words: &mut Vec<String>) {
 }
 
 /// Whether a word of the list begins at this place. A Chinese one may have three characters.
-fn begins(words: &[String], at: usize, list: &str) -> bool {
+pub(super) fn begins(words: &[String], at: usize, list: &str) -> bool {
     let longest = if words.get(at).is_some_and(|word| word.is_ascii()) { 1 } else { 3 };
     let mut texts = (1..=longest).filter_map(|length| words.get(at..at + length)).map(<[String]>::concat);
     texts.any(|text| list.split(' ').any(|word| word == text))

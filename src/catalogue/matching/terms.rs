@@ -74,7 +74,7 @@ pub fn is_chinese(character: char) -> bool {
 }
 
 /// English words in lower case, and single Chinese characters.
-fn words(text: &str) -> Vec<String> {
+pub(super) fn words(text: &str) -> Vec<String> {
     let (mut words, mut word) = (Vec::new(), String::new());
     for character in text.chars().chain([' ']) {
         // Chinese keyboards also type Latin letters in full width.

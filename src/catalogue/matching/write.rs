@@ -64,6 +64,9 @@ fn entry(id: &str, text: &str) -> Entry {
     let mut is_inside = false;
     for line in text.lines().filter(|line| !line.is_empty() && !line.trim_start().starts_with('#')) {
         entry.is_note |= line == "note: true";
+        if let Some(letter) = line.strip_prefix("group: ") {
+            entry.group = letter.chars().next().unwrap_or(entry.group);
+        }
         if !line.starts_with(' ') {
             is_inside = line == "question:" || line == "answer:";
             continue;

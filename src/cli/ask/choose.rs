@@ -8,7 +8,7 @@ use util::exit::{Exit, Failure};
 
 use super::show::word;
 use super::{Args, browse, json, pick, show};
-use crate::catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood, find};
+use crate::catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood};
 use crate::cli::failure;
 
 /// The questions to answer.
@@ -32,7 +32,10 @@ impl Chosen {
     }
 }
 
-pub(super) fn chosen(args: &Args, language: Language) -> Result<Chosen, Failure> {
+/// Finds the questions that a text means.
+pub(super) type Finder<'a> = &'a dyn Fn(&str) -> QueryResult;
+
+pub(super) fn chosen(args: &Args, find: Finder<'_>, language: Language) -> Result<Chosen, Failure> {
     let query = args.query.join(" ");
     let is_bare = !args.list && !args.dry_run && !args.is_json();
     if args.all {
@@ -40,12 +43,12 @@ pub(super) fn chosen(args: &Args, language: Language) -> Result<Chosen, Failure>
     } else if let Some(group) = &args.group {
         Ok(Chosen::named(of_group(group)?))
     } else if !query.trim().is_empty() {
-        asked(args, query.trim(), language)
+        asked(args, query.trim(), find, language)
     } else if args.browse.is_some() || is_bare && pick::is_possible() {
         if args.browse.is_none() {
             print(&format!("{}\n", show::ways(language)));
         }
-        Ok(Chosen::picked(&browse::walk(args.browse.as_deref().unwrap_or_default(), language)?))
+        Ok(Chosen::picked(&browse::walk(args, language)?))
     } else if args.is_json() {
         json::print(&json::contents(Catalogue::get()?, language));
         Ok(Chosen::default())
@@ -55,7 +58,7 @@ pub(super) fn chosen(args: &Args, language: Language) -> Result<Chosen, Failure>
     }
 }
 
-fn asked(args: &Args, query: &str, language: Language) -> Result<Chosen, Failure> {
+fn asked(args: &Args, query: &str, find: Finder<'_>, language: Language) -> Result<Chosen, Failure> {
     if of_group(query).is_ok() {
         return Err(Failure::usage(format!("`{query}` is a group: ask --group {}", query.to_uppercase())));
     }
@@ -92,12 +95,9 @@ fn pick_among(args: &Args, candidates: &[&'static Heading], language: Language) 
             "不能确定你问的是哪个问题，所以没有作答。可能是：",
             "It is not clear which question you mean. It may be one of these:",
         );
-        print(&pick::list(title, candidates, language));
-        print(word(
-            language,
-            "都不是？试试：raftcheck ask --browse\n",
-            "If none fits: raftcheck ask --browse\n",
-        ));
+        print(&pick::list(title, candidates, args, language));
+        let others = args.command(if args.names_store() { "--list" } else { "--browse" });
+        print(&format!("{}{others}\n", word(language, "都不是？试试：", "If none fits: ")));
         picked = pick::choose(candidates, language);
     }
     if candidates.is_empty() {

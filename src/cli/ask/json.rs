@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use suite::Language;
 
 use crate::catalogue::results::Results;
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Heading, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, GROUPS, Heading, group_title};
 
 pub(super) fn print(document: &Value) {
     util::stdout::print(&format!("{document:#}\n"));
@@ -41,17 +41,12 @@ pub(super) fn answered(
     language: Language,
 ) -> Value {
     let entry = |entry: &&CatalogueEntry| {
-        let answer = match &entry.answer {
-            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
-            EntryAnswer::Words { text, .. } => Some(text),
-            EntryAnswer::NotYet => catalogue.brief_answer(&entry.id),
-        };
         json!({
             "id": entry.id,
             "group": entry.group,
             "asked": entry.asked,
             "question": entry.question.text(language),
-            "answer": answer.map(|answer| answer.text(language)),
+            "answer": catalogue.general_answer(entry).map(|answer| answer.text(language)),
             "result": results.entries.get(&entry.id),
         })
     };

@@ -7,6 +7,7 @@ mod browse;
 pub(super) mod cells;
 pub(super) mod choose;
 mod json;
+mod measured;
 mod pick;
 pub(super) mod sentence;
 pub(super) mod show;
@@ -17,13 +18,15 @@ use std::path::PathBuf;
 use cells::{CellRunner, EntryOutcome};
 use checker::verdict::counted;
 use choose::Chosen;
+pub(super) use measured::subject;
 use report::terminal::{busy, note, print};
 use suite::Language;
 use util::exit::{Exit, Failure};
+use util::shell;
 
 use super::failure;
 use crate::catalogue::results::{EntryResult, Results, digest, host};
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Runs};
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Runs, find};
 use crate::interrupt;
 use crate::interrupt::runner;
 
@@ -33,6 +36,16 @@ pub(super) struct Args {
     /// Your question, in English or Chinese. Or its name, or its number (S1-023)
     #[arg(value_name = "QUESTION")]
     query: Vec<String>,
+    /// Measure the answer on this store: a store file, or the name of a built-in store
+    #[arg(long, value_name = "FILE|NAME", conflicts_with = "results")]
+    store: Option<PathBuf>,
+    /// Replace a setting of that store
+    #[arg(long, value_name = "NAME=VALUE", conflicts_with = "results")]
+    set: Vec<String>,
+    /// The number of nodes of that store
+    #[arg(long, value_name = "N", conflicts_with = "results")]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
+    nodes: Option<u16>,
     /// Find a question by menus: what broke, then what you want to know
     #[arg(long, value_names = ["BROKE", "WISH"], num_args = 0..=2)]
     #[arg(conflicts_with_all = ["query", "all", "group", "list", "format", "json"])]
@@ -52,9 +65,9 @@ pub(super) struct Args {
     /// Show the planned runs, and start nothing
     #[arg(long)]
     dry_run: bool,
-    /// How many questions are asked at the same time. More than one makes answers about speed less exact
-    #[arg(long, value_name = "N", default_value = "1", value_parser = crate::cli::jobs)]
-    jobs: usize,
+    /// How many clusters run at the same time: 1 by default, up to 3 with --store. More make answers about speed less exact
+    #[arg(long, value_name = "N", value_parser = crate::cli::jobs)]
+    jobs: Option<usize>,
     /// How often each cell is run
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1000))]
     runs: u64,
@@ -89,11 +102,28 @@ impl Args {
     fn is_json(&self) -> bool {
         self.json || self.format == Format::Json
     }
+
+    /// The command that asks something else of the same store.
+    fn command(&self, what: &str) -> String {
+        let mut command = format!("raftcheck ask {what}");
+        command.extend(self.store.iter().map(|store| format!(" --store {}", shell::path(store))));
+        command.extend(self.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
+        command.extend(self.nodes.map(|nodes| format!(" --nodes {nodes}")));
+        command
+    }
+
+    /// Settings or a size without `--store` are those of the bundled node, as a black box.
+    fn names_store(&self) -> bool {
+        self.store.is_some() || !self.set.is_empty() || self.nodes.is_some()
+    }
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
-    let chosen = choose::chosen(args, language)?;
+    if args.names_store() {
+        return measured::main(args, language);
+    }
+    let chosen = choose::chosen(args, &find, language)?;
     if chosen.names.is_empty() {
         return Ok(Exit::AsExpected);
     }
@@ -105,22 +135,20 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let opening =
         if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
     let (mut exit, mut results) = answer(args, &catalogue, &entries, opening, language);
+    let outcome = measured::on_bundled_node(args, &entries, language)?;
+    exit = exit.worst(outcome.exit);
     if args.is_json() {
-        json::print(&json::answered(&catalogue, &entries, &results, &chosen.open, language));
+        let mut document = json::answered(&catalogue, &entries, &results, &chosen.open, language);
+        outcome.add_to(&mut document, language);
+        json::print(&document);
         return Ok(exit);
     }
-    if chosen.is_in_words && entries.iter().all(|entry| entry.runs().is_none()) {
+    if chosen.is_in_words && entries.iter().all(|entry| entry.runs().is_none() && !entry.has_only_scenario())
+    {
         (exit, results) = demonstrate(args, &entries, language)?;
     }
     print(&show::summary(&results, args.runs, language));
-    if !chosen.open.is_empty() {
-        let title = show::word(
-            language,
-            "\n问题的另一部分还没有作答。可能是：",
-            "\nAnother part of your question has no answer yet. It may be one of these:",
-        );
-        print(&pick::list(title, &chosen.open, language));
-    }
+    print(&pick::unanswered_part(&chosen.open, args, language));
     Ok(exit)
 }
 
@@ -136,7 +164,7 @@ fn entries<'c>(args: &Args, catalogue: &'c Catalogue, chosen: &Chosen) -> Vec<&'
         entries.extend(named);
     }
     if args.all || args.group.is_some() {
-        entries.retain(|entry| is_installed(entry));
+        entries.retain(|entry| !entry.has_only_scenario() && is_installed(entry));
     }
     entries
 }
@@ -241,7 +269,7 @@ fn answer(
         }
         (Exit::AsExpected, None)
     };
-    let done = runner().in_order(args.jobs, entries, one, print);
+    let done = runner().in_order(args.jobs.unwrap_or(1), entries, one, print);
     let mut exit = done.iter().fold(Exit::AsExpected, |exit, (worst, _)| exit.worst(*worst));
     let left = entries.len() - done.len();
     let mut results = Results::default();

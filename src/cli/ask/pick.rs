@@ -9,16 +9,30 @@ use report::terminal::print;
 use suite::Language;
 use util::stdout;
 
+use super::Args;
 use super::show::word;
 use crate::catalogue::Heading;
 
 /// The questions under a title, with numbers.
-pub(super) fn list(title: &str, questions: &[&Heading], language: Language) -> String {
+pub(super) fn list(title: &str, questions: &[&Heading], args: &Args, language: Language) -> String {
     let mut text = format!("{title}\n\n");
     for (number, one) in (1..).zip(questions) {
-        let _ = writeln!(text, "{number:3}  {}\n     raftcheck ask {}", one.question(language), one.id);
+        let _ = writeln!(text, "{number:3}  {}\n     {}", one.question(language), args.command(one.id));
     }
     text + "\n"
+}
+
+/// The candidates for a part of the question that was not clear, if there are any.
+pub(super) fn unanswered_part(candidates: &[&Heading], args: &Args, language: Language) -> String {
+    if candidates.is_empty() {
+        return String::new();
+    }
+    let title = word(
+        language,
+        "\n问题的另一部分还没有作答。可能是：",
+        "\nAnother part of your question has no answer yet. It may be one of these:",
+    );
+    list(title, candidates, args, language)
 }
 
 /// Whether somebody sits at a terminal.

@@ -27,7 +27,7 @@ pub(in crate::cli) fn word<'a>(language: Language, zh: &'a str, en: &'a str) -> 
 }
 
 /// Paragraphs of a suite, which its file breaks at its own width. A line that ends a sentence ends a paragraph.
-fn prose(text: &str) -> String {
+pub(super) fn prose(text: &str) -> String {
     let mut joined = String::new();
     for line in text.trim().lines() {
         let ends_sentence =
@@ -69,9 +69,11 @@ pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
 pub(super) fn ways(language: Language) -> &'static str {
     word(
         language,
-        "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n",
+        "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n\
+         在自己的存储上实测：raftcheck ask --store my-kv.yaml 两台机器断电会怎样\n",
         "Ask in your own words: raftcheck ask three of five servers are down\n\
-         Find a question by menus: raftcheck ask --browse\nAll questions: raftcheck ask --list\n",
+         Find a question by menus: raftcheck ask --browse\nAll questions: raftcheck ask --list\n\
+         Measure it on your store: raftcheck ask --store my-kv.yaml what if two nodes lose power\n",
     )
 }
 

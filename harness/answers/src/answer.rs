@@ -1,0 +1,200 @@
+//! The answer of one row. These types are the JSON of `ask --store` and of a saved profile, so a new field needs a default.
+
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+use suite::{Bilingual, Language};
+use util::exit::Exit;
+
+use crate::not_tested::NotTested;
+use crate::rows::Row;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Verdict {
+    /// No check was violated, and the store served writes again within an ordinary failover.
+    Safe,
+    /// The store violates a check even without a fault, and this fault added nothing to that.
+    UnsafeWithoutFault,
+    /// Writes stopped for much longer than a failover, and resumed by themselves.
+    Stalls,
+    /// A node or the whole cluster did not come back by itself.
+    NeedsOperator,
+    /// The fault led to a lost write, a stale read or another violation.
+    Unsafe,
+    NotTested,
+}
+
+impl Verdict {
+    pub fn word(self, language: Language) -> &'static str {
+        let (zh, en) = match self {
+            Verdict::Safe => ("安全", "safe"),
+            Verdict::UnsafeWithoutFault => ("无故障也出错", "wrong without faults"),
+            Verdict::Stalls => ("停滞", "stalls"),
+            Verdict::NeedsOperator => ("需要人工处理", "needs an operator"),
+            Verdict::Unsafe => ("不安全", "unsafe"),
+            Verdict::NotTested => ("未测试", "not tested"),
+        };
+        match language {
+            Language::Zh => zh,
+            Language::En => en,
+        }
+    }
+
+    /// A higher number is worse. A row that was not tested has none.
+    pub fn severity(self) -> Option<u8> {
+        match self {
+            Verdict::Safe => Some(0),
+            Verdict::UnsafeWithoutFault => Some(1),
+            Verdict::Stalls => Some(2),
+            Verdict::NeedsOperator => Some(3),
+            Verdict::Unsafe => Some(4),
+            Verdict::NotTested => None,
+        }
+    }
+}
+
+/// What happened to the store in one situation.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Answer {
+    pub question: String,
+    pub cell: String,
+    pub title: Bilingual,
+    pub situation: Bilingual,
+    pub verdict: Verdict,
+    /// The size of the cluster. `None` if nothing was run.
+    pub nodes: Option<u16>,
+    /// `None` if the fault was never injected.
+    pub numbers: Option<Numbers>,
+    pub stall: Option<Stall>,
+    /// The violations that the fault has caused, the most telling one first.
+    pub violations: Vec<Violation>,
+    /// The violations that the store shows without any fault.
+    pub without_fault: Vec<Violation>,
+    pub not_tested: Option<NotTested>,
+    /// What shows that the fault took effect, in English.
+    pub fault_evidence: Vec<String>,
+    /// Further observations, and the limits of this answer.
+    pub notes: Vec<Bilingual>,
+    pub run: Option<PathBuf>,
+    pub page: Option<PathBuf>,
+    /// The time that all runs of this row took.
+    pub seconds: f64,
+}
+
+/// The measurements of a run, from the fault until the clients stopped. `None` means that the run cannot tell.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Numbers {
+    /// The acknowledged writes whose keys were read at the end.
+    pub checked_writes: u64,
+    /// A lower bound: a write of unknown outcome never counts, and a later write may hide a loss.
+    pub lost_writes: Option<u64>,
+    /// Reads that missed a write which was acknowledged before they began. Reads of a lost write do not count.
+    pub stale_reads: Option<u64>,
+    pub oldest_stale_read_ms: Option<u64>,
+    /// The longest time in which no client had a write acknowledged.
+    pub writes_unavailable_ms: Option<u64>,
+    /// The longest time in which no client had a read answered.
+    pub reads_unavailable_ms: Option<u64>,
+    pub fault_ms: u64,
+    pub calls: u64,
+    /// The calls that failed, or whose outcome is unknown.
+    pub unsuccessful_calls: u64,
+    pub leader_changes: Option<u64>,
+    pub recovery: Option<NodeRecovery>,
+    /// The nodes that exited by themselves, or did not serve at the end.
+    pub troubled_nodes: Vec<NodeReport>,
+}
+
+/// Whether the nodes came back after the fault. Starting a node that the scenario has killed is part of the fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum NodeRecovery {
+    ByItself,
+    /// A node exited, and served again after a plain restart.
+    AfterRestart,
+    /// The cluster works, but a node does not.
+    NodeStaysDown,
+    /// The cluster acknowledges no writes.
+    ClusterStaysDown,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeReport {
+    pub node: String,
+    pub has_exited: bool,
+    /// Whether it still served nothing at the end.
+    pub is_absent: bool,
+    /// Its crash message, or its last answer.
+    pub message: Option<String>,
+}
+
+/// The kind of a stall.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Stall {
+    /// No majority was left, so a consistent store had to stop.
+    WithoutMajority,
+    /// A healthy majority could have gone on.
+    DespiteMajority,
+    /// Writes resumed only long after the fault had ended.
+    SlowRecovery,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Violation {
+    /// The name of the check.
+    pub check: String,
+    /// The summary of the counterexample, in English.
+    pub proof: String,
+    /// The page of the run that shows it.
+    pub page: PathBuf,
+}
+
+impl Answer {
+    /// The answer of a row that has not been run.
+    pub fn untested(row: &Row, reason: NotTested) -> Self {
+        Self { not_tested: Some(reason), ..Self::blank(row) }
+    }
+
+    pub(crate) fn blank(row: &Row) -> Self {
+        Self {
+            question: row.question.clone(),
+            cell: row.situation.cell.clone(),
+            title: row.title.clone(),
+            situation: row.situation.text.clone(),
+            verdict: Verdict::NotTested,
+            nodes: None,
+            numbers: None,
+            stall: None,
+            violations: Vec::new(),
+            without_fault: Vec::new(),
+            not_tested: None,
+            fault_evidence: Vec::new(),
+            notes: Vec::new(),
+            run: None,
+            page: None,
+            seconds: 0.0,
+        }
+    }
+
+    /// `question/cell`.
+    pub fn id(&self) -> String {
+        format!("{}/{}", self.question, self.cell)
+    }
+
+    /// The exit code that this row alone would give.
+    pub fn exit(&self) -> Exit {
+        if !self.without_fault.is_empty() {
+            return Exit::Differs;
+        }
+        match self.verdict {
+            Verdict::Safe => Exit::AsExpected,
+            Verdict::Stalls if self.stall == Some(Stall::WithoutMajority) => Exit::AsExpected,
+            Verdict::Stalls | Verdict::NeedsOperator => Exit::Thresholds,
+            Verdict::Unsafe | Verdict::UnsafeWithoutFault => Exit::Differs,
+            Verdict::NotTested => self.not_tested.as_ref().map_or(Exit::Inconclusive, NotTested::exit),
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! What is measured once for a store: its failover time, and how it behaves without any fault.
+//!
+//! Invariant: a saved calibration is used only for the same store, settings, size and release. It only saves time, so a file that
+//! cannot be read or written is no error.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use checker::params::Param;
+use hunt::failover::{self, Measured, NoFailover};
+use runs::{RunRequest, Runner};
+use serde::{Deserialize, Serialize};
+use suite::{FaultUse, Suite, scenario};
+use util::exit::{Exit, Failure};
+
+use crate::answer::{NodeReport, Violation};
+use crate::subject::Identity;
+
+/// The version of the saved file.
+const FORMAT: u32 = 1;
+/// The folder of the saved files, below that of the runs.
+const FOLDER: &str = "calibration";
+/// The shortest wait for a new leader.
+const LEADER_TIMEOUT_NS_MIN: u64 = 10_000_000_000;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Calibration {
+    pub store: Identity,
+    pub failover: Failover,
+    /// The control run with the usual clients and the usual size.
+    pub control: Control,
+}
+
+/// The failover time of a store, and where it comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "source")]
+pub enum Failover {
+    Measured {
+        ns: u64,
+    },
+    /// The store file states it.
+    Stated {
+        ns: u64,
+    },
+    /// No node took over while the leader was paused.
+    NoSuccessor,
+    /// The store reports no leader, or the cluster is too small to replace one.
+    NotMeasurable,
+}
+
+impl Failover {
+    pub fn ns(self) -> Option<u64> {
+        match self {
+            Failover::Measured { ns } | Failover::Stated { ns } => Some(ns),
+            Failover::NoSuccessor | Failover::NotMeasurable => None,
+        }
+    }
+}
+
+/// The outcome of a run without any fault.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Control {
+    pub workload: String,
+    pub nodes: u16,
+    pub violations: Vec<Violation>,
+    pub oldest_stale_read_ms: Option<u64>,
+    /// The nodes that crashed, or served nothing.
+    pub troubled_nodes: Vec<NodeReport>,
+    pub page: PathBuf,
+}
+
+/// The file in which a calibration is kept between commands.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Saved {
+    format: u32,
+    store: Identity,
+    pub(crate) failover: Failover,
+    /// One for each workload and size that a row has needed.
+    pub(crate) controls: Vec<Control>,
+}
+
+impl Saved {
+    pub(crate) fn new(store: &Identity, failover: Failover) -> Self {
+        Self { format: FORMAT, store: store.clone(), failover, controls: Vec::new() }
+    }
+
+    /// A control run whose directory was deleted is forgotten, because it is the proof of its violations.
+    pub(crate) fn read(out: &Path, store: &Identity) -> Option<Self> {
+        let mut saved: Self = serde_json::from_slice(&fs::read(path(out, store)).ok()?).ok()?;
+        if saved.format != FORMAT || saved.store != *store {
+            return None;
+        }
+        saved.controls.retain(|control| control.page.exists());
+        Some(saved)
+    }
+
+    pub(crate) fn write(&self, out: &Path) {
+        if let Ok(bytes) = serde_json::to_vec_pretty(self)
+            && fs::create_dir_all(out.join(FOLDER)).is_ok()
+        {
+            let _ = util::files::replace(&path(out, &self.store), &bytes);
+        }
+    }
+}
+
+fn path(out: &Path, store: &Identity) -> PathBuf {
+    let key = serde_json::json!([store, env!("CARGO_PKG_VERSION"), scenario::CONTROL]).to_string();
+    out.join(FOLDER).join(format!("{:08x}.json", crc32fast::hash(key.as_bytes())))
+}
+
+/// Pauses the leader until another node takes over. `control` is the suite of the control run.
+pub(crate) fn measure_failover(
+    runner: &Runner,
+    control: &Suite,
+    version: &str,
+    out: &Path,
+) -> Result<Failover, Failure> {
+    let facts = control.system.facts();
+    if let Some(ns) = facts.failover_ns {
+        return Ok(Failover::Stated { ns });
+    }
+    let reports_leader = control.system.build().map_err(Failure::usage)?.capabilities().roles;
+    if !reports_leader || control.system.nodes < 2 {
+        return Ok(Failover::NotMeasurable);
+    }
+    let timeout_ns = control.quiesce_ns.max(LEADER_TIMEOUT_NS_MIN);
+    // The rows judge what a failover does to the data. This run only times it.
+    let suite = Suite {
+        name: "failover-measurement".to_owned(),
+        cell: None,
+        script: None,
+        faults: Some(failover::faults(pause_of_leader(), timeout_ns)),
+        duration_ns: 2 * timeout_ns,
+        checks: Vec::new(),
+        thresholds: Vec::new(),
+        ..control.clone()
+    };
+    let text = suite::write::suite(&suite, &suite.system.word_and_vocabulary().0);
+    let request = RunRequest { version, ..RunRequest::new(&suite, &text, "", runs::random_seed()) };
+    let Measured { judged, failover_ns } =
+        failover::measure(runner, &request, out, Some(LEADER_TIMEOUT_NS_MIN / 2), None)?;
+    if runner.interrupt().is_requested() {
+        return Err(crate::examiner::interrupted());
+    }
+    let failover = match failover_ns {
+        Ok(ns) => Failover::Measured { ns },
+        Err(NoFailover::NoSuccessor) => Failover::NoSuccessor,
+        Err(NoFailover::NoLeader) => {
+            let store = &control.system.system;
+            return Err(Failure::new(
+                Exit::Vacuous,
+                format!(
+                    "no node of {store} ever reported that it leads. Check `leader:` with `raftcheck try`"
+                ),
+            ));
+        }
+        Err(NoFailover::NoRun) => return Err(crate::examiner::failure_of(&judged)),
+    };
+    let _ = fs::remove_dir_all(&judged.directory);
+    if let Some(folder) = judged.directory.parent() {
+        let _ = fs::remove_dir(folder);
+    }
+    Ok(failover)
+}
+
+fn pause_of_leader() -> FaultUse {
+    const PAUSE: &str = "pause";
+    let mut settings = suite::defaults(nemesis::faults::find(PAUSE).map_or(&[], |kind| kind.settings));
+    settings.0.remove("for");
+    settings.0.insert("target".to_owned(), Param::Text("leader".to_owned()));
+    FaultUse { fault: PAUSE.to_owned(), weight: 1, settings }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn store(fingerprint: &str) -> Identity {
+        Identity {
+            name: "kv".to_owned(),
+            version: "1.0".to_owned(),
+            nodes: 3,
+            fingerprint: fingerprint.to_owned(),
+            settings: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_calibration_is_reused_only_for_the_same_store_and_while_its_proof_exists() {
+        let out = tempfile::tempdir().unwrap();
+        let page = out.path().join("report.html");
+        fs::write(&page, "").unwrap();
+        let mut saved = Saved::new(&store("aaaa"), Failover::Measured { ns: 5 });
+        saved.controls.push(Control { page: page.clone(), ..Control::default() });
+        saved.write(out.path());
+        assert_eq!(Saved::read(out.path(), &store("aaaa")), Some(saved));
+        assert_eq!(Saved::read(out.path(), &store("bbbb")), None);
+        assert_eq!(Saved::read(out.path(), &Identity { nodes: 5, ..store("aaaa") }), None);
+        fs::remove_file(page).unwrap();
+        assert_eq!(Saved::read(out.path(), &store("aaaa")).unwrap().controls, []);
+    }
+
+    #[test]
+    fn format_1_is_read_and_other_files_are_ignored() {
+        let out = tempfile::tempdir().unwrap();
+        let file = path(out.path(), &store("aaaa"));
+        fs::create_dir(out.path().join(FOLDER)).unwrap();
+        let text = r#"{"format": 1, "failover": {"source": "stated", "ns": 7}, "controls": [],
+            "store": {"name": "kv", "version": "1.0", "nodes": 3, "fingerprint": "aaaa", "settings": []}}"#;
+        fs::write(&file, text).unwrap();
+        assert_eq!(Saved::read(out.path(), &store("aaaa")).unwrap().failover.ns(), Some(7));
+        for other in [&text.replace(r#""format": 1"#, r#""format": 2"#), &text[..40]] {
+            fs::write(&file, other).unwrap();
+            assert_eq!(Saved::read(out.path(), &store("aaaa")), None);
+        }
+    }
+}

@@ -1,0 +1,281 @@
+//! Runs the rows on one store.
+//!
+//! Invariant: a row is compared with a control run of the same workload and cluster size. A result that a busy host can cause is
+//! reported only after a second run with twice the time. A run with a violation is never repeated.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::Instant;
+
+use checker::params::Param;
+use judge::{JudgeLimits, Judged, Judgement};
+use rundir::layout::RunDir;
+use rundir::plan::Demands;
+use runs::{RunRequest, Runner};
+use suite::scenario::Fitted;
+use suite::{Bilingual, Language, Suite};
+use util::exit::{Exit, Failure};
+
+use crate::NS_PER_MS;
+use crate::answer::{Answer, Stall, Verdict};
+use crate::calibration::{self, Calibration, Control, Failover, Saved};
+use crate::not_tested::NotTested;
+use crate::observation::{self, Observation};
+use crate::rows::{self, Row};
+use crate::sentences::duration;
+use crate::subject::{Identity, Subject};
+use crate::verdict::{self, Yardstick};
+
+/// A busy host delays a process by a few seconds at most. From this failover time on, that cannot look like a stall.
+const NOISE_FREE_FAILOVER_NS: u64 = 4_000_000_000;
+/// The control run makes this many times the calls of a row. A read is stale without a fault only right after a write.
+const CONTROL_LOAD_FACTOR: f64 = 5.0;
+
+/// A calibrated store. Several threads may ask it at once.
+pub struct Examiner {
+    bench: Bench,
+    calibration: Calibration,
+}
+
+/// What every run on the store needs.
+struct Bench {
+    runner: Runner,
+    subject: Subject,
+    store: Identity,
+    out: PathBuf,
+    failover: Failover,
+    /// Locked during a control run, so that two rows do not make the same one.
+    saved: Mutex<Saved>,
+}
+
+impl Examiner {
+    /// Measures the failover time and makes the control run, unless `out` has both from an earlier command.
+    pub fn prepare(runner: &Runner, subject: &Subject, out: &Path) -> Result<Self, Failure> {
+        let store = subject.identify(runner)?;
+        let saved = match Saved::read(out, &store) {
+            Some(saved) => saved,
+            None => {
+                let suite = subject.control_suite(None)?;
+                Saved::new(&store, calibration::measure_failover(runner, &suite, &store.version, out)?)
+            }
+        };
+        let failover = saved.failover;
+        let bench = Bench {
+            runner: runner.clone(),
+            subject: subject.clone(),
+            store: store.clone(),
+            out: out.to_owned(),
+            failover,
+            saved: Mutex::new(saved),
+        };
+        let control = bench.control(&subject.control_suite(failover.ns())?)?;
+        Ok(Self { bench, calibration: Calibration { store, failover, control } })
+    }
+
+    pub fn calibration(&self) -> &Calibration {
+        &self.calibration
+    }
+
+    /// Runs a row. It fails if the user interrupts it, or if the harness fails twice.
+    pub fn answer(&self, row: &Row, seed: u64) -> Result<Answer, Failure> {
+        let begun = Instant::now();
+        let Bench { subject, failover, .. } = &self.bench;
+        let fitted = match subject.fit(row, failover.ns())? {
+            Ok(fitted) => fitted,
+            Err(reason) => return Ok(Answer::untested(row, reason)),
+        };
+        let control = match self.bench.control(&fitted.suite) {
+            Ok(control) => control,
+            // Only this row's size or workload is to blame, because the first control run has worked.
+            Err(failure) if matches!(failure.exit, Exit::Usage | Exit::Vacuous | Exit::Inconclusive) => {
+                return Ok(Answer::untested(row, NotTested::NoStart { why: failure.message }));
+            }
+            Err(failure) => return Err(failure),
+        };
+        let mut answer = match self.attempt(row, &fitted, &control, seed) {
+            Err(failure) if failure.exit == Exit::Harness => self.attempt(row, &fitted, &control, seed)?,
+            other => other?,
+        };
+        if may_be_noise(&answer, fitted.failover_ns)
+            && let Ok(longer) = subject.fit(row, Some(2 * fitted.failover_ns))?
+        {
+            answer = reconcile(answer, self.attempt(row, &longer, &control, seed)?);
+        }
+        answer.seconds = begun.elapsed().as_secs_f64();
+        Ok(answer)
+    }
+
+    fn attempt(&self, row: &Row, fitted: &Fitted, control: &Control, seed: u64) -> Result<Answer, Failure> {
+        let judgement = self.bench.run(&fitted.suite, row.text, self.bench.subject.command(row), seed)?;
+        let directory = &judgement.judged.directory;
+        let mut answer = Answer {
+            nodes: Some(fitted.suite.system.nodes),
+            run: Some(directory.clone()),
+            page: Some(directory.join(report::html::FILE)),
+            ..Answer::blank(row)
+        };
+        let seen = Observation::of(&judgement);
+        let yardstick = Yardstick { situation: &fitted.situation, failover_ns: fitted.failover_ns, control };
+        verdict::decide(&mut answer, seen, yardstick);
+        if answer.verdict != Verdict::Unsafe {
+            remove_data(directory);
+        }
+        // A violation stands even if the harness failed after it.
+        if answer.verdict != Verdict::Unsafe
+            && let Some(failure) = judgement.judged.failure()
+            && failure.exit == Exit::Harness
+        {
+            return Err(failure_of(&judgement.judged));
+        }
+        if answer.verdict != Verdict::NotTested {
+            answer.notes.extend(limits(fitted));
+        }
+        Ok(answer)
+    }
+}
+
+impl Bench {
+    /// The control run for the workload and the cluster of this suite.
+    fn control(&self, like: &Suite) -> Result<Control, Failure> {
+        let mut saved = self.saved.lock().unwrap_or_else(PoisonError::into_inner);
+        let fits = |one: &&Control| one.workload == like.workload.kind && one.nodes == like.system.nodes;
+        if let Some(control) = saved.controls.iter().find(fits) {
+            return Ok(control.clone());
+        }
+        let mut suite = self.subject.control_suite(self.failover.ns())?;
+        suite.system = like.system.clone();
+        if suite.workload.kind != like.workload.kind {
+            suite.workload = like.workload.clone();
+            suite.checks.clone_from(&like.checks);
+        }
+        intensify(&mut suite);
+        let judgement = self.run(&suite, rows::control()?.text, String::new(), runs::random_seed())?;
+        remove_data(&judgement.judged.directory);
+        let control = control_of(&judgement)?;
+        saved.controls.push(control.clone());
+        saved.write(&self.out);
+        Ok(control)
+    }
+
+    fn run(&self, suite: &Suite, text: &str, command: String, seed: u64) -> Result<Judgement, Failure> {
+        if self.runner.interrupt().is_requested() {
+            return Err(interrupted());
+        }
+        let request = RunRequest {
+            version: &self.store.version,
+            overrides: &self.subject.sets,
+            demands: Demands { every_node: true, ..Demands::default() },
+            ..RunRequest::new(suite, text, command, seed)
+        };
+        let judged = self.runner.execute(&request, &self.out, &report::Silent)?;
+        if self.runner.interrupt().is_requested() {
+            return Err(interrupted());
+        }
+        Ok(judge::look(&RunDir::open(&judged.directory)?, &JudgeLimits::default())?)
+    }
+}
+
+/// Stores preallocate their logs, so the data of a whole profile would take gigabytes. No verdict and no page needs it.
+fn remove_data(run: &Path) {
+    let nodes = RunDir::open(run).and_then(|dir| dir.node_dirs()).unwrap_or_default();
+    for (_, folder) in nodes {
+        let _ = std::fs::remove_dir_all(folder.join("data"));
+    }
+}
+
+/// Raises the load, within the limits of the store file, and puts it on one key.
+fn intensify(suite: &mut Suite) {
+    let limit = suite.system.facts().limits.rate().unwrap_or(f64::INFINITY);
+    suite.workload.rate = suite.workload.rate.map(|rate| (rate * CONTROL_LOAD_FACTOR).min(limit));
+    if let Some(keys) = suite.workload.settings.0.get_mut("keys") {
+        *keys = Param::Count(1);
+    }
+}
+
+/// Fails if the store does not work well enough without a fault to be asked anything.
+fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
+    let Judgement { judged, recorded, plan, .. } = judgement;
+    let seen = Observation::of(judgement);
+    let works = recorded.record.as_ref().is_some_and(|record| record.recovered_after.is_some());
+    if seen.violations.is_empty() && (!works || seen.undecided.is_some() || judged.failure().is_some()) {
+        return Err(failure_of(judged));
+    }
+    let stale_reads = recorded.anomalies().map(|anomalies| anomalies.stale_reads).unwrap_or_default();
+    Ok(Control {
+        workload: plan.suite.workload.kind.clone(),
+        nodes: plan.suite.system.nodes,
+        violations: seen.violations.into_iter().map(|one| one.violation).collect(),
+        oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),
+        troubled_nodes: recorded.record.iter().flat_map(observation::troubled_nodes).collect(),
+        page: judged.directory.join(report::html::FILE),
+    })
+}
+
+pub(crate) fn interrupted() -> Failure {
+    Failure::new(Exit::Interrupted, "interrupted")
+}
+
+/// The failure of a run that should have passed.
+pub(crate) fn failure_of(judged: &Judged) -> Failure {
+    if let Some(why) = &judged.unavailable {
+        return Failure::new(Exit::Unavailable, why);
+    }
+    let failure = judged.failure().unwrap_or_else(|| {
+        let why = format!("the store does not work even without a fault: {}", judged.headline);
+        Failure::new(Exit::Inconclusive, why)
+    });
+    let run = util::files::shown(&judged.directory);
+    Failure::new(failure.exit, format!("{}\n  the run is in {run}", failure.message))
+}
+
+fn may_be_noise(answer: &Answer, failover_ns: u64) -> bool {
+    if failover_ns >= NOISE_FREE_FAILOVER_NS {
+        return false;
+    }
+    match answer.verdict {
+        Verdict::Stalls => answer.stall != Some(Stall::WithoutMajority),
+        Verdict::NotTested => answer.not_tested.as_ref().is_some_and(NotTested::may_be_transient),
+        Verdict::Safe | Verdict::UnsafeWithoutFault | Verdict::NeedsOperator | Verdict::Unsafe => false,
+    }
+}
+
+/// The second run decides, if it has a verdict. A stall that it does not confirm is still mentioned.
+fn reconcile(first: Answer, mut second: Answer) -> Answer {
+    if first.verdict != Verdict::Stalls {
+        return second;
+    }
+    if second.verdict == Verdict::NotTested {
+        return first;
+    }
+    if second.stall.is_none()
+        && let Some(ms) = first.numbers.and_then(|numbers| numbers.writes_unavailable_ms)
+    {
+        let zh = duration(ms, Language::Zh);
+        let en = duration(ms, Language::En);
+        second.notes.push(Bilingual {
+            zh: format!("第一次运行中写入中断了 {zh}。第二次运行给了双倍的时间，没有再出现停滞。"),
+            en: format!(
+                "Writes stopped for {en} in a first run. A second run with twice the time did not stall."
+            ),
+        });
+    }
+    second
+}
+
+/// What the store file makes of the question.
+fn limits(fitted: &Fitted) -> Vec<Bilingual> {
+    let mut notes = Vec::new();
+    if fitted.hits_any_node {
+        notes.push(Bilingual {
+            zh: "存储文件没有 `leader`，所以故障作用于任意一个节点。".to_owned(),
+            en: "The store file has no `leader`, so the fault hit an arbitrary node.".to_owned(),
+        });
+    }
+    if fitted.suite.system.facts().converges_ns.is_some() {
+        notes.push(Bilingual {
+            zh: "该存储只承诺最终一致，所以允许读到旧值。".to_owned(),
+            en: "The store promises only eventual consistency, so stale reads are allowed.".to_owned(),
+        });
+    }
+    notes
+}

@@ -1,0 +1,34 @@
+//! Answers an operator's question about a store by an experiment on that store.
+//!
+//! A [`Row`] is one situation of a scenario in `suites/black-box`. An [`Examiner`] measures the failover time of a [`Subject`], runs it
+//! once without any fault, and then turns each row into an [`Answer`]. Invariant: no scenario expects an outcome. A verdict comes
+//! only from the files of a judged run, by the rules in `verdict.rs`.
+
+/// One of two format strings, by the language.
+macro_rules! localized {
+    ($language:expr, $zh:literal, $en:literal) => {
+        match $language {
+            suite::Language::Zh => format!($zh),
+            suite::Language::En => format!($en),
+        }
+    };
+}
+
+mod answer;
+mod calibration;
+mod examiner;
+mod not_tested;
+mod observation;
+mod rows;
+mod sentences;
+mod subject;
+mod verdict;
+
+pub use answer::{Answer, NodeRecovery, NodeReport, Numbers, Stall, Verdict, Violation};
+pub use calibration::{Calibration, Control, Failover};
+pub use examiner::Examiner;
+pub use not_tested::NotTested;
+pub use rows::{Row, rows};
+pub use subject::{Identity, Subject};
+
+const NS_PER_MS: u64 = 1_000_000;

@@ -1,0 +1,307 @@
+//! What a judged run of a scenario shows, as plain data. `verdict.rs` decides what that means.
+//!
+//! Invariant: a number is `None` unless the run proves it. The checks and the measures are those of the judge.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use checker::properties::{self, PropertyInput};
+use checker::verdict::Verdict as CheckVerdict;
+use judge::{Check, Judgement, NODES_STAY_UP, RECOVERS};
+use nemesis::target::Effect;
+use rundir::{EndRecord, Nanos, Phase, RunRecord, StepRecord, StepStatus};
+use suite::ProgressKind;
+use suite::scenario::{FAULT, HEALED, NO_EFFECT};
+use util::exit::Exit;
+
+use crate::NS_PER_MS;
+use crate::answer::{NodeRecovery, NodeReport, Numbers, Violation};
+use crate::not_tested::NotTested;
+
+pub(crate) const LOST_COMMITS: &str = "lost-commits";
+pub(crate) const STALE_READ: &str = "stale-read";
+const CONVERGES: &str = "converges";
+/// A violation of this check means that a node is stuck, not that an answer was wrong.
+const COMMIT_ADVANCES: &str = "commit-advances";
+/// More lines about the fault would bury the answer. The page has all of them.
+const EVIDENCE_LINES_MAX: usize = 2;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Observation {
+    /// `None` if the run never came to its fault.
+    pub(crate) numbers: Option<Numbers>,
+    pub(crate) violations: Vec<ObservedViolation>,
+    /// The age of the oldest stale read before the fault, if there was one.
+    pub(crate) stale_before_fault_ms: Option<u64>,
+    /// The longest time without an acknowledged write while the fault lasted, and after it.
+    pub(crate) outage_during_ns: Nanos,
+    pub(crate) outage_after_ns: Nanos,
+    /// For how long no write had been acknowledged when the scenario began to undo the fault.
+    pub(crate) outage_at_healing_ns: Nanos,
+    /// A node exited, and neither a disk error, a limit nor damaged data explains that.
+    pub(crate) has_unexplained_crash: bool,
+    /// Why the run says nothing about the fault.
+    pub(crate) no_fault: Option<NotTested>,
+    /// Why the absence of violations proves nothing.
+    pub(crate) undecided: Option<NotTested>,
+    pub(crate) fault_evidence: Vec<String>,
+    /// The labels of the steps that were done.
+    pub(crate) labels: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ObservedViolation {
+    pub(crate) violation: Violation,
+    /// Whether clients saw it. Other violations show only in the logs or traces of the nodes.
+    pub(crate) is_client_visible: bool,
+    /// Whether all of its evidence precedes the fault.
+    pub(crate) is_before_fault: bool,
+}
+
+/// When the fault was in force.
+#[derive(Clone, Copy)]
+struct FaultWindow {
+    from: Nanos,
+    until: Nanos,
+}
+
+impl Observation {
+    pub(crate) fn of(judgement: &Judgement) -> Self {
+        let Judgement { judged, recorded, .. } = judgement;
+        let done = || judged.steps.iter().filter(|step| step.came == StepStatus::Done);
+        let labels: Vec<String> = done().filter_map(|step| step.label.clone()).collect();
+        let window = fault_window(judgement);
+        let fault_from = window.map_or(Nanos::MAX, |window| window.from);
+        let page = judged.directory.join(report::html::FILE);
+        let anomalies = recorded.anomalies();
+        let stale_reads = anomalies.iter().flat_map(|anomalies| &anomalies.stale_reads);
+        let early_ages = stale_reads.filter(|read| read.returned < fault_from).map(|read| read.age_ns);
+        let mut observation = Self {
+            violations: judged
+                .checks
+                .iter()
+                .filter_map(|check| violation(check, fault_from, &page))
+                .collect(),
+            stale_before_fault_ms: early_ages.max().map(|age| age / NS_PER_MS),
+            has_unexplained_crash: is_violated(judgement, NODES_STAY_UP),
+            no_fault: no_fault(judgement),
+            undecided: undecided(judgement),
+            fault_evidence: fault_evidence(judgement),
+            labels,
+            ..Self::default()
+        };
+        if let Some(window) = window {
+            let end = end_of_clients(judgement).max(window.until);
+            let outage = |span| recorded.longest_outage(ProgressKind::Writes, span).unwrap_or(0);
+            observation.outage_during_ns = outage(window.from..window.until);
+            observation.outage_after_ns = outage(window.until..end);
+            observation.outage_at_healing_ns = outage_at_healing(judgement, window);
+            observation.numbers = Some(numbers(judgement, window, anomalies.as_ref()));
+        }
+        observation
+    }
+}
+
+fn labelled<'j>(judgement: &'j Judgement, label: &'j str) -> impl Iterator<Item = &'j StepRecord> {
+    let steps = judgement.judged.steps.iter();
+    steps.filter(move |step| step.label.as_deref() == Some(label) && step.came != StepStatus::Missed)
+}
+
+fn check<'j>(judgement: &'j Judgement, name: &str) -> Option<&'j Check> {
+    judgement.judged.checks.iter().find(|check| check.name == name)
+}
+
+fn is_violated(judgement: &Judgement, name: &str) -> bool {
+    check(judgement, name).is_some_and(Check::is_violated)
+}
+
+fn fault_window(judgement: &Judgement) -> Option<FaultWindow> {
+    let from = labelled(judgement, FAULT).map(|step| step.from).min()?;
+    let healed = labelled(judgement, HEALED).map(|step| step.t).max();
+    Some(FaultWindow { from, until: healed.unwrap_or_else(|| end_of_clients(judgement)).max(from) })
+}
+
+fn outage_at_healing(judgement: &Judgement, window: FaultWindow) -> Nanos {
+    let healing = labelled(judgement, HEALED).map(|step| step.from).max().unwrap_or(window.until);
+    let last_write = judgement.recorded.last_write_before(healing).unwrap_or(0);
+    healing.saturating_sub(last_write.max(window.from))
+}
+
+fn end_of_clients(judgement: &Judgement) -> Nanos {
+    let phases = judgement.recorded.record.iter().flat_map(|record| &record.phases);
+    let later = phases.filter(|phase| phase.phase >= Phase::Settling);
+    later.map(|phase| phase.at).min().unwrap_or(judgement.judged.lasted)
+}
+
+fn is_of_history(check: &Check) -> bool {
+    properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace)
+}
+
+fn violation(check: &Check, fault_from: Nanos, page: &Path) -> Option<ObservedViolation> {
+    let CheckVerdict::Violated(found) = &check.verdict else { return None };
+    if [RECOVERS, NODES_STAY_UP, COMMIT_ADVANCES].contains(&check.name.as_str()) {
+        return None;
+    }
+    let complete = judge::first_violation(std::slice::from_ref(check));
+    Some(ObservedViolation {
+        violation: Violation {
+            check: check.name.clone(),
+            proof: found.summary.clone(),
+            page: page.to_owned(),
+        },
+        is_client_visible: is_of_history(check),
+        is_before_fault: fault_from == Nanos::MAX || complete.is_some_and(|at| at < fault_from),
+    })
+}
+
+fn no_fault(judgement: &Judgement) -> Option<NotTested> {
+    let Judgement { judged, recorded, .. } = judgement;
+    if let Some(why) = &judged.unavailable {
+        return Some(NotTested::Host { lack: judged.lack, why: why.clone() });
+    }
+    if let Some(why) = &judged.harness_failure {
+        return Some(NotTested::NoStart { why: why.lines().next().unwrap_or_default().to_owned() });
+    }
+    let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed);
+    if let Some(step) = missed.or(labelled(judgement, NO_EFFECT).next()) {
+        let why = match &step.note {
+            Some(note) => format!("{} ({})", note.trim_end_matches('.'), step.text()),
+            None => step.text(),
+        };
+        return Some(NotTested::NoEffect { why });
+    }
+    for span in &recorded.faults.spans {
+        if let Some(Effect::None(why)) = span.undone.as_ref().map(|undone| &undone.effect) {
+            return Some(NotTested::NoEffect { why: format!("{} {}: {why}", span.kind, span.target) });
+        }
+    }
+    if judged.missed.is_some() || fault_window(judgement).is_none() {
+        return Some(NotTested::NoEffect { why: judged.headline.clone() });
+    }
+    None
+}
+
+fn undecided(judgement: &Judgement) -> Option<NotTested> {
+    let judged = &judgement.judged;
+    let mut decisive = judged.checks.iter().filter(|check| is_of_history(check) || check.name == RECOVERS);
+    let open = decisive.find_map(|check| match &check.verdict {
+        CheckVerdict::Inconclusive(cause) => Some(format!("{}: {cause}", check.name)),
+        CheckVerdict::Holds(_) | CheckVerdict::Violated(_) => None,
+    });
+    match open {
+        Some(why) => Some(NotTested::Undecided { why }),
+        None if judged.exit == Exit::Vacuous => Some(NotTested::Undecided { why: judged.headline.clone() }),
+        None => None,
+    }
+}
+
+/// The effects that the faults have recorded, or else what the first step of the fault has seen.
+fn fault_evidence(judgement: &Judgement) -> Vec<String> {
+    let mut lines = Vec::new();
+    for span in &judgement.recorded.faults.spans {
+        if let Some(Effect::Seen(seen)) = span.undone.as_ref().map(|undone| &undone.effect) {
+            lines.push(format!("{} {}: {seen}", span.kind, span.target));
+        }
+    }
+    if lines.is_empty() {
+        lines.extend(labelled(judgement, FAULT).map(StepRecord::text));
+    }
+    lines.dedup();
+    lines.truncate(EVIDENCE_LINES_MAX);
+    lines
+}
+
+fn numbers(judgement: &Judgement, window: FaultWindow, anomalies: Option<&properties::Anomalies>) -> Numbers {
+    let Judgement { judged, recorded, .. } = judgement;
+    let span = window.from..end_of_clients(judgement).max(window.until);
+    let outage_ms = |of| recorded.longest_outage(of, span.clone()).map(|ns| ns / NS_PER_MS);
+    let stale_ages: Option<Vec<u64>> = anomalies.map(|anomalies| {
+        let later = anomalies.stale_reads.iter().filter(|read| read.returned >= window.from);
+        later.map(|read| read.age_ns / NS_PER_MS).collect()
+    });
+    let mut numbers = Numbers {
+        checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
+        lost_writes: lost_writes(judgement, anomalies),
+        writes_unavailable_ms: outage_ms(ProgressKind::Writes),
+        reads_unavailable_ms: outage_ms(ProgressKind::Reads),
+        fault_ms: (window.until - window.from) / NS_PER_MS,
+        leader_changes: judged.exercised.leader_changes,
+        ..Numbers::default()
+    };
+    // Other workloads, such as locks and counters, have no reads whose age is known.
+    if check(judgement, STALE_READ).is_some() || stale_ages.as_ref().is_some_and(|ages| !ages.is_empty()) {
+        numbers.stale_reads = stale_ages.as_ref().map(|ages| ages.len() as u64);
+        numbers.oldest_stale_read_ms = stale_ages.into_iter().flatten().max();
+    }
+    for call in recorded.history.operations().filter(|call| span.contains(&call.invoked.time)) {
+        numbers.calls += 1;
+        numbers.unsuccessful_calls += u64::from(call.acknowledged().is_none());
+    }
+    if let Some(record) = &recorded.record {
+        numbers.troubled_nodes = troubled_nodes(record);
+        numbers.recovery = recovery(record, &numbers.troubled_nodes);
+    }
+    numbers
+}
+
+/// The count follows the verdict of the check, so the two never disagree.
+fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
+    if let Some(check) = check(judgement, LOST_COMMITS) {
+        return match check.verdict {
+            CheckVerdict::Holds(_) => Some(0),
+            CheckVerdict::Violated(_) => Some(anomalies.map_or(0, |found| found.lost_updates).max(1)),
+            CheckVerdict::Inconclusive(_) => None,
+        };
+    }
+    // Replicas that do not converge may still have every write between them.
+    match check(judgement, CONVERGES)?.verdict {
+        CheckVerdict::Holds(_) => Some(0),
+        CheckVerdict::Violated(_) | CheckVerdict::Inconclusive(_) => None,
+    }
+}
+
+pub(crate) fn troubled_nodes(record: &RunRecord) -> Vec<NodeReport> {
+    let mut nodes: BTreeMap<String, NodeReport> = BTreeMap::new();
+    let blank =
+        |node: &String| NodeReport { node: node.clone(), has_exited: false, is_absent: false, message: None };
+    for exit in record.unexpected_exits.iter().chain(&record.excused_exits).chain(&record.exits_after_damage)
+    {
+        let report = nodes.entry(exit.node.clone()).or_insert_with_key(blank);
+        report.has_exited = true;
+        report.message = report.message.take().or_else(|| exit.words.clone());
+    }
+    for silent in &record.silent {
+        let report = nodes.entry(silent.node.to_string()).or_insert_with_key(blank);
+        report.is_absent = true;
+        report.message.get_or_insert_with(|| silent.why.clone());
+    }
+    for stuck in record.catch_up.iter().flat_map(|catch_up| &catch_up.standing) {
+        let report = nodes.entry(stuck.node.to_string()).or_insert_with_key(blank);
+        report.is_absent = true;
+        report.message.get_or_insert_with(|| {
+            format!(
+                "its commit index stays at {}, while the others have reached {}",
+                stuck.index, stuck.highest
+            )
+        });
+    }
+    nodes.into_values().collect()
+}
+
+fn recovery(record: &RunRecord, nodes: &[NodeReport]) -> Option<NodeRecovery> {
+    if record.unformed.is_some() {
+        return Some(NodeRecovery::ClusterStaysDown);
+    }
+    if record.end != EndRecord::Complete {
+        return None;
+    }
+    Some(if record.recovered_after.is_none() {
+        NodeRecovery::ClusterStaysDown
+    } else if nodes.iter().any(|node| node.is_absent) {
+        NodeRecovery::NodeStaysDown
+    } else if nodes.iter().any(|node| node.has_exited) {
+        NodeRecovery::AfterRestart
+    } else {
+        NodeRecovery::ByItself
+    })
+}

@@ -1,0 +1,97 @@
+//! The store that is asked, with its settings and its size, and what can be known about it without starting a cluster.
+
+use runs::Runner;
+use serde::{Deserialize, Serialize};
+use suite::scenario::{self, Fitted, ScenarioSource, Unfit};
+use suite::{Replaced, Suite, Vocabulary};
+use util::exit::Failure;
+use util::shell;
+
+use crate::not_tested::NotTested;
+use crate::rows::{self, Row};
+
+/// A store to ask.
+#[derive(Clone)]
+pub struct Subject {
+    /// The store's name in `vocabulary`, as it stands after `--store`. `None` is the bundled node.
+    pub store: Option<String>,
+    pub vocabulary: Vocabulary,
+    /// The arguments of `--set`.
+    pub sets: Vec<String>,
+    /// `None` leaves the size to the store file.
+    pub nodes: Option<u16>,
+}
+
+/// What an answer holds for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Identity {
+    pub name: String,
+    pub version: String,
+    /// The usual size of the cluster. Some rows need another one.
+    pub nodes: u16,
+    /// See [`Runner::fingerprint`].
+    pub fingerprint: String,
+    /// The arguments of `--set`.
+    pub settings: Vec<String>,
+}
+
+impl Subject {
+    /// Builds the store if it needs that, and asks for its version.
+    pub fn identify(&self, runner: &Runner) -> Result<Identity, Failure> {
+        let suite = self.control_suite(None)?;
+        let name = suite.system.system.clone();
+        let version = runner.probe(&suite, &name)?;
+        Ok(Identity {
+            name,
+            version,
+            nodes: suite.system.nodes,
+            fingerprint: runner.fingerprint(&suite.system),
+            settings: self.sets.clone(),
+        })
+    }
+
+    /// Why this row cannot be tested on the store, as far as its file tells.
+    pub fn obstacle(&self, row: &Row) -> Result<Option<NotTested>, Failure> {
+        Ok(self.fit(row, None)?.err())
+    }
+
+    /// The suite of a run without faults. It fails if the store cannot even run that.
+    pub fn control_suite(&self, failover_ns: Option<u64>) -> Result<Suite, Failure> {
+        match self.fit(&rows::control()?, failover_ns)? {
+            Ok(fitted) => Ok(fitted.suite),
+            Err(obstacle) => {
+                let store = self.store.as_deref().unwrap_or("the bundled node");
+                let why = obstacle.sentence(suite::Language::En);
+                Err(Failure::usage(format!("no question can be asked of {store}. {why}")))
+            }
+        }
+    }
+
+    /// The suite of a row for this store. The outer error is a mistake of the user, such as an unknown setting.
+    pub(crate) fn fit(
+        &self,
+        row: &Row,
+        failover_ns: Option<u64>,
+    ) -> Result<Result<Fitted, NotTested>, Failure> {
+        let replaced =
+            Replaced { store: self.store.as_deref(), nodes: self.nodes, failover_ns, ..Replaced::default() };
+        let source =
+            ScenarioSource { file: &row.question, bytes: row.text.as_bytes(), cell: &row.situation.cell };
+        Ok(match scenario::fit(replaced, source, &self.sets, &self.vocabulary) {
+            Ok(fitted) => Ok(fitted),
+            Err(Unfit::Keys(keys)) => Err(NotTested::MissingKeys { keys }),
+            Err(Unfit::Size(needs)) => Err(NotTested::ClusterSize { needs }),
+            Err(Unfit::KeepsNothing) => Err(NotTested::KeepsNothing),
+            Err(Unfit::Unsupported(why)) => Err(NotTested::Unsupported { why }),
+            Err(Unfit::Invalid(problems)) => return Err(Failure::usage(problems)),
+        })
+    }
+
+    /// The command that asks this row again. The plan of a run adds the settings and the seed.
+    pub(crate) fn command(&self, row: &Row) -> String {
+        let store = shell::quote(self.store.as_deref().unwrap_or("raftkv"));
+        let cell = shell::quote(&row.situation.cell);
+        let nodes = self.nodes.map(|nodes| format!(" --nodes {nodes}")).unwrap_or_default();
+        format!("raftcheck ask {} --cell {cell} --store {store}{nodes}", row.question)
+    }
+}

@@ -1,0 +1,149 @@
+//! The rules that turn an observation into a verdict.
+//!
+//! Invariant: `unsafe` needs a counterexample of a check that the control run does not explain, and never depends on a time limit.
+//! The limits for a stall lie far from an ordinary failover, so that a busy host does not change a verdict.
+
+use suite::Bilingual;
+use suite::scenario::{FaultModel, Majority, Situation};
+
+use crate::NS_PER_MS;
+use crate::answer::{Answer, NodeRecovery, Stall, Verdict, Violation};
+use crate::calibration::Control;
+use crate::observation::{LOST_COMMITS, Observation, STALE_READ};
+
+/// With a majority left, an outage of this many failover times is a stall. Split votes make a failover take up to three.
+const STALL_FAILOVERS: u64 = 5;
+/// Without a majority, a scenario holds its fault for only three failover times. The outage must then last until the healing.
+const STALL_FAILOVERS_WITHOUT_MAJORITY: u64 = 2;
+/// After the fault, nodes may have to start and reconnect before they can elect a leader.
+const SLOW_RECOVERY_FAILOVERS: u64 = 10;
+/// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
+const STALENESS_FACTOR: u64 = 3;
+/// Such reads must also be stale by this share of the failover time, because a busy host delays replication too.
+const STALENESS_PERCENT_OF_FAILOVER: u64 = 45;
+
+/// The checks that a single stale read may violate.
+const STALENESS_CHECKS: [&str; 4] = [STALE_READ, "read-your-writes", "monotonic-reads", "linearizable"];
+
+/// What an observation is compared with.
+#[derive(Clone, Copy)]
+pub(crate) struct Yardstick<'a> {
+    pub(crate) situation: &'a Situation,
+    /// The failover time that the scenario was fitted to.
+    pub(crate) failover_ns: u64,
+    pub(crate) control: &'a Control,
+}
+
+/// Fills in the verdict and everything that supports it.
+pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstick<'_>) {
+    attribute_violations(answer, &seen, yardstick);
+    let stall = stall(&seen, yardstick);
+    let needs_operator = needs_operator(&seen, yardstick.control);
+    answer.verdict = if !answer.violations.is_empty() {
+        Verdict::Unsafe
+    } else if seen.no_fault.is_some() {
+        answer.not_tested = seen.no_fault;
+        Verdict::NotTested
+    } else if needs_operator {
+        Verdict::NeedsOperator
+    } else if seen.undecided.is_some() {
+        answer.not_tested = seen.undecided;
+        Verdict::NotTested
+    } else if stall.is_some() {
+        Verdict::Stalls
+    } else if !answer.without_fault.is_empty() {
+        Verdict::UnsafeWithoutFault
+    } else {
+        Verdict::Safe
+    };
+    if answer.verdict == Verdict::NotTested {
+        return;
+    }
+    let reports = yardstick.situation.reports.iter().filter(|(label, _)| seen.labels.contains(label));
+    answer.notes.extend(reports.map(|(_, text)| text.clone()));
+    answer.stall = stall;
+    answer.numbers = seen.numbers;
+    answer.fault_evidence = seen.fault_evidence;
+}
+
+/// Sorts the violations into those that the fault has caused, and those that the store shows anyway.
+fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yardstick<'_>) {
+    answer.without_fault.clone_from(&yardstick.control.violations);
+    for early in seen.violations.iter().filter(|one| one.is_before_fault) {
+        if answer.without_fault.iter().all(|known| known.check != early.violation.check) {
+            answer.without_fault.push(early.violation.clone());
+        }
+    }
+    let is_staleness = |violation: &Violation| STALENESS_CHECKS.contains(&violation.check.as_str());
+    let is_usually_stale =
+        answer.without_fault.iter().any(is_staleness) || seen.stale_before_fault_ms.is_some();
+    let is_staler = is_staler_than_usual(seen, yardstick);
+    for one in &seen.violations {
+        let violation = &one.violation;
+        if is_staleness(violation) && is_usually_stale {
+            if is_staler && violation.check == STALE_READ {
+                answer.violations.push(violation.clone());
+            } else if !answer.without_fault.iter().any(is_staleness) {
+                answer.without_fault.push(violation.clone());
+            }
+        } else if answer.without_fault.iter().any(|known| known.check == violation.check) {
+            continue;
+        } else if one.is_client_visible || yardstick.situation.fault_model == FaultModel::Inside {
+            answer.violations.push(violation.clone());
+        } else {
+            // A node that was robbed of its data cannot help breaking the rules of Raft. Only harm to clients counts then.
+            let check = &violation.check;
+            answer.notes.push(Bilingual {
+                zh: format!("节点违反了 `{check}`，这是这种故障的直接后果。"),
+                en: format!("The nodes violated `{check}`, which this fault forces on them."),
+            });
+        }
+    }
+    answer.violations.sort_by_key(rank);
+    answer.without_fault.sort_by_key(rank);
+}
+
+/// A loss tells an operator most, and "not linearizable" least.
+fn rank(violation: &Violation) -> usize {
+    if violation.check == LOST_COMMITS {
+        return 0;
+    }
+    STALENESS_CHECKS.iter().position(|check| *check == violation.check).map_or(1, |position| position + 2)
+}
+
+fn is_staler_than_usual(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
+    let usual_ms = yardstick.control.oldest_stale_read_ms.max(seen.stale_before_fault_ms).unwrap_or(0);
+    let floor_ms = yardstick.failover_ns / NS_PER_MS * STALENESS_PERCENT_OF_FAILOVER / 100;
+    let oldest_ms = seen.numbers.as_ref().and_then(|numbers| numbers.oldest_stale_read_ms);
+    oldest_ms.is_some_and(|oldest| oldest >= floor_ms.max(usual_ms * STALENESS_FACTOR))
+}
+
+fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
+    let Yardstick { situation, failover_ns, .. } = yardstick;
+    if seen.outage_after_ns >= SLOW_RECOVERY_FAILOVERS * failover_ns {
+        return Some(Stall::SlowRecovery);
+    }
+    if situation.is_brief {
+        return None;
+    }
+    let is_long = seen.outage_during_ns >= STALL_FAILOVERS * failover_ns;
+    let lasts_until_healing = seen.outage_at_healing_ns >= STALL_FAILOVERS_WITHOUT_MAJORITY * failover_ns;
+    match situation.majority {
+        Majority::Kept if is_long => Some(Stall::DespiteMajority),
+        Majority::Lost if lasts_until_healing => Some(Stall::WithoutMajority),
+        Majority::Kept | Majority::Lost => None,
+    }
+}
+
+/// An exit on a disk error needs no operator if a restart fixes it: stopping is the right reaction, and a supervisor restarts it.
+fn needs_operator(seen: &Observation, control: &Control) -> bool {
+    let is_usual = !control.troubled_nodes.is_empty();
+    match seen.numbers.as_ref().and_then(|numbers| numbers.recovery) {
+        Some(NodeRecovery::ClusterStaysDown) => true,
+        Some(NodeRecovery::NodeStaysDown) if !is_usual => true,
+        _ => seen.has_unexplained_crash && !is_usual,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,285 @@
+//! `raftcheck ask --store`: the answer is measured on the user's store, by a black-box scenario.
+//!
+//! Invariant: the general answer appears only where no scenario answers the question itself, and is marked as general.
+
+mod json;
+mod select;
+mod show;
+
+use std::path::Path;
+
+use answers::{Answer, Calibration, Examiner, NotTested, Row, Subject};
+use report::terminal::{busy, print};
+use select::Question;
+use suite::Language;
+use util::exit::{Exit, Failure};
+
+use super::show::word;
+use super::{Args, choose, pick};
+use crate::catalogue::black_box::{BlackBoxIndex, Relation};
+use crate::catalogue::results::Results;
+use crate::catalogue::{Catalogue, CatalogueEntry, Heading, find_for_store};
+use crate::cli::{failure, stores};
+use crate::interrupt::{self, runner};
+
+/// A cluster mostly waits for its timers, but several that start at once would slow each other down.
+const JOBS_MAX: usize = 3;
+
+/// What came of the questions of one command.
+pub(super) struct Outcome {
+    pub(super) exit: Exit,
+    calibration: Option<Calibration>,
+    questions: Vec<Answered>,
+}
+
+/// A question with the answers of its rows. In a dry run, a row that could be tested has none.
+struct Answered {
+    question: Question,
+    answers: Vec<Answer>,
+}
+
+/// The store that the options of a command name. Without `--store`, it is the bundled node.
+pub(in crate::cli) fn subject(
+    store: Option<&Path>,
+    sets: &[String],
+    nodes: Option<u16>,
+) -> Result<Subject, Failure> {
+    let name = store.map(|path| path.display().to_string());
+    let mut vocabulary = suite::vocabulary();
+    if let (Some(path), Some(name)) = (store, &name) {
+        vocabulary = stores::with_file(vocabulary, path, name)?;
+    }
+    Ok(Subject { store: name, vocabulary, sets: sets.to_vec(), nodes })
+}
+
+pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
+    let mut subject = subject(args.store.as_deref(), &args.set, args.nodes)?;
+    let index = BlackBoxIndex::read()?;
+    let query = args.query.join(" ");
+    let is_list =
+        args.list || (query.trim().is_empty() && !args.all && args.group.is_none() && args.browse.is_none());
+    let mut open: Vec<&Heading> = Vec::new();
+    let mut questions = if is_list || args.all {
+        select::all(&index)
+    } else if let Some(group) = &args.group {
+        select::of_group(&index, &choose::of_group(group)?)
+    } else if let Some(question) =
+        select::by_row_id(&index, query.trim()).or_else(|| select::by_title(&index, &query))
+    {
+        vec![question]
+    } else {
+        let chosen = choose::chosen(args, &|text| find_for_store(text, &index), language)?;
+        open.clone_from(&chosen.open);
+        let wording = args.cell.is_empty().then_some(query.as_str());
+        select::of_names(&index, &chosen, wording, &mut subject)?
+    };
+    if questions.is_empty() && args.browse.is_some() {
+        return Ok(Exit::AsExpected);
+    }
+    select::keep_cells(&mut questions, &args.cell)?;
+    let ids: Vec<String> = questions.iter().map(|question| question.id.clone()).collect();
+    let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
+    let needs_texts = args.is_json() || questions.iter().any(|question| question.relation != Relation::Same);
+    let catalogue = Catalogue::part(if needs_texts { &ids } else { &[] })?;
+    let opening = if args.query.is_empty() { "" } else { word(language, "理解为：", "Understood as: ") };
+    let session = Session { args, subject: &subject, catalogue: &catalogue, opening, language };
+    let outcome = if is_list {
+        let outcome = session.plan(questions)?;
+        session.print(&show::list(&outcome.questions, args, language));
+        outcome
+    } else {
+        session.answer(questions)?
+    };
+    if args.is_json() {
+        let entries: Vec<&CatalogueEntry> = ids.iter().filter_map(|id| catalogue.entry(id)).collect();
+        let mut document = super::json::answered(&catalogue, &entries, &Results::default(), &open, language);
+        outcome.add_to(&mut document, language);
+        super::json::print(&document);
+    }
+    session.print(&pick::unanswered_part(&open, args, language));
+    Ok(outcome.exit)
+}
+
+/// Without `--store`: measures those of the entries that have nothing but a black-box scenario.
+pub(super) fn on_bundled_node(
+    args: &Args,
+    entries: &[&CatalogueEntry],
+    language: Language,
+) -> Result<Outcome, Failure> {
+    let ids: Vec<&str> =
+        entries.iter().filter(|entry| entry.has_only_scenario()).map(|entry| entry.id.as_str()).collect();
+    if ids.is_empty() {
+        return Ok(Outcome { exit: Exit::AsExpected, calibration: None, questions: Vec::new() });
+    }
+    let index = BlackBoxIndex::read()?;
+    let mut questions: Vec<Question> = ids.iter().filter_map(|id| select::by_row_id(&index, id)).collect();
+    select::keep_cells(&mut questions, &args.cell)?;
+    let session = Session {
+        args,
+        subject: &subject(None, &[], None)?,
+        catalogue: &Catalogue::part(&[])?,
+        opening: word(language, "\n在自带的节点上实测：", "\nMeasured on the bundled node: "),
+        language,
+    };
+    session.answer(questions)
+}
+
+struct Session<'a> {
+    args: &'a Args,
+    subject: &'a Subject,
+    /// It has the questions whose general answers are shown.
+    catalogue: &'a Catalogue,
+    /// The words before each question.
+    opening: &'a str,
+    language: Language,
+}
+
+/// One row to run, or a question without any.
+struct Task<'q> {
+    /// The position of its question.
+    question: usize,
+    row: Option<&'q Row>,
+    /// What is printed before it.
+    heading: String,
+}
+
+impl Session<'_> {
+    fn print(&self, text: &str) {
+        if !self.args.is_json() {
+            print(text);
+        }
+    }
+
+    fn heading(&self, question: &Question) -> String {
+        show::heading(self.opening, question, self.catalogue, self.args, self.language)
+    }
+
+    /// Answers only the rows that the store file rules out, and starts nothing.
+    fn plan(&self, questions: Vec<Question>) -> Result<Outcome, Failure> {
+        self.subject.control_suite(None)?;
+        let mut planned = Vec::new();
+        for question in questions {
+            let mut answers = Vec::new();
+            for row in &question.rows {
+                answers.extend(self.subject.obstacle(row)?.map(|reason| Answer::untested(row, reason)));
+            }
+            planned.push(Answered { question, answers });
+        }
+        Ok(Outcome { exit: Exit::AsExpected, calibration: None, questions: planned })
+    }
+
+    fn answer(&self, questions: Vec<Question>) -> Result<Outcome, Failure> {
+        let mut outcome = self.plan(questions)?;
+        let has_runs = outcome.questions.iter().any(|one| one.answers.len() < one.question.rows.len());
+        if self.args.dry_run || !has_runs {
+            let blocks: Vec<String> = outcome
+                .questions
+                .iter()
+                .map(|one| self.heading(&one.question) + &show::planned(one, self.language))
+                .collect();
+            self.print(&blocks.join("\n"));
+            if self.args.dry_run {
+                self.print(word(self.language, "\n没有运行。\n", "\nNothing was run.\n"));
+                return Ok(outcome);
+            }
+        } else {
+            self.run(&mut outcome)?;
+        }
+        outcome.exit = outcome.questions.iter().fold(outcome.exit, |exit, one| exit.worst(one.exit()));
+        Ok(outcome)
+    }
+
+    fn run(&self, outcome: &mut Outcome) -> Result<(), Failure> {
+        let Self { args, language, .. } = *self;
+        let questions: Vec<Question> = outcome.questions.iter().map(|one| one.question.clone()).collect();
+        crate::cli::can_write_runs(
+            &args.out,
+            questions.iter().flat_map(|question| &question.rows).map(Row::id),
+        )?;
+        interrupt::watch()?;
+        let mut tasks = self.tasks(&questions);
+        // A single question is shown at once, so that the user can stop if it was misunderstood.
+        if let ([_], Some(first)) = (questions.as_slice(), tasks.first_mut()) {
+            self.print(&(std::mem::take(&mut first.heading) + "\n"));
+        }
+        let waiting = busy(word(
+            language,
+            "正在测量故障切换时间，并做无故障的对照运行",
+            "measuring the failover time, then a run without faults",
+        ));
+        let examiner =
+            Examiner::prepare(runner(), self.subject, &args.out).map_err(failure::unless_interrupted)?;
+        drop(waiting);
+        self.print(&show::store(examiner.calibration(), language));
+        let first_seed = args.seed.unwrap_or_else(runs::random_seed);
+        let work = |_, task: &Task<'_>, say: &dyn Fn(String)| {
+            say(task.heading.clone());
+            let Some(row) = task.row else { return (Vec::new(), Exit::AsExpected) };
+            let _busy = busy(&row.id());
+            let (answers, exit) = self.repeat(&examiner, row, first_seed);
+            say(show::row(&answers, examiner.calibration(), language));
+            (answers, exit)
+        };
+        let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
+        let done = runner()
+            .in_order(args.jobs.unwrap_or(cores.min(JOBS_MAX)), &tasks, work, |text| self.print(text));
+        outcome.questions.iter_mut().for_each(|one| one.answers.clear());
+        for (task, (answers, exit)) in tasks.iter().zip(done) {
+            outcome.questions[task.question].answers.extend(answers);
+            outcome.exit = outcome.exit.worst(exit);
+        }
+        if interrupt::interrupted() {
+            outcome.exit = outcome.exit.worst(Exit::Interrupted);
+        }
+        self.print(&show::summary(&outcome.questions, args, language));
+        outcome.calibration = Some(examiner.calibration().clone());
+        Ok(())
+    }
+
+    fn tasks<'q>(&self, questions: &'q [Question]) -> Vec<Task<'q>> {
+        let mut tasks = Vec::new();
+        for (position, question) in questions.iter().enumerate() {
+            let gap = if questions.len() > 1 { "\n" } else { "" };
+            let heading = format!("{gap}{}", self.heading(question));
+            tasks.push(Task { question: position, row: question.rows.first(), heading });
+            let others = question.rows.iter().skip(1);
+            tasks.extend(others.map(|row| Task {
+                question: position,
+                row: Some(row),
+                heading: String::new(),
+            }));
+        }
+        tasks
+    }
+
+    /// Runs a row `--runs` times. The exit code is that of a failure, which ends the series.
+    fn repeat(&self, examiner: &Examiner, row: &Row, first_seed: u64) -> (Vec<Answer>, Exit) {
+        let mut answers = Vec::new();
+        for run in 0..self.args.runs {
+            match examiner.answer(row, first_seed.wrapping_add(run)) {
+                Ok(answer) if answer.run.is_none() => return (vec![answer], Exit::AsExpected),
+                Ok(answer) => answers.push(answer),
+                Err(error) => {
+                    let error = Failure::new(error.exit, format!("{}: {error}", row.id()));
+                    return (answers, failure::print(failure::unless_interrupted(error)));
+                }
+            }
+        }
+        (answers, Exit::AsExpected)
+    }
+}
+
+impl Answered {
+    /// A row that the store file rules out does not count if it does not apply, or if another scenario took its place.
+    fn exit(&self) -> Exit {
+        let has_run = self.answers.iter().any(|answer| answer.run.is_some());
+        let is_excused = |answer: &Answer| {
+            let is_inapplicable = answer.not_tested.as_ref().is_some_and(NotTested::is_inapplicable);
+            answer.run.is_none()
+                && (self.question.relation != Relation::Same
+                    || (is_inapplicable && (has_run || self.question.is_one_of_many)))
+        };
+        let counted = self.answers.iter().filter(|answer| !is_excused(answer));
+        counted.fold(Exit::AsExpected, |exit, answer| exit.worst(answer.exit()))
+    }
+}
