@@ -6,11 +6,21 @@ inputs:
   store:
     description: Your store file, or the name of a built-in store. Leave it out if your suites name their store.
   suites:
-    description: Files, folders or names of suites. Without this input and without a hunt, partition, kill and pause run.
+    description: Files, folders or names of suites. Without this input, a hunt or a baseline, partition, kill and pause run.
   hunt:
     description: How long to search with random faults after the suites, such as 5m.
+  baseline:
+    description: A saved profile.json of your store. The store is profiled again, and a row that has become worse fails the job.
   arguments:
-    description: More options for both commands, such as `--nodes 3 --jobs 2`. They are split at spaces.
+    description: More options for each command, such as `--nodes 3 --jobs 2`. They are split at spaces.
+  part:
+    description: The share of the work that this job of a matrix does, such as 2/5. A later job merges the parts.
+  merge:
+    description: Set it to true in the job after the matrix. It downloads the parts, and fails unless all of them have passed.
+    default: "false"
+  name:
+    description: The beginning of the names of the parts' artifacts. If a workflow has several matrices, give each and its merge another name.
+    default: raftcheck
 
 outputs:
   runs:
@@ -43,7 +53,7 @@ runs:
         path: ${{ steps.source.outputs.folder }}
         key: ${{ steps.source.outputs.key }}
     # Ubuntu 24.04 forbids user namespaces by default. Your own runners are not changed.
-    - if: runner.environment == 'github-hosted'
+    - if: runner.environment == 'github-hosted' && inputs.merge != 'true'
       shell: bash
       run: |
         switch=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
@@ -51,13 +61,26 @@ runs:
         # A container has root, and often no sudo or sysctl.
         if [ "$(id -u)" = 0 ]; then echo 0 >"$switch"; else echo 0 | sudo -n tee "$switch"; fi ||
           echo "::warning title=raftcheck::User namespaces may be forbidden here. Give a container 'options: --privileged'."
+    - id: parts
+      if: inputs.merge == 'true'
+      shell: bash
+      run: echo "folder=$(mktemp -d "$RUNNER_TEMP/raftcheck-parts-XXXXXX")" >>"$GITHUB_OUTPUT"
+    - if: inputs.merge == 'true'
+      uses: actions/download-artifact@v7
+      with:
+        pattern: ${{ inputs.name }}-part-*
+        path: ${{ steps.parts.outputs.folder }}
     - id: gate
       shell: bash
       env:
         STORE: ${{ inputs.store }}
         SUITES: ${{ inputs.suites }}
         HUNT: ${{ inputs.hunt }}
+        BASELINE: ${{ inputs.baseline }}
         ARGUMENTS: ${{ inputs.arguments }}
+        PART: ${{ inputs.part }}
+        NAME: ${{ inputs.name }}
+        MERGE_FROM: ${{ steps.parts.outputs.folder }}
       run: |
         echo "$RUNNER_TEMP/raftcheck/bin" >>"$GITHUB_PATH"
         PATH="$RUNNER_TEMP/raftcheck/bin:$PATH" "$GITHUB_ACTION_PATH/packaging/gate"
@@ -65,6 +88,8 @@ runs:
       uses: actions/upload-artifact@v6
       with:
         name: ${{ steps.gate.outputs.name }}
+        # A job that is run again replaces its part. In the first attempt, two jobs with one part are a mistake.
+        overwrite: ${{ github.run_attempt != '1' }}
         path: |
           ${{ steps.gate.outputs.runs }}
           !${{ steps.gate.outputs.runs }}/**/nodes/*/data/**

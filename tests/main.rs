@@ -31,6 +31,7 @@ mod outputs;
 mod pages;
 mod parts;
 mod points;
+mod profile;
 mod reactions;
 mod releases;
 mod replay;

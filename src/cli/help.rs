@@ -11,7 +11,7 @@ use clap::{Arg, Command};
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Start here", &["demo", "ask", "doctor"]),
     ("Describe your store", &["init", "try", "list"]),
-    ("Break it", &["run", "hunt", "up"]),
+    ("Break it", &["run", "hunt", "profile", "up"]),
     ("Understand a result", &["explain", "replay", "shrink", "check", "report", "summary"]),
     ("Set up your shell and editor", &["completions", "man", "schema"]),
     ("For developers of raftcheck", &["selftest", "book", "bench", "generate", "node", "design-node"]),

@@ -21,6 +21,7 @@ mod init;
 mod list;
 mod model;
 mod overview;
+mod profile;
 #[cfg(feature = "developer-tools")]
 mod reference;
 mod run;
@@ -71,6 +72,8 @@ pub struct Cli {
 enum Command {
     /// Ask "is it safe if...?", and get the answer of a real run
     Ask(ask::Args),
+    /// Measure a store under every kind of fault, as one table
+    Profile(profile::Args),
     /// Write a first store file, or a first suite
     Init(init::Args),
     /// Try a store of your own: start it, call it, kill its leader
@@ -253,6 +256,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
     let _busy = cli.command.activity().map(terminal::busy);
     match cli.command {
         Command::Ask(args) => ask::main(&args),
+        Command::Profile(args) => profile::main(&args).map_err(failure::unless_interrupted),
         Command::Init(args) => init::main(&args),
         Command::Try(args) => try_store::main(&args),
         Command::Run(args) => run::main(&args),

@@ -19,6 +19,7 @@ mod calibration;
 mod examiner;
 mod not_tested;
 mod observation;
+pub mod profile;
 mod rows;
 mod sentences;
 mod subject;

@@ -5,6 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use answers::profile;
 use hunt::results::{self, Stored};
 use judge::Judged;
 use report::html::{self, overview};
@@ -52,6 +53,13 @@ impl Results {
         let mut results = Self::default();
         results.collect(folder, depth).map_err(Failure::usage)?;
         if results.runs.is_empty() && results.hunts.is_empty() && results.run_parts.is_empty() {
+            if profile::file::path(folder, None).is_file() {
+                return Err(Failure::usage(format!(
+                    "{} holds a profile. To print it: raftcheck profile --show {}",
+                    folder.display(),
+                    util::shell::path(folder)
+                )));
+            }
             let damage: String = results.left_out.iter().map(|why| format!("\n{why}")).collect();
             return Err(Failure::usage(format!(
                 "{} has no results. Name the --out folder of a run or a hunt{damage}",
@@ -99,7 +107,8 @@ impl Results {
             }
             return Ok(());
         }
-        if depth == 0 {
+        // The runs of a profile expect no outcome, so they neither pass nor fail.
+        if depth == 0 || dir.ends_with(profile::file::RUNS) {
             return Ok(());
         }
         let entries = fs::read_dir(dir).map_err(|error| named(dir, error))?;

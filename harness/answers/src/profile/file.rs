@@ -1,0 +1,135 @@
+//! The files of a profile: `profile.json`, and the same table as Markdown and as a page.
+//!
+//! Invariant: paths are absolute in memory and relative in the files, so a folder can be moved. Each file is replaced in one piece.
+
+use std::fs;
+use std::path::{Component, Path, PathBuf};
+
+use runs::part::Part;
+use runs::part::merge;
+use serde::de::DeserializeOwned;
+use suite::Language;
+use util::exit::Failure;
+use util::files;
+
+use super::gate::Comparison;
+use super::{FORMAT, Profile, render};
+
+/// The folder with the run directories, beside the files.
+pub const RUNS: &str = "profile-runs";
+const COMMAND: &str = "profile";
+
+/// The path of the JSON file of a profile, or of one of its parts.
+pub fn path(folder: &Path, part: Option<Part>) -> PathBuf {
+    let stem = part.map_or(COMMAND.to_owned(), |part| part.file_stem(COMMAND));
+    folder.join(stem + ".json")
+}
+
+/// Whether a file is named like a saved profile, or like a part of one.
+pub fn is_saved(file: &Path) -> bool {
+    is_part(file) || file.ends_with(path(Path::new(""), None))
+}
+
+pub fn is_part(file: &Path) -> bool {
+    merge::is_result_of(COMMAND, file)
+}
+
+pub fn read(file: &Path) -> Result<Profile, Failure> {
+    let mut profile: Profile = merge::read(file, "a saved profile", FORMAT)?;
+    let folder = folder_of(file);
+    profile.change_paths(&|path| Some(normalized(&folder.join(path))));
+    Ok(profile)
+}
+
+/// Writes the JSON file, and the Markdown and the page beside it.
+pub fn write(
+    file: &Path,
+    profile: &Profile,
+    comparison: Option<&Comparison>,
+    language: Language,
+) -> Result<(), Failure> {
+    let profile = profile.seen_from(&folder_of(file));
+    let table = render::Table::of(&profile, comparison, language);
+    files::replace(file, json(&profile)?.as_bytes())?;
+    files::replace(&file.with_extension("md"), table.markdown().as_bytes())?;
+    Ok(files::replace(&file.with_extension("html"), table.html().as_bytes())?)
+}
+
+/// Copies a saved profile before answers in it are replaced, because they took minutes to get. Returns the copy.
+pub fn keep_earlier(file: &Path) -> Result<PathBuf, Failure> {
+    let copy = file.with_extension("earlier.json");
+    let bytes = fs::read(file).map_err(|error| files::named(file, error))?;
+    files::replace(&copy, &bytes)?;
+    Ok(copy)
+}
+
+pub fn json(profile: &Profile) -> Result<String, Failure> {
+    Ok(serde_json::to_string_pretty(profile).map_err(Failure::harness)? + "\n")
+}
+
+pub(super) fn read_yaml<T: DeserializeOwned>(file: &Path) -> Result<T, Failure> {
+    let text = fs::read_to_string(file).map_err(|error| Failure::usage(files::named(file, error)))?;
+    serde_yaml::from_str(&text).map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
+}
+
+impl Profile {
+    /// A copy whose paths begin at this absolute folder.
+    pub fn seen_from(&self, folder: &Path) -> Profile {
+        let mut copy = self.clone();
+        copy.change_paths(&|path| Some(relative(path, folder)));
+        copy
+    }
+
+    /// A copy that names no run directory, for a place where those do not exist.
+    pub fn without_links(&self) -> Profile {
+        let mut copy = self.clone();
+        copy.change_paths(&|_| None);
+        copy
+    }
+
+    /// A path that is not optional is removed by making it empty.
+    fn change_paths(&mut self, change: &dyn Fn(&Path) -> Option<PathBuf>) {
+        let mut required = Vec::new();
+        for column in &mut self.columns {
+            if let Some(calibration) = &mut column.calibration {
+                required.push(&mut calibration.control.page);
+                required
+                    .extend(calibration.control.violations.iter_mut().map(|violation| &mut violation.page));
+            }
+            for answer in column.cells.values_mut().filter_map(|cell| cell.answer.as_mut()) {
+                answer.run = answer.run.as_deref().and_then(change);
+                answer.page = answer.page.as_deref().and_then(change);
+                let violations = answer.violations.iter_mut().chain(&mut answer.without_fault);
+                required.extend(violations.map(|violation| &mut violation.page));
+            }
+        }
+        for path in required.into_iter().filter(|path| !path.as_os_str().is_empty()) {
+            *path = change(path).unwrap_or_default();
+        }
+    }
+}
+
+fn folder_of(file: &Path) -> PathBuf {
+    let absolute = std::path::absolute(file).unwrap_or_else(|_| file.to_owned());
+    let folder = absolute.parent().unwrap_or(&absolute);
+    folder.canonicalize().unwrap_or_else(|_| folder.to_owned())
+}
+
+/// Resolves `..` without the file system, because the run may have stayed on another machine.
+fn normalized(path: &Path) -> PathBuf {
+    let mut result = PathBuf::new();
+    for component in path.components() {
+        if component == Component::ParentDir {
+            result.pop();
+        } else {
+            result.push(component);
+        }
+    }
+    result
+}
+
+fn relative(path: &Path, folder: &Path) -> PathBuf {
+    let shared = path.components().zip(folder.components()).take_while(|(one, other)| one == other).count();
+    let up = folder.components().skip(shared).map(|_| Component::ParentDir);
+    up.chain(path.components().skip(shared)).collect()
+}

@@ -1,0 +1,224 @@
+//! A profile: the answers of one or several stores to the black-box questions, as one table.
+//!
+//! These types are the format of `profile.json`, so a new field needs a default. Invariant: a cell that was planned and has no
+//! answer stays in the table, and keeps the profile from being complete.
+
+mod columns;
+pub mod file;
+pub mod gate;
+pub mod merge;
+mod notes;
+pub mod render;
+pub mod resume;
+mod selection;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use columns::{ColumnPlan, ColumnsFile};
+pub use notes::{Note, NoteKind};
+use runs::part::Part;
+pub use selection::Selection;
+use serde::{Deserialize, Serialize};
+use suite::scenario::{FaultModel, Topic};
+use suite::{Bilingual, Language};
+
+use crate::{Answer, Calibration, Identity, Row, Verdict};
+
+const FORMAT: u32 = 1;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Profile {
+    format: u32,
+    /// The release of raftcheck that wrote it.
+    release: String,
+    pub title: Option<Text>,
+    pub selection: Selection,
+    /// A part has only its own cells, but the rows and columns of all parts.
+    pub part: Option<Part>,
+    /// Whether the command came to its end.
+    pub is_finished: bool,
+    /// A checksum of the cells that the last `--update` was to ask.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    update: Option<u32>,
+    pub rows: Vec<RowHeading>,
+    pub columns: Vec<Column>,
+    #[serde(default)]
+    pub notes: Vec<Note>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RowHeading {
+    /// `question/cell`.
+    pub id: String,
+    pub topic: Topic,
+    pub question: Bilingual,
+    pub situation: Bilingual,
+    pub fault_model: FaultModel,
+    /// The checksum of the scenario's file.
+    scenario: u32,
+}
+
+/// One store with its settings.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Column {
+    pub title: String,
+    pub store: Identity,
+    /// `None` until the store has been started.
+    pub calibration: Option<Calibration>,
+    pub measured: Option<Measured>,
+    /// The name of the folder with its runs and its calibration.
+    pub folder: Option<String>,
+    /// By the id of the row. A row that was not asked of this store has no cell.
+    pub cells: BTreeMap<String, Cell>,
+}
+
+/// When a column was measured, and under what load.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Measured {
+    pub date: String,
+    pub cores: usize,
+    /// The number of clusters that ran at the same time.
+    pub jobs: usize,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Cell {
+    /// The checksum of the scenario's file when the cell was asked.
+    scenario: u32,
+    pub answer: Option<Answer>,
+    /// The verdicts of earlier attempts, each of which was worse than a baseline.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_attempts: Vec<Verdict>,
+    /// Why the harness could not answer it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+}
+
+/// A text of the user, in one language or in both.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(untagged, expecting = "a text, or one for each language as { en: ..., zh: ... }")]
+pub enum Text {
+    Plain(String),
+    Both(Bilingual),
+}
+
+impl Text {
+    fn get(&self, language: Language) -> &str {
+        match self {
+            Text::Plain(text) => text,
+            Text::Both(texts) => texts.text(language),
+        }
+    }
+}
+
+impl Profile {
+    /// A table without answers. The cells are dealt out to the parts in turn.
+    pub fn plan(rows: &[Row], mut columns: Vec<Column>, selection: Selection, part: Option<Part>) -> Self {
+        let rows: Vec<RowHeading> = rows.iter().map(RowHeading::of).collect();
+        let cells = (0..columns.len()).flat_map(|column| rows.iter().map(move |row| (column, row)));
+        for (column, row) in part.unwrap_or(Part::WHOLE).share_of(cells) {
+            columns[column].cells.insert(row.id.clone(), Cell::pending(row));
+        }
+        Self {
+            format: FORMAT,
+            release: env!("CARGO_PKG_VERSION").to_owned(),
+            title: None,
+            selection,
+            part,
+            is_finished: false,
+            update: None,
+            rows,
+            columns,
+            notes: Vec::new(),
+        }
+    }
+
+    pub fn cells(&self) -> impl Iterator<Item = &Cell> {
+        self.columns.iter().flat_map(|column| column.cells.values())
+    }
+
+    pub fn answers(&self) -> impl Iterator<Item = &Answer> {
+        self.cells().filter_map(|cell| cell.answer.as_ref())
+    }
+
+    /// The number of cells without an answer.
+    pub fn pending(&self) -> usize {
+        self.cells().filter(|cell| cell.answer.is_none()).count()
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.is_finished && self.pending() == 0
+    }
+
+    /// Whether any cell has a verdict other than `not-tested`.
+    pub fn has_verdicts(&self) -> bool {
+        self.answers().any(|answer| answer.verdict != Verdict::NotTested)
+    }
+
+    pub fn column(&self, title: &str) -> Option<&Column> {
+        self.columns.iter().find(|column| column.title == title)
+    }
+
+    /// Adds the rows of another profile, whose cells are in this one already. Rows without any cell are dropped.
+    fn add_rows_of(&mut self, other: &Profile) {
+        for row in &other.rows {
+            match self.rows.iter_mut().find(|own| own.id == row.id) {
+                Some(own) => own.clone_from(row),
+                None => self.rows.push(row.clone()),
+            }
+        }
+        let asked: BTreeSet<&String> = self.columns.iter().flat_map(|column| column.cells.keys()).collect();
+        self.rows.retain(|row| asked.contains(&row.id));
+        self.rows.sort_by_cached_key(|row| (row.topic, selection::question_of(&row.id).to_owned()));
+        self.selection = if self.selection.has_all_rows() || other.selection.has_all_rows() {
+            Selection::default()
+        } else {
+            Selection {
+                questions: self.rows.iter().map(|row| row.id.clone()).collect(),
+                ..Selection::default()
+            }
+        };
+    }
+}
+
+impl RowHeading {
+    fn of(row: &Row) -> Self {
+        Self {
+            id: row.id(),
+            topic: row.topic,
+            question: row.title.clone(),
+            situation: row.situation.text.clone(),
+            fault_model: row.situation.fault_model,
+            scenario: crc32fast::hash(row.text.as_bytes()),
+        }
+    }
+}
+
+impl Column {
+    pub fn new(title: String, store: Identity) -> Self {
+        Self { title, store, calibration: None, measured: None, folder: None, cells: BTreeMap::new() }
+    }
+
+    /// The path of the store file does not count, because it differs between machines. The fingerprint covers the settings.
+    fn has_same_store(&self, other: &Column) -> bool {
+        self.store.fingerprint == other.store.fingerprint
+            && self.store.version == other.store.version
+            && self.store.nodes == other.store.nodes
+    }
+}
+
+impl Cell {
+    fn pending(row: &RowHeading) -> Self {
+        Self { scenario: row.scenario, ..Self::default() }
+    }
+
+    /// Takes an answer. One that was there before becomes an earlier attempt.
+    pub fn record(&mut self, answer: Answer) {
+        self.failure = None;
+        if let Some(earlier) = self.answer.replace(answer) {
+            self.earlier_attempts.push(earlier.verdict);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! `raftcheck profile`: its table, its gate, and resuming after a kill.
+
+use std::fs;
+use std::process::Stdio;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::support::{Done, Place, finish, json, raftcheck, slot, until};
+
+/// Two rows of the bundled node, as the first release with profiles saved them.
+const FORMAT_1: &str = include_str!("format-1.json");
+const FOLLOWER: &str = "one-of-three-down/follower";
+
+fn typed(place: &Place, line: &str) -> Done {
+    finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).env("LC_ALL", "C").current_dir(place.path()))
+}
+
+fn save_with_verdict(place: &Place, name: &str, verdict: &str) {
+    let mut profile: Value = serde_json::from_str(FORMAT_1).unwrap();
+    profile["columns"][0]["cells"][FOLLOWER]["answer"]["verdict"] = verdict.into();
+    place.write(name, profile.to_string());
+}
+
+#[test]
+fn a_saved_profile_is_shown_joined_and_compared_without_running() {
+    let place = Place::new();
+    place.write("saved.json", FORMAT_1);
+    save_with_verdict(&place, "worse.json", "unsafe");
+    save_with_verdict(&place, "untested.json", "not-tested");
+    typed(&place, "profile --show saved.json").exits(0).prints(FOLLOWER).prints("2 × safe");
+    typed(&place, "profile --show saved.json --format markdown --lang zh")
+        .exits(0)
+        .prints("| 情形 | raftkv |");
+    typed(&place, "profile --show saved.json --baseline saved.json").exits(0).prints("PASS");
+    typed(&place, "profile --show worse.json --baseline saved.json").exits(1).prints("safe → unsafe");
+    typed(&place, "profile --show untested.json --baseline saved.json").exits(2).prints("no longer tested");
+    assert!(!place.path().join("raftcheck-profile").exists());
+
+    typed(&place, "profile --merge saved.json worse.json --out both").exits(0);
+    assert!(fs::read_to_string(place.path().join("both/profile.html")).unwrap().contains("raftkv (2)"));
+    typed(&place, "profile raftkv --out both --baseline both").exits(64).complains("its own baseline");
+
+    place.write("newer.json", FORMAT_1.replacen("\"format\": 1", "\"format\": 2", 1));
+    typed(&place, "profile --show newer.json").exits(64).complains("newer release");
+}
+
+#[test]
+fn columns_and_questions_are_checked_before_anything_starts() {
+    let place = Place::new();
+    let line =
+        format!("profile raftkv --vary read_mode=log,local --question {FOLLOWER} --dry-run --part 2/2");
+    let done = typed(&place, &line).exits(0).prints("raftkv read_mode=local");
+    assert_eq!(done.stdout.lines().count(), 1, "{done}");
+    typed(&place, "profile raftkv --question one-of-tree-down").exits(64).complains("one-of-three-down");
+    typed(&place, "profile raftkv raftkv").exits(64).complains("--title");
+    typed(&place, "profile raftkv --set no_such=1").exits(64).complains("no_such");
+    assert_eq!(fs::read_dir(place.path()).unwrap().count(), 0);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_killed_profile_resumes_and_each_cell_links_to_its_run() {
+    let (place, _slot) = (Place::new(), slot());
+    let line =
+        format!("profile raftkv --nodes 3 --jobs 1 --question {FOLLOWER},unavailability-during-election");
+    let saved = place.path().join("raftcheck-profile/profile.json");
+    let mut command = raftcheck(&line.split(' ').collect::<Vec<_>>());
+    let mut child =
+        command.current_dir(place.path()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    let first_page = until(Duration::from_secs(120), || {
+        let profile: Value = serde_json::from_slice(&fs::read(&saved).ok()?).ok()?;
+        profile["columns"][0]["cells"][FOLLOWER]["answer"]["page"].as_str().map(str::to_owned)
+    });
+    child.kill().unwrap();
+    child.wait().unwrap();
+    typed(&place, "profile --show raftcheck-profile").exits(2).prints("unfinished");
+
+    typed(&place, &line).exits(0).complains("resuming with 1 of");
+    let cells = json(&saved)["columns"][0]["cells"].take();
+    assert_eq!(cells[FOLLOWER]["answer"]["page"].as_str(), first_page.as_deref());
+    let html = fs::read_to_string(saved.with_extension("html")).unwrap();
+    for cell in cells.as_object().unwrap().values() {
+        let page = cell["answer"]["page"].as_str().unwrap();
+        assert!(saved.with_file_name(page).is_file() && html.contains(page), "{page}");
+    }
+}
