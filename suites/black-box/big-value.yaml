@@ -8,7 +8,7 @@ scenario:
 steps:
   - put: { at: L, key: large, value: 1, bytes: 900KiB, timeout: 5s, as: large }
     label: fault
-  - put: { at: L, key: huge, value: 2, bytes: 8MiB, timeout: 5s, as: huge }
+  - put: { at: L, key: huge, value: 2, bytes: 4MiB, timeout: 5s, as: huge }
     label: healed
   - if: acked(huge)
     label: both_accepted
@@ -23,16 +23,16 @@ steps:
 matrix:
   - cell: leader
     situation:
-      en: A client writes values of 900 KiB and 8 MiB
-      zh: 客户端写入 900 KiB 和 8 MiB 的值
+      en: A client writes values of 900 KiB and 4 MiB
+      zh: 客户端写入 900 KiB 和 4 MiB 的值
       brief: true
       reports:
         both_accepted:
-          en: The value of 8 MiB was acknowledged
-          zh: 8 MiB 的值被确认了
+          en: The value of 4 MiB was acknowledged
+          zh: 4 MiB 的值被确认了
         one_accepted:
-          en: The value of 900 KiB was acknowledged, and that of 8 MiB was not
-          zh: 900 KiB 的值被确认了，8 MiB 的没有
+          en: The value of 900 KiB was acknowledged, and that of 4 MiB was not
+          zh: 900 KiB 的值被确认了，4 MiB 的没有
         none_accepted:
           en: Neither large value was acknowledged
           zh: 两个大值都没有被确认

@@ -38,6 +38,7 @@ matrix:
       zh: follower 暂停期间，一次写入超时
       hits: majority
       majority: lost
+      brief: true
       size: 2+
       reports:
         took_effect:

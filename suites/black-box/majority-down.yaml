@@ -13,11 +13,11 @@ steps:
   - wait: 3 failovers
   - kill: half(L)
   - start: { node: Down, expect: any }
+    label: healed
   - wait: write
     within: 5 failovers
     else: []
   - start: { node: half(L), expect: any }
-    label: healed
 matrix:
   - cell: majority
     situation:

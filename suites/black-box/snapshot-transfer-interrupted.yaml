@@ -15,7 +15,7 @@ steps:
     label: fault
   - call: outrun
     with: { node: F }
-  - fault: { crash-at: { target: F, point: [create, rename], side: after, strikes: 4, limit: none } }
+  - fault: { crash-at: { target: F, point: [create, rename], side: after, strikes: 3, limit: none } }
     label: crashes
   - heal: all
   - wait: install

@@ -18,8 +18,8 @@ steps:
       - wait: 200ms
   - fault: { power-failure: { target: L, unsynced: some, keep: 100%, torn: 100%, limit: none } }
     label: fault
-  - heal: slow
   - heal: fault
+  - heal: slow
     label: healed
 matrix:
   - cell: leader

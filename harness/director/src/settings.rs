@@ -40,7 +40,8 @@ impl DirectorSettings {
             rate: if alone { Some(LAST_CLIENT_RATE) } else { suite.workload.rate },
             warm_up: suite.warm_up_ns,
             // Where elections begin by steps only, nothing is acknowledged before the first of them.
-            warm_up_calls: if suite.script.is_some() { 0 } else { calls },
+            // Faults of the first start last until the cluster serves, so they need the calls even there.
+            warm_up_calls: if suite.script.is_some() && (alone || !plan.has_steps()) { 0 } else { calls },
             warm_up_limit: suite
                 .warm_up_ns
                 .saturating_add(patience(WARM_UP_LIMIT_NS.saturating_add(after_strikes))),
@@ -69,6 +70,10 @@ impl Cues {
     /// The faults that wait for more than the clock.
     pub fn of(plan: &Plan) -> Self {
         let Some(faults) = &plan.suite.faults else { return Cues::default() };
+        // The faults beside a script are those of the first start, and they wait for nothing.
+        if plan.suite.script.is_some() {
+            return Cues::default();
+        }
         let mut cues =
             Cues::new(faults.within_ns.unwrap_or(WITHIN_NS), plan.permanent.as_ref().map(|fault| fault.id.0));
         cues.ends_early = faults.ends_early;
@@ -118,6 +123,14 @@ mod tests {
         let suite = suite::read("x.yaml", source.as_bytes(), &[], &suite::vocabulary());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         DirectorSettings::of(&Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn"))
+    }
+
+    #[test]
+    fn steps_begin_only_when_the_cluster_has_survived_the_faults_of_its_first_start() {
+        let source = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\n\
+            faults: { steps: [{ crash-at: { point: any, during: first-start } }] }\nsteps:\n  - wait: 1s\n";
+        let settings = settings(source);
+        assert!(settings.warm_up_calls > 0 && settings.faults.is_empty());
     }
 
     #[test]

@@ -281,7 +281,9 @@ impl StepExecutor {
             let (cluster, how) = (Arc::clone(&self.cluster), how.clone());
             starts.spawn(async move { (node, cluster.start_as(node, how, START_TIMEOUT).await) });
         }
-        let (mut up, mut ended) = (Vec::new(), Vec::new());
+        let mut up = Vec::new();
+        let mut ended = Vec::new();
+        let mut silent = Vec::new();
         while let Some(started) = starts.join_next().await {
             let (node, outcome) = started.map_err(|error| ActionError::Failed(error.to_string()))?;
             match outcome? {
@@ -294,15 +296,19 @@ impl StepExecutor {
                     let said = visible(said.lines().last().unwrap_or_default().trim()).into_owned();
                     ended.push(format!("{node} ended ({status}) before it answered: {said}"));
                 }
+                // Its process runs, so it is no longer down. It may just be slow, or wait for a quorum.
                 StartOutcome::Silent => {
-                    return Err(ActionError::Failed(format!(
-                        "{node} did not answer within {START_TIMEOUT:?}"
-                    )));
+                    self.release_node(node).await?;
+                    silent.push(node);
                 }
             }
         }
         up.sort_unstable();
-        if ended.is_empty() {
+        silent.sort_unstable();
+        if !silent.is_empty() {
+            ended.push(format!("{} did not answer within {START_TIMEOUT:?}", list(&silent)));
+            Err(ActionError::Failed(ended.join("; ")))
+        } else if ended.is_empty() {
             Ok(format!("{} answers", list(&up)))
         } else {
             Err(ActionError::Refused(ended.join("; ")))

@@ -136,8 +136,13 @@ fn suite(
         HasSteps::Yes => {
             steps::refuse(root, out);
             fields.take("duration");
-            fields.take("faults");
-            (Some(Timed { ns: 0, place: fields.place().clone() }), FaultsSection::none())
+            let faults = if steps::has_first_start_faults(root) {
+                faults::read(&mut fields, &system, vocabulary, out)
+            } else {
+                fields.take("faults");
+                FaultsSection::none()
+            };
+            (Some(Timed { ns: 0, place: fields.place().clone() }), faults)
         }
     };
     let quiesce = time(&mut fields, "quiesce", Some(quiesce), out);

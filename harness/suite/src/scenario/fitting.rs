@@ -13,7 +13,7 @@ use super::{Fitted, Majority, SECTION, ScenarioSource, Situation, Unfit, size};
 use crate::adapt::{self, entry_mut, move_to, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan, StoreLack};
 use crate::entries::{SystemEntry, Vocabulary};
-use crate::model::{Suite, SuiteFile};
+use crate::model::{FaultPlan, Suite, SuiteFile};
 use crate::tree::{self, MapEntry, YamlNode, YamlValue};
 use crate::{Replaced, decode, scalars};
 
@@ -108,6 +108,10 @@ impl Fitter<'_> {
         };
         if store.facts.keeps == Keeps::Nothing && ends_a_node(&suite, store) {
             return Err(Unfit::KeepsNothing);
+        }
+        if suite.faults.is_some() && store.facts.has_first_command {
+            let why = "its first start has a command of its own, and nobody knows which command is right after a crash in it";
+            return Err(Unfit::Unsupported(why.to_owned()));
         }
         crate::number_lines(&mut suite, &self.parsed.source);
         suite.cell = Some(situation.cell.clone());
@@ -249,7 +253,8 @@ impl Fitter<'_> {
 
 /// Whether a step ends the process of a node, or may do so.
 fn ends_a_node(suite: &Suite, store: &SystemEntry) -> bool {
-    let mut ends = false;
+    let mut ends =
+        suite.faults.iter().flat_map(FaultPlan::uses).any(|used| store.loses_state(&used.fault).is_some());
     if let Some(script) = &suite.script {
         script.walk(&mut |step| {
             ends |= match &step.verb {

@@ -14,6 +14,7 @@ pub(super) fn scenario(alone: &Value) -> Value {
     let shared = [
         ("steps".to_owned(), steps),
         ("procedures".to_owned(), any("Steps with a name, for `call`.")),
+        ("faults".to_owned(), any("Faults of the first start.")),
         ("workload".to_owned(), any("The keys of the workload that differ from the defaults.")),
     ];
 
@@ -30,6 +31,8 @@ pub(super) fn scenario(alone: &Value) -> Value {
     for key in ["version", "name"] {
         properties.insert(key.to_owned(), alone["properties"][key].clone());
     }
+    properties
+        .insert("within".to_owned(), json!({ "description": "The limit for a wait.", "type": "string" }));
     properties.insert("system".to_owned(), any("The keys of the system that differ from the defaults."));
     properties.insert("scenario".to_owned(), object("The question.", section, &["topic", "en", "zh"]));
     properties.insert(

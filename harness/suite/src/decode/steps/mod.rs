@@ -103,10 +103,27 @@ pub(super) fn read(
     steps
 }
 
+/// Whether `faults` has only faults of the first start. They are over before the first step, so they may stand beside steps.
+pub(super) fn has_first_start_faults(root: &YamlNode) -> bool {
+    let is_of_first_start = |step: &YamlNode| {
+        let settings = step.entries().first().map(|fault| &fault.value);
+        settings.and_then(|settings| crate::adapt::scalar_at(settings, "during")) == Some("first-start")
+    };
+    match root.entry("faults").map(|faults| faults.value.entries()) {
+        Some([only]) => {
+            only.key == "steps" && crate::fields::items(&only.value).iter().all(is_of_first_start)
+        }
+        _ => false,
+    }
+}
+
 /// Refuses what stands beside steps and has no meaning there.
 pub(super) fn refuse(root: &YamlNode, out: &mut Diagnostics) {
     let YamlValue::Map(entries) = &root.value else { return };
     for entry in entries.iter().filter(|entry| matches!(entry.key.as_str(), "faults" | "duration")) {
+        if entry.key == "faults" && has_first_start_faults(root) {
+            continue;
+        }
         let message = format!("a suite with `steps` has no `{}`", entry.key);
         let help = match entry.key.as_str() {
             "faults" => {
