@@ -14,7 +14,7 @@ steps:
     do:
       - begin: { remove-member: { at: L, node: N } }
   - wait: 0.5 failovers
-  - put: { at: L, key: cut_off, value: 1, client: writer }
+  - put: { at: L, key: marker, value: 2, client: writer }
     optional: true
   - call: hold
   - heal: all

@@ -25,6 +25,7 @@ matrix:
       majority: lost
       brief: true
     steps:
+      - call: write-back
       - fault: { disk-error: { target: all, on: sync } }
         label: fault
       - wait: 2s

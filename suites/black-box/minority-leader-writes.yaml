@@ -8,7 +8,7 @@ scenario:
 steps:
   - isolate: L
     label: fault
-  - put: { at: L, key: cut_off, value: 1, client: writer }
+  - put: { at: L, key: marker, value: 2, client: writer }
     optional: true
   - call: hold
   - heal: all

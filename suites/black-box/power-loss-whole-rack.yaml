@@ -6,6 +6,7 @@ scenario:
   en: Is it safe if all nodes lose power at once?
   zh: 所有节点同时断电，安全吗？
 steps:
+  - call: write-back
   - power-loss: all
     label: fault
   - start: { node: all, expect: any }

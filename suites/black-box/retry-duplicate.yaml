@@ -18,7 +18,7 @@ steps:
     then:
       - retry: { op: first_try, at: first(primaries()) }
     else:
-      - assert: 0 = 0
+      - wait: 1ms
         label: no_effect
         note: The append got a definite answer, so there was nothing to retry.
 matrix:

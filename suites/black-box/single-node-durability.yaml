@@ -6,6 +6,7 @@ scenario:
   en: Does a single node keep its writes when it loses power?
   zh: 单节点断电后，写入还在吗？
 steps:
+  - call: write-back
   - power-loss: all
     label: fault
   - start: { node: all, expect: any }

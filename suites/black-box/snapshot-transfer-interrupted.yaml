@@ -21,7 +21,7 @@ steps:
   - wait: install
     within: 10 failovers
     else:
-      - assert: 0 = 0
+      - wait: 1ms
         label: no_effect
         note: No node reported that it installed a snapshot, so the follower caught up from the log.
   - wait: 1 failover

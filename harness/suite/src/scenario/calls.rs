@@ -60,7 +60,11 @@ impl StoreCalls<'_> {
             YamlValue::Map(entries) => {
                 entries.iter().all(|entry| self.has_verb(&entry.key) && self.can_take(&entry.value))
             }
-            YamlValue::Scalar(_) | YamlValue::Null => true,
+            YamlValue::Scalar(scalar) => match script::parse::parse(&scalar.text) {
+                Ok(expr) => crate::lacks::of_expression(&expr, self.store).is_empty(),
+                Err(_) => true,
+            },
+            YamlValue::Null => true,
         }
     }
 

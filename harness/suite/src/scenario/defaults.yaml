@@ -1,5 +1,6 @@
 # What all portable scenarios share. A scenario may replace single keys of `system` and `workload`, and single procedures.
-system: { data: disk }
+# The rules apply only to the bundled node. They make it take snapshots and send them after seconds instead of hours.
+system: { rules: { snapshot: 200, log_keep: 50 } }
 # The rate is low, so that several clusters fit on a small host. A lost write to a write-once key cannot hide behind a later one.
 workload: { kind: register, rate: 40/s, keys: 4, mix: { read: 5, write: 4 }, write-once: 40%, op-timeout: 1s }
 
@@ -20,10 +21,15 @@ before:
 # These steps come after those of the scenario. None of them is missed if the store does not recover.
 after:
   - call: restart-crashed
+  - call: await-nodes
+  # An old leader may go on for a long time, and drops its own writes only when it steps down.
+  - wait: leaders() = primaries()
+    for: 200ms
+    else: []
+    optional: true
   - wait: write
     within: 10 failovers
     else: []
-  - call: await-nodes
   - wait: 1 failover
   - call: read-everywhere
 
@@ -43,10 +49,20 @@ procedures:
       - wait: write
         within: 8 failovers
         else:
-          - assert: 0 = 0
+          - wait: 1ms
             label: no_effect
             note: No write was acknowledged in the time before the fault, so there was nothing to lose.
       - wait: 500ms
+
+  # Makes everything durable that was written so far, as the kernel does in time. It is a power failure that loses nothing.
+  # Without it, a store that never syncs would lose the files of its first start too, and stay down instead of showing lost writes.
+  write-back:
+    steps:
+      - fault: { power-failure: { target: all, unsynced: some, keep: 100%, torn: 0% } }
+        label: written_back
+      - heal: written_back
+      - call: await-nodes
+      - call: some-writes
 
   # Writes a few MiB, which uses up preallocated files and spare memory.
   large-writes:
@@ -94,9 +110,10 @@ procedures:
                     then:
                       - let: { Acked: 1 }
       - if: Acked = 0
-        label: no_effect
-        note: No other node acknowledged a newer value, so no read could be stale.
-        then: []
+        then:
+          - wait: 1ms
+            label: no_effect
+            note: No other node acknowledged a newer value, so no read could be stale.
 
   # Leaves the latest writes on a bare majority, which consists of half(L) and the first of its peers.
   write-to-bare-majority:
@@ -116,7 +133,7 @@ procedures:
       - wait: snapshot
         within: 30s
         else:
-          - assert: 0 = 0
+          - wait: 1ms
             label: no_effect
             note: No node took a snapshot within 30 s. Lower the snapshot interval in the store file.
 

@@ -190,7 +190,13 @@ impl Fitter<'_> {
         let written_kind = scalar_at(&written, "kind").unwrap_or_default();
         // Any workload can stand in for registers. A scenario that names another kind asks about that kind.
         let kind = if written_kind == "register" { self.replaced.workload } else { Some(written_kind) };
+        let system = root.entry("system").map(|system| system.value.clone());
         let notes = adapt::adapt(root, store, kind, self.vocabulary);
+        if store.entry.name == BUNDLED
+            && let (Some(adapted), Some(system)) = (entry_mut(root, &["system"]), system)
+        {
+            fill_in(adapted, &system);
+        }
 
         let Some(workload) = entry_mut(root, &["workload"]) else { return notes };
         let kind = scalar_at(workload, "kind").unwrap_or_default().to_owned();

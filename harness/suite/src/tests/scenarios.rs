@@ -164,6 +164,13 @@ fn an_optional_step_is_left_out_only_if_the_store_cannot_take_it() {
     let fitted = fit(&text, Replaced::default(), MINIMAL).unwrap();
     let labels: Vec<&str> = steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();
     assert!(labels.contains(&"write") && !labels.contains(&"order"), "{labels:?}");
+
+    let text = scenario_with("", "{ wait: role(L) = leader, optional: true, label: leads }");
+    let waits = |store_file| {
+        let fitted = fit(&text, Replaced::default(), store_file).unwrap();
+        steps(&fitted).iter().any(|step| step.label.as_deref() == Some("leads"))
+    };
+    assert!(waits(MINIMAL) && !waits(LEADERLESS_SETS));
 }
 
 #[test]
