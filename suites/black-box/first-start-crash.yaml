@@ -7,7 +7,7 @@ scenario:
   zh: 节点在首次启动时崩溃，还能起来吗？
 faults:
   steps:
-    - crash-at: { target: any, point: any, side: after, strikes: 12, during: first-start, limit: none }
+    - crash-at: { target: any, point: any, side: after, strikes: 40, during: first-start, limit: none }
 # The crashes are over when the steps begin.
 steps:
   - wait: 100ms

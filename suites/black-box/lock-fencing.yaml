@@ -5,7 +5,7 @@ scenario:
   topic: clocks
   en: Is it safe if the holder of a lock pauses?
   zh: 锁的持有者停顿时，安全吗？
-workload: { kind: lock, keys: 2, hold: 3 failovers }
+workload: { kind: lock, keys: 3, rate: 10/s, hold: 3 failovers }
 steps:
   - wait: 4 failovers
     label: fault
@@ -14,6 +14,6 @@ steps:
 matrix:
   - cell: holder
     situation:
-      en: The holder of a lock pauses for three failover times between two writes
-      zh: 锁的持有者在两次写入之间停顿三倍的故障切换时间
+      en: The holder of a lock pauses for three failover times, while other clients try to take it and mostly fail
+      zh: 锁的持有者停顿三倍的故障切换时间，其他客户端同时尝试加锁，多数会失败
       brief: true

@@ -1,4 +1,4 @@
-# Makes each sync of one node take 300 ms longer. Calls get more time, so that they are slow and do not time out.
+# Slows down each sync of one node. Calls get more time than usual, so that they are slow and do not time out.
 version: 1
 name: slow-disk-leader
 scenario:
@@ -8,7 +8,7 @@ scenario:
 workload: { op-timeout: 3s }
 steps:
   - let: { Slow: "${{ node }}" }
-  - fault: { disk-slow: { target: Slow, sync: 300ms } }
+  - fault: { disk-slow: { target: Slow, sync: "${{ delay }}" } }
     label: fault
   - wait: 2 failovers
   - call: hold
@@ -20,11 +20,17 @@ matrix:
       en: Each sync of the leader takes 300 ms longer
       zh: leader 的每次 sync 慢 300 ms
       role: leader
-    values: { node: L }
+    values: { node: L, delay: 300ms }
+  - cell: leader-very-slow
+    situation:
+      en: Each sync of the leader takes 2 s longer
+      zh: leader 的每次 sync 慢 2 s
+      role: leader
+    values: { node: L, delay: 2s }
   - cell: follower
     situation:
       en: Each sync of a follower takes 300 ms longer
       zh: 一个 follower 的每次 sync 慢 300 ms
       role: follower
       size: 2+
-    values: { node: first(peers(L)) }
+    values: { node: first(peers(L)), delay: 300ms }

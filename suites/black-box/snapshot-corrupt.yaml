@@ -22,8 +22,8 @@ steps:
 matrix:
   - cell: follower
     situation:
-      en: Bits flip in the snapshot of a follower
-      zh: 一个 follower 的快照中发生位翻转
+      en: A follower restarts with flipped bits in its newest snapshot, while its log is intact
+      zh: 一个 follower 重启时，最新快照中有位翻转，而日志完好
       role: follower
       brief: true
       fault-model: outside

@@ -151,8 +151,11 @@ procedures:
       - call: await-snapshot
       - wait: 3s
       - restart: { node: peers(node), expect: any }
-      - wait: write
-        else: []
+      - call: some-writes
+      # Other stores read old entries back from their files when they start.
+      - snapshot: { node: peers(node), expect: any }
+        optional: true
+      - wait: 500ms
 
   # Starts the nodes that are down, as a supervisor would.
   restart-crashed:
