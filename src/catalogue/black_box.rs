@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use util::exit::Failure;
 
 use super::data;
+use super::matching::Cues;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -42,6 +43,7 @@ pub struct BlackBoxIndex {
     rows: Vec<Row>,
     links: BTreeMap<String, Link>,
     families: Vec<Vec<String>>,
+    pub(super) cues: Cues,
 }
 
 impl BlackBoxIndex {
@@ -60,7 +62,7 @@ impl BlackBoxIndex {
         for (relation, section) in sections {
             links.extend(section.into_iter().map(|(id, targets)| (id, Link { relation, targets })));
         }
-        Ok(Self { rows, links, families: file.families })
+        Ok(Self { rows, links, families: file.families, cues: data::items("index-cues.yaml", None)? })
     }
 
     /// All rows, by topic.

@@ -181,6 +181,10 @@ fn every_suite_has_a_link_for_real_stores_and_every_link_leads_to_a_scenario() {
     for entry in catalogue().entries().filter(|entry| entry.runs().is_some() || entry.has_only_scenario()) {
         assert!(index.link(&entry.id).is_some(), "add {} to index-black-box.yaml", entry.id);
     }
+    for cue in &index.cues.cues {
+        assert!(!index.rows_of(&cue[0]).is_empty(), "{cue:?} leads to no scenario");
+        assert!(cue.len() > 1 && cue[1..].iter().all(|meaning| index.cues.words.contains_key(meaning)), "{cue:?}");
+    }
     for (id, link) in index.links() {
         assert!(catalogue().entry(id).is_some(), "{id} needs a general answer: see suites/README.md");
         for target in &link.targets {

@@ -9,7 +9,7 @@ use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::target::Effect;
-use rundir::{EndRecord, Nanos, Phase, RunRecord, StepRecord, StepStatus};
+use rundir::{CRASH_AT, FaultSpan, EndRecord, Nanos, Phase, RunRecord, StepRecord, StepStatus};
 use suite::ProgressKind;
 use suite::scenario::{FAULT, HEALED, NO_EFFECT};
 use util::exit::Exit;
@@ -23,8 +23,8 @@ pub(crate) const STALE_READ: &str = "stale-read";
 const CONVERGES: &str = "converges";
 /// A violation of this check means that a node is stuck, not that an answer was wrong.
 const COMMIT_ADVANCES: &str = "commit-advances";
-/// More lines about the fault would bury the answer. The page has all of them.
-const EVIDENCE_LINES_MAX: usize = 2;
+/// More targets of one kind of fault would bury the answer. The page has all of them.
+const TARGETS_MAX: usize = 5;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Observation {
@@ -104,7 +104,7 @@ impl Observation {
 
 fn labelled<'j>(judgement: &'j Judgement, label: &'j str) -> impl Iterator<Item = &'j StepRecord> {
     let steps = judgement.judged.steps.iter();
-    steps.filter(move |step| step.label.as_deref() == Some(label) && step.came != StepStatus::Missed)
+    steps.filter(move |step| step.label.as_deref() == Some(label) && step.came == StepStatus::Done)
 }
 
 fn check<'j>(judgement: &'j Judgement, name: &str) -> Option<&'j Check> {
@@ -116,9 +116,18 @@ fn is_violated(judgement: &Judgement, name: &str) -> bool {
 }
 
 fn fault_window(judgement: &Judgement) -> Option<FaultWindow> {
-    let from = labelled(judgement, FAULT).map(|step| step.from).min()?;
+    // A fault of the first start is over before any step, and the cluster may never come up to take one.
+    let from = if is_first_start(judgement) {
+        judgement.recorded.record.as_ref()?.strikes.first()?.at
+    } else {
+        labelled(judgement, FAULT).map(|step| step.from).min()?
+    };
     let healed = labelled(judgement, HEALED).map(|step| step.t).max();
     Some(FaultWindow { from, until: healed.unwrap_or_else(|| end_of_clients(judgement)).max(from) })
+}
+
+fn is_first_start(judgement: &Judgement) -> bool {
+    judgement.plan.first_start_faults().next().is_some()
 }
 
 fn outage_at_healing(judgement: &Judgement, window: FaultWindow) -> Nanos {
@@ -159,15 +168,25 @@ fn no_fault(judgement: &Judgement) -> Option<NotTested> {
     if let Some(why) = &judged.unavailable {
         return Some(NotTested::Host { lack: judged.lack, why: why.clone() });
     }
+    if let Some(why) = recorded.record.as_ref().and_then(|record| record.undecided_start.clone()) {
+        return Some(NotTested::NoStart { why });
+    }
+    if is_first_start(judgement) && fault_window(judgement).is_some() && has_failed_to_start(judgement) {
+        return None;
+    }
     if let Some(why) = &judged.harness_failure {
         return Some(NotTested::NoStart { why: why.lines().next().unwrap_or_default().to_owned() });
     }
     let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed);
-    if let Some(step) = missed.or(labelled(judgement, NO_EFFECT).next()) {
+    if let Some(step) = missed {
         let why = match &step.note {
             Some(note) => format!("{} ({})", note.trim_end_matches('.'), step.text()),
             None => step.text(),
         };
+        return Some(NotTested::NoEffect { why });
+    }
+    if let Some(step) = labelled(judgement, NO_EFFECT).next() {
+        let why = step.note.clone().unwrap_or_else(|| step.text());
         return Some(NotTested::NoEffect { why });
     }
     for span in &recorded.faults.spans {
@@ -179,6 +198,12 @@ fn no_fault(judgement: &Judgement) -> Option<NotTested> {
         return Some(NotTested::NoEffect { why: judged.headline.clone() });
     }
     None
+}
+
+/// Whether the run ended in its first start, because the cluster did not form or a node exited.
+fn has_failed_to_start(judgement: &Judgement) -> bool {
+    let has_trouble = |record: &RunRecord| record.unformed.is_some() || !record.unexpected_exits.is_empty();
+    labelled(judgement, FAULT).next().is_none() && judgement.recorded.record.as_ref().is_some_and(has_trouble)
 }
 
 fn undecided(judgement: &Judgement) -> Option<NotTested> {
@@ -195,19 +220,31 @@ fn undecided(judgement: &Judgement) -> Option<NotTested> {
     }
 }
 
-/// The effects that the faults have recorded, or else what the first step of the fault has seen.
+/// Each kind of fault with its targets. Where its effect is not obvious, the recorded effect follows.
 fn fault_evidence(judgement: &Judgement) -> Vec<String> {
+    let spans = judgement.recorded.faults.spans.iter();
+    let mut spans: Vec<&FaultSpan> = spans.filter(|span| span.was_injected() && !span.had_no_effect()).collect();
+    // Of a fault at crash points, the hits tell more than the fault that armed them.
+    if spans.iter().any(|span| span.crash_point().is_some()) {
+        spans.retain(|span| span.kind != CRASH_AT || span.crash_point().is_some());
+    }
     let mut lines = Vec::new();
-    for span in &judgement.recorded.faults.spans {
-        if let Some(Effect::Seen(seen)) = span.undone.as_ref().map(|undone| &undone.effect) {
-            lines.push(format!("{} {}: {seen}", span.kind, span.target));
+    while let Some(&first) = spans.first() {
+        let mut targets: Vec<&str> = Vec::new();
+        for span in spans.extract_if(.., |span| span.kind == first.kind) {
+            if targets.len() < TARGETS_MAX && !targets.contains(&span.target.as_str()) {
+                targets.push(&span.target);
+            }
         }
+        let effect = match first.undone.as_ref().map(|undone| &undone.effect) {
+            Some(Effect::Seen(seen)) if nemesis::traits::silence(&first.kind).is_none() => format!(" ({seen})"),
+            _ => String::new(),
+        };
+        lines.push(format!("{} {}{effect}", first.kind, targets.join(", ")));
     }
     if lines.is_empty() {
-        lines.extend(labelled(judgement, FAULT).map(StepRecord::text));
+        lines.extend(labelled(judgement, FAULT).map(StepRecord::text).take(1));
     }
-    lines.dedup();
-    lines.truncate(EVIDENCE_LINES_MAX);
     lines
 }
 

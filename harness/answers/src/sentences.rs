@@ -44,9 +44,9 @@ impl Answer {
                 "The store violates `{check}` even without a fault, so that much is not due to this one."
             ));
         }
-        for evidence in &self.fault_evidence {
-            let evidence = shorten(&clause(evidence), MESSAGE_COLUMNS_MAX);
-            lines.push(localized!(language, "故障：{evidence}。", "Fault: {evidence}."));
+        if !self.fault_evidence.is_empty() {
+            let faults = shorten(&clause(&self.fault_evidence.join("; ")), MESSAGE_COLUMNS_MAX);
+            lines.push(localized!(language, "已注入：{faults}。", "Injected: {faults}."));
         }
         lines.retain(|line| !line.is_empty());
         lines

@@ -11,9 +11,12 @@ use crate::answer::{Answer, NodeRecovery, Stall, Verdict, Violation};
 use crate::calibration::Control;
 use crate::observation::{LOST_COMMITS, Observation, STALE_READ};
 
-/// With a majority left, an outage of this many failover times is a stall. Split votes make a failover take up to three.
+/// Split votes make an ordinary failover take up to this many measured failover times.
+const LONGEST_FAILOVER: u64 = 3;
+/// With a majority left, an outage of this many failover times is a stall.
 const STALL_FAILOVERS: u64 = 5;
-/// Without a majority, a scenario holds its fault for only three failover times. The outage must then last until the healing.
+/// Without a majority, a scenario holds its fault only as long as the longest failover. So a shorter outage is a stall too, if it
+/// lasts until the healing.
 const STALL_FAILOVERS_WITHOUT_MAJORITY: u64 = 2;
 /// After the fault, nodes may have to start and reconnect before they can elect a leader.
 const SLOW_RECOVERY_FAILOVERS: u64 = 10;
@@ -128,9 +131,10 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
     }
     let is_long = seen.outage_during_ns >= STALL_FAILOVERS * failover_ns;
     let lasts_until_healing = seen.outage_at_healing_ns >= STALL_FAILOVERS_WITHOUT_MAJORITY * failover_ns;
+    let outlasts_failover = seen.outage_during_ns >= LONGEST_FAILOVER * failover_ns;
     match situation.majority {
         Majority::Kept if is_long => Some(Stall::DespiteMajority),
-        Majority::Lost if lasts_until_healing => Some(Stall::WithoutMajority),
+        Majority::Lost if lasts_until_healing || outlasts_failover => Some(Stall::WithoutMajority),
         Majority::Kept | Majority::Lost => None,
     }
 }

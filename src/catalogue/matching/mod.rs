@@ -4,6 +4,7 @@
 //! opposite answer. No suite is read for that. `docs/ask.md` has the method and its figures.
 
 mod affected;
+mod cues;
 mod index;
 mod share;
 mod terms;
@@ -11,6 +12,9 @@ mod terms;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
+pub(super) use cues::Cues;
 pub use affected::{Affected, affected_nodes};
 pub use index::{Heading, role_of};
 use index::{Ranking, rank};
@@ -30,7 +34,11 @@ const FIT_OF_ANSWER_MIN: f32 = 0.085;
 /// With less [`Ranking::fit`], a text is about another subject.
 const FIT_MIN: f32 = 0.035;
 /// Someone who names a store more likely means a fault than a rule of Raft. So other entries get this factor.
-const NOT_MEASURABLE: f32 = 0.75;
+const NOT_MEASURABLE: f32 = 0.85;
+/// A cue counts only if the wordings give its scenario this share of the best score.
+const CUED_SHARE_MIN: f32 = 0.4;
+/// It then leads the best other entry by this factor, which makes it clear.
+const CUED_LEAD: f32 = 1.3;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum QueryResult {
@@ -58,18 +66,33 @@ pub fn find(query: &str) -> QueryResult {
 
 /// Like [`find`], for a question about a real store. Entries that lead to the same experiment do not compete with each other.
 pub fn find_for_store(query: &str, index: &BlackBoxIndex) -> QueryResult {
-    find_by(query, &|text| {
-        let mut ranking = rank(text);
-        for (score, heading) in &mut ranking.entries {
-            if index.link(heading.id).is_none_or(|link| link.relation != Relation::Same) {
-                *score *= NOT_MEASURABLE;
-            }
+    find_by(query, &|text| rank_for_store(text, index))
+}
+
+fn rank_for_store(text: &str, index: &BlackBoxIndex) -> Ranking {
+    let mut ranking = rank(text);
+    let is_measurable = |id: &str| index.link(id).is_some_and(|link| link.relation == Relation::Same);
+    let cued = index.cues.scenario(text).filter(|scenario| {
+        let experiment = index.experiment_of(scenario);
+        let own = ranking.entries.iter().find(|(_, heading)| index.experiment_of(heading.id) == experiment);
+        let Some(((own, _), (best, leader))) = own.zip(ranking.entries.first()) else { return false };
+        // A question that is plainly about a rule stays one, although it mentions a fault.
+        let is_about_rule = !is_measurable(leader.id) && *best >= LEAD_MIN * ranking.best_score(is_measurable);
+        *own >= CUED_SHARE_MIN * best && !is_about_rule
+    });
+    for (score, heading) in &mut ranking.entries {
+        if !is_measurable(heading.id) {
+            *score *= NOT_MEASURABLE;
         }
-        ranking.entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-        let mut experiments = std::collections::BTreeSet::new();
-        ranking.entries.retain(|(_, heading)| experiments.insert(index.experiment_of(heading.id)));
-        ranking
-    })
+    }
+    if let Some(heading) = cued.and_then(Heading::of) {
+        ranking.entries.push((ranking.best_score(|_| true) * CUED_LEAD, heading));
+        ranking.has_other_actor = false;
+    }
+    ranking.entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+    let mut experiments = BTreeSet::new();
+    ranking.entries.retain(|(_, heading)| experiments.insert(index.experiment_of(heading.id)));
+    ranking
 }
 
 fn find_by(query: &str, rank: &dyn Fn(&str) -> Ranking) -> QueryResult {
@@ -153,6 +176,12 @@ fn in_turns(rankings: &[Ranking]) -> Vec<&'static Heading> {
 impl Ranking {
     fn score(&self, place: usize) -> f32 {
         self.entries.get(place).map_or(0.0, |(score, _)| *score)
+    }
+
+    /// The highest score of the entries whose names pass the test.
+    fn best_score(&self, is_wanted: impl Fn(&str) -> bool) -> f32 {
+        let wanted = self.entries.iter().filter(|(_, heading)| is_wanted(heading.id));
+        wanted.map(|(score, _)| *score).fold(0.0, f32::max)
     }
 
     /// How well the catalogue covers the text. A question on another subject has a low score and many strange words.

@@ -97,7 +97,7 @@ pub(super) fn words(text: &str) -> Vec<String> {
 }
 
 /// A word without `-s`, `-ed`, `-ing` and `-e`, and without a doubled last letter. `stall` stays apart from `stale`.
-fn stem(mut word: &str) -> &str {
+pub(super) fn stem(mut word: &str) -> &str {
     const SHORTEST: usize = 3;
     for ending in ["s", "ing", "ed", "e"] {
         word = word.strip_suffix(ending).filter(|stem| stem.len() >= SHORTEST).unwrap_or(word);

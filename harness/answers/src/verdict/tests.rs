@@ -97,9 +97,9 @@ fn an_ordinary_failover_is_no_stall() {
 fn a_stall_without_a_majority_is_reported_and_does_not_fail_the_command() {
     let lost = Case::new().with(|case| case.situation.majority = Majority::Lost);
     assert_eq!(lost.verdict(), Verdict::Safe, "a store that stays available does not stall");
-    let resumed = lost.with(|case| case.seen.outage_during_ns = 3 * SECOND);
+    let resumed = lost.with(|case| case.seen.outage_during_ns = 5 * SECOND / 2);
     assert_eq!(resumed.verdict(), Verdict::Safe, "writes resumed before the healing");
-    let stalled = resumed.with(|case| case.seen.outage_at_healing_ns = 3 * SECOND);
+    let stalled = resumed.with(|case| case.seen.outage_at_healing_ns = 5 * SECOND / 2);
     assert_eq!((stalled.verdict(), stalled.answer().exit()), (Verdict::Stalls, Exit::AsExpected));
     let restart = stalled.with(|case| case.situation.is_brief = true);
     assert_eq!(restart.verdict(), Verdict::Safe);

@@ -101,10 +101,14 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
 
 /// The length of the longest stretch, for clients that never stop asking. A compare-and-set that is refused has written nothing.
 pub(crate) fn longest_outage(recorded: &RecordedRun, of: ProgressKind, span: Range<u64>) -> Option<u64> {
-    let counts =
-        |one: &Operation<'_>| is_of_kind(one, of) && !matches!(one.reply(), Some(Reply::Mismatch(_)));
     let window = Window { from: span.start, to: span.end };
-    longest(&stretches(recorded.history.operations().filter(counts), window, u64::MAX)).map(Stretch::length)
+    let longest_of = |counts: &dyn Fn(&Operation<'_>) -> bool| {
+        let calls = recorded.history.operations().filter(|call| counts(call));
+        longest(&stretches(calls, window, u64::MAX)).map(Stretch::length)
+    };
+    let own = longest_of(&|call| is_of_kind(call, of) && !matches!(call.reply(), Some(Reply::Mismatch(_))))?;
+    // All clients may be stuck in calls of the other kind. If nothing at all is answered, that is an outage of both kinds.
+    Some(own.max(longest_of(&|_| true).unwrap_or(0)))
 }
 
 fn is_of_kind(operation: &Operation<'_>, kind: ProgressKind) -> bool {
