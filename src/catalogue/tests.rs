@@ -183,7 +183,10 @@ fn every_suite_has_a_link_for_real_stores_and_every_link_leads_to_a_scenario() {
     }
     for cue in &index.cues.cues {
         assert!(!index.rows_of(&cue[0]).is_empty(), "{cue:?} leads to no scenario");
-        assert!(cue.len() > 1 && cue[1..].iter().all(|meaning| index.cues.words.contains_key(meaning)), "{cue:?}");
+        assert!(
+            cue.len() > 1 && cue[1..].iter().all(|meaning| index.cues.words.contains_key(meaning)),
+            "{cue:?}"
+        );
     }
     for (id, link) in index.links() {
         assert!(catalogue().entry(id).is_some(), "{id} needs a general answer: see suites/README.md");

@@ -206,7 +206,11 @@ fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
         nodes: plan.suite.system.nodes,
         violations: seen.violations.into_iter().map(|one| one.violation).collect(),
         oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),
-        troubled_nodes: recorded.record.iter().flat_map(observation::troubled_nodes).collect(),
+        troubled_nodes: recorded
+            .record
+            .iter()
+            .flat_map(|record| observation::troubled_nodes(record, &judged.directory))
+            .collect(),
         page: judged.directory.join(report::html::FILE),
     })
 }

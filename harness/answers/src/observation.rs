@@ -9,7 +9,8 @@ use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::target::Effect;
-use rundir::{CRASH_AT, FaultSpan, EndRecord, Nanos, Phase, RunRecord, StepRecord, StepStatus};
+use rundir::crash_message::{self, Alarm};
+use rundir::{CRASH_AT, EndRecord, FaultSpan, Nanos, Phase, RunRecord, StepRecord, StepStatus};
 use suite::ProgressKind;
 use suite::scenario::{FAULT, HEALED, NO_EFFECT};
 use util::exit::Exit;
@@ -223,7 +224,8 @@ fn undecided(judgement: &Judgement) -> Option<NotTested> {
 /// Each kind of fault with its targets. Where its effect is not obvious, the recorded effect follows.
 fn fault_evidence(judgement: &Judgement) -> Vec<String> {
     let spans = judgement.recorded.faults.spans.iter();
-    let mut spans: Vec<&FaultSpan> = spans.filter(|span| span.was_injected() && !span.had_no_effect()).collect();
+    let mut spans: Vec<&FaultSpan> =
+        spans.filter(|span| span.was_injected() && !span.had_no_effect()).collect();
     // Of a fault at crash points, the hits tell more than the fault that armed them.
     if spans.iter().any(|span| span.crash_point().is_some()) {
         spans.retain(|span| span.kind != CRASH_AT || span.crash_point().is_some());
@@ -237,7 +239,9 @@ fn fault_evidence(judgement: &Judgement) -> Vec<String> {
             }
         }
         let effect = match first.undone.as_ref().map(|undone| &undone.effect) {
-            Some(Effect::Seen(seen)) if nemesis::traits::silence(&first.kind).is_none() => format!(" ({seen})"),
+            Some(Effect::Seen(seen)) if nemesis::traits::silence(&first.kind).is_none() => {
+                format!(" ({seen})")
+            }
             _ => String::new(),
         };
         lines.push(format!("{} {}{effect}", first.kind, targets.join(", ")));
@@ -275,7 +279,7 @@ fn numbers(judgement: &Judgement, window: FaultWindow, anomalies: Option<&proper
         numbers.unsuccessful_calls += u64::from(call.acknowledged().is_none());
     }
     if let Some(record) = &recorded.record {
-        numbers.troubled_nodes = troubled_nodes(record);
+        numbers.troubled_nodes = troubled_nodes(record, &judged.directory);
         numbers.recovery = recovery(record, &numbers.troubled_nodes);
     }
     numbers
@@ -297,7 +301,7 @@ fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>)
     }
 }
 
-pub(crate) fn troubled_nodes(record: &RunRecord) -> Vec<NodeReport> {
+pub(crate) fn troubled_nodes(record: &RunRecord, run: &Path) -> Vec<NodeReport> {
     let mut nodes: BTreeMap<String, NodeReport> = BTreeMap::new();
     let blank =
         |node: &String| NodeReport { node: node.clone(), has_exited: false, is_absent: false, message: None };
@@ -310,7 +314,11 @@ pub(crate) fn troubled_nodes(record: &RunRecord) -> Vec<NodeReport> {
     for silent in &record.silent {
         let report = nodes.entry(silent.node.to_string()).or_insert_with_key(blank);
         report.is_absent = true;
-        report.message.get_or_insert_with(|| silent.why.clone());
+        if report.message.is_none() {
+            // A node that refuses a start which a step has ordered leaves no record of its exit.
+            let crash = last_crash_message(&run.join("nodes").join(&report.node));
+            report.message = crash.or_else(|| Some(silent.why.clone()));
+        }
     }
     for stuck in record.catch_up.iter().flat_map(|catch_up| &catch_up.standing) {
         let report = nodes.entry(stuck.node.to_string()).or_insert_with_key(blank);
@@ -323,6 +331,16 @@ pub(crate) fn troubled_nodes(record: &RunRecord) -> Vec<NodeReport> {
         });
     }
     nodes.into_values().collect()
+}
+
+/// The message at the end of a node's output, if it is that of a crash.
+fn last_crash_message(node_folder: &Path) -> Option<String> {
+    let lines = |name: &str| {
+        let bytes = std::fs::read(node_folder.join(name)).unwrap_or_default();
+        String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect()
+    };
+    crash_message::of(&[lines("stdout.log"), lines("stderr.log")])
+        .filter(|line| Alarm::of(line) >= Alarm::Fatal)
 }
 
 fn recovery(record: &RunRecord, nodes: &[NodeReport]) -> Option<NodeRecovery> {

@@ -11,8 +11,8 @@ use crate::answer::{Answer, NodeRecovery, NodeReport, Numbers, Stall, Verdict};
 use crate::calibration::{Calibration, Failover};
 use crate::not_tested::clause;
 
-/// A shorter time without an answer is the normal pause between two calls.
-const OUTAGE_MS_MIN: u64 = 300;
+/// A busy host causes shorter pauses by itself, so they are not called an outage.
+const OUTAGE_MS_MIN: u64 = 500;
 /// The most columns of a node's message. The page has all of it.
 const MESSAGE_COLUMNS_MAX: usize = 240;
 
@@ -24,7 +24,9 @@ impl Answer {
         if let Some(numbers) = &self.numbers {
             lines.push(join([losses(numbers, language), staleness(numbers, language)], language));
             lines.push(join([availability(numbers, language), failures(numbers, language)], language));
-            if numbers.recovery != Some(NodeRecovery::ClusterStaysDown) {
+            if matches!(self.verdict, Verdict::Stalls | Verdict::Unsafe)
+                && numbers.recovery != Some(NodeRecovery::ClusterStaysDown)
+            {
                 lines.extend(self.stall.map(|kind| stall(kind, language)));
             }
             lines.push(join([leadership(numbers, language), recovery(numbers, language)], language));
@@ -156,6 +158,9 @@ fn with_full_stop(text: &str, language: Language) -> String {
 fn losses(numbers: &Numbers, language: Language) -> String {
     let checked = numbers.checked_writes;
     match numbers.lost_writes {
+        None if checked == 0 && numbers.recovery == Some(NodeRecovery::ByItself) => {
+            localized!(language, "这次运行没有检查写入是否丢失。", "This run did not check for lost writes.")
+        }
         None => {
             localized!(language, "无法得知是否丢失了写入。", "The run cannot tell whether writes were lost.")
         }
@@ -193,11 +198,21 @@ fn staleness(numbers: &Numbers, language: Language) -> String {
 
 fn availability(numbers: &Numbers, language: Language) -> String {
     let outage = |ms: u64| if ms < OUTAGE_MS_MIN { None } else { Some(duration(ms, language)) };
+    let pause =
+        duration(numbers.writes_unavailable_ms.max(numbers.reads_unavailable_ms).unwrap_or(0), language);
     match (numbers.writes_unavailable_ms.map(outage), numbers.reads_unavailable_ms.map(outage)) {
         (None, _) => String::new(),
-        (Some(None), None) => localized!(language, "写入一直可用。", "Writes stayed available."),
+        (Some(None), None) => localized!(
+            language,
+            "写入一直可用，最长停顿 {pause}。",
+            "Writes stayed available, with a longest pause of {pause}."
+        ),
         (Some(None), Some(None)) => {
-            localized!(language, "读写一直可用。", "Writes and reads stayed available.")
+            localized!(
+                language,
+                "读写一直可用，最长停顿 {pause}。",
+                "Writes and reads stayed available, with a longest pause of {pause}."
+            )
         }
         (Some(None), Some(Some(reads))) => localized!(
             language,
@@ -259,6 +274,7 @@ fn leadership(numbers: &Numbers, language: Language) -> String {
         None => String::new(),
         Some(0) => localized!(language, "leader 没有更换。", "The leader did not change."),
         Some(1) => localized!(language, "leader 更换了 1 次。", "The leader changed once."),
+        Some(2) => localized!(language, "leader 更换了 2 次。", "The leader changed twice."),
         Some(changes) => {
             localized!(language, "leader 更换了 {changes} 次。", "The leader changed {changes} times.")
         }

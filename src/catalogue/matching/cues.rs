@@ -26,8 +26,9 @@ impl Cues {
             let phrase = stems(phrase);
             !phrase.is_empty() && text.windows(phrase.len()).any(|window| window == phrase)
         };
-        let has_meaning =
-            |meaning: &String| self.words.get(meaning).is_some_and(|phrases| phrases.split(',').any(has_phrase));
+        let has_meaning = |meaning: &String| {
+            self.words.get(meaning).is_some_and(|phrases| phrases.split(',').any(has_phrase))
+        };
         let mut cues = self.cues.iter().filter_map(|cue| cue.split_first());
         cues.find(|(_, meanings)| meanings.iter().all(has_meaning)).map(|(scenario, _)| scenario.as_str())
     }

@@ -14,8 +14,8 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-pub(super) use cues::Cues;
 pub use affected::{Affected, affected_nodes};
+pub(super) use cues::Cues;
 pub use index::{Heading, role_of};
 use index::{Ranking, rank};
 pub use share::Share;
@@ -77,7 +77,8 @@ fn rank_for_store(text: &str, index: &BlackBoxIndex) -> Ranking {
         let own = ranking.entries.iter().find(|(_, heading)| index.experiment_of(heading.id) == experiment);
         let Some(((own, _), (best, leader))) = own.zip(ranking.entries.first()) else { return false };
         // A question that is plainly about a rule stays one, although it mentions a fault.
-        let is_about_rule = !is_measurable(leader.id) && *best >= LEAD_MIN * ranking.best_score(is_measurable);
+        let is_about_rule =
+            !is_measurable(leader.id) && *best >= LEAD_MIN * ranking.best_score(is_measurable);
         *own >= CUED_SHARE_MIN * best && !is_about_rule
     });
     for (score, heading) in &mut ranking.entries {

@@ -80,7 +80,7 @@ fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> Strin
     let meaning = match hits {
         Hits::One => return String::new(),
         Hits::Minority => word(language, "少数", "a minority"),
-        Hits::Majority => word(language, "没有多数派剩下", "enough to leave no majority"),
+        Hits::Majority => word(language, "剩下的不到多数", "enough to leave no majority"),
         Hits::All => word(language, "全部节点", "all of them"),
     };
     match (language, hits) {
