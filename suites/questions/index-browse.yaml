@@ -27,7 +27,7 @@ troubles:
         questions: [reads-after-restart, read-lagging-follower, read-index-new-leader-noop, majority-down]
       - name: repair
         questions: [node-rejoin-catchup, snapshot-lagging-follower, snapshot-treadmill, log-repair-figure7,
-          restart-role, replace-node-order, shrink-5-to-3-with-2-down, force-new-cluster, t-paxos-recovery]
+          restart-role, replace-node-order, shrink-5-to-3-with-2-down, force-new-cluster, first-start-crash, t-paxos-recovery]
   - name: network
     title: { en: "The network is cut, slow or unreliable", zh: "网络断开、变慢或不稳定" }
     wishes:

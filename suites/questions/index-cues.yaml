@@ -13,6 +13,7 @@ words:
   crash: crash, die, dies, died, dying, dead, down, kill, sigkill, fail, failure, failover, offline, lose, lost, gone, 挂, 宕, 崩, 死, 杀, 故障, 下线, 掉线, 没了, 坏
   descriptors: file descriptor, open files, ulimit, emfile, fd, fds, 文件描述符, 句柄
   disk: disk, drive, ssd, volume, storage, ebs, io, i o, file system, filesystem, 盘, 存储卷, 文件系统
+  first-start: first start, first boot, first startup, bootstrap, initialize, initialization, 首次启动, 第一次启动, 初始化
   flapping: flap, flaky, up and down, down and up, intermittent, comes and goes, 时断时, 闪断, 时好时坏, 断断续续, 抖动
   follower: follower, replica, secondary, standby, slave, 从节点, 从库, 备库, 备机, 副本
   fsync: fsync, fdatasync, sync, 刷盘, 落盘
@@ -60,6 +61,7 @@ words:
 cues:
   - [voted-for-lost, vote, persist]
   - [wal-torn-tail, torn]
+  - [first-start-crash, first-start]
   - [single-node-durability, single, power]
   - [power-loss-whole-rack, power]
   - [read-only-fs, read-only]
