@@ -28,8 +28,8 @@ use crate::verdict::{self, Yardstick};
 
 /// A busy host delays a process by a few seconds at most. From this failover time on, that cannot look like a stall.
 const NOISE_FREE_FAILOVER_NS: u64 = 4_000_000_000;
-/// The control run makes this many times the calls of a row. A read is stale without a fault only right after a write.
-const CONTROL_LOAD_FACTOR: f64 = 5.0;
+/// The control run makes up to this many times the calls of a row. Without a fault, a read is stale only right after a write.
+const CONTROL_LOAD_FACTOR: f64 = 25.0;
 
 /// A calibrated store. Several threads may ask it at once.
 pub struct Examiner {
