@@ -24,6 +24,8 @@ pub(crate) const STALE_READ: &str = "stale-read";
 const CONVERGES: &str = "converges";
 /// A violation of this check means that a node is stuck, not that an answer was wrong.
 const COMMIT_ADVANCES: &str = "commit-advances";
+/// These checks pass on a store's own complaints. A store may rightly complain about the very error that was injected.
+const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 /// More targets of one kind of fault would bury the answer. The page has all of them.
 const TARGETS_MAX: usize = 5;
 
@@ -32,6 +34,8 @@ pub(crate) struct Observation {
     /// `None` if the run never came to its fault.
     pub(crate) numbers: Option<Numbers>,
     pub(crate) violations: Vec<ObservedViolation>,
+    /// The failed assertions and the forbidden log lines of the store.
+    pub(crate) complaints: Vec<Violation>,
     /// The age of the oldest stale read before the fault, if there was one.
     pub(crate) stale_before_fault_ms: Option<u64>,
     /// The longest time without an acknowledged write while the fault lasted, and after it.
@@ -91,6 +95,9 @@ impl Observation {
             labels,
             ..Self::default()
         };
+        let is_complaint = |one: &mut ObservedViolation| COMPLAINTS.contains(&one.violation.check.as_str());
+        let complaints = observation.violations.extract_if(.., is_complaint);
+        observation.complaints = complaints.map(|one| one.violation).collect();
         if let Some(window) = window {
             let end = end_of_clients(judgement).max(window.until);
             let outage = |span| recorded.longest_outage(ProgressKind::Writes, span).unwrap_or(0);

@@ -9,6 +9,7 @@ use suite::scenario::{FaultModel, Majority, Situation};
 use crate::NS_PER_MS;
 use crate::answer::{Answer, NodeRecovery, Stall, Verdict, Violation};
 use crate::calibration::Control;
+use crate::not_tested::clause;
 use crate::observation::{LOST_COMMITS, Observation, STALE_READ};
 
 /// Split votes make an ordinary failover take up to this many measured failover times.
@@ -64,9 +65,19 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     }
     let reports = yardstick.situation.reports.iter().filter(|(label, _)| seen.labels.contains(label));
     answer.notes.extend(reports.map(|(_, text)| text.clone()));
+    answer.notes.extend(seen.complaints.iter().map(complaint));
     answer.stall = stall;
     answer.numbers = seen.numbers;
     answer.fault_evidence = seen.fault_evidence;
+}
+
+fn complaint(violation: &Violation) -> Bilingual {
+    let check = &violation.check;
+    let proof = clause(&violation.proof);
+    Bilingual {
+        zh: format!("存储自己报告了错误（`{check}`）：{proof}"),
+        en: format!("The store itself reported an error (`{check}`): {proof}"),
+    }
 }
 
 /// Sorts the violations into those that the fault has caused, and those that the store shows anyway.

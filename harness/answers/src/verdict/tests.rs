@@ -200,3 +200,10 @@ fn a_run_that_proves_nothing_is_no_pass() {
     let open = Case::new().with(|case| case.seen.undecided = Some(NotTested::Undecided { why }));
     assert_eq!(open.verdict(), Verdict::NotTested);
 }
+
+#[test]
+fn a_complaint_of_the_store_is_quoted_and_is_no_verdict() {
+    let answer = Case::new().with(|case| case.seen.complaints.push(violation("assertions"))).answer();
+    assert_eq!(answer.verdict, Verdict::Safe);
+    assert!(answer.notes[0].en.ends_with("the proof of assertions"));
+}
