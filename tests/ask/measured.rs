@@ -58,7 +58,7 @@ fn a_rule_gets_the_general_answer_and_the_closest_question() {
         .prints("restart-all-recovers/");
     finish(&mut ask(&place, &["两台机器断电会怎样", "--dry-run"]))
         .exits(0)
-        .prints("没有多数派")
+        .prints("剩下的不到多数")
         .prints("将运行");
 }
 

@@ -209,7 +209,7 @@ mod tests {
             "store": {"name": "kv", "version": "1.0", "nodes": 3, "fingerprint": "aaaa", "settings": []}}"#;
         fs::write(&file, text).unwrap();
         assert_eq!(Saved::read(out.path(), &store("aaaa")).unwrap().failover.ns(), Some(7));
-        for other in [&text.replace(r#""format": 1"#, r#""format": 2"#), &text[..40]] {
+        for other in [text.replace(r#""format": 1"#, r#""format": 2"#), text[..40].to_owned()] {
             fs::write(&file, other).unwrap();
             assert_eq!(Saved::read(out.path(), &store("aaaa")), None);
         }

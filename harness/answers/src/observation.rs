@@ -24,7 +24,7 @@ pub(crate) const STALE_READ: &str = "stale-read";
 const CONVERGES: &str = "converges";
 /// A violation of this check means that a node is stuck, not that an answer was wrong.
 const COMMIT_ADVANCES: &str = "commit-advances";
-/// These checks pass on a store's own complaints. A store may rightly complain about the very error that was injected.
+/// These checks only relay a store's own complaints. A store may rightly complain about the very error that was injected.
 const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 /// More targets of one kind of fault would bury the answer. The page has all of them.
 const TARGETS_MAX: usize = 5;

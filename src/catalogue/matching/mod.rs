@@ -77,8 +77,9 @@ fn rank_for_store(text: &str, index: &BlackBoxIndex) -> Ranking {
         let own = ranking.entries.iter().find(|(_, heading)| index.experiment_of(heading.id) == experiment);
         let Some(((own, _), (best, leader))) = own.zip(ranking.entries.first()) else { return false };
         // A question that is plainly about a rule stays one, although it mentions a fault.
-        let is_about_rule =
-            !is_measurable(leader.id) && *best >= LEAD_MIN * ranking.best_score(is_measurable);
+        let is_about_rule = leader.id != *scenario
+            && !is_measurable(leader.id)
+            && *best >= LEAD_MIN * ranking.best_score(is_measurable);
         *own >= CUED_SHARE_MIN * best && !is_about_rule
     });
     for (score, heading) in &mut ranking.entries {
