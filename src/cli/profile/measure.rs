@@ -44,6 +44,9 @@ struct State {
 
 pub(super) fn main(args: &Args, request: &Request, baseline: Option<&Baseline>) -> Result<Outcome, Failure> {
     interrupt::watch()?;
+    if args.part.is_some() {
+        retire_finished_part(args)?;
+    }
     let plan = plan(args, request)?;
     if let Some(baseline) = baseline {
         // Columns that do not match should fail now, and not after all runs.
@@ -79,6 +82,16 @@ pub(super) fn main(args: &Args, request: &Request, baseline: Option<&Baseline>) 
         profile.is_finished = true;
     }
     Ok(Outcome { profile, exit })
+}
+
+/// If the store then fails to build, the merge must miss this part instead of finding its previous result.
+fn retire_finished_part(args: &Args) -> Result<(), Failure> {
+    let path = args.file();
+    if file::read(&path).is_ok_and(|saved| saved.is_complete()) {
+        file::keep_earlier(&path)?;
+        fs::remove_file(&path).map_err(|error| files::named(&path, error))?;
+    }
+    Ok(())
 }
 
 /// Looks at every store first, so that one that is not installed does not fail the command after an hour.

@@ -27,11 +27,7 @@ pub fn path(folder: &Path, part: Option<Part>) -> PathBuf {
 
 /// Whether a file is named like a saved profile, or like a part of one.
 pub fn is_saved(file: &Path) -> bool {
-    is_part(file) || file.ends_with(path(Path::new(""), None))
-}
-
-pub fn is_part(file: &Path) -> bool {
-    merge::is_result_of(COMMAND, file)
+    merge::is_result_of(COMMAND, file) || file.ends_with(path(Path::new(""), None))
 }
 
 pub fn read(file: &Path) -> Result<Profile, Failure> {

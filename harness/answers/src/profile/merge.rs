@@ -25,22 +25,24 @@ pub struct Merged {
 
 /// Reads these files, and the profiles in these folders.
 pub fn read_all(paths: &[PathBuf]) -> Result<Vec<Saved>, Failure> {
-    let mut files = merge::files(paths, &file::is_saved);
-    // A whole profile beside parts is what an earlier merge made of them.
-    let parts = files.iter().filter(|one| file::is_part(one));
-    let earlier_merges: BTreeSet<PathBuf> =
-        parts.filter_map(|part| Some(file::path(part.parent()?, None))).collect();
-    files.retain(|one| paths.contains(one) || !earlier_merges.contains(one));
-    let empty = paths
-        .iter()
-        .find(|path| path.is_dir() && merge::files(&[path.to_path_buf()], &file::is_saved).is_empty());
-    if let Some(folder) = empty {
-        return Err(Failure::usage(format!(
-            "{} holds no profile.json and no profile-I-of-N.json. Name the --out folder of `raftcheck profile`",
-            folder.display()
-        )));
+    for folder in paths.iter().filter(|path| path.is_dir()) {
+        if merge::files(std::slice::from_ref(folder), &file::is_saved).is_empty() {
+            return Err(Failure::usage(format!(
+                "{} holds no profile.json and no profile-I-of-N.json. Name the --out folder of `raftcheck profile`",
+                folder.display()
+            )));
+        }
     }
-    files.into_iter().map(|file| Ok(Saved { profile: file::read(&file)?, file })).collect()
+    let mut saved = Vec::new();
+    for file in merge::files(paths, &file::is_saved) {
+        saved.push(Saved { profile: file::read(&file)?, file });
+    }
+    // The result of an earlier merge may lie beside its parts.
+    let parts = saved.iter().filter(|one| one.profile.part.is_some());
+    let beside_parts: BTreeSet<PathBuf> =
+        parts.filter_map(|part| Some(file::path(part.file.parent()?, None))).collect();
+    saved.retain(|one| !(one.profile.is_merged && beside_parts.contains(&one.file)));
+    Ok(saved)
 }
 
 /// It fails if parts are duplicate or do not belong together.
@@ -49,7 +51,7 @@ pub fn merge(saved: Vec<Saved>) -> Result<Merged, Failure> {
         saved.into_iter().partition(|one| one.profile.part.is_some());
     if let (Some(part), Some(whole)) = (parts.first(), wholes.first()) {
         return Err(Failure::usage(format!(
-            "{} is a part, and {} is a whole profile. Merge the parts first",
+            "{} is a part, and {} is a whole profile. Name only the parts, or only whole profiles",
             part.file.display(),
             whole.file.display()
         )));
@@ -72,7 +74,7 @@ pub fn merge(saved: Vec<Saved>) -> Result<Merged, Failure> {
 }
 
 fn join_parts(first: &Saved, others: &[Saved]) -> Profile {
-    let mut whole = Profile { part: None, ..first.profile.clone() };
+    let mut whole = Profile { part: None, is_merged: true, ..first.profile.clone() };
     for other in others {
         for (column, share) in whole.columns.iter_mut().zip(&other.profile.columns) {
             absorb(column, share);

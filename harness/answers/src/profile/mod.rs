@@ -39,6 +39,9 @@ pub struct Profile {
     pub part: Option<Part>,
     /// Whether the command came to its end.
     pub is_finished: bool,
+    /// Whether it was made of parts.
+    #[serde(default)]
+    is_merged: bool,
     /// A checksum of the cells that the last `--update` was to ask.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     update: Option<u32>,
@@ -128,6 +131,7 @@ impl Profile {
             selection,
             part,
             is_finished: false,
+            is_merged: false,
             update: None,
             rows,
             columns,

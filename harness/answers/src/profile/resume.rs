@@ -41,7 +41,8 @@ pub fn update(plan: &Profile, saved: &Profile) -> Result<Profile, Failure> {
     if !saved.is_finished && saved.update == Some(request) {
         resume(&mut plan, saved);
     }
-    let mut updated = Profile { is_finished: false, update: Some(request), ..saved.clone() };
+    let mut updated =
+        Profile { is_finished: false, is_merged: false, update: Some(request), ..saved.clone() };
     for column in &plan.columns {
         let Some(earlier) = updated.columns.iter_mut().find(|earlier| earlier.title == column.title) else {
             updated.columns.push(column.clone());

@@ -112,7 +112,7 @@ fn only_all_parts_of_one_command_are_a_complete_profile() {
     let stores = [column("kv", "a"), column("db", "b")];
     let part = |part| finished(plan(&stores, Some(part)), Safe);
     let whole = merged(&[&part("2/2"), &part("1/2")]).unwrap().profile;
-    assert_eq!(whole, finished(plan(&stores, None), Safe));
+    assert_eq!(whole, Profile { is_merged: true, ..finished(plan(&stores, None), Safe) });
 
     let lone = merged(&[&part("1/2")]).unwrap();
     assert_eq!((lone.profile.pending(), lone.problems.len()), (3, 1));
@@ -128,6 +128,20 @@ fn only_all_parts_of_one_command_are_a_complete_profile() {
     for stranger in [part("1/2"), part("2/3"), rebuilt, fewer_rows, whole] {
         assert_eq!(merged(&[&part("1/2"), &stranger]).err().map(|failure| failure.exit), Some(Exit::Usage));
     }
+}
+
+#[test]
+fn a_measured_profile_is_not_mistaken_for_the_merge_of_the_parts_beside_it() {
+    let place = tempfile::tempdir().unwrap();
+    let save = |profile: &Profile| {
+        file::write(&file::path(place.path(), profile.part), profile, None, Language::En).unwrap()
+    };
+    let merge_folder = || merge::merge(merge::read_all(&[place.path().to_owned()]).unwrap());
+    save(&finished(plan(&[column("kv", "a")], Some("1/1")), Safe));
+    save(&merge_folder().unwrap().profile);
+    assert_eq!(merge_folder().unwrap().profile.columns.len(), 1);
+    save(&with_attempts(&[Unsafe]));
+    assert!(merge_folder().is_err());
 }
 
 #[test]

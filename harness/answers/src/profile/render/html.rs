@@ -20,11 +20,7 @@ impl Table {
             text: note.text.clone(),
             link: note.link.clone(),
         };
-        let stores = self
-            .columns
-            .iter()
-            .zip(&self.stores)
-            .map(|(title, lines)| format!("{title}: {}", lines.join(" ")));
+        let stores = self.columns.iter().zip(&self.stores).map(|(title, text)| format!("{title}: {text}"));
         let result = self.gate.as_ref().map(|gate| grid::Outcome {
             tone: match gate.exit {
                 Exit::AsExpected => Tone::Good,

@@ -25,9 +25,7 @@ impl Table {
             blocks.push(lines.join("\n"));
         }
         blocks.push(format!("## {}", words::stores_heading(self.language)));
-        let store = |(title, lines): (&String, &Vec<String>)| {
-            format!("* **{}**: {}", escape(title), escape(&lines.join(" ")))
-        };
+        let store = |(title, text): (&String, &String)| format!("* **{}**: {}", escape(title), escape(text));
         blocks.push(self.columns.iter().zip(&self.stores).map(store).collect::<Vec<_>>().join("\n"));
         blocks.push(format!("## {}", words::legend_heading(self.language)));
         blocks.push(bullets(&self.legend));

@@ -29,7 +29,7 @@ pub struct Table {
     columns: Vec<String>,
     sections: Vec<Section>,
     /// For each column, its store and the counts of its verdicts.
-    stores: Vec<Vec<String>>,
+    stores: Vec<String>,
     /// A cell refers to one of them by its position, counted from 1.
     footnotes: Vec<Footnote>,
     legend: Vec<String>,

@@ -47,8 +47,8 @@ impl Table {
             text.push('\n');
         }
         text.push('\n');
-        for (title, lines) in self.columns.iter().zip(&self.stores) {
-            text += &format!("{}: {}\n", style.bold(title), lines.join(" "));
+        for (title, store) in self.columns.iter().zip(&self.stores) {
+            text += &format!("{}: {store}\n", style.bold(title));
         }
         text.push('\n');
         for line in &self.legend {
@@ -137,7 +137,8 @@ impl Table {
             Some(Verdict::NotTested) | None => style.faint(&cell.word),
         };
         if detail == Detail::WithNumbers && !cell.brief.is_empty() {
-            text += &format!(" ({})", cell.brief);
+            let brief = &cell.brief;
+            text += &localized!(self.language, "（{brief}）", " ({brief})");
         }
         text.extend(cell.footnotes.iter().map(|number| format!(" [{number}]")));
         text

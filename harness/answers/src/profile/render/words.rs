@@ -67,7 +67,14 @@ pub(super) fn note_kind(kind: NoteKind, language: Language) -> String {
 pub(super) fn warning(profile: &Profile, language: Language) -> Option<String> {
     let pending = profile.pending();
     let all = profile.cells().count();
-    if !profile.is_complete() {
+    if pending == 0 && !profile.is_finished {
+        return Some(localized!(
+            language,
+            "这张表还没有完成：命令或它的某个部分没有运行到最后。",
+            "This profile is unfinished: its command, or one of its parts, did not come to an end."
+        ));
+    }
+    if pending > 0 {
         return Some(localized!(
             language,
             "这张表还没有完成：{all} 个单元格中有 {pending} 个没有结果。",
@@ -96,7 +103,7 @@ pub(super) fn attempts(earlier: &[Verdict], language: Language) -> Option<String
 }
 
 /// The counts of a column's verdicts, and then what was measured.
-pub(super) fn store(column: &Column, language: Language) -> Vec<String> {
+pub(super) fn store(column: &Column, language: Language) -> String {
     let answers: Vec<&Answer> = column.cells.values().filter_map(|cell| cell.answer.as_ref()).collect();
     let mut lines = Vec::new();
     let mut counts = Vec::new();
@@ -129,7 +136,7 @@ pub(super) fn store(column: &Column, language: Language) -> Vec<String> {
     }
     lines.extend(column.calibration.iter().flat_map(|calibration| calibration.sentences(language)));
     lines.extend(missing_keys(&answers, language));
-    lines.iter().map(|line| plain(line)).collect()
+    plain(&lines.join(&localized!(language, "", " ")))
 }
 
 fn missing_keys(answers: &[&Answer], language: Language) -> Option<String> {
@@ -226,8 +233,8 @@ pub(super) fn gate(profile: &Profile, comparison: &Comparison, language: Languag
     let worse = comparison.changes.iter().filter(|change| change.kind == ChangeKind::Worse).count();
     let mut headline = localized!(
         language,
-        "比较了 {compared} 个单元格，{worse} 个变差了。",
-        "Cells compared: {compared}. Worse than before: {worse}."
+        "变差的单元格：{worse} 个。两边都有结论的：{compared} 个。",
+        "Cells that are worse: {worse}. Tested in both profiles: {compared}."
     );
     if *not_selected > 0 {
         headline +=
