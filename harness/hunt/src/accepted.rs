@@ -12,13 +12,15 @@ use judge::RECOVERS;
 use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
-use super::cause::{Cause, WRONG_VALUE};
+use super::cause::{Cause, NEVER_FORMS, WRONG_VALUE};
+use super::dedup::milliseconds;
 use super::finding::Finding;
 use super::id::{self, ANY, covers};
 use super::results::Stored;
 use super::{found, message};
 
 const FILE: &str = "accepted.txt";
+const UTF16_MARK_BYTES: usize = 2;
 const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}'];
 
 /// The lines of the file.
@@ -85,7 +87,8 @@ impl Accepted {
         let place = format!("{}:{number}", self.file.display());
         let item = ["- ", "• "].iter().find_map(|bullet| line.strip_prefix(bullet)).unwrap_or(line);
         let (id, reason) = item.split_once([':', '：']).unwrap_or_default();
-        let (id, reason) = (id::as_typed(id), reason.trim());
+        let id = id::as_typed(id);
+        let reason = reason.trim();
         if id.is_empty() || id.contains(' ') || reason.is_empty() {
             return Err(Failure::usage(format!(
                 "{place}: write the id of a finding, a colon and your reason, such as `wrong-value+power-failure: we do not sync`"
@@ -149,19 +152,21 @@ impl Accepted {
             let owns_old_id = cause.is_old_id_complete();
             return Decision { reason: None, owns_old_id, warning: self.similar_line(cause) };
         };
-        let (place, new_id) = (format!("{}:{line}", self.file.display()), &cause.id);
+        let place = format!("{}:{line}", self.file.display());
+        let new_id = &cause.id;
         if !self.is_origin(cause, all) {
             let warning = format!(
                 "{place}: `{id}` is an id of release 0.1.1, and stands for another message that begins alike. So it does not accept `{new_id}`"
             );
             return Decision { warning: Some(warning), ..Decision::default() };
         }
-        let warning = (!cause.is_old_id_complete()).then(|| {
-            format!(
+        let mut warning = None;
+        if !cause.is_old_id_complete() {
+            warning = Some(format!(
                 "{place}: `{id}` is an id of release 0.1.1, which different messages can share. If you mean \"{}\", replace it by `{new_id}`",
                 report::cut::lines(cause.quote().unwrap_or_default())
-            )
-        });
+            ));
+        }
         Decision { reason: Some(reason.clone()), owns_old_id: true, warning }
     }
 
@@ -180,17 +185,17 @@ impl Accepted {
             return false;
         }
         // Each message that was reported under the id may have been meant. Otherwise the line stands for one of those in this hunt.
-        let is_rival = |other: &Cause| {
+        let is_competitor = |other: &Cause| {
             other.old_id() == old_id
                 && fits(other)
                 && self.entry_for(&other.id).is_none()
                 && (origin.symptoms.is_empty() || other.symptom == cause.symptom)
         };
-        let rivals = all.iter().filter_map(|finding| Some((finding, finding.cause.as_ref()?)));
-        let likeliest = rivals.filter(|(_, other)| is_rival(other)).min_by_key(|(finding, other)| {
+        let causes = all.iter().filter_map(|finding| Some((finding, finding.cause.as_ref()?)));
+        let likeliest = causes.filter(|(_, other)| is_competitor(other)).min_by_key(|(finding, other)| {
             let is_of_its_suite =
                 finding.file.as_ref().is_some_and(|file| found::id_of(file.as_ref()) == old_id);
-            (!is_of_its_suite, !other.is_old_id_complete(), (other.first_after_seconds * 1e3) as u64)
+            (!is_of_its_suite, !other.is_old_id_complete(), milliseconds(other.first_after_seconds))
         });
         !origin.messages.is_empty() || likeliest.is_none_or(|(_, other)| other.message == cause.message)
     }
@@ -225,7 +230,7 @@ impl Accepted {
 /// The text of the file. Ids are ASCII, so a reason in another encoding does no harm.
 fn decode(bytes: &[u8]) -> String {
     let mut text = yaml::encoding::text(bytes, &mut Diagnostics::default());
-    if text.is_empty() && bytes.len() > 2 {
+    if text.is_empty() && bytes.len() > UTF16_MARK_BYTES {
         // The file is longer than a suite may be.
         text = String::from_utf8_lossy(bytes).into_owned();
     }
@@ -244,7 +249,7 @@ fn why_unmatchable(id: &str) -> Option<&'static str> {
         Some("a `*` stands only for a whole check or a whole event")
     } else if !id.split('+').all(|part| part == ANY || is_word(part)) {
         Some("an id has only ASCII letters, digits, `-` and `+`. Copy it from the output of `hunt`")
-    } else if !has_events && [WRONG_VALUE, RECOVERS, "never-forms"].contains(&id) {
+    } else if !has_events && [WRONG_VALUE, RECOVERS, NEVER_FORMS].contains(&id) {
         Some("it names no event. Add one, such as `+kill`, or `+no-fault`")
     } else if id.split('+').next().is_some_and(super::cause::is_value_check) {
         Some("all checks of values have the id `wrong-value`, as in `wrong-value+kill`")

@@ -1,4 +1,4 @@
-//! Measures a store before its first episode: its beat, the time of a call, the speed that the host can bear, and its start.
+//! Measures a store before its first episode: its failover time, the time of a call, the speed that the host can bear, and its start.
 //!
 //! Invariant: a measurement is a run like any other. A violation in it is a finding. No run goes on after the deadline of the hunt.
 
@@ -21,37 +21,47 @@ use suite::{FaultUse, Suite, write};
 use util::exit::{Exit, Failure};
 
 use super::failover;
-use super::lab::{self, Lab};
 use super::load::Load;
+use super::run_pool::{self, RunPool};
 use super::subject::{FaultSource, Subject};
-use super::{run_files, storms};
+use super::{fault_patterns, run_files};
 
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
 /// The highest speed that a hunt chooses by itself.
 const SPEED_MAX: u32 = 5;
-/// A higher speed is chosen only while a beat keeps this true length. Processes need their time to start and to work.
-const TRUE_BEAT_NS: u64 = 400_000_000;
-/// The beat of a store whose change of leaders cannot be seen.
-const USUAL_BEAT_NS: u64 = SECOND;
-const BEAT_NS_MIN: u64 = 100_000_000;
+/// A higher speed is chosen only while the failover time stays this long in true time. Processes need their time to start and to work.
+const TRUE_FAILOVER_NS_MIN: u64 = 400_000_000;
+/// The assumed failover time of a store whose change of leaders cannot be seen.
+const ASSUMED_FAILOVER_NS: u64 = SECOND;
+const FAILOVER_NS_MIN: u64 = 100_000_000;
 /// The longest wait for a new leader, unless the store states a slower failover.
-const FAILOVER_PATIENCE_NS: u64 = 40 * SECOND;
+const FAILOVER_TIMEOUT_NS: u64 = 40 * SECOND;
 /// The true time that a call gets while nobody knows how long it takes.
-const CALL_PATIENCE_NS: u64 = 10 * SECOND;
+const CALL_TIMEOUT_NS: u64 = 10 * SECOND;
+/// The load during a measurement. It is light, so that it does not slow the failover down.
+const CALLS_PER_SECOND: f64 = 20.0;
+const CLIENTS_PER_NODE: usize = 2;
+/// A smaller cluster has no majority without its leader.
+const FAILOVER_NODES_MIN: u16 = 3;
+/// A speed is bearable if it makes the failover at most this many times as long, by the clocks of the nodes.
+const SLOWDOWN_MAX: f64 = 1.3;
+/// The clusters whose failover is measured.
 const SAMPLES: usize = 3;
 /// No further sample is begun after this time.
 const SAMPLING: Duration = Duration::from_secs(5);
 /// A measurement waits for a failover for at most this fraction of the time that is left.
 const SHARE_OF_TIME: u32 = 3;
-/// Above this share of the processors, a beat at a higher speed may be the time of the host and not that of the store.
+/// Above this share of the processors, a failover time at a higher speed may be that of the host and not that of the store.
 const SATURATED: f64 = 0.85;
-/// A copy of the files is tried if a start takes longer than this, in true time. It must save a third.
+/// A copy of the files is tried if a start takes longer than this, in true time.
 const SLOW_START_NS: u64 = 10 * SECOND;
+/// The copy is used if a start from it takes less than this share of the usual time.
+const COPY_START_SHARE_MAX: f64 = 2.0 / 3.0;
 
 /// The result of a calibration. The next hunt uses it if the store and its version are the same.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pace {
+pub struct Calibration {
     /// A hash of what was measured.
     of: String,
     /// `None`: no other node was seen to take over.
@@ -74,69 +84,77 @@ pub(super) struct FirstRun {
 
 /// The result of some runs of the calibration.
 struct Measurement {
-    pace: Pace,
+    calibration: Calibration,
     /// The runs that came to their end.
     runs: u32,
     /// False if more time might have given another result.
     is_complete: bool,
 }
 
+/// A run that makes the copy of a prepared cluster, or starts from it.
+struct CopyRun {
+    has_worked: bool,
+    start_ns: Option<u64>,
+}
+
 impl Subject {
-    /// Measures the beat unless it is known, and chooses a speed unless one is given.
+    /// Measures the failover time unless it is known, and chooses a speed unless one is given.
     pub fn calibrate(
         &mut self,
         speed: Option<u32>,
-        known: Option<&Pace>,
-        lab: &Lab,
+        known: Option<&Calibration>,
+        pool: &RunPool,
         deadline: Instant,
     ) -> Result<(), Failure> {
-        let keeps_speed = self.faults != FaultSource::Storms || self.profile.keeps_speed;
+        let keeps_speed = self.faults != FaultSource::Patterns || self.profile.keeps_speed;
         let given = speed.or(keeps_speed.then_some(self.suite().system.speed));
         self.has_given_speed = given.is_some_and(|given| given > 1);
         let mut speed = SPEED_MAX;
-        if self.beat_ns == 0 && self.faults != FaultSource::AsWritten {
+        if self.failover_ns == 0 && self.faults != FaultSource::AsWritten {
             let mut hasher = DefaultHasher::new();
-            (format!("{:?}", self.suite().system), &lab.version, self.sizes[0], given).hash(&mut hasher);
+            (format!("{:?}", self.suite().system), &pool.version, self.sizes[0], given).hash(&mut hasher);
             let of = format!("{:016x}", hasher.finish());
             let known = known.filter(|known| known.of == of);
-            self.pace_key = Some(of);
+            self.calibration_key = Some(of);
             let mut measured = match known {
-                Some(known) => Measurement { pace: known.clone(), runs: 0, is_complete: true },
-                None => self.find_pace(given, lab, deadline)?,
+                Some(known) => Measurement { calibration: known.clone(), runs: 0, is_complete: true },
+                None => self.find_calibration(given, pool, deadline)?,
             };
-            let start_ns = measured.pace.start_ns;
+            let start_ns = measured.calibration.start_ns;
             let wants_copy = start_ns > SLOW_START_NS && self.violated_run().is_none();
-            if wants_copy && !self.copy_files(start_ns, given.unwrap_or(1), lab, deadline)? {
-                measured.pace.start_ns = 0;
+            if wants_copy && !self.copy_files(start_ns, given.unwrap_or(1), pool, deadline)? {
+                measured.calibration.start_ns = 0;
                 measured.is_complete &= Instant::now() < deadline;
             }
-            speed = measured.pace.speed;
+            speed = measured.calibration.speed;
             self.adopt(measured);
         }
-        self.set_speed(
-            given.unwrap_or((self.beat_ns / TRUE_BEAT_NS).clamp(1, speed.clamp(1, SPEED_MAX).into()) as u32),
-        );
+        let useful_speed = (self.failover_ns / TRUE_FAILOVER_NS_MIN).clamp(1, SPEED_MAX.into()) as u32;
+        self.set_speed(given.unwrap_or(useful_speed.min(speed.max(1))));
         Ok(())
     }
 
     /// Measures again at 1x, after a violation at a higher speed has spoilt the measurement. Returns the number of runs.
-    pub(super) fn recalibrate(&mut self, lab: &Lab, deadline: Instant) -> Result<u32, Failure> {
+    pub(super) fn recalibrate(&mut self, pool: &RunPool, deadline: Instant) -> Result<u32, Failure> {
         self.remarks.clear();
-        let measured = self.measure(1, lab, deadline)?;
+        let measured = self.measure(1, pool, deadline)?;
         let runs = measured.runs;
         self.adopt(measured);
         Ok(runs)
     }
 
-    fn adopt(&mut self, Measurement { pace, is_complete, .. }: Measurement) {
-        (self.fails_over, self.call_ns) = (pace.failover_ns.is_some(), pace.call_ns);
-        self.beat_ns = storms::round(pace.failover_ns.unwrap_or(USUAL_BEAT_NS).max(BEAT_NS_MIN) as f64);
+    fn adopt(&mut self, Measurement { calibration, is_complete, .. }: Measurement) {
+        self.fails_over = calibration.failover_ns.is_some();
+        self.call_ns = calibration.call_ns;
+        self.failover_ns = fault_patterns::round(
+            calibration.failover_ns.unwrap_or(ASSUMED_FAILOVER_NS).max(FAILOVER_NS_MIN) as f64,
+        );
         // A store that has crashed was not measured.
         if self.violated_run().is_some() {
             return;
         }
         if is_complete {
-            self.pace = Some(pace);
+            self.calibration = Some(calibration);
         } else if !self.fails_over {
             self.remarks.push(
                 "--for was too short to measure the failover time of the store, so the hunt assumed 1s"
@@ -150,31 +168,34 @@ impl Subject {
         self.first_run.as_ref().filter(|run| is_violated(&run.judged))
     }
 
-    fn find_pace(
+    fn find_calibration(
         &mut self,
         given: Option<u32>,
-        lab: &Lab,
+        pool: &RunPool,
         deadline: Instant,
     ) -> Result<Measurement, Failure> {
-        let (load, speed) = (Load::from_now(), given.unwrap_or(SPEED_MAX));
-        let measured = self.measure(speed, lab, deadline);
-        let is_free = given.is_none() && !lab.is_interrupted();
+        let load = Load::from_now();
+        let speed = given.unwrap_or(SPEED_MAX);
+        let measured = self.measure(speed, pool, deadline);
+        let may_slow_down = given.is_none() && !pool.is_interrupted();
         match measured {
-            Err(failure) if is_free => {
+            Err(failure) if may_slow_down => {
                 // This host, or this store, does not work with faster clocks.
-                self.remarks.push(refusal(speed, &failure.message));
-                self.measure(1, lab, deadline)
+                self.remarks.push(speed_remark(speed, &failure.message));
+                self.measure(1, pool, deadline)
             }
             // The search saves a violation first, and then tries it at 1x.
             Ok(fast) if self.violated_run().is_some() => Ok(fast),
-            Ok(fast) if is_free && load.share() > SATURATED && fast.pace.failover_ns.is_some() => {
-                let mut slow = self.measure(1, lab, deadline)?;
-                if !slow.is_complete && slow.pace.failover_ns.is_none() {
+            Ok(fast)
+                if may_slow_down && load.share() > SATURATED && fast.calibration.failover_ns.is_some() =>
+            {
+                let mut slow = self.measure(1, pool, deadline)?;
+                if !slow.is_complete && slow.calibration.failover_ns.is_none() {
                     return Ok(Measurement { is_complete: false, ..fast });
                 }
-                let bearable = (slow.pace.failover_ns.zip(fast.pace.failover_ns))
-                    .map_or(1.0, |(slow, fast)| 1.3 * slow as f64 / fast.max(1) as f64);
-                slow.pace.speed = (f64::from(speed) * bearable.min(1.0)).round() as u32;
+                let bearable = (slow.calibration.failover_ns.zip(fast.calibration.failover_ns))
+                    .map_or(1.0, |(slow, fast)| SLOWDOWN_MAX * slow as f64 / fast.max(1) as f64);
+                slow.calibration.speed = (f64::from(speed) * bearable.min(1.0)).round() as u32;
                 Ok(slow)
             }
             measured => measured,
@@ -182,8 +203,9 @@ impl Subject {
     }
 
     /// Pauses the leader of a few clusters side by side, as episodes will run, and takes the medians.
-    fn measure(&mut self, speed: u32, lab: &Lab, deadline: Instant) -> Result<Measurement, Failure> {
-        let (mut suite, begun) = (self.measuring_suite(speed), Instant::now());
+    fn measure(&mut self, speed: u32, pool: &RunPool, deadline: Instant) -> Result<Measurement, Failure> {
+        let mut suite = self.measuring_suite(speed);
+        let begun = Instant::now();
         // Most of the time is for the episodes.
         let share = deadline.saturating_duration_since(begun) / SHARE_OF_TIME;
         let share_ns =
@@ -197,15 +219,16 @@ impl Subject {
         let has_violation = AtomicBool::new(false);
         let work = |_, seed: &u64, _: &dyn Fn(String)| {
             let has_enough = begun.elapsed() > SAMPLING.min(share) || has_violation.load(Ordering::Relaxed);
-            if Instant::now() >= deadline || (*seed > lab.jobs as u64 && has_enough) {
+            if Instant::now() >= deadline || (*seed > pool.jobs as u64 && has_enough) {
                 return Ok(None);
             }
-            let demands = Demands { crash_points: self.faults == FaultSource::Storms, ..Demands::default() };
+            let demands =
+                Demands { crash_points: self.faults == FaultSource::Patterns, ..Demands::default() };
             let request =
-                RunRequest { version: &lab.version, demands, ..RunRequest::new(&suite, &text, "", *seed) };
-            let run = failover::measure(&lab.runner, &request, &lab.out, None, Some(deadline))?;
+                RunRequest { version: &pool.version, demands, ..RunRequest::new(&suite, &text, "", *seed) };
+            let run = failover::measure(&pool.runner, &request, &pool.out, None, Some(deadline))?;
             if Instant::now() >= deadline && run_files::record(&run.judged).is_none() {
-                lab::discard(&run.judged);
+                run_pool::discard(&run.judged);
                 return Ok(None);
             }
             has_violation.fetch_or(is_violated(&run.judged), Ordering::Relaxed);
@@ -213,7 +236,7 @@ impl Subject {
         };
         let seeds: Vec<u64> = (1..=SAMPLES as u64).collect();
         let runs: Result<Vec<_>, Failure> =
-            lab.runner.in_order(lab.jobs, &seeds, work, |_| ()).into_iter().collect();
+            pool.runner.in_order(pool.jobs, &seeds, work, |_| ()).into_iter().collect();
         let mut runs: Vec<_> = runs?.into_iter().flatten().collect();
         let median = |mut values: Vec<u64>| {
             values.sort_unstable();
@@ -222,45 +245,47 @@ impl Subject {
         let true_median = |of: fn(&Judged) -> Vec<u64>| {
             median(runs.iter().flat_map(|(_, run)| of(&run.judged)).collect()).unwrap_or(0) / u64::from(speed)
         };
-        let pace = Pace {
-            of: self.pace_key.clone().unwrap_or_default(),
+        let calibration = Calibration {
+            of: self.calibration_key.clone().unwrap_or_default(),
             failover_ns: median(runs.iter().filter_map(|(_, run)| run.failover_ns.ok()).collect()),
             call_ns: true_median(call_times),
             start_ns: true_median(|judged| Vec::from_iter(start_ns(judged))),
             speed,
         };
-        let is_complete = !runs.is_empty() && (pace.failover_ns.is_some() || !is_shortened);
+        let is_complete = !runs.is_empty() && (calibration.failover_ns.is_some() || !is_shortened);
         let has_ended =
             |judged: &Judged| judged.harness_failure.is_none() && judged.exit != Exit::Interrupted;
         let ended = runs.iter().filter(|(_, run)| has_ended(&run.judged)).count() as u32;
-        let measured = Measurement { pace, runs: ended, is_complete };
+        let measured = Measurement { calibration, runs: ended, is_complete };
         // One run stays: that with a violation, or else one that has worked.
         runs.sort_by_key(|(_, run)| (!is_violated(&run.judged), run.judged.harness_failure.is_some()));
-        runs.iter().skip(1).for_each(|(_, run)| lab::discard(&run.judged));
+        runs.iter().skip(1).for_each(|(_, run)| run_pool::discard(&run.judged));
         let Some((plan, failover::Measured { judged, .. })) = runs.into_iter().next() else {
             return Ok(measured);
         };
-        match (&judged.unavailable, lab::failure(&judged)) {
+        match (&judged.unavailable, run_pool::failure(&judged)) {
             (Some(why), _) => {
-                lab::discard(&judged);
+                run_pool::discard(&judged);
                 return Err(Failure::new(Exit::Unavailable, why));
             }
             // A store that breaks down at a higher speed gets another chance.
             (_, Some(failure)) if !is_violated(&judged) || (speed > 1 && !self.has_given_speed) => {
                 if speed > 1 && !self.has_given_speed {
-                    lab::discard(&judged);
+                    run_pool::discard(&judged);
                 }
                 return Err(failure);
             }
             _ => {}
         }
         match &self.first_run {
-            Some(earlier) if is_violated(&earlier.judged) && !is_violated(&judged) => lab::discard(&judged),
-            _ => self
-                .first_run
-                .replace(FirstRun { plan, text, judged })
-                .iter()
-                .for_each(|run| lab::discard(&run.judged)),
+            Some(earlier) if is_violated(&earlier.judged) && !is_violated(&judged) => {
+                run_pool::discard(&judged)
+            }
+            _ => {
+                if let Some(earlier) = self.first_run.replace(FirstRun { plan, text, judged }) {
+                    run_pool::discard(&earlier.judged);
+                }
+            }
         }
         Ok(measured)
     }
@@ -270,30 +295,34 @@ impl Subject {
         &mut self,
         start_ns_before: u64,
         speed: u32,
-        lab: &Lab,
+        pool: &RunPool,
         deadline: Instant,
     ) -> Result<bool, Failure> {
         if self.suite().system.facts().keeps == Keeps::Nothing || !self.varied.is_empty() {
             return Ok(false);
         }
         let folder =
-            tempfile::Builder::new().prefix("start-copy-").tempdir_in(std::path::absolute(&lab.out)?)?;
+            tempfile::Builder::new().prefix("start-copy-").tempdir_in(std::path::absolute(&pool.out)?)?;
         let suite = Suite { faults: None, duration_ns: MILLISECOND, ..self.measuring_suite(speed) };
-        let (text, plan) = (write::suite(&suite, &self.store.word), lab::plan(suite, 1)?);
+        let text = write::suite(&suite, &self.store.word);
+        let plan = run_pool::plan(suite, 1)?;
         let run = |copy| {
             let is_late = || Instant::now() >= deadline;
             let supervision = Supervision { is_cancelled: &is_late, is_sought: &|_| false };
-            let judged = lab.run(&Plan { copy: Some(copy), ..plan.clone() }, &text, supervision, &Silent)?;
+            let judged = pool.run(&Plan { copy: Some(copy), ..plan.clone() }, &text, supervision, &Silent)?;
             let is_complete =
                 run_files::record(&judged).is_some_and(|record| record.end == EndRecord::Complete);
-            let result = (is_complete && !is_violated(&judged)).then(|| start_ns(&judged));
-            lab::discard(&judged);
-            Ok::<_, Failure>(result)
+            let has_worked = is_complete && !is_violated(&judged);
+            let start_ns = start_ns(&judged);
+            run_pool::discard(&judged);
+            Ok::<_, Failure>(CopyRun { has_worked, start_ns })
         };
-        let helps = run(StartCopy::Make(folder.path().to_owned()))?.is_some()
-            && run(StartCopy::Use(folder.path().to_owned()))?
-                .flatten()
-                .is_some_and(|ns| ns / u64::from(speed) < start_ns_before / 3 * 2);
+        if !run(StartCopy::Make(folder.path().to_owned()))?.has_worked {
+            return Ok(false);
+        }
+        let from_copy = run(StartCopy::Use(folder.path().to_owned()))?;
+        let start_ns_max = start_ns_before as f64 * COPY_START_SHARE_MAX * f64::from(speed);
+        let helps = from_copy.has_worked && from_copy.start_ns.is_some_and(|ns| (ns as f64) < start_ns_max);
         self.copy = helps.then(|| Arc::new(folder));
         Ok(helps)
     }
@@ -304,16 +333,18 @@ impl Subject {
         let facts = suite.system.facts();
         self.set_size(&mut suite.system, self.sizes[0]);
         suite.system.speed = speed;
-        suite.workload.rate = Some(facts.limits.rate().map_or(20.0, |most| most.min(20.0)));
-        suite.workload.clients =
-            (2 * facts.serving(self.sizes[0]).len()).min(facts.limits.clients.unwrap_or(usize::MAX));
+        suite.workload.rate =
+            Some(facts.limits.rate().map_or(CALLS_PER_SECOND, |most| most.min(CALLS_PER_SECOND)));
+        suite.workload.clients = (CLIENTS_PER_NODE * facts.serving(self.sizes[0]).len())
+            .min(facts.limits.clients.unwrap_or(usize::MAX));
         suite.workload.op_timeout_ns =
-            CALL_PATIENCE_NS.max(facts.limits.timeout_ns.unwrap_or(0)).saturating_mul(speed.into());
+            CALL_TIMEOUT_NS.max(facts.limits.timeout_ns.unwrap_or(0)).saturating_mul(speed.into());
         suite.quiesce_ns = suite.quiesce_ns.max(suite.workload.op_timeout_ns);
-        let patience_ns = FAILOVER_PATIENCE_NS.max(facts.failover_ns.unwrap_or(0).saturating_mul(2));
-        let shows_failover = self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected);
-        suite.faults = shows_failover.then(|| failover::faults(pause_of_actor(), patience_ns));
-        suite.duration_ns = if shows_failover { patience_ns } else { MILLISECOND };
+        let timeout_ns = FAILOVER_TIMEOUT_NS.max(facts.failover_ns.unwrap_or(0).saturating_mul(2));
+        let shows_failover =
+            self.sizes[0] >= FAILOVER_NODES_MIN && self.moments().any(|moment| moment == Moment::Elected);
+        suite.faults = shows_failover.then(|| failover::faults(pause_of_actor(), timeout_ns));
+        suite.duration_ns = if shows_failover { timeout_ns } else { MILLISECOND };
         suite
     }
 }
@@ -342,7 +373,7 @@ fn pause_of_actor() -> FaultUse {
 }
 
 /// The remark of a hunt that gives up a speed.
-pub(super) fn refusal(speed: u32, why: &str) -> String {
+pub(super) fn speed_remark(speed: u32, why: &str) -> String {
     format!(
         "the hunt went on at 1x, because a run at {speed}x said: {}",
         why.lines().next().unwrap_or_default()

@@ -1,6 +1,6 @@
-//! What a finding has in common with others of the same bug: its severity, its symptom, and the real events before it.
+//! What a finding has in common with others of the same bug: its severity, its symptom, and the classes of the faults before it.
 //!
-//! Invariant: only the files of the run count. A fault that was skipped, had no effect, or came after the violation is no event.
+//! Invariant: only the files of the run count. A fault that was skipped, had no effect, or came after the violation does not count.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use suite::{FaultUse, Suite};
 
 use super::run_files;
-use super::said::Said;
 use super::severity::Severity;
+use super::store_message::StoreMessage;
 use super::subject::Subject;
 
 /// One lost write or old value fails any of these, so they have one symptom.
@@ -31,6 +31,8 @@ const VALUE_CHECKS: [&str; 7] = [
     "converges",
 ];
 pub(super) const WRONG_VALUE: &str = "wrong-value";
+/// The symptom of a cluster that does not come up after a fault in its first start.
+pub(super) const NEVER_FORMS: &str = "never-forms";
 /// The most failures with different messages that are taken from one run.
 const MESSAGES_MAX: usize = 8;
 
@@ -38,10 +40,10 @@ pub(super) fn is_value_check(name: &str) -> bool {
     VALUE_CHECKS.contains(&name)
 }
 
-/// The cause of one finding, or of the group that it is the example of.
+/// The cause of one occurrence, or of the finding that it is the example of.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cause {
-    /// The name of the group, for the file of accepted findings.
+    /// The name of the finding, for the file of accepted findings.
     pub id: String,
     #[serde(rename = "weight")]
     pub severity: Severity,
@@ -54,32 +56,34 @@ pub struct Cause {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
     /// Whether the symptom alone tells this cause from others.
-    pub is_telling: bool,
-    /// The real events before the violation of the example, each with its words.
-    pub events: BTreeMap<String, String>,
-    /// Those that the group is known by.
+    #[serde(rename = "is_telling")]
+    pub is_distinctive: bool,
+    /// The classes of the faults before the violation of the example, each with a phrase for people. A varied setting is a class too.
+    #[serde(rename = "events")]
+    pub fault_classes: BTreeMap<String, String>,
+    /// The classes that all occurrences have in common. They are a part of the id.
     pub needs: BTreeSet<String>,
-    /// How many faults and strikes the example had before its violation.
+    /// How many faults and injections at crash points the example had before its violation.
     pub faults: u64,
-    /// The crash point of the last strike before the violation.
+    /// The crash point of the last injection before the violation.
     pub point: Option<String>,
-    /// The points of all strikes before it, the likeliest culprit first.
+    /// The points of all injections before it, the likeliest culprit first.
     #[serde(skip)]
     pub suspects: Vec<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
-    /// From the start of the hunt to the first finding of the group, in true seconds.
+    /// From the start of the hunt to the first occurrence, in true seconds.
     pub first_after_seconds: f64,
 }
 
-/// The real event that a fault stands for.
-pub(super) fn event_of(used: &FaultUse) -> String {
+/// The id of the class of a fault.
+pub(super) fn class_of(used: &FaultUse) -> String {
     traits::class_id(&used.fault, &used.settings)
 }
 
-/// The faults that make a real event.
-pub(super) fn faults_of(event: &str) -> Vec<String> {
-    traits::faults_in_class(event).into_iter().map(str::to_owned).collect()
+/// The faults of a class.
+pub(super) fn faults_of(class: &str) -> Vec<String> {
+    traits::faults_in_class(class).into_iter().map(str::to_owned).collect()
 }
 
 /// The workload with its calls: "register (read, write)".
@@ -100,6 +104,13 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
     run.causes(&violated, 0.0).unwrap_or_default()
 }
 
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct TimedFault {
+    nodes: usize,
+    class: String,
+    phrase: String,
+}
+
 /// A run with a violation.
 pub(super) struct Violated<'a> {
     pub(super) subject: &'a Subject,
@@ -113,40 +124,49 @@ impl Violated<'_> {
     /// accepted one hides no other.
     pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
         let severity = Severity::of(violated.first()?, &self.judged.directory);
-        // A node that has ended says more about an outage than the outage does.
+        // A node that has crashed says more about an outage than the outage does.
         let exit =
             violated.iter().find(|check| check.name == NODES_STAY_UP && severity != Severity::WrongAnswer);
         let check = *exit.or(violated.first())?;
         let Verdict::Violated(found) = &check.verdict else { return None };
-        let first_exit = self.record.unexpected_exits.first().filter(|_| exit.is_some());
+        let first_exit = if exit.is_some() { self.record.unexpected_exits.first() } else { None };
         let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
         let mut spans = run_files::fault_spans(self.judged);
         spans.retain(|span| span.may_have_caused(until.unwrap_or(u64::MAX)));
-        let mut strikes: Vec<&CrashPointHitRecord> =
+        let mut injections: Vec<&CrashPointHitRecord> =
             spans.iter().filter_map(FaultSpan::crash_point).collect();
         let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
         let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
-        // The likeliest culprit comes first: the last strike of the node that failed.
-        strikes.reverse();
-        strikes.sort_by_key(|strike| {
-            victim.as_ref().is_some_and(|victim| strike.nodes.iter().all(|node| node.to_string() != *victim))
+        // The likeliest culprit comes first: the last injection at the node that failed.
+        injections.reverse();
+        injections.sort_by_key(|injection| {
+            victim
+                .as_ref()
+                .is_some_and(|victim| injection.nodes.iter().all(|node| node.to_string() != *victim))
         });
-        let last = strikes.first();
-        let among =
-            if strikes.len() > 1 { format!(" (one of {} strikes)", strikes.len()) } else { String::new() };
-        let mut events = self.events(&spans);
-        let faults = (events.len() + strikes.len()) as u64;
-        if let Some(strike) = last {
-            let event = traits::class_id(traits::timed_fault(strike.how), &Params::default());
-            let by_clock =
-                events.iter().rfind(|(other, _)| *other == event).map(|(_, words)| format!("{words}, and "));
-            events.push((event, by_clock.unwrap_or_default() + &self.of_strike(strike) + &among));
+        let last = injections.first();
+        let among = if injections.len() > 1 {
+            format!(" (one of {} strikes)", injections.len())
+        } else {
+            String::new()
+        };
+        let timed = self.timed_faults(&spans);
+        let faults = (timed.len() + injections.len()) as u64;
+        // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
+        let mut fault_classes: BTreeMap<String, String> =
+            timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();
+        if let Some(injection) = last {
+            let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
+            let before =
+                fault_classes.get(&class).map(|phrase| format!("{phrase}, and ")).unwrap_or_default();
+            fault_classes.insert(class, format!("{before}{}{among}", self.injection_phrase(injection)));
         }
-        events.extend(self.subject.varied_in(&self.plan.suite).map(|set| (set.clone(), format!("`{set}`"))));
-        let events: BTreeMap<String, String> = events.into_iter().collect();
-        let (symptom, is_telling) = match check.name.as_str() {
+        for setting in self.subject.varied_in(&self.plan.suite) {
+            fault_classes.insert(setting.clone(), format!("`{setting}`"));
+        }
+        let (symptom, is_distinctive) = match check.name.as_str() {
             name if is_value_check(name) => (WRONG_VALUE, false),
-            RECOVERS if self.record.unformed.is_some() => ("never-forms", false),
+            RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
             name => (name, severity == Severity::BrokenRule),
         };
         let mut cause = Cause {
@@ -155,26 +175,21 @@ impl Violated<'_> {
             symptom: symptom.to_owned(),
             message: None,
             location: None,
-            is_telling,
-            needs: events.keys().cloned().collect(),
-            events,
+            is_distinctive,
+            needs: fault_classes.keys().cloned().collect(),
+            fault_classes,
             faults,
-            point: last.map(|strike| strike.point.clone()),
-            suspects: strikes.iter().map(|strike| strike.point.clone()).collect(),
+            point: last.map(|injection| injection.point.clone()),
+            suspects: injections.iter().map(|injection| injection.point.clone()).collect(),
             workloads: [workload_of(&self.plan.suite, self.subject)].into(),
             count: 1,
             first_after_seconds: after_seconds,
         };
         cause.name();
         let mut causes: Vec<Cause> = Vec::new();
-        for Said { symptom, message, location, is_distinctive } in self.messages(check, found) {
-            let mut one = Cause {
-                symptom,
-                message: Some(message),
-                location,
-                is_telling: is_distinctive,
-                ..cause.clone()
-            };
+        for StoreMessage { symptom, message, location, is_distinctive } in self.messages(check, found) {
+            let mut one =
+                Cause { symptom, message: Some(message), location, is_distinctive, ..cause.clone() };
             one.name();
             if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
                 causes.push(one);
@@ -183,26 +198,26 @@ impl Violated<'_> {
         Some(if causes.is_empty() { vec![cause] } else { causes })
     }
 
-    /// What the store said, if this check is about that.
-    fn messages(&self, check: &Check, found: &Counterexample) -> Vec<Said> {
+    /// The messages of the store, if this check is about messages.
+    fn messages(&self, check: &Check, found: &Counterexample) -> Vec<StoreMessage> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
         let exits = &self.record.unexpected_exits;
         match check.name.as_str() {
             NODES_STAY_UP if exits.is_empty() => {
-                found.evidence.iter().map(|death| Said::of_line(dir.path(), &death.what)).collect()
+                found.evidence.iter().map(|crash| StoreMessage::of_line(dir.path(), &crash.what)).collect()
             }
-            NODES_STAY_UP => exits.iter().map(|exit| Said::of_exit(dir.path(), exit)).collect(),
-            "never" => Said::of_never_lines(&dir),
-            "assertions" => Said::of_assertions(&dir),
+            NODES_STAY_UP => exits.iter().map(|exit| StoreMessage::of_exit(dir.path(), exit)).collect(),
+            "never" => StoreMessage::of_never_lines(&dir),
+            "assertions" => StoreMessage::of_assertions(&dir),
             _ => Vec::new(),
         }
     }
 
-    /// The event and the words of each of these faults. Of one event, the widest comes last.
-    fn events(&self, spans: &[FaultSpan]) -> Vec<(String, String)> {
+    /// Those of these faults that were not injected at crash points, sorted by the number of their nodes.
+    fn timed_faults(&self, spans: &[FaultSpan]) -> Vec<TimedFault> {
         let ledger =
             RunDir::open(&self.judged.directory).and_then(|dir| dir.ledger_entries()).unwrap_or_default();
-        let mut events = Vec::new();
+        let mut faults = Vec::new();
         for span in spans {
             let Some(id) = span.id else { continue };
             let settings = self.plan.fault(id).map(|fault| fault.params.clone()).unwrap_or_default();
@@ -214,28 +229,25 @@ impl Violated<'_> {
                 .iter()
                 .find(|entry| entry.id.0 == id)
                 .map_or(0, |entry| entry.target.processes().len());
-            events.push((
-                nodes,
-                event_of(&used),
-                traits::phrase(&used.fault, &used.settings) + &self.at_once(nodes),
-            ));
+            let phrase = traits::phrase(&used.fault, &used.settings) + &self.at_once(nodes);
+            faults.push(TimedFault { nodes, class: class_of(&used), phrase });
         }
-        events.sort();
-        events.into_iter().map(|(_, event, words)| (event, words)).collect()
+        faults.sort();
+        faults
     }
 
-    fn of_strike(&self, strike: &CrashPointHitRecord) -> String {
-        let stage = match strike.stage {
+    fn injection_phrase(&self, injection: &CrashPointHitRecord) -> String {
+        let stage = match injection.stage {
             Stage::FirstStart => ", in the first start",
             Stage::Recovery => ", during a recovery",
             Stage::Run => "",
         };
-        let side = if strike.how == CrashEffect::Error { "at" } else { strike.side.word() };
+        let side = if injection.how == CrashEffect::Error { "at" } else { injection.side.word() };
         format!(
             "{}{} {side} `{}`{stage}",
-            strike.how.event(&strike.point),
-            self.at_once(strike.nodes.len()),
-            strike.point
+            injection.how.event(&injection.point),
+            self.at_once(injection.nodes.len()),
+            injection.point
         )
     }
 
@@ -249,25 +261,28 @@ impl Violated<'_> {
 }
 
 impl Cause {
-    /// What the store said, if the finding is known by that.
+    /// The message of the store, if that identifies the finding.
     pub fn quote(&self) -> Option<&str> {
         let is_check = self.severity == Severity::BrokenRule && self.symptom == self.id;
-        (self.is_telling && !is_check).then(|| self.message.as_ref().unwrap_or(&self.symptom).as_str())
+        if !self.is_distinctive || is_check {
+            return None;
+        }
+        Some(self.message.as_deref().unwrap_or(&self.symptom))
     }
 
-    /// That, with its place, as a sentence.
-    pub fn said(&self) -> Option<String> {
+    /// The [`Self::quote`] with its source location, as a sentence.
+    pub fn quoted_message(&self) -> Option<String> {
         let place = self.location.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
         Some(visible(&format!("The store said: {}{place}", report::cut::lines(self.quote()?))).into_owned())
     }
 
-    /// The real events in one sentence.
+    /// The faults before it, in one sentence.
     pub fn sentence(&self) -> String {
-        let words: Vec<&str> = self.events.values().map(String::as_str).collect();
-        let sentence = match words[..] {
+        let phrases: Vec<&str> = self.fault_classes.values().map(String::as_str).collect();
+        let sentence = match phrases[..] {
             [] => "No fault was needed.".to_owned(),
             [only] => format!("It came after {only}, with no other kind of fault."),
-            _ => format!("It came after: {}. Not all of them may be needed.", words.join("; ")),
+            _ => format!("It came after: {}. Not all of them may be needed.", phrases.join("; ")),
         };
         visible(&sentence).into_owned()
     }

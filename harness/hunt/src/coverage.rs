@@ -1,159 +1,196 @@
-//! What the episodes of a hunt did to the store, and whether that is enough for a pass.
+//! What hunts have covered: crash points, and pairs of a moment and a fault. It also carries the calibration to the next hunt.
 //!
-//! Invariant: starvation is decided from sums alone. So one poor episode is no noise, and parts that are too short by themselves can
-//! pass together.
+//! Invariant: the coverage in a result is that of its own episodes, so coverages add up. It steers the search, and never decides a verdict.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::verdict::counted;
+use checker::params::Params;
+use nemesis::settings;
+use rundir::plan::Plan;
+use rundir::{CrashPointHitRecord, FaultSpan, PointRecord, RunRecord};
 use serde::{Deserialize, Serialize};
+use suite::{FaultPlan, FaultStep};
 
-/// A drawn episode has only one or two patterns of faults.
-pub(super) const DRAWN_EPISODES_MIN: u64 = 3;
-/// So many answered calls are enough for an episode, whatever its rate.
-const CALLS_ENOUGH: u64 = 100;
-/// Faults cost many calls. Below this share of the planned ones, little is left but the warm-up and the final reads.
-const ANSWERED_SHARE_MIN: f64 = 0.125;
-/// A kind of fault that was skipped less often may have been unlucky.
-const SKIPS_MIN: u64 = 3;
+use super::calibration::Calibration;
+use super::exercised::{add_counts, sum};
+use super::method::Method;
 
-/// The evidence that a hunt has gathered.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Coverage {
-    /// The episodes that have a verdict and have tested something.
-    pub counting: u64,
-    /// The episodes that have a verdict and have tested nothing, counted by reason.
-    pub vacuous: BTreeMap<String, u64>,
-    /// Answered calls.
-    pub calls: u64,
-    /// `None` if the store does not tell its leader.
-    pub leader_changes: Option<u64>,
-    pub restarts: u64,
-    /// The faults that were skipped, by kind.
-    pub skipped: BTreeMap<String, Skipped>,
-    pub needs: Needs,
+    pub points: BTreeMap<String, PointCoverage>,
+    /// In how many episodes a fault was injected after a moment: "vote, kill".
+    pub pairs: BTreeMap<String, u64>,
+    /// In how many episodes such a pair was planned, but did not happen.
+    pub missed_pairs: BTreeMap<String, u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "pace")]
+    pub calibration: Option<Calibration>,
 }
 
-/// How often a kind of fault was skipped.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Skipped {
-    pub count: u64,
-    /// The reason of the first skip.
-    pub why: String,
-}
-
-/// The evidence that a pass needs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Needs {
-    /// Episodes that count.
-    pub episodes: u64,
-    /// Answered calls. Each episode adds its share.
-    pub calls: u64,
-    pub leader_change: bool,
-    /// The kinds of faults that the hunted suite names.
-    pub faults: BTreeSet<String>,
+pub struct PointCoverage {
+    /// How often nodes passed it, by stage.
+    pub passes: BTreeMap<String, u64>,
+    /// How often a fault was injected at it, by stage and method: "run kill before".
+    #[serde(rename = "struck")]
+    pub hits: BTreeMap<String, u64>,
+    /// In how many episodes it was armed and no point was hit, by stage.
+    pub missed: BTreeMap<String, u64>,
 }
 
-/// The answered calls that an episode needs. Its clients call at `rate` a second, or as fast as they can.
-pub(super) fn calls_needed(rate: Option<f64>, faults_ns: u64) -> u64 {
-    let planned = rate.map_or(f64::INFINITY, |rate| rate * faults_ns as f64 / 1e9);
-    ((planned * ANSWERED_SHARE_MIN) as u64).min(CALLS_ENOUGH)
+/// The crash points that an episode has armed.
+pub(super) struct ArmedPoints<'a> {
+    pub(super) stage: &'a str,
+    pub(super) points: Vec<&'a str>,
+    pub(super) is_together: bool,
 }
 
-/// The sum of counts, which may come from a file.
-pub(super) fn sum<'c>(counts: impl IntoIterator<Item = &'c u64>) -> u64 {
-    counts.into_iter().fold(0, |sum, count| sum.saturating_add(*count))
-}
-
-/// Adds counts to those of the same names.
-pub(super) fn add_counts(mine: &mut BTreeMap<String, u64>, theirs: BTreeMap<String, u64>) {
-    for (name, count) in theirs {
-        let sum = mine.entry(name).or_default();
-        *sum = sum.saturating_add(count);
+impl<'a> ArmedPoints<'a> {
+    /// Reads the settings of a `crash-at`.
+    pub(super) fn of(settings: &'a Params) -> Self {
+        Self {
+            stage: settings::text(settings, "during").unwrap_or_default(),
+            points: settings::words(settings, "point").unwrap_or_default(),
+            is_together: settings::duration(settings, "together").is_ok_and(|time| !time.is_zero()),
+        }
     }
+}
+
+/// A fault, and the last moment that the steps wait for before it.
+struct Pair {
+    moment: &'static str,
+    /// The number of the fault in the plan.
+    fault_id: u64,
+    /// Its key in [`Coverage::pairs`].
+    name: String,
+}
+
+/// The pairs of all turns.
+fn pairs_in(plan: &FaultPlan) -> Vec<Pair> {
+    let mut last_moment = None;
+    let mut fault_id = 0;
+    let mut pairs = Vec::new();
+    for step in plan.all_steps() {
+        match step {
+            FaultStep::Wait(awaited) => last_moment = Some(awaited.name()),
+            FaultStep::Fault(used) => {
+                if let Some(moment) = last_moment {
+                    pairs.push(Pair { moment, fault_id, name: format!("{moment}, {}", used.fault) });
+                }
+                fault_id += 1;
+            }
+            FaultStep::Delay(_) => {}
+        }
+    }
+    pairs
+}
+
+/// How many different pairs of a moment and a fault these steps have that are not among the tried ones.
+pub(super) fn untried_pairs(plan: &FaultPlan, tried: &BTreeSet<String>) -> usize {
+    let names: BTreeSet<String> = pairs_in(plan).into_iter().map(|pair| pair.name).collect();
+    names.difference(tried).count()
 }
 
 impl Coverage {
-    /// Adds the evidence of an episode, or of another hunt.
-    pub(super) fn add(&mut self, other: Coverage) {
-        self.counting = self.counting.saturating_add(other.counting);
-        self.calls = self.calls.saturating_add(other.calls);
-        self.restarts = self.restarts.saturating_add(other.restarts);
-        self.leader_changes =
-            self.leader_changes.into_iter().chain(other.leader_changes).reduce(u64::saturating_add);
-        add_counts(&mut self.vacuous, other.vacuous);
-        for (kind, Skipped { count, why }) in other.skipped {
-            let mine = self.skipped.entry(kind).or_insert(Skipped { count: 0, why });
-            mine.count = mine.count.saturating_add(count);
+    /// What one run adds.
+    pub(super) fn of_run(plan: &Plan, record: &RunRecord, spans: &[FaultSpan]) -> Self {
+        let mut coverage = Self::default();
+        coverage.note_passes(&record.points);
+        let crash_at =
+            plan.faults.iter().find(|fault| nemesis::faults::strikes_at_files(&fault.kind, &fault.params));
+        if let Some(fault) = crash_at {
+            coverage.note_injections(&ArmedPoints::of(&fault.params), &record.strikes);
         }
-        self.needs.episodes = self.needs.episodes.max(other.needs.episodes);
-        self.needs.calls = self.needs.calls.saturating_add(other.needs.calls);
-        self.needs.leader_change |= other.needs.leader_change;
-        self.needs.faults.extend(other.needs.faults);
+        let was_injected = |id| spans.iter().any(|span| span.id == Some(id) && span.is_installed());
+        if let Some(faults) = &plan.suite.faults {
+            coverage.note_pairs(faults, |moment, id| record.moments.contains_key(moment) && was_injected(id));
+        }
+        coverage
     }
 
-    /// Each reason why this is too little for a pass, with its cure. `struck` counts the installed faults by kind.
-    pub(super) fn starvation(&self, struck: &BTreeMap<String, u64>) -> Vec<String> {
-        let mut reasons = Vec::from_iter(self.lack_of_episodes());
-        if self.calls < self.needs.calls {
-            reasons.push(format!(
-                "The store answered {}, and these episodes need {}. Try fewer --jobs and --speed 1x. If the store is that slow, \
-                 hunt a suite with a lower `rate`.",
-                counted(self.calls, "calls"),
-                self.needs.calls
-            ));
+    pub(super) fn note_passes(&mut self, points: &[PointRecord]) {
+        for passed in points {
+            self.point(&passed.point).passes.insert(passed.stage.word().to_owned(), passed.passes);
         }
-        if self.needs.leader_change && self.counting > 0 && self.leader_changes.unwrap_or(0) == 0 {
-            reasons.push(
-                "The leader never changed, so no failover was tested. Give the hunt more time with --for, and enough --nodes for \
-                 a failover. If the store never replaces its leader, take `leader:` out of its file."
-                    .to_owned(),
-            );
+    }
+
+    pub(super) fn note_injections(&mut self, armed: &ArmedPoints<'_>, injections: &[CrashPointHitRecord]) {
+        for injection in injections {
+            let method =
+                Method { effect: injection.how, side: injection.side, is_together: armed.is_together };
+            *self.point(&injection.point).hits.entry(method.key(injection.stage)).or_default() += 1;
         }
-        for (kind, Skipped { count, why }) in &self.skipped {
-            let has_struck = struck.get(kind).is_some_and(|count| *count > 0);
-            if self.needs.faults.contains(kind) && !has_struck && *count >= SKIPS_MIN {
-                reasons.push(format!(
-                    "`{kind}` was skipped all {count} times: {why}. Mend that, or take the fault out of the suite."
-                ));
+        // An injection may have kept the nodes from the other points, so those do not count as missed.
+        if injections.is_empty() {
+            for point in &armed.points {
+                self.point(point).missed.insert(armed.stage.to_owned(), 1);
             }
         }
-        reasons
     }
 
-    fn lack_of_episodes(&self) -> Option<String> {
-        let vacuous = sum(self.vacuous.values());
-        let most_often = self.vacuous.iter().max_by_key(|(_, count)| **count);
-        match most_often {
-            Some((why, _)) if vacuous > self.counting.saturating_mul(3) => Some(format!(
-                "{vacuous} of {} tested nothing, most often for this reason: {why}.",
-                counted(vacuous.saturating_add(self.counting), "episodes")
-            )),
-            _ => (self.counting < self.needs.episodes).then(|| {
-                format!(
-                    "{} tested the store, and a pass needs {}. Give the hunt more time with --for.",
-                    counted(self.counting, "episodes"),
-                    self.needs.episodes
-                )
-            }),
+    /// `has_happened` gets the name of a moment and the number of a fault in the plan.
+    pub(super) fn note_pairs(&mut self, plan: &FaultPlan, has_happened: impl Fn(&str, u64) -> bool) {
+        for pair in pairs_in(plan) {
+            if has_happened(pair.moment, pair.fault_id) {
+                self.pairs.insert(pair.name, 1);
+            } else {
+                self.missed_pairs.insert(pair.name, 1);
+            }
         }
+        self.missed_pairs.retain(|pair, _| !self.pairs.contains_key(pair));
     }
 
-    /// "12 leader changes, 3 restarts, 40 faults struck, 2 skipped (kill: no node is up)".
-    pub(super) fn line(&self, struck: u64) -> String {
-        let mut parts = vec![
-            self.leader_changes
-                .map_or_else(|| "no known leader".to_owned(), |count| counted(count, "leader changes")),
-            counted(self.restarts, "restarts"),
-            format!("{} struck", counted(struck, "faults")),
-        ];
-        if let Some((kind, most)) = self.skipped.iter().max_by_key(|(_, skipped)| skipped.count) {
-            let all = sum(self.skipped.values().map(|skipped| &skipped.count));
-            let which = if most.count < all { "most often " } else { "" };
-            parts.push(format!("{all} skipped ({which}`{kind}`: {})", most.why));
+    fn point(&mut self, name: &str) -> &mut PointCoverage {
+        self.points.entry(name.to_owned()).or_default()
+    }
+
+    /// Adds the coverage of later episodes.
+    pub(super) fn add(&mut self, other: Coverage) {
+        for (name, theirs) in other.points {
+            let mine = self.point(&name);
+            add_counts(&mut mine.passes, theirs.passes);
+            add_counts(&mut mine.hits, theirs.hits);
+            add_counts(&mut mine.missed, theirs.missed);
         }
-        parts.join(", ")
+        add_counts(&mut self.pairs, other.pairs);
+        add_counts(&mut self.missed_pairs, other.missed_pairs);
+        self.calibration = other.calibration.or(self.calibration.take());
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// The pairs that have happened, and those that were planned in vain at least `misses_max` times.
+    pub(super) fn tried_pairs(&self, misses_max: u64) -> BTreeSet<String> {
+        let given_up = self.missed_pairs.iter().filter(|(_, misses)| **misses >= misses_max);
+        self.pairs.iter().chain(given_up).map(|(pair, _)| pair.clone()).collect()
+    }
+
+    /// Whether a point has not been hit, and has been missed fewer than `misses_max` times.
+    pub(super) fn has_unhit_point(&self, misses_max: u64) -> bool {
+        self.known_points().any(|(_, point)| point.hits.is_empty() && sum(point.missed.values()) < misses_max)
+    }
+
+    /// The crash points of the store. A point that was passed only once may have a random name, so it does not count.
+    pub fn known_points(&self) -> impl Iterator<Item = (&String, &PointCoverage)> {
+        self.points.iter().filter(|(_, point)| sum(point.passes.values()) > 1 || !point.hits.is_empty())
+    }
+
+    pub(super) fn unhit_points(&self) -> Vec<String> {
+        let unhit = self.known_points().filter(|(_, point)| point.hits.is_empty());
+        unhit.map(|(name, _)| checker::history::visible(name).into_owned()).collect()
+    }
+
+    /// "71 of 74 crash points struck". `None` if none is known.
+    pub(super) fn line(&self) -> Option<String> {
+        let all = self.known_points().count();
+        if all == 0 {
+            return None;
+        }
+        let hit = all - self.unhit_points().len();
+        Some(format!("{hit} of {all} crash points struck"))
     }
 }

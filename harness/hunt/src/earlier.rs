@@ -11,7 +11,7 @@ use checker::verdict::counted;
 use serde::{Deserialize, Serialize};
 
 use super::finding::Finding;
-use super::found::{self, Kept};
+use super::found::{self, KeptSuite};
 use super::id::{self, covers};
 use super::results::Stored;
 
@@ -61,7 +61,7 @@ pub(super) struct Evidence<'a> {
     pub(super) fingerprint: &'a str,
     /// All its findings, accepted or not.
     pub(super) findings: &'a [Finding],
-    pub(super) kept: &'a [Kept],
+    pub(super) kept: &'a [KeptSuite],
     /// By the file of a kept suite.
     pub(super) kept_runs: &'a BTreeMap<String, SuiteRuns>,
     /// The runs of a hunted suite that runs as it is.
@@ -75,7 +75,8 @@ impl Evidence<'_> {
         let mut reviewed_suites = Vec::new();
         for result in results {
             for finding in &result.summary.findings {
-                let (id, found_in) = (finding.id(), result.summary.fingerprint.clone());
+                let id = finding.id();
+                let found_in = result.summary.fingerprint.clone();
                 let suite = self.kept.iter().find(|kept| is_suite_of(kept, finding));
                 reviewed_suites.extend(suite.map(|kept| &kept.file));
                 if all.iter().any(|known| known.id == id && known.found_in == found_in) {
@@ -103,7 +104,7 @@ impl Evidence<'_> {
         all
     }
 
-    fn runs_of(&self, kept: &Kept) -> SuiteRuns {
+    fn runs_of(&self, kept: &KeptSuite) -> SuiteRuns {
         self.kept_runs.get(&kept.file).copied().unwrap_or_default()
     }
 
@@ -124,7 +125,7 @@ impl Evidence<'_> {
     }
 }
 
-fn is_suite_of(kept: &Kept, finding: &Finding) -> bool {
+fn is_suite_of(kept: &KeptSuite, finding: &Finding) -> bool {
     let file = Path::new(&kept.file);
     let id = found::id_of(file);
     id == finding.id()

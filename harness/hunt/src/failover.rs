@@ -28,7 +28,7 @@ pub struct Measured {
 /// Why a measurement has no time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoFailover {
-    /// No node said that it leads, so the run was ended early.
+    /// No node reported that it leads, so the run was ended early.
     NoLeader,
     /// No other node took over in time.
     NoSuccessor,
@@ -36,11 +36,11 @@ pub enum NoFailover {
     NoRun,
 }
 
-/// The faults of a measuring suite. `fault` must take the leader out and have no end. Each wait takes `patience_ns` at most.
-pub fn faults(fault: FaultUse, patience_ns: u64) -> FaultPlan {
+/// The faults of a measuring suite. `fault` must take the leader out and have no end. Each wait takes `timeout_ns` at most.
+pub fn faults(fault: FaultUse, timeout_ns: u64) -> FaultPlan {
     let steps =
         vec![FaultStep::Wait(Moment::Leader), FaultStep::Fault(fault), FaultStep::Wait(Moment::Elected)];
-    FaultPlan { within_ns: Some(patience_ns), ..FaultPlan::of_steps(steps) }
+    FaultPlan { within_ns: Some(timeout_ns), ..FaultPlan::of_steps(steps) }
 }
 
 /// Runs a suite with such [`faults`] below `out`. With `leaderless_ns_max`, it gives up if no first leader is seen for that long.
@@ -67,15 +67,18 @@ pub fn measure(
 }
 
 fn failover_ns(judged: &Judged) -> Option<u64> {
-    let struck = run_files::fault_spans(judged).into_iter().find_map(|span| match span.outcome {
+    let injected_at = run_files::fault_spans(judged).into_iter().find_map(|span| match span.outcome {
         FaultOutcome::Installed { effective, .. } => Some(effective),
         _ => None,
     })?;
     let record = run_files::record(judged)?;
     let healing = run_files::start_of(Phase::Healing, &record)?;
-    let next = record.leaders?.into_iter().find(|leader| leader.at > struck)?;
-    // Traces tell of a leader before its view does.
-    record.moments.contains_key(Moment::Elected.name()).then(|| next.at.min(healing).saturating_sub(struck))
+    let next = record.leaders?.into_iter().find(|leader| leader.at > injected_at)?;
+    if !record.moments.contains_key(Moment::Elected.name()) {
+        return None;
+    }
+    // A trace shows a new leader before its status does, so the healing may have begun by then.
+    Some(next.at.min(healing).saturating_sub(injected_at))
 }
 
 /// Notices a measurement that cannot succeed, because the store acknowledges writes and no node says that it leads.

@@ -12,7 +12,7 @@ use util::shell;
 use super::cause::Cause;
 use super::true_speed::TrueSpeed;
 
-/// A violation that was not expected. It may be the simplest example of a group.
+/// A violation that was not expected. In a result, it is the simplest occurrence, and its cause counts them all.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Finding {
     /// The violated checks, each with its sentence. The worst comes first.
@@ -61,10 +61,9 @@ impl Finding {
             "Found after {:.1} s, with seed {}:\n{}\n",
             self.after_seconds,
             self.seed,
-            self.what(usize::MAX)
+            self.description(usize::MAX)
         );
-        let from_faults = self.suite.lines().skip_while(|line| *line != "faults:").enumerate();
-        for (_, line) in from_faults.take_while(|(number, line)| *number == 0 || line.starts_with(' ')) {
+        for line in fault_section(&self.suite) {
             let _ = writeln!(text, "  {}", cut::lines(line));
         }
         let run = shell::path(self.directory());
@@ -75,7 +74,7 @@ impl Finding {
         format!("{text}  to see how often: raftcheck replay {run} --runs 20\n\n")
     }
 
-    /// One entry of a list of groups.
+    /// One entry of a list of findings.
     pub(super) fn entry(&self, number: usize) -> String {
         let Some(cause) = &self.cause else { return self.text() };
         let times = if cause.count == 1 { "once".to_owned() } else { counted(cause.count, "times") };
@@ -83,13 +82,13 @@ impl Finding {
             "{number}. {} ({times}, first after {:.0} s)\n{}{}\n",
             cause.severity.text(),
             cause.first_after_seconds,
-            self.what(1),
+            self.description(1),
             self.files()
         )
     }
 
-    /// The sentences of so many checks, the last words of a node, and the events before.
-    fn what(&self, checks: usize) -> String {
+    /// The sentences of this many checks, the crash message of a node, and the faults before the violation.
+    fn description(&self, checks: usize) -> String {
         let mut lines: Vec<String> = self
             .violated
             .iter()
@@ -97,7 +96,7 @@ impl Finding {
             .map(|(check, sentence)| format!("{check}: {}", cut::lines(sentence)))
             .collect();
         if let Some(cause) = &self.cause {
-            lines.extend(cause.said());
+            lines.extend(cause.quoted_message());
             lines.push(cause.sentence());
         }
         lines.extend(self.true_speed.as_ref().map(TrueSpeed::text));
@@ -107,7 +106,8 @@ impl Finding {
     /// Its files, and the command that comes next.
     fn files(&self) -> String {
         let suite = self.file.as_ref().map(|file| format!("  suite      {file}\n")).unwrap_or_default();
-        let (page, run) = (self.directory().join("report.html"), shell::path(self.directory()));
+        let page = self.directory().join("report.html");
+        let run = shell::path(self.directory());
         let id = self
             .cause
             .as_ref()
@@ -115,4 +115,10 @@ impl Finding {
             .unwrap_or_default();
         format!("{id}  page       {}\n{suite}  to see why: raftcheck explain {run}\n", page.display())
     }
+}
+
+/// The lines of `faults:` in the text of a suite.
+fn fault_section(suite: &str) -> impl Iterator<Item = &str> {
+    let mut lines = suite.lines().skip_while(|line| *line != "faults:");
+    lines.next().into_iter().chain(lines.take_while(|line| line.starts_with(' ')))
 }

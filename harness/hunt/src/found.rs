@@ -16,13 +16,13 @@ use super::store::Store;
 pub const FOLDER: &str = "raftcheck-found";
 
 /// A suite that has failed before.
-pub struct Kept {
+pub struct KeptSuite {
     pub file: String,
     pub suite: Suite,
     pub text: String,
     /// Whether `accepted.txt` accepts its finding.
     pub is_accepted: bool,
-    /// The fingerprint of the store that it has failed on, if it tells.
+    /// The fingerprint of the store that it has failed on, if its file records that.
     pub found_in: Option<String>,
 }
 
@@ -77,7 +77,7 @@ pub fn id_of(file: &Path) -> String {
     }
 }
 
-/// The nearest thing to an id that `name:` in a suite file may be.
+/// An id, shortened and changed so that it is a valid `name:` of a suite.
 pub(super) fn suite_name(id: &str) -> String {
     const NAME_BYTES_MAX: usize = 64;
     id[..id.floor_char_boundary(NAME_BYTES_MAX)].replace('+', ".")
@@ -148,7 +148,7 @@ pub fn comment(lines: &[String]) -> String {
 }
 
 /// Keeps the violated checks, which must hold from now on. A named check of traces that has nothing to judge would leave the suite undecided
-/// after the bug is mended.
+/// after the bug is fixed.
 pub(super) fn narrow_checks(suite: &mut Suite, violated: &[&str]) {
     let first = suite.checks.first().cloned();
     suite.checks.retain(|used| violated.contains(&used.check.as_str()));

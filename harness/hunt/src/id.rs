@@ -10,12 +10,15 @@ use rundir::{crash_message, without_numbers};
 
 use super::cause::Cause;
 
-/// Stands in an id for the events of a finding that needs none.
+/// Stands in an id for the fault classes of a finding that needs none.
 const NO_FAULT: &str = "no-fault";
 /// Stands in an id for a message that has no ASCII word.
 pub(super) const WITHOUT_WORDS: &str = "message";
 /// The wildcard in `accepted.txt`.
 pub(super) const ANY: &str = "*";
+const HASH_DIGITS: usize = 8;
+/// The distance from a full-width sign to the same sign in ASCII.
+const FULL_WIDTH_OFFSET: u32 = 0xfee0;
 const WORDS_MAX: usize = 10;
 /// With the hash, this makes the 64 bytes that the name of a suite may have.
 const SLUG_BYTES_MAX: usize = 55;
@@ -67,42 +70,43 @@ impl Cause {
     }
 
     fn with_needs(&self, mut id: String) -> String {
-        if self.is_telling {
+        if self.is_distinctive {
             return id;
         }
         if self.needs.is_empty() {
             return format!("{id}+{NO_FAULT}");
         }
-        for event in &self.needs {
+        for class in &self.needs {
             id.push('+');
-            id.push_str(&slug(event));
+            id.push_str(&slug(class));
         }
         id
     }
 }
 
-/// An id is a symptom and its events. A group may have more events than the entry, if the hunt could not tell which it needs.
-/// In an entry with events, `*` is any symptom or any fault.
+/// An id is a symptom and its fault classes. A finding may have more classes than the entry, if the hunt could not tell which it
+/// needs. In an entry with classes, `*` is any symptom or any fault.
 pub(super) fn covers(entry: &str, id: &str) -> bool {
     let parts = |text| -> BTreeSet<&str> { str::split(text, '+').skip(1).collect() };
-    let (wanted, events) = (parts(entry), parts(id));
+    let wanted = parts(entry);
+    let classes = parts(id);
     let symptom = entry.split('+').next();
-    let has = |event: &&str| events.contains(event) || (*event == ANY && !events.contains(NO_FAULT));
+    let has = |class: &&str| classes.contains(class) || (*class == ANY && !classes.contains(NO_FAULT));
     (symptom == id.split('+').next() || (symptom == Some(ANY) && !wanted.is_empty()))
         && wanted.iter().all(has)
-        && wanted.is_empty() == events.is_empty()
+        && wanted.is_empty() == classes.is_empty()
 }
 
-/// The id without its events and its hash. `None` if it has no hash.
+/// The id without its fault classes and its hash. `None` if it has no hash.
 pub(super) fn readable_part(id: &str) -> Option<&str> {
     let (readable, hash) = id.split('+').next()?.rsplit_once('-')?;
-    (hash.len() == 8 && hash.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(readable)
+    (hash.len() == HASH_DIGITS && hash.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(readable)
 }
 
 /// An id as people type or paste it: in capitals, in quotes, in full-width letters, or as the name of its file.
 pub fn as_typed(text: &str) -> String {
     let ascii = |sign: char| match sign {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(sign) - 0xfee0).unwrap_or(sign),
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(sign) - FULL_WIDTH_OFFSET).unwrap_or(sign),
         '\u{2010}'..='\u{2015}' | '\u{2212}' => '-',
         _ => sign,
     };
@@ -129,17 +133,21 @@ pub(super) fn symptom(line: &str) -> String {
     visible(&text[..text.floor_char_boundary(SYMPTOM_BYTES_MAX)]).into_owned()
 }
 
+/// Like `message::before_data`, but with the rules of release 0.1.1.
 fn symptom_before_data(text: &str) -> &str {
     const WORDS_MIN: usize = 4;
+    const NUMBERS_OF_DATA_MIN: usize = 3;
     let Some((before, quoted)) = text.split_once(" \"") else { return text };
     let is_data = match quoted.split_once('"') {
         None => true,
         Some((data, after)) => {
-            after.len() <= 1 && (data.matches('#').count() >= 3 || !data.contains(char::is_alphabetic))
+            after.len() <= 1
+                && (data.matches('#').count() >= NUMBERS_OF_DATA_MIN || !data.contains(char::is_alphabetic))
         }
     };
-    let is_telling = before.split(' ').filter(|word| word.contains(char::is_alphabetic)).count() >= WORDS_MIN;
-    if is_data && is_telling { before } else { text }
+    let is_long_enough =
+        before.split(' ').filter(|word| word.contains(char::is_alphabetic)).count() >= WORDS_MIN;
+    if is_data && is_long_enough { before } else { text }
 }
 
 #[cfg(test)]

@@ -11,10 +11,10 @@ use super::earlier::{Evidence, Outcome, SuiteRuns};
 use super::finding::Finding;
 use super::keep_going_tests::finding;
 use super::results::{self, Stored};
-use super::said::Said;
+use super::store_message::StoreMessage;
 use super::summary::Summary;
 use super::tests::{clean, merged, save};
-use super::{groups, id};
+use super::{dedup, id};
 
 const PREFIX: &str = "panic: this replica has to stop now, and nobody can help it:";
 const OLD_ID: &str = "panic-this-replica-has-to-stop-now-and-nobody-can";
@@ -22,7 +22,7 @@ const OLD_ID: &str = "panic-this-replica-has-to-stop-now-and-nobody-can";
 fn crash(line: &str) -> Finding {
     let mut finding = old_crash(line);
     let cause = finding.cause.as_mut().unwrap();
-    cause.message = Some(Said::of_line(Path::new("/nowhere"), line).message);
+    cause.message = Some(StoreMessage::of_line(Path::new("/nowhere"), line).message);
     cause.name();
     finding
 }
@@ -53,7 +53,8 @@ fn an_id_accepts_its_own_message_and_no_other() {
         ("디스크가 가득 참".to_owned(), "로그가 없음".to_owned()),
         ("assert: sorted".to_owned(), "assert: !sorted".to_owned()),
     ] {
-        let (own, other) = (crash(&own), crash(&other));
+        let own = crash(&own);
+        let other = crash(&other);
         let file = accepted(format!("{}: known", own.id()));
         assert_eq!(accepts(&file, std::slice::from_ref(&other)), [false]);
         assert_eq!(accepts(&file, &[other, own]), [false, true]);
@@ -75,7 +76,8 @@ fn an_old_id_accepts_one_message_and_names_the_new_id() {
 
 #[test]
 fn an_old_id_accepts_only_the_message_that_an_earlier_result_or_a_kept_suite_records() {
-    let (own, other) = (format!("{PREFIX} no vote"), format!("{PREFIX} no term"));
+    let own = format!("{PREFIX} no vote");
+    let other = format!("{PREFIX} no term");
     let result = Stored {
         file: "hunt-1-of-1.json".into(),
         summary: Summary { findings: vec![old_crash(&own)], ..clean(1) },
@@ -95,8 +97,8 @@ fn an_old_id_accepts_only_the_message_that_an_earlier_result_or_a_kept_suite_rec
 #[test]
 fn an_old_finding_does_not_join_two_new_ones() {
     let lines = ["fatal: errno 5", "fatal: errno 28"];
-    let groups = groups::of(vec![old_crash(lines[0]), crash(lines[0]), crash(lines[1])]);
-    assert_eq!(Vec::from_iter(groups.iter().map(Finding::id)), lines.map(|line| crash(line).id()));
+    let findings = dedup::findings_of(vec![old_crash(lines[0]), crash(lines[0]), crash(lines[1])]);
+    assert_eq!(Vec::from_iter(findings.iter().map(Finding::id)), lines.map(|line| crash(line).id()));
 }
 
 #[test]
@@ -139,7 +141,8 @@ fn a_line_that_can_match_nothing_gets_a_warning() {
 
 #[test]
 fn an_earlier_finding_stops_counting_only_if_its_suite_passes_on_a_changed_store() {
-    let (old, again) = (crash("panic: no log"), [crash("panic: no log")]);
+    let old = crash("panic: no log");
+    let again = [crash("panic: no log")];
     let passed = SuiteRuns { passed: 3, ..SuiteRuns::default() };
     for (found_in, runs, findings, outcome) in [
         (Some("before"), passed, &[][..], Outcome::Gone),

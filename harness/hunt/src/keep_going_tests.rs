@@ -1,4 +1,4 @@
-//! Tests of groups, memory and steering, without processes.
+//! Tests of deduplication, coverage and steering, without processes.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -8,27 +8,30 @@ use rundir::Stage;
 use suite::FaultStep;
 
 use super::cause::Cause;
+use super::coverage::{Coverage, PointCoverage};
+use super::crash_points::CrashPointChooser;
 use super::episode::{self, Guide};
 use super::finding::Finding;
 use super::id::covers;
-use super::memory::{Memory, PointMemory};
+use super::options::SearchOptions;
 use super::severity::Severity;
 use super::subject::Subject;
-use super::traps::Traps;
-use super::{groups, steering};
+use super::{dedup, steering};
 
-pub(super) fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding {
-    let is_telling = symptom != "wrong-value";
+const TUNED: &SearchOptions = &SearchOptions::TUNED;
+
+pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Finding {
+    let is_distinctive = symptom != "wrong-value";
     let mut cause = Cause {
         id: String::new(),
-        severity: if is_telling { Severity::NodeDown } else { Severity::WrongAnswer },
+        severity: if is_distinctive { Severity::NodeDown } else { Severity::WrongAnswer },
         symptom: symptom.to_owned(),
         message: None,
         location: None,
-        is_telling,
-        events: events.iter().map(|event| ((*event).to_owned(), String::new())).collect(),
-        needs: events.iter().map(|event| (*event).to_owned()).collect(),
-        faults: events.len() as u64,
+        is_distinctive,
+        fault_classes: classes.iter().map(|class| ((*class).to_owned(), String::new())).collect(),
+        needs: classes.iter().map(|class| (*class).to_owned()).collect(),
+        faults: classes.len() as u64,
         point: None,
         suspects: Vec::new(),
         workloads: [workload.to_owned()].into(),
@@ -41,17 +44,17 @@ pub(super) fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding
     Finding { cause: Some(cause), ..serde_json::from_value(finding).unwrap() }
 }
 
-fn counts(groups: &[Finding]) -> Vec<String> {
-    groups
+fn counts(findings: &[Finding]) -> Vec<String> {
+    findings
         .iter()
-        .filter_map(|group| group.cause.as_ref())
+        .filter_map(|one| one.cause.as_ref())
         .map(|cause| format!("{} {}", cause.count, cause.id))
         .collect()
 }
 
 #[test]
-fn findings_are_grouped_by_last_words_or_by_the_events_that_they_share() {
-    let groups = groups::of(vec![
+fn occurrences_are_one_finding_if_they_share_a_crash_message_or_a_fault_class() {
+    let findings = dedup::findings_of(vec![
         finding("panic: index #", &["kill", "clock"], "set"),
         finding("wrong-value", &["network", "clock"], "set"),
         finding("wrong-value", &["power-failure", "pause"], "set"),
@@ -63,8 +66,8 @@ fn findings_are_grouped_by_last_words_or_by_the_events_that_they_share() {
     ]);
     let expected =
         ["2 wrong-value+no-fault", "2 wrong-value+power-failure", "2 wrong-value+network", "2 panic-index"];
-    assert_eq!(counts(&groups), expected);
-    assert_eq!(counts(&groups::of(groups)), expected);
+    assert_eq!(counts(&findings), expected);
+    assert_eq!(counts(&dedup::findings_of(findings)), expected);
 }
 
 #[test]
@@ -77,7 +80,7 @@ fn a_star_accepts_no_crash_and_nothing_that_needs_no_fault() {
 }
 
 #[test]
-fn an_accepted_id_covers_no_finding_that_does_without_its_events() {
+fn an_accepted_id_covers_no_finding_that_does_without_its_fault_classes() {
     assert!(covers("wrong-value+kill", "wrong-value+clock+kill") && covers("panic-index", "panic-index"));
     for id in ["wrong-value+network", "wrong-value+no-fault", "recovers+kill"] {
         assert!(!covers("wrong-value+kill", id) && !covers("wrong-value", id), "{id}");
@@ -86,11 +89,15 @@ fn an_accepted_id_covers_no_finding_that_does_without_its_events() {
 
 #[test]
 fn a_frequent_finding_is_avoided_most_of_the_time_and_a_rare_one_seldom() {
-    let findings = vec![finding("wrong-value", &["power-failure"], "set"); 5];
-    let (groups, random) = (groups::of(findings.clone()), &mut SeedableRng::seed_from_u64(1));
+    let occurrences = vec![finding("wrong-value", &["power-failure"], "set"); 5];
+    let findings = dedup::findings_of(occurrences.clone());
+    let random = &mut SeedableRng::seed_from_u64(1);
     let mut avoided = |episodes| {
         (0..100)
-            .filter(|_| steering::avoid(&groups, &findings, episodes, random).faults == ["power-failure"])
+            .filter(|_| {
+                steering::avoid(&findings, &occurrences, episodes, &TUNED.findings, random).faults
+                    == ["power-failure"]
+            })
             .count()
     };
     assert!((80..100).contains(&avoided(10)) && avoided(1000) < 15);
@@ -98,54 +105,52 @@ fn a_frequent_finding_is_avoided_most_of_the_time_and_a_rare_one_seldom() {
 
 fn subject() -> Subject {
     Subject {
-        beat_ns: 1_000_000_000,
+        failover_ns: 1_000_000_000,
         ..Subject::of_store("etcd-gateway", &[], &suite::vocabulary()).unwrap()
     }
 }
 
 fn steps(subject: &Subject, seed: u64, guide: &Guide) -> Vec<String> {
-    let suite = episode::draw(subject, seed, guide).unwrap().unwrap().suite;
+    let suite = episode::draw(subject, seed, guide, TUNED).unwrap().unwrap().suite;
     suite.faults.unwrap().steps.iter().filter_map(FaultStep::fault).map(suite::write::fault).collect()
 }
 
 #[test]
-fn points_that_were_not_struck_come_first_and_parts_share_them_out() {
-    let mut memory = Memory::default();
+fn points_that_were_not_hit_come_first() {
+    let mut coverage = Coverage::default();
     for number in 0..20 {
         let passes = [("run".to_owned(), 5)].into();
-        let struck = (number < 10).then(|| ("run kill before".to_owned(), 1)).into_iter().collect();
-        memory.points.insert(
+        let hits = (number < 10).then(|| ("run kill before".to_owned(), 1)).into_iter().collect();
+        coverage.points.insert(
             format!("sync {}", char::from(b'g' + number)),
-            PointMemory { passes, struck, ..PointMemory::default() },
+            PointCoverage { passes, hits, ..PointCoverage::default() },
         );
     }
-    let armed = |part| {
-        let (stages, avoided) = (&[Stage::Run], &BTreeSet::new());
-        let traps = Traps {
-            all: &memory,
-            own: &memory,
-            stages,
+    let armed = |seed| {
+        let chooser = CrashPointChooser {
+            options: &TUNED.points,
+            all_hunts: &coverage,
+            this_hunt: &coverage,
+            stages: &[Stage::Run],
             banned: &["power-failure".to_owned()],
-            avoided,
-            part,
+            avoided: &BTreeSet::new(),
         };
-        let guide = Guide { trap: traps.choose(&mut SeedableRng::seed_from_u64(1)), ..Guide::default() };
-        let trap = steps(&subject(), 1, &guide).swap_remove(0);
-        assert!(!trap.contains("power-failure"), "{trap}");
-        memory
+        let guide =
+            Guide { crash_points: chooser.choose(&mut SeedableRng::seed_from_u64(seed)), ..Guide::default() };
+        let step = steps(&subject(), 1, &guide).swap_remove(0);
+        assert!(!step.contains("power-failure"), "{step}");
+        coverage
             .points
             .keys()
-            .filter(|point| trap.contains(&format!("\"{point}\"")))
+            .filter(|point| step.contains(&format!("\"{point}\"")))
             .cloned()
             .collect::<BTreeSet<_>>()
     };
-    let unstruck = BTreeSet::from_iter(memory.unstruck_points());
-    assert_eq!(
-        (armed((1, 1)), memory.line().unwrap().as_str()),
-        (unstruck.clone(), "10 of 20 crash points struck")
-    );
-    assert!(armed((1, 2)).is_disjoint(&armed((2, 2))));
-    assert_eq!(&armed((1, 2)) | &armed((2, 2)), unstruck);
+    let unhit = BTreeSet::from_iter(coverage.unhit_points());
+    assert_eq!(coverage.line().unwrap(), "10 of 20 crash points struck");
+    for seed in 0..3 {
+        assert_eq!(armed(seed), unhit);
+    }
 }
 
 #[test]
@@ -159,7 +164,7 @@ fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
     let guide = Guide { banned: vec!["compact".to_owned()], ..Guide::default() };
     let mut drawn = BTreeSet::new();
     for seed in 0..20 {
-        let suite = episode::draw(&subject, seed, &guide).unwrap().unwrap().suite;
+        let suite = episode::draw(&subject, seed, &guide, TUNED).unwrap().unwrap().suite;
         drawn.insert(subject.varied_in(&suite).collect::<String>());
         let steps = steps(&subject, seed, &guide);
         assert_eq!(
@@ -172,7 +177,7 @@ fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
 }
 
 #[test]
-fn a_store_whose_beat_is_longer_than_its_recovery_can_be_hunted() {
-    let subject = Subject { beat_ns: 60_000_000_000, ..subject() };
+fn a_store_whose_failover_is_longer_than_its_recovery_can_be_hunted() {
+    let subject = Subject { failover_ns: 60_000_000_000, ..subject() };
     assert!((0..10).all(|seed| !steps(&subject, seed, &Guide::default()).is_empty()));
 }

@@ -2,46 +2,52 @@
 //!
 //! An *episode* is a short suite with drawn `faults: steps`. Invariant: every episode and every result is the text of an ordinary
 //! suite, and goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.
+//!
+//! Start reading at `search`, which runs the episodes, and at `schedule`, which chooses them by the numbers in `options`.
 
 pub mod accepted;
 pub mod calibration;
 pub mod cause;
-mod coverage;
+pub mod coverage;
+mod crash_points;
+mod dedup;
 pub mod earlier;
 mod episode;
+mod exercised;
 pub mod failover;
+mod fault_patterns;
 pub mod finding;
 pub mod found;
-mod groups;
 pub mod id;
 #[cfg(test)]
 mod identity_tests;
 #[cfg(test)]
 mod keep_going_tests;
-mod keeper;
-pub mod lab;
 mod load;
-pub mod memory;
+pub mod locate_store;
 mod message;
+mod method;
+pub mod options;
 mod profile;
-mod progress;
 pub mod replay;
 pub mod results;
 pub mod run_files;
-mod said;
+pub mod run_pool;
+mod schedule;
 pub mod search;
 pub mod severity;
 pub mod shrink;
+#[cfg(test)]
+mod simulation;
+mod state;
 mod steering;
 pub mod store;
-mod storms;
+mod store_message;
 pub mod subject;
 pub mod summary;
 mod tally;
 #[cfg(test)]
 mod tests;
-mod traps;
-pub mod travel;
 pub mod true_speed;
 
 pub use util::exit::Failure;

@@ -5,11 +5,11 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
-/// Episodes that fill the processors would starve one another.
+/// Episodes that fill the processors would slow one another down.
 const BUSY_SHARE_MAX: f64 = 0.7;
 /// A new episode needs this long to show its load.
 const WINDOW: Duration = Duration::from_millis(1200);
-/// The share of the memory that must be free.
+/// The share of the RAM that must be free.
 const FREE_SHARE_MIN: f64 = 0.3;
 
 pub(super) fn cores() -> usize {
@@ -27,33 +27,39 @@ impl Load {
         Self { since: Instant::now(), busy_seconds: busy_seconds() }
     }
 
-    /// The busy share of the processors that this program may use. 1 if the host does not tell.
+    /// The busy share of the processors that this program may use. 1 if the host does not report it.
     pub(super) fn share(&self) -> f64 {
-        let busy = busy_seconds().zip(self.busy_seconds).map(|(now, then)| now - then);
-        busy.map_or(1.0, |busy| busy / self.since.elapsed().as_secs_f64() / cores() as f64)
+        let (Some(now), Some(then)) = (busy_seconds(), self.busy_seconds) else { return 1.0 };
+        (now - then) / self.since.elapsed().as_secs_f64() / cores() as f64
     }
 
-    /// Whether there is room for one more episode. It says so once in a window at most.
+    /// Whether there is room for one more episode. It admits at most one in each window.
     pub(super) fn admits(&mut self) -> bool {
         if self.since.elapsed() < WINDOW {
             return false;
         }
         let share = std::mem::replace(self, Self::from_now()).share();
-        share < BUSY_SHARE_MAX && free_memory_share().is_some_and(|free| free > FREE_SHARE_MIN)
+        share < BUSY_SHARE_MAX && free_ram_share().is_some_and(|free| free > FREE_SHARE_MIN)
     }
 }
 
-/// The first line of `/proc/stat` counts hundredths of a second. Its fourth and fifth numbers are idle time.
+/// From the first line of `/proc/stat`.
 fn busy_seconds() -> Option<f64> {
+    /// The later columns are the time of guests, which these already include.
+    const COLUMNS: usize = 8;
+    const IDLE_COLUMNS: [usize; 2] = [3, 4];
+    const TICKS_PER_SECOND: f64 = 100.0;
     let stat = fs::read_to_string("/proc/stat").ok()?;
-    let times = stat.lines().next()?.split_whitespace().skip(1).take(8).enumerate();
-    times
-        .filter(|(at, _)| ![3, 4].contains(at))
-        .map(|(_, ticks)| Some(ticks.parse::<f64>().ok()? / 100.0))
-        .sum()
+    let mut busy_ticks = 0.0;
+    for (column, ticks) in stat.lines().next()?.split_whitespace().skip(1).take(COLUMNS).enumerate() {
+        if !IDLE_COLUMNS.contains(&column) {
+            busy_ticks += ticks.parse::<f64>().ok()?;
+        }
+    }
+    Some(busy_ticks / TICKS_PER_SECOND)
 }
 
-fn free_memory_share() -> Option<f64> {
+fn free_ram_share() -> Option<f64> {
     let info = fs::read_to_string("/proc/meminfo").ok()?;
     let field = |name| {
         info.lines().find_map(|line| line.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok())

@@ -21,6 +21,14 @@ const CALENDAR_WORDS: [&str; 21] = [
     "Thu", "Fri", "Sat", "Sun", "AM", "PM",
 ];
 const UNITS: [&str; 12] = ["ns", "us", "ms", "s", "B", "kB", "KB", "MB", "GB", "KiB", "MiB", "GiB"];
+/// The length of a short group of a UUID or of an IPv6 address.
+const HEX_GROUP_DIGITS: usize = 4;
+/// A longer word is a counter or a time.
+const ERROR_CODE_BYTES_MAX: usize = 6;
+/// A code such as `E1001` has at least this many digits.
+const ERROR_CODE_DIGITS_MIN: usize = 3;
+/// A name in camel case has a run of this many small letters, and a random word seldom has.
+const SYLLABLE_LETTERS_MIN: usize = 4;
 
 /// A run of ASCII letters and digits, with the other text before it. The last word of a text may be empty.
 #[derive(Clone, Copy, Default)]
@@ -60,7 +68,8 @@ pub(super) fn normalise(line: &str) -> String {
 /// Keeps only the file name of each absolute path.
 fn without_directories(line: &str) -> String {
     let is_of_path = |sign: char| sign.is_ascii_alphanumeric() || "/._-+@~=%".contains(sign);
-    let (mut text, mut rest) = (String::new(), line);
+    let mut text = String::new();
+    let mut rest = line;
     while let Some(start) = rest.find('/') {
         text.push_str(&rest[..start]);
         rest = &rest[start..];
@@ -108,8 +117,9 @@ fn stable_word(tokens: &[Token<'_>], at: usize) -> String {
         && (follows_number || starts_with_digit(after.word) || CALENDAR_WORDS.contains(&after.word));
     // A short group of a UUID or of an IPv6 address may have no digit.
     let is_hex = |word: &str| !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let is_hex_group = word.len() == 4 && is_hex(word) && matches!(gap, "-" | ":") && is_hex(before.word);
-    let is_temporary_file = gap.ends_with(['/', '.']) && word.len() > 3 && word.starts_with("tmp");
+    let is_hex_group =
+        word.len() == HEX_GROUP_DIGITS && is_hex(word) && matches!(gap, "-" | ":") && is_hex(before.word);
+    let is_temporary_file = gap.ends_with(['/', '.']) && word.starts_with("tmp") && word != "tmp";
     if is_of_date || is_hex_group || is_temporary_file || (follows_number && UNITS.contains(&word)) {
         return "#".to_owned();
     }
@@ -136,11 +146,11 @@ fn is_error_code(tokens: &[Token<'_>], at: usize) -> bool {
     let Token { gap, word } = tokens[at];
     let begins_time =
         tokens.get(at + 1).is_some_and(|next| next.gap.len() == 1 && starts_with_digit(next.word));
-    if begins_time || word.len() > 6 {
+    if begins_time || word.len() > ERROR_CODE_BYTES_MAX {
         return false;
     }
     if let Some(digits) = word.strip_prefix("ERR").or(word.strip_prefix('E')) {
-        return is_number(digits) && digits.len() >= 3;
+        return is_number(digits) && digits.len() >= ERROR_CODE_DIGITS_MIN;
     }
     if !is_number(word) {
         return false;
@@ -167,7 +177,9 @@ fn is_name(word: &str) -> bool {
         return true;
     }
     let lower_runs: Vec<&str> = word.split(|sign: char| sign.is_ascii_uppercase()).collect();
-    let has_long_run = lower_runs.iter().any(|run| run.len() >= 4 && run.contains(['a', 'e', 'i', 'o', 'u']));
+    let has_long_run = lower_runs
+        .iter()
+        .any(|run| run.len() >= SYLLABLE_LETTERS_MIN && run.contains(['a', 'e', 'i', 'o', 'u']));
     let can_be_spoken = |run: &&str| run.len() < 2 || run.contains(['a', 'e', 'i', 'o', 'u', 'y']);
     lower_runs.len() > 2
         && word.bytes().all(|byte| byte.is_ascii_alphabetic())

@@ -9,7 +9,7 @@ use rand_chacha::ChaCha12Rng;
 use stores::search::{EpisodeShare, SearchProfile, SettingDraw, Timers};
 use suite::SystemUse;
 
-use super::storms::round;
+use super::fault_patterns::round;
 
 /// Whether the user has set a duration. It may rely on the usual timers, so they must stay.
 pub(super) fn has_own_times(system: &SystemUse) -> bool {
@@ -33,8 +33,9 @@ pub(super) fn vary(
 ) {
     if let Some(rules) = &mut system.rules {
         for rule in profile.harmless_rules {
-            let is_set = |(name, value): (&str, &str)| rules.set.get(name).is_some_and(|set| set == value);
-            if !rule.unless.is_some_and(is_set)
+            let is_excluded =
+                rule.unless.is_some_and(|(name, value)| rules.set.get(name).is_some_and(|set| set == value));
+            if !is_excluded
                 && let Some(value) = rule.values.choose(random)
                 && is_drawn(rule.share, random)
             {

@@ -1,6 +1,6 @@
 //! A recorded run as something to run again.
 //!
-//! Invariant: nothing here needs the place where the run was recorded. `travel` finds its store.
+//! Invariant: nothing here needs the place where the run was recorded. `locate_store` finds its store.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,8 +15,8 @@ use rundir::{EndRecord, Phase, RunRecord};
 use suite::Suite;
 use util::files::named;
 
+use super::fault_patterns::{WITHIN_FAILOVERS, round};
 use super::run_files;
-use super::storms::round;
 
 /// A run directory that was read.
 pub struct Recorded {
@@ -54,7 +54,8 @@ impl Recorded {
         dir.path().clone_into(&mut judged.directory);
         let mut targets = BTreeMap::new();
         targets.extend(dir.ledger_entries()?.into_iter().map(|entry| (entry.id.0, entry.target)));
-        let (plan, file) = (dir.plan()?, dir.file("suite.yaml"));
+        let plan = dir.plan()?;
+        let file = dir.file("suite.yaml");
         let text = fs::read_to_string(&file).map_err(|error| named(&file, error))?;
         Ok(Self { record: dir.record().ok(), dir, plan, judged, text, targets })
     }
@@ -78,7 +79,10 @@ impl Recorded {
                 nemesis::faults::find(&fault.kind).is_none_or(|kind| (kind.needs)(&fault.params).roles);
             let by_event = events::moment::aim(&fault.params, None, plan.suite.system.nodes).is_err()
                 || fault.params.0.get("target") == Some(&Param::Text("healed".to_owned()));
-            if let Some(target) = self.targets.get(&fault.id.0).filter(|_| !by_role && !by_event) {
+            if !by_role
+                && !by_event
+                && let Some(target) = self.targets.get(&fault.id.0)
+            {
                 plan.targets.insert(fault.id.0, target.clone());
             }
         }
@@ -95,7 +99,7 @@ impl Recorded {
         }
         let stopped = self.start_of(Phase::Healing)?;
         let lasted = stopped.saturating_sub(self.start_of(Phase::Faults).unwrap_or(stopped));
-        let duration_ns = with_margin(lasted, suite).saturating_add(beat_ns(suite));
+        let duration_ns = with_margin(lasted, suite).saturating_add(failover_ns(suite));
         if duration_ns >= suite.duration_ns {
             return None;
         }
@@ -157,21 +161,25 @@ impl Recorded {
     }
 }
 
-/// When the violation of a check was complete. Of the nodes that end, the first one counts.
+/// When the violation of a check was complete. Of the nodes that crash, the first one counts.
 pub(super) fn time_of(check: &Check, record: Option<&RunRecord>) -> Option<u64> {
-    let exit = record.and_then(|record| record.unexpected_exits.first());
-    let exit = exit.filter(|_| check.name == NODES_STAY_UP).map(|exit| exit.at);
-    exit.or_else(|| judge::first_violation(std::slice::from_ref(check)))
+    if check.name == NODES_STAY_UP
+        && let Some(exit) = record.and_then(|record| record.unexpected_exits.first())
+    {
+        return Some(exit.at);
+    }
+    judge::first_violation(std::slice::from_ref(check))
 }
 
-/// About the time that the store needs to get over a fault. An episode waits three beats for a moment.
-pub(super) fn beat_ns(suite: &Suite) -> u64 {
+/// An estimate of the failover time of the store, from the time that the suite waits for a moment.
+pub(super) fn failover_ns(suite: &Suite) -> u64 {
     const USUAL_NS: u64 = 500_000_000;
     let within_ns = suite.faults.as_ref().and_then(|plan| plan.within_ns);
-    within_ns.map_or(USUAL_NS * u64::from(suite.system.speed), |ns| ns / 3)
+    within_ns.map_or(USUAL_NS * u64::from(suite.system.speed), |ns| ns / WITHIN_FAILOVERS)
 }
 
-/// A time in which something happens again that took so long once.
+/// The time to allow for something that has taken `ns` once.
 pub(super) fn with_margin(ns: u64, suite: &Suite) -> u64 {
-    round(ns as f64 * 1.25 + beat_ns(suite) as f64)
+    const FACTOR: f64 = 1.25;
+    round(ns as f64 * FACTOR + failover_ns(suite) as f64)
 }

@@ -9,13 +9,14 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use runs::part::Part;
 use util::exit::Exit;
 use util::files::named;
 use util::{files, shell};
 
+use super::coverage::Coverage;
 use super::earlier;
 use super::finding::Finding;
-use super::memory::Memory;
 use super::summary::{FORMAT, Summary};
 
 const EARLIER: &str = ".earlier-";
@@ -41,12 +42,12 @@ pub struct ResultFile {
 }
 
 impl ResultFile {
-    pub fn begin(folder: &Path, subject: &str, part: (u64, u64), seed: u64) -> Self {
+    pub fn begin(folder: &Path, subject: &str, part: Part, seed: u64) -> Self {
         let mut file = Self { folder: folder.to_owned(), written: None, error: None };
         file.write(&Summary {
             format: FORMAT,
             subject: subject.to_owned(),
-            parts: vec![part],
+            parts: vec![(part.index(), part.count())],
             seed: Some(seed),
             next_seed: seed,
             interrupted: true,
@@ -66,7 +67,7 @@ impl ResultFile {
         let _lock = lock(&self.folder);
         let file = match self.own_file() {
             Some(file) => file,
-            None => make_room(&self.folder, summary.parts.first().copied().unwrap_or((1, 1)))?,
+            None => make_room(&self.folder, summary)?,
         };
         let text = text(summary);
         files::replace(&file, text.as_bytes())?;
@@ -103,8 +104,9 @@ fn earlier_names(newest: &Path) -> impl Iterator<Item = PathBuf> {
 }
 
 /// Gives the newest result of a part an earlier name, and returns the name that is free now.
-fn make_room(folder: &Path, (part, all): (u64, u64)) -> io::Result<PathBuf> {
-    let newest = folder.join(format!("hunt-{part}-of-{all}.json"));
+fn make_room(folder: &Path, summary: &Summary) -> io::Result<PathBuf> {
+    let (number, count) = summary.parts.first().copied().unwrap_or((1, 1));
+    let newest = folder.join(format!("hunt-{number}-of-{count}.json"));
     if newest.is_file()
         && let Some(earlier) = earlier_names(&newest).find(|name| name.symlink_metadata().is_err())
     {
@@ -146,13 +148,13 @@ pub fn near(out: &Path) -> Vec<Stored> {
     read_all(distinct.into_iter().collect())
 }
 
-/// What the hunts of this subject have tried whose results lie in this folder. The newest pace counts.
-pub fn memory(folder: &Path, subject: &str) -> Memory {
-    let mut memory = Memory::default();
+/// The coverage of all hunts of this subject whose results lie in this folder, with the newest calibration.
+pub fn coverage(folder: &Path, subject: &str) -> Coverage {
+    let mut coverage = Coverage::default();
     for stored in read_all(below(folder, 1)).into_iter().filter(|one| one.summary.subject == subject) {
-        memory.add(stored.summary.memory);
+        coverage.add(stored.summary.coverage);
     }
-    memory
+    coverage
 }
 
 /// Hunts may end side by side. Where a file system has no locks, a result is still worth writing.
@@ -196,20 +198,21 @@ impl Stored {
         !self.summary.findings.is_empty() && self.open_findings(results).is_empty()
     }
 
-    /// Tells that an earlier finding still counts, and how to be rid of it.
+    /// A note that an earlier finding still counts, with the command that removes it.
     pub fn reminder(&self, results: &[Stored]) -> Option<String> {
-        (self.is_earlier() && !self.open_findings(results).is_empty()).then(|| {
-            format!(
-                "an earlier hunt of {} found a violation, and `hunt --merge` and `summary` still report it. If you have fixed \
+        if !self.is_earlier() || self.open_findings(results).is_empty() {
+            return None;
+        }
+        Some(format!(
+            "an earlier hunt of {} found a violation, and `hunt --merge` and `summary` still report it. If you have fixed \
                  the bug, hunt with a new --out folder, or remove that result:\n  rm {}",
-                self.summary.subject,
-                shell::path(&self.file)
-            )
-        })
+            self.summary.subject,
+            shell::path(&self.file)
+        ))
     }
 
-    /// The episodes of a result, as its parts with their first seed.
-    fn shares(&self) -> impl Iterator<Item = ((u64, u64), Option<u64>)> {
+    /// Identifies the episodes of a result: each of its parts, with the first seed.
+    fn seed_ranges(&self) -> impl Iterator<Item = ((u64, u64), Option<u64>)> {
         self.summary.parts.iter().map(|part| (*part, self.summary.seed))
     }
 }
@@ -256,7 +259,7 @@ pub fn merge(results: &[Stored]) -> Result<Summary, Vec<String>> {
         }
         all.remarks.extend(one.reminder(results));
     }
-    all.regroup();
+    all.deduplicate();
     all.missing = all.missing_parts();
     Ok(all)
 }
@@ -267,7 +270,8 @@ fn left_out(results: &[Stored], first: &Stored) -> Vec<Option<String>> {
     order.sort_by_key(|(_, one)| {
         (one.is_earlier(), one.summary.unfinished, Reverse((one.summary.parts.len(), one.summary.episodes)))
     });
-    let (mut reasons, mut counted) = (vec![None; results.len()], BTreeSet::new());
+    let mut reasons = vec![None; results.len()];
+    let mut counted = BTreeSet::new();
     for (at, one) in order {
         let is_outdated = one.is_earlier() && !first.is_earlier();
         reasons[at] = if one.summary.subject != first.summary.subject {
@@ -276,10 +280,12 @@ fn left_out(results: &[Stored], first: &Stored) -> Vec<Option<String>> {
             Some("the store has changed since, and the findings of that hunt did not come back".to_owned())
         } else if is_outdated && matches!(one.summary.exit(), Exit::Inconclusive | Exit::Vacuous) {
             Some("that earlier hunt came to no verdict".to_owned())
-        } else if one.shares().next().is_some() && one.shares().all(|share| counted.contains(&share)) {
+        } else if one.seed_ranges().next().is_some()
+            && one.seed_ranges().all(|range| counted.contains(&range))
+        {
             Some("another result has the same part".to_owned())
         } else {
-            counted.extend(one.shares());
+            counted.extend(one.seed_ranges());
             None
         };
     }

@@ -2,15 +2,11 @@
 
 use judge::Judged;
 use rundir::layout::RunDir;
-use rundir::{FaultLine, FaultSpan, Phase, RunRecord};
+use rundir::{FaultSpan, Phase, RunRecord};
 
 /// The record that a run writes at its end. A killed run has none.
 pub fn record(judged: &Judged) -> Option<RunRecord> {
     RunDir::open(&judged.directory).and_then(|dir| dir.record()).ok()
-}
-
-pub(super) fn fault_lines(judged: &Judged) -> Vec<FaultLine> {
-    RunDir::open(&judged.directory).map(|dir| dir.fault_lines()).unwrap_or_default()
 }
 
 pub(super) fn fault_spans(judged: &Judged) -> Vec<FaultSpan> {

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use suite::{FaultStep, Problems, Suite, SystemUse, Vocabulary};
 
-/// A store, with the words to read suites about it.
+/// A store, with the vocabulary for reading suites about it.
 #[derive(Clone)]
 pub struct Store {
     /// The name of the store, or the absolute path of its file.
@@ -38,7 +38,10 @@ impl Store {
     /// The word after `use:` for a suite in this folder. A relative path survives a commit and a clone.
     pub fn word_in(&self, folder: &Path) -> String {
         let file = Path::new(&self.word);
-        let Some(folder) = folder.canonicalize().ok().filter(|_| file.is_absolute()) else {
+        if file.is_relative() {
+            return self.word.clone();
+        }
+        let Ok(folder) = folder.canonicalize() else {
             return self.word.clone();
         };
         let common =

@@ -13,16 +13,19 @@ use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
 
-use super::calibration::{FirstRun, Pace};
-use super::coverage::{DRAWN_EPISODES_MIN, Needs};
+use super::calibration::{Calibration, FirstRun};
+use super::exercised::{DRAWN_EPISODES_MIN, Needs};
 use super::store::Store;
-use super::{load, profile, storms};
+use super::{fault_patterns, load, profile};
 
 const SECOND: u64 = 1_000_000_000;
 /// The name of the program that a rolling upgrade begins with.
 const OLD: &str = "old";
-/// The patience for a recovery. It is long, because episodes share the processors.
+/// The least timeout for a recovery. It is long, because episodes share the processors.
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
+
+/// The most episodes side by side, unless the user asks for more or the processors are idle.
+const USUAL_JOBS_MAX: usize = 64;
 
 /// Each workload that the store cannot do is replaced by one that it can.
 const WORKLOADS: [&str; 8] = [
@@ -39,8 +42,8 @@ const WORKLOADS: [&str; 8] = [
 /// The origin of the faults of episodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FaultSource {
-    /// The storms, with drawn settings and sizes.
-    Storms,
+    /// The fault patterns, with drawn settings and sizes.
+    Patterns,
     /// The mix of a suite, at drawn moments.
     Mix,
     /// The suite as it is, with new seeds.
@@ -59,21 +62,22 @@ pub struct Subject {
     pub(super) profile: SearchProfile,
     /// The sizes of clusters to draw from.
     pub(super) sizes: Vec<u16>,
-    /// The time from the failure of a leader to the next one, by the clocks of the nodes. 0 until it is known.
-    pub beat_ns: u64,
+    /// The time from the failure of a leader to the next leader, by the clocks of the nodes. It is the unit of time for all faults.
+    /// It is 0 until the calibration, and an assumed value if no failover can be seen.
+    pub failover_ns: u64,
     /// Whether the store was seen to replace its leader.
     pub(super) fails_over: bool,
     /// The timers for some episodes, if the hunt has given the store its fast ones.
-    pub(super) calm_timers: Option<Timers>,
+    pub(super) slower_timers: Option<Timers>,
     /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
     pub(super) has_given_speed: bool,
-    /// What the calibration has to tell, such as why the store did not run at the speed that it tried first.
+    /// The remarks of the calibration, such as why the store did not run at the speed that it tried first.
     pub(super) remarks: Vec<String>,
     /// Identifies what the calibration measured. `None` if it measured nothing.
-    pub(super) pace_key: Option<String>,
+    pub(super) calibration_key: Option<String>,
     /// The usual time of a call, in true time. 0 if it was not measured.
     pub(super) call_ns: u64,
-    pub(super) pace: Option<Pace>,
+    pub(super) calibration: Option<Calibration>,
     pub(super) first_run: Option<FirstRun>,
     /// The files of a prepared cluster of the first size, if episodes begin with them.
     pub(super) copy: Option<Arc<TempDir>>,
@@ -86,7 +90,8 @@ pub struct Subject {
 impl Subject {
     /// The store of this name in the vocabulary, with these `--set` arguments.
     pub fn of_store(name: &str, sets: &[String], vocabulary: &Vocabulary) -> Result<Self, Failure> {
-        let (mut bases, mut problem) = (Vec::new(), None);
+        let mut bases = Vec::new();
+        let mut problem = None;
         for workload in WORKLOADS {
             let text = format!(
                 "version: 1\nname: hunt\nsystem: {{ nodes: 3, data: memory }}\nworkload: {{ kind: {workload} }}\nduration: 1s\n"
@@ -99,36 +104,38 @@ impl Subject {
                 vocabulary,
             ) {
                 Ok((file, _)) => {
-                    bases.extend(Some(file.suites[0].clone()).filter(|suite| !bases.contains(suite)))
+                    if !bases.contains(&file.suites[0]) {
+                        bases.push(file.suites[0].clone());
+                    }
                 }
-                Err(problems) => problem = problem.or(Some(problems.to_string())),
+                Err(problems) => problem = problem.or(Some(problems.message())),
             }
         }
-        let first = bases
-            .first()
-            .ok_or_else(|| Failure::usage(problem.unwrap_or_default().trim_start_matches("error: ")))?;
-        let mut subject = Self { faults: FaultSource::Storms, ..Self::of_suite(first.clone(), "") };
+        let first = bases.first().ok_or_else(|| Failure::usage(problem.unwrap_or_default()))?;
+        let mut subject = Self { faults: FaultSource::Patterns, ..Self::of_suite(first.clone(), "") };
         let profile = subject.profile;
         let facts = first.system.facts();
         subject.sizes = if facts.sizes.is_empty() { profile.sizes.to_vec() } else { facts.sizes };
-        let fast_timers = profile.fast_timers.filter(|_| !profile::has_own_times(&first.system));
+        let fast_timers = if profile::has_own_times(&first.system) { None } else { profile.fast_timers };
         let has_traces = facts.events.traced == EventKinds::TRACED;
         for base in &mut bases {
-            let strict = STRICT_CHECKS.iter().filter(|_| has_traces);
-            base.checks.extend(strict.map(|name| CheckUse {
-                check: (*name).to_owned(),
-                named: false,
-                timeout_ns: SECOND,
-                settings: Params::default(),
-            }));
+            if has_traces {
+                base.checks.extend(STRICT_CHECKS.iter().map(|name| CheckUse {
+                    check: (*name).to_owned(),
+                    named: false,
+                    timeout_ns: SECOND,
+                    settings: Params::default(),
+                }));
+            }
             if let Some(rules) = &base.system.rules {
                 base.checks.retain(|used| profile.fits(&used.check, rules));
             }
             base.quiesce_ns = base.quiesce_ns.max(QUIESCE_NS_MIN);
             if let Some(timers) = fast_timers {
                 profile::set_timers(&mut base.system, timers);
-                (subject.beat_ns, subject.fails_over) = (timers.beat_ns, true);
-                subject.calm_timers = profile.calm_timers;
+                subject.failover_ns = timers.beat_ns;
+                subject.fails_over = true;
+                subject.slower_timers = profile.calm_timers;
             }
         }
         Ok(Self { bases, ..subject })
@@ -146,14 +153,14 @@ impl Subject {
             text: text.to_owned(),
             faults: if has_mix { FaultSource::Mix } else { FaultSource::AsWritten },
             bases: vec![suite],
-            beat_ns: 0,
+            failover_ns: 0,
             fails_over: false,
-            calm_timers: None,
+            slower_timers: None,
             has_given_speed: false,
             remarks: Vec::new(),
-            pace_key: None,
+            calibration_key: None,
             call_ns: 0,
-            pace: None,
+            calibration: None,
             first_run: None,
             copy: None,
             without: Vec::new(),
@@ -166,7 +173,7 @@ impl Subject {
         &self.bases[0]
     }
 
-    /// Gives every episode so many nodes.
+    /// Gives every episode this many nodes.
     pub fn fix_nodes(&mut self, nodes: u16) {
         self.sizes = vec![nodes];
     }
@@ -184,8 +191,10 @@ impl Subject {
 
     /// The moments that episodes can reach.
     pub fn moments(&self) -> impl Iterator<Item = Moment> {
-        let store =
-            self.store.vocabulary.system(&self.store.word).filter(|_| self.faults != FaultSource::AsWritten);
+        let store = match self.faults {
+            FaultSource::AsWritten => None,
+            _ => self.store.vocabulary.system(&self.store.word),
+        };
         Moment::ALL
             .iter()
             .copied()
@@ -194,15 +203,16 @@ impl Subject {
 
     /// How many episodes fit side by side on this machine.
     pub fn usual_jobs(suite: &Suite) -> usize {
-        (load::cores() * suite.system.facts().search.jobs_per_core).min(64)
+        (load::cores() * suite.system.facts().search.jobs_per_core).min(USUAL_JOBS_MAX)
     }
 
     /// Leaves these faults and actions out of every episode.
     pub fn leave_out(&mut self, names: &[String]) -> Result<(), Failure> {
         let facts = self.suite().system.facts();
         let mut known: Vec<&str> = match self.faults {
-            FaultSource::Storms => {
-                [storms::families().concat(), facts.actions().map(|action| &*action.name).collect()].concat()
+            FaultSource::Patterns => {
+                [fault_patterns::drawn_faults(), facts.actions().map(|action| &*action.name).collect()]
+                    .concat()
             }
             FaultSource::Mix => {
                 self.suite().faults.iter().flat_map(|plan| &plan.mix).map(|used| &*used.fault).collect()
@@ -229,25 +239,25 @@ impl Subject {
 
     /// Lets each episode draw these settings of the store.
     pub fn vary(&mut self, names: &[String]) -> Result<(), Failure> {
-        let book = self.store.vocabulary.system(&self.store.word).and_then(|store| store.rules.as_ref());
+        let rules = self.store.vocabulary.system(&self.store.word).and_then(|store| store.rules.as_ref());
         let is_set =
             |name: &String| self.suite().system.rules.iter().any(|rules| rules.set.contains_key(name));
-        let free: Vec<_> = book
+        let free: Vec<_> = rules
             .iter()
-            .flat_map(|book| &book.rules)
+            .flat_map(|all| &all.rules)
             .filter(|rule| rule.values.len() > 1 && !is_set(&rule.name))
             .collect();
         let mut varied = Vec::new();
         for name in names {
             let Some(rule) =
-                free.iter().find(|rule| rule.name == *name && self.faults == FaultSource::Storms)
+                free.iter().find(|rule| rule.name == *name && self.faults == FaultSource::Patterns)
             else {
                 let known: Vec<&str> = free.iter().map(|rule| &*rule.name).collect();
                 let advice = match self.faults {
-                    FaultSource::Storms if known.is_empty() => {
+                    FaultSource::Patterns if known.is_empty() => {
                         "the store has no setting with a list of values".to_owned()
                     }
-                    FaultSource::Storms => format!("name {}, and do not --set it", one_of(&known)),
+                    FaultSource::Patterns => format!("name {}, and do not --set it", one_of(&known)),
                     _ => "hunt a store, not a suite".to_owned(),
                 };
                 return Err(Failure::usage(format!("`{}` cannot be varied: {advice}", name.escape_debug())));
@@ -276,7 +286,7 @@ impl Subject {
 
     /// Lets each episode begin with this older program, and upgrade its nodes one by one.
     pub fn upgrade_from(&mut self, program: &Path) -> Result<(), Failure> {
-        if self.faults != FaultSource::Storms {
+        if self.faults != FaultSource::Patterns {
             return Err(Failure::usage(
                 "--upgrade-from is for a store. A suite has its own `programs`, and the fault `upgrade`",
             ));
@@ -294,7 +304,7 @@ impl Subject {
     }
 
     pub(super) fn upgrades(&self) -> bool {
-        self.faults == FaultSource::Storms && !self.suite().system.programs.is_empty()
+        self.faults == FaultSource::Patterns && !self.suite().system.programs.is_empty()
     }
 
     pub(super) fn set_size(&self, system: &mut SystemUse, nodes: u16) {
@@ -313,7 +323,7 @@ impl Subject {
         let mix = self.suite().faults.iter().flat_map(|faults| &faults.mix);
         let shows_failover = self.sizes[0] > 1 && self.moments().any(|moment| moment == Moment::Elected);
         let aims_at_leader = match self.faults {
-            FaultSource::Storms => true,
+            FaultSource::Patterns => true,
             FaultSource::Mix => self.suite().faults_against_leader().next().is_some(),
             FaultSource::AsWritten => false,
         };

@@ -8,16 +8,23 @@ use events::moment::Moment;
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 
-use super::coverage::{self, Coverage, add_counts};
+use super::coverage::Coverage;
+use super::dedup;
 use super::earlier::Earlier;
+use super::exercised::{self, ExercisedTotals, add_counts};
 use super::finding::Finding;
-use super::groups;
 use super::id::covers;
-use super::memory::Memory;
 
 /// The version of the file.
 pub const FORMAT: u32 = 1;
-const UNSTRUCK_SHOWN: usize = 12;
+/// A stored result may name any number of parts, but no hunt has more than this.
+const PARTS_MAX: u64 = 1000;
+/// The most names in the list of crash points that were not hit.
+const UNHIT_SHOWN: usize = 12;
+/// A hunt is inconclusive if more than one in this many episodes has no verdict.
+const UNDECIDED_ONE_IN: u64 = 4;
+/// A stored result may have any time. More than this would overflow as nanoseconds.
+const SECONDS_MAX: f64 = 1e9;
 
 /// The result of a hunt.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -25,9 +32,9 @@ pub struct Summary {
     pub format: u32,
     /// The store or suite, with its `--set` arguments.
     pub subject: String,
-    /// The shares that are in it, each as its number and the number of all shares.
+    /// The parts that are in it, each as its number and the number of all parts.
     pub parts: Vec<(u64, u64)>,
-    /// After a merge: the shares without a result.
+    /// After a merge: the parts without a result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<String>,
     /// The time of the search, in true seconds. That of several parts is their sum.
@@ -44,7 +51,7 @@ pub struct Summary {
     pub faults: BTreeMap<String, u64>,
     /// In how many episodes each moment happened.
     pub reached: BTreeMap<String, u64>,
-    /// In how many episodes each assertion of the store was reached that wants to be.
+    /// For each assertion of the store that should be reached, in how many episodes it was.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub assertions: BTreeMap<String, u64>,
     /// In how many episodes the logs had a line like this, which looks like trouble.
@@ -52,11 +59,11 @@ pub struct Summary {
     pub logged: BTreeMap<String, u64>,
     /// The findings that fail the hunt.
     pub findings: Vec<Finding>,
-    /// `None` if the hunt was to stop at its first finding. Otherwise each finding stands for a group.
+    /// `None` if the hunt was to stop at its first finding. Otherwise each finding stands for all its occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_going: Option<KeptGoing>,
-    #[serde(default, skip_serializing_if = "Memory::is_empty")]
-    pub memory: Memory,
+    #[serde(rename = "memory", default, skip_serializing_if = "Coverage::is_empty")]
+    pub coverage: Coverage,
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
     pub interrupted: bool,
@@ -69,21 +76,21 @@ pub struct Summary {
     /// What has become of the findings of earlier hunts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier: Vec<Earlier>,
-    /// The `--seed` with which the same share goes on.
+    /// The `--seed` with which the same part goes on.
     pub next_seed: u64,
     /// The `--seed` with which it began. Hunts of one part with one seed draw the same episodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed: Option<u64>,
-    /// The evidence for a pass. A result without it is never starved.
+    /// The evidence for a pass. A result without it is never said to have tested too little.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exercised: Option<Coverage>,
+    pub exercised: Option<ExercisedTotals>,
 }
 
 /// The part of a result that only `--keep-going` has.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct KeptGoing {
-    /// The groups that the file accepts. They fail nothing.
+    /// The findings that the file accepts. They fail nothing.
     pub accepted: Vec<Finding>,
     /// That file, and the ids in it.
     pub file: String,
@@ -92,16 +99,17 @@ pub struct KeptGoing {
 
 impl KeptGoing {
     fn lines(&self) -> Vec<String> {
-        let line = |group: &Finding| {
-            let (cause, reason) = (group.cause.as_ref()?, group.reason.as_deref()?);
+        let line = |finding: &Finding| {
+            let cause = finding.cause.as_ref()?;
+            let reason = finding.reason.as_deref()?;
             Some(checker::history::visible(&format!("{} x {}: {reason}", cause.count, cause.id)).into_owned())
         };
         self.accepted.iter().filter_map(line).collect()
     }
 
-    /// The accepted ids that no group has.
+    /// The accepted ids that no finding has.
     fn unseen(&self) -> Vec<String> {
-        let seen = || self.accepted.iter().filter_map(|group| group.cause.as_ref());
+        let seen = || self.accepted.iter().filter_map(|finding| finding.cause.as_ref());
         let is_seen = |id: &str| seen().any(|cause| covers(id, &cause.id) || covers(id, &cause.old_id()));
         let unseen = self.ids.iter().filter(|id| !is_seen(id));
         unseen.map(|id| checker::history::visible(id).into_owned()).collect()
@@ -121,14 +129,15 @@ impl Summary {
         add_counts(&mut self.reached, other.reached);
         add_counts(&mut self.assertions, other.assertions);
         add_counts(&mut self.logged, other.logged);
-        // A sum that lacks the evidence of some episodes would look starved.
+        // A sum that lacks the evidence of some episodes would seem to have tested too little.
         self.exercised = match (self.exercised.take(), other.exercised) {
             (Some(mut mine), Some(theirs)) => {
                 mine.add(theirs);
                 Some(mine)
             }
             (_, theirs) if self.episodes == 0 => theirs,
-            (mine, _) => mine.filter(|_| other.episodes == 0),
+            (mine, _) if other.episodes == 0 => mine,
+            _ => None,
         };
         self.seed = self.seed.filter(|seed| other.seed == Some(*seed));
         self.seconds += other.seconds;
@@ -139,10 +148,11 @@ impl Summary {
         add_new(&mut self.earlier, other.earlier);
         self.next_seed = self.next_seed.max(other.next_seed);
         add_new(&mut self.parts, other.parts);
-        self.memory.add(other.memory);
+        self.coverage.add(other.coverage);
         if let Some(theirs) = other.kept_going {
             let mine = self.kept_going.get_or_insert_default();
-            mine.accepted = groups::of([std::mem::take(&mut mine.accepted), theirs.accepted].concat());
+            mine.accepted =
+                dedup::findings_of([std::mem::take(&mut mine.accepted), theirs.accepted].concat());
             mine.file = theirs.file;
             add_new(&mut mine.ids, theirs.ids);
         }
@@ -164,29 +174,29 @@ impl Summary {
         }
     }
 
-    /// Joins the groups of several parts that have one cause.
-    pub(super) fn regroup(&mut self) {
+    /// Joins the findings of several parts that have one cause.
+    pub(super) fn deduplicate(&mut self) {
         if self.kept_going.is_some() {
-            self.findings = groups::of(std::mem::take(&mut self.findings));
+            self.findings = dedup::findings_of(std::mem::take(&mut self.findings));
         }
     }
 
-    /// Each reason why the hunt has tested too little for a pass, with its cure.
-    pub fn starvation(&self) -> Vec<String> {
+    /// Each reason why the hunt has tested too little for a pass, with a hint.
+    pub fn shortfalls(&self) -> Vec<String> {
         let reasons =
-            self.exercised.as_ref().map(|coverage| coverage.starvation(&self.faults)).unwrap_or_default();
+            self.exercised.as_ref().map(|exercised| exercised.shortfalls(&self.faults)).unwrap_or_default();
         let is_empty = self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0);
-        match reasons.is_empty() && is_empty {
-            true => vec![
+        if reasons.is_empty() && is_empty {
+            return vec![
                 "No episode with a fault came to its end. Give the hunt more time with --for.".to_owned(),
-            ],
-            false => reasons,
+            ];
         }
+        reasons
     }
 
-    /// The shares that no part of this result covers: "2/5".
+    /// The parts that this result lacks: "2/5".
     pub fn missing_parts(&self) -> Vec<String> {
-        let all = self.parts.iter().map(|(_, all)| *all).max().unwrap_or(0).min(1000);
+        let all = self.parts.iter().map(|(_, all)| *all).max().unwrap_or(0).min(PARTS_MAX);
         (1..=all)
             .filter(|part| !self.parts.contains(&(*part, all)))
             .map(|part| format!("{part}/{all}"))
@@ -201,9 +211,9 @@ impl Summary {
             Exit::Inconclusive
         } else if self.interrupted {
             Exit::Interrupted
-        } else if !self.missing.is_empty() || sum(&self.undecided) > self.episodes / 4 {
+        } else if !self.missing.is_empty() || sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN {
             Exit::Inconclusive
-        } else if !self.starvation().is_empty() {
+        } else if !self.shortfalls().is_empty() {
             Exit::Vacuous
         } else {
             Exit::AsExpected
@@ -212,7 +222,12 @@ impl Summary {
 
     /// The state in one line.
     pub fn line(&self) -> String {
-        let time = units::duration_text(self.seconds.ceil().min(1e9) as u64 * 1_000_000_000);
+        self.line_with("")
+    }
+
+    /// `about_moments` comes after the count of the moments.
+    fn line_with(&self, about_moments: &str) -> String {
+        let time = units::duration_text(self.seconds.ceil().min(SECONDS_MAX) as u64 * 1_000_000_000);
         let mut line = format!(
             "{}, {}, {} in {time}",
             counted(self.episodes, "episodes"),
@@ -222,12 +237,12 @@ impl Summary {
         if !self.reached.is_empty() {
             let _ = write!(
                 line,
-                "; {} of {} moments reached",
+                "; {} of {} moments reached{about_moments}",
                 self.reached.values().filter(|count| **count > 0).count(),
                 self.reached.len()
             );
         }
-        if let Some(points) = self.memory.line() {
+        if let Some(points) = self.coverage.line() {
             let _ = write!(line, "; {points}");
         }
         line
@@ -236,29 +251,30 @@ impl Summary {
     /// The report for people.
     pub fn text(&self) -> String {
         let Self { subject, reached, .. } = self;
-        let (mut line, unseen) = (self.line(), Moment::ALL.len().saturating_sub(reached.len()));
-        if !reached.is_empty() && unseen > 0 {
-            line = line.replacen(
-                " moments reached",
-                &format!(" moments reached, and {unseen} more cannot be seen in this store"),
-                1,
-            );
-        }
+        let line = match Moment::ALL.len().saturating_sub(reached.len()) {
+            0 => self.line(),
+            unseen => self.line_with(&format!(", and {unseen} more cannot be seen in this store")),
+        };
         let (word, sentence) = self.verdict();
         let mut text =
             format!("{}{}{word}  {sentence}\n{subject}: {line}", self.findings_text(), self.lists());
-        if let Some(coverage) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
-            let _ = write!(text, "\nexercised: {}", coverage.line(sum(&self.faults)));
+        if self.episodes > 0
+            && let Some(exercised) = &self.exercised
+        {
+            let _ = write!(text, "\nexercised: {}", exercised.line(sum(&self.faults)));
         }
         text + "\n"
     }
 
     fn findings_text(&self) -> String {
-        let Some(kept_going) = self.kept_going.as_ref().filter(|_| !self.findings.is_empty()) else {
+        if self.findings.is_empty() {
+            return String::new();
+        }
+        let Some(kept_going) = &self.kept_going else {
             return self.findings.iter().map(Finding::text).collect();
         };
         let entries: String =
-            self.findings.iter().zip(1..).map(|(group, number)| group.entry(number)).collect();
+            self.findings.iter().zip(1..).map(|(finding, number)| finding.entry(number)).collect();
         format!(
             "{entries}`raftcheck shrink ID` makes a finding small, and `raftcheck replay ID` repeats it.\n\
              To accept a finding, add the line `ID: your reason` to {}\n\n",
@@ -281,19 +297,23 @@ impl Summary {
             .map(|message| format!("the assertion \"{}\"", checker::history::visible(&message)));
         let reasons = self.undecided.iter().map(|(why, count)| format!("{count} x {why}"));
         let kept_going = self.kept_going.clone().unwrap_or_default();
-        let mut unstruck = self.memory.unstruck_points();
-        if unstruck.len() > UNSTRUCK_SHOWN {
-            let more = unstruck.split_off(UNSTRUCK_SHOWN).len();
-            unstruck.push(format!("and {more} more, which `memory` in the JSON result names"));
+        let mut unhit = self.coverage.unhit_points();
+        if unhit.len() > UNHIT_SHOWN {
+            let more = unhit.split_off(UNHIT_SHOWN).len();
+            unhit.push(format!("and {more} more, which `memory` in the JSON result names"));
         }
         let lists = [
             ("Findings of earlier hunts".to_owned(), self.earlier.iter().map(Earlier::line).collect()),
             ("Accepted".to_owned(), kept_going.lines()),
             ("Accepted, and not found this time".to_owned(), kept_going.unseen()),
-            ("Crash points that were not struck".to_owned(), unstruck),
+            ("Crash points that were not struck".to_owned(), unhit),
             (
                 format!("Never reached in {}", counted(self.episodes, "episodes")),
-                moments.chain(faults).chain(assertions).filter(|_| self.episodes > 0).collect(),
+                if self.episodes > 0 {
+                    moments.chain(faults).chain(assertions).collect()
+                } else {
+                    Vec::new()
+                },
             ),
             (
                 "Episodes without a verdict".to_owned(),
@@ -310,7 +330,7 @@ impl Summary {
             ("Remarks".to_owned(), self.remarks.clone()),
             (
                 "Too little was tested".to_owned(),
-                if self.exit() == Exit::Vacuous { self.starvation() } else { Vec::new() },
+                if self.exit() == Exit::Vacuous { self.shortfalls() } else { Vec::new() },
             ),
         ];
         let mut text = String::new();
@@ -349,7 +369,7 @@ impl Summary {
 }
 
 fn sum(counts: &BTreeMap<String, u64>) -> u64 {
-    coverage::sum(counts.values())
+    exercised::sum(counts.values())
 }
 
 fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {

@@ -1,6 +1,6 @@
 //! Adds a finished episode to the result of its hunt.
 //!
-//! Invariant: a drawn episode counts if any of its faults struck. That one of them was skipped is usual, and only the sums can tell
+//! Invariant: a drawn episode counts if any of its faults was injected. It is usual that one of them is skipped, and only the sums can tell
 //! whether a kind of fault never works.
 
 use judge::Judged;
@@ -8,7 +8,7 @@ use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
 use suite::Suite;
 use util::exit::Exit;
 
-use super::coverage::{self, Coverage, Needs, Skipped};
+use super::exercised::{self, ExercisedTotals, Needs, Skipped};
 use super::run_files;
 use super::subject::FaultSource;
 use super::summary::Summary;
@@ -26,7 +26,7 @@ pub(super) struct Finished<'a> {
 
 impl Finished<'_> {
     pub(super) fn add_to(&self, summary: &mut Summary) {
-        let mut coverage = self.coverage();
+        let mut exercised = self.exercised();
         summary.episodes += 1;
         summary.calls += self.judged.calls.ok;
         for name in self.record.iter().flat_map(|record| record.moments.keys()) {
@@ -38,8 +38,8 @@ impl Finished<'_> {
         for line in &self.judged.exercised.logged {
             let shape = without_numbers(line);
             let known = summary.logged.keys().find(|known| without_numbers(known) == shape).cloned();
-            if let Some(line) = known.or_else(|| (summary.logged.len() < LOGGED_MAX).then(|| line.clone())) {
-                *summary.logged.entry(line).or_default() += 1;
+            if known.is_some() || summary.logged.len() < LOGGED_MAX {
+                *summary.logged.entry(known.unwrap_or_else(|| line.clone())).or_default() += 1;
             }
         }
         for span in run_files::fault_spans(self.judged) {
@@ -47,31 +47,31 @@ impl Finished<'_> {
                 FaultOutcome::Installed { .. } => *summary.faults.entry(span.kind).or_default() += 1,
                 FaultOutcome::Skipped { why } => {
                     summary.faults.entry(span.kind.clone()).or_default();
-                    coverage.skipped.entry(span.kind).or_insert(Skipped { count: 0, why }).count += 1;
+                    exercised.skipped.entry(span.kind).or_insert(Skipped { count: 0, why }).count += 1;
                 }
                 _ => {}
             }
         }
-        summary.exercised.get_or_insert_default().add(coverage);
+        summary.exercised.get_or_insert_default().add(exercised);
     }
 
-    fn coverage(&self) -> Coverage {
-        let mut coverage = Coverage {
+    fn exercised(&self) -> ExercisedTotals {
+        let mut exercised = ExercisedTotals {
             calls: self.judged.calls.ok,
             leader_changes: self.judged.exercised.leader_changes,
             restarts: self.judged.exercised.restarts.unwrap_or(0),
             needs: Needs { calls: self.calls_needed(), ..Needs::default() },
-            ..Coverage::default()
+            ..ExercisedTotals::default()
         };
         if matches!(self.judged.exit, Exit::AsExpected | Exit::Thresholds | Exit::Vacuous | Exit::Differs) {
             match self.vacuity() {
                 // The suite of a fixed bug says nothing about how well the hunt went.
                 Some(_) if self.judged.exercised.unreached.is_some() => {}
-                Some(why) => coverage.vacuous.extend([(why, 1)]),
-                None => coverage.counting = 1,
+                Some(why) => exercised.vacuous.extend([(why, 1)]),
+                None => exercised.counting = 1,
             }
         }
-        coverage
+        exercised
     }
 
     /// Why the episode has tested nothing.
@@ -79,8 +79,10 @@ impl Finished<'_> {
         if self.judged.exit == Exit::Vacuous {
             return Some(self.judged.headline.clone());
         }
-        let is_idle = self.faults != FaultSource::AsWritten && self.judged.exercised.struck.is_empty();
-        is_idle.then(|| "no fault struck".to_owned())
+        if self.faults != FaultSource::AsWritten && self.judged.exercised.struck.is_empty() {
+            return Some("no fault struck".to_owned());
+        }
+        None
     }
 
     /// A suite that runs as it is has thresholds of its own.
@@ -88,7 +90,7 @@ impl Finished<'_> {
         let start = |phase| run_files::start_of(phase, self.record?);
         match (start(Phase::Faults), start(Phase::Healing)) {
             (Some(begin), Some(end)) if self.faults != FaultSource::AsWritten => {
-                coverage::calls_needed(self.suite.workload.rate, end.saturating_sub(begin))
+                exercised::calls_needed(self.suite.workload.rate, end.saturating_sub(begin))
             }
             _ => 0,
         }

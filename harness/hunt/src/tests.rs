@@ -4,27 +4,29 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rand::SeedableRng;
+use runs::part::Part;
 use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 use util::exit::Exit;
 
-use super::coverage::{Coverage, Needs, Skipped, calls_needed};
 use super::episode::{Episode, Guide};
+use super::exercised::{ExercisedTotals, Needs, Skipped, calls_needed};
 use super::finding::Finding;
+use super::options::SearchOptions;
 use super::results::{self, ResultFile, Stored};
 use super::subject::Subject;
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
-use super::{episode, profile, storms};
+use super::{episode, fault_patterns, profile};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
-    Subject { beat_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
+    Subject { failover_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
 }
 
 fn drawn_without(subject: &Subject, seed: u64, banned: &[&str]) -> Episode {
     let guide =
         Guide { banned: banned.iter().map(|fault| (*fault).to_owned()).collect(), ..Guide::default() };
-    episode::draw(subject, seed, &guide).unwrap().unwrap()
+    episode::draw(subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap()
 }
 
 fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
@@ -34,16 +36,18 @@ fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
     subject.store.read(&write::suite(&suite, &subject.store.word))
 }
 
-/// A wrong step would be drawn again without a word.
+/// A step that the reader refuses is silently drawn again, so only this test notices it.
 #[test]
 fn the_bundled_node_takes_every_step_of_the_grammar() {
-    let (subject, mut random) = (subject("raftkv", &[]), SeedableRng::seed_from_u64(1));
+    let subject = subject("raftkv", &[]);
+    let mut random = SeedableRng::seed_from_u64(1);
     let mut drawn = BTreeSet::new();
     for _ in 0..1000 {
-        let steps = storms::expand(
-            "$weather; $storm; $aimed; $stirring; $restart; $all-restart; $permanent",
+        let steps = fault_patterns::expand(
+            "$background; $second-pattern; $fault-at-moment; $first-start-activity; $recovery-activity; $restart-all; $idle; $final-wait; \
+             $fault-after-write; $permanent",
             &[],
-            subject.beat_ns,
+            subject.failover_ns,
             &mut random,
         );
         let plan = with_steps(&subject, &steps).unwrap_or_else(|why| panic!("{why}")).faults.unwrap();
@@ -51,7 +55,7 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     }
     // Only a store file gets these.
     drawn.extend(["action", "remove-member"].map(str::to_owned));
-    assert_eq!(drawn, storms::families().concat().into_iter().map(str::to_owned).collect());
+    assert_eq!(drawn, fault_patterns::drawn_faults().into_iter().map(str::to_owned).collect());
 }
 
 #[test]
@@ -78,7 +82,7 @@ fn checks_that_count_majorities_are_left_out_under_other_rules() {
 fn episodes_of_every_store_read_back_from_their_text() {
     for system in suite::vocabulary().systems {
         let subject = subject(system.entry.name, &[]);
-        for seed in 0..20 {
+        for seed in 0..testkit::rounds(20).into() {
             let drawn = drawn_without(&subject, seed, &["clock"]);
             let read = subject.store.read(&drawn.text).unwrap();
             assert_eq!(
@@ -103,8 +107,8 @@ fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
 }
 
 #[test]
-fn all_mistakes_in_steps_are_told_at_once() {
-    let said =
+fn all_mistakes_in_steps_are_reported_at_once() {
+    let message =
         with_steps(&subject("etcd", &[]), "kill: { target: actor }, wait: electd, wait: rollback, wait: 5")
             .unwrap_err()
             .to_string();
@@ -114,7 +118,7 @@ fn all_mistakes_in_steps_are_told_at_once() {
         "does not show the moment `rollback`",
         "`wait` cannot be `5`",
     ] {
-        assert!(said.contains(part), "{part}: {said}");
+        assert!(message.contains(part), "{part}: {message}");
     }
 }
 
@@ -147,12 +151,12 @@ pub(super) fn clean(seed: u64) -> Summary {
         seed: Some(seed),
         episodes: 4,
         faults: [("kill".to_owned(), 9)].into(),
-        exercised: Some(Coverage {
+        exercised: Some(ExercisedTotals {
             counting: 4,
             calls: 2000,
             leader_changes: Some(5),
             needs,
-            ..Coverage::default()
+            ..ExercisedTotals::default()
         }),
         ..Summary::default()
     }
@@ -175,7 +179,7 @@ fn failed(subject: &str, directory: &str) -> Summary {
 }
 
 pub(super) fn save(folder: &Path, summary: &Summary) -> ResultFile {
-    let mut file = ResultFile::begin(folder, &summary.subject, summary.parts[0], 1);
+    let mut file = ResultFile::begin(folder, &summary.subject, Part::WHOLE, 1);
     file.write(summary);
     file
 }
@@ -187,27 +191,27 @@ pub(super) fn merged(folder: &Path) -> Summary {
 }
 
 #[test]
-fn a_starved_hunt_says_why_and_does_not_pass() {
-    let starved = |starve: &dyn Fn(&mut Coverage), words: &str| {
+fn a_hunt_that_tested_too_little_says_why_and_does_not_pass() {
+    let falls_short = |reduce: &dyn Fn(&mut ExercisedTotals), words: &str| {
         let mut summary = clean(1);
-        starve(summary.exercised.as_mut().unwrap());
+        reduce(summary.exercised.as_mut().unwrap());
         assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
         assert!(summary.text().contains(words), "{}", summary.text());
     };
     assert!(clean(1).text().ends_with("exercised: 5 leader changes, 0 restarts, 9 faults struck\n"));
     assert_eq!(clean(1).exit(), Exit::AsExpected);
-    starved(&|coverage| coverage.counting = 2, "2 episodes tested the store, and a pass needs 3");
-    starved(&|coverage| coverage.calls = 320, "The store answered 320 calls");
-    starved(&|coverage| coverage.leader_changes = Some(0), "The leader never changed");
-    starved(
-        &|coverage| coverage.vacuous.extend([("no fault struck".to_owned(), 13)]),
+    falls_short(&|exercised| exercised.counting = 2, "2 episodes tested the store, and a pass needs 3");
+    falls_short(&|exercised| exercised.calls = 320, "The store answered 320 calls");
+    falls_short(&|exercised| exercised.leader_changes = Some(0), "The leader never changed");
+    falls_short(
+        &|exercised| exercised.vacuous.extend([("no fault struck".to_owned(), 13)]),
         "13 of 17 episodes tested nothing",
     );
-    let never_a_clock = |coverage: &mut Coverage| {
-        coverage.needs.faults.insert("clock".to_owned());
-        coverage.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
+    let never_a_clock = |exercised: &mut ExercisedTotals| {
+        exercised.needs.faults.insert("clock".to_owned());
+        exercised.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
     };
-    starved(&never_a_clock, "`clock` was skipped all 8 times: no way");
+    falls_short(&never_a_clock, "`clock` was skipped all 8 times: no way");
     assert_eq!(
         [Some(10.0), Some(400.0), None].map(|rate| calls_needed(rate, 12_000_000_000)),
         [15, 100, 100]
@@ -215,7 +219,7 @@ fn a_starved_hunt_says_why_and_does_not_pass() {
 }
 
 #[test]
-fn short_parts_pass_together_and_a_result_without_evidence_is_not_starved() {
+fn short_parts_pass_together_and_a_result_without_evidence_has_no_shortfall() {
     let short = |part| {
         let mut summary = Summary { parts: vec![(part, 2)], ..clean(1) };
         summary.exercised.as_mut().unwrap().counting = 2;
@@ -236,7 +240,7 @@ fn the_moments_that_a_store_does_not_show_are_counted() {
 }
 
 #[test]
-fn a_later_hunt_hides_no_finding_and_tells_how_to_be_rid_of_it() {
+fn a_later_hunt_hides_no_finding_and_says_how_to_remove_it() {
     for subject in ["etcd", "etcd+reads=local"] {
         let folder = tempfile::tempdir().unwrap();
         let first = failed(subject, "elsewhere/hunt/run-1");
@@ -245,7 +249,8 @@ fn a_later_hunt_hides_no_finding_and_tells_how_to_be_rid_of_it() {
         file.write(&Summary { calls: 7, ..first.clone() });
         std::fs::create_dir_all(folder.path().join("hunt/run-1")).unwrap();
 
-        let (all, earlier) = (merged(folder.path()), folder.path().join("hunt-1-of-1.earlier-1.json"));
+        let all = merged(folder.path());
+        let earlier = folder.path().join("hunt-1-of-1.earlier-1.json");
         assert_eq!(Stored::read(&earlier).unwrap().summary.calls, 7);
         assert_eq!((all.exit(), all.subject.as_str()), (Exit::Differs, "etcd"));
         for command in
@@ -271,10 +276,12 @@ fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
 
 #[test]
 fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
-    let stored =
-        |(name, summary): (&str, Summary)| Stored { file: Path::new(name).join("hunt-1-of-1.json"), summary };
-    let copies = [("a", failed("etcd", "x")), ("b", failed("etcd", "x")), ("c", failed("etcd", "y"))];
-    let all = results::merge(&copies.map(stored)).unwrap();
+    let stored = |folder: &str, run| Stored {
+        file: Path::new(folder).join("hunt-1-of-1.json"),
+        summary: failed("etcd", run),
+    };
+    let copies = [stored("a", "x"), stored("b", "x"), stored("c", "y")];
+    let all = results::merge(&copies).unwrap();
     assert_eq!((all.episodes, all.findings.len(), all.faults["kill"]), (4, 2, 9));
 }
 
@@ -290,7 +297,7 @@ fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
 fn a_killed_hunt_never_merges_into_a_pass_and_one_that_could_not_run_leaves_no_result() {
     let folder = tempfile::tempdir().unwrap();
     save(folder.path(), &clean(1));
-    let mut running = ResultFile::begin(folder.path(), "etcd", (1, 1), 2);
+    let mut running = ResultFile::begin(folder.path(), "etcd", Part::WHOLE, 2);
     assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
     running.write(&Summary { unfinished: true, interrupted: true, ..clean(2) });
     assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
@@ -299,7 +306,7 @@ fn a_killed_hunt_never_merges_into_a_pass_and_one_that_could_not_run_leaves_no_r
     running.abandon();
     assert_eq!(results::in_folder(folder.path()), [folder.path().join("hunt-1-of-1.json")]);
 
-    ResultFile::begin(folder.path(), "etcd", (1, 1), 3);
+    ResultFile::begin(folder.path(), "etcd", Part::WHOLE, 3);
     save(folder.path(), &clean(4));
     assert_eq!(merged(folder.path()).exit(), Exit::AsExpected, "a later hunt has come to its end");
 }

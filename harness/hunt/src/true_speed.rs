@@ -15,16 +15,17 @@ use util::exit::{Exit, Failure};
 
 use super::cause::is_value_check;
 use super::finding::Finding;
-use super::lab::{self, Lab, Rate};
 use super::replay::Recorded;
+use super::run_pool::{self, Rate, RunPool};
 
-/// The trial at 1x ends at the first violation, or after this many runs.
+/// The check at 1x ends at the first violation, or after this many runs.
 const RUNS: usize = 5;
 /// The number of runs for a violation that needs no fault, and for showing that one always comes at the higher speed.
 const FEW_RUNS: usize = 3;
-/// The trials after a hunt take this long at most.
+/// The checks after a hunt take this long at most.
 pub(super) const LIMIT: Duration = Duration::from_secs(120);
-const SECOND: u64 = 1_000_000_000;
+/// A run at 1x lasts twice as long as the violation took, and this much longer.
+const MARGIN_NS: u64 = 2_000_000_000;
 
 /// What happened at 1x.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -37,41 +38,50 @@ pub struct TrueSpeed {
     pub failed: u32,
 }
 
-/// The trial of one finding.
-pub(super) struct Trial<'a> {
-    lab: &'a Lab,
+/// Whether a violation is an effect of the speed.
+pub(super) enum SpeedVerdict {
+    /// It is, so it is no finding.
+    Blamed(TrueSpeed),
+    /// It may be a real bug, so the finding stands.
+    Stands(TrueSpeed),
+}
+
+/// The runs that try one finding at 1x.
+pub(super) struct SpeedCheck<'a> {
+    pool: &'a RunPool,
     recorded: Recorded,
     check: &'a str,
     had_faults: bool,
     deadline: Instant,
 }
 
-impl<'a> Trial<'a> {
-    pub(super) fn of(finding: &'a Finding, lab: &'a Lab, deadline: Instant) -> Result<Self, Failure> {
+impl<'a> SpeedCheck<'a> {
+    pub(super) fn of(finding: &'a Finding, pool: &'a RunPool, deadline: Instant) -> Result<Self, Failure> {
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let recorded = Recorded::read(finding.directory())?;
-        Ok(Self { lab, recorded, check, had_faults: !finding.needs_no_fault(), deadline })
+        Ok(Self { pool, recorded, check, had_faults: !finding.needs_no_fault(), deadline })
     }
 
-    /// Only tells how the finding fares at 1x.
-    pub(super) fn inform(&self) -> Result<TrueSpeed, Failure> {
+    /// Runs the finding at 1x, and leaves open whether the speed is to blame.
+    pub(super) fn measure(&self) -> Result<TrueSpeed, Failure> {
         self.at_true_speed(self.with_faults(), RUNS)
     }
 
-    /// Also tells whether the speed is to blame.
-    pub(super) fn decide(&self) -> Result<(TrueSpeed, bool), Failure> {
-        let calm = self.without_faults()?;
-        if !self.had_faults || self.count(&calm, 1, &|_| false)?.failed > 0 {
-            let slow = self.at_true_speed(calm, FEW_RUNS)?;
+    /// Also decides whether the speed is to blame.
+    pub(super) fn decide(&self) -> Result<SpeedVerdict, Failure> {
+        let fault_free = self.without_faults()?;
+        if !self.had_faults || self.count(&fault_free, 1, &|_| false)?.failed > 0 {
+            let slow = self.at_true_speed(fault_free, FEW_RUNS)?;
             let is_blamed = slow.runs > 0 && slow.failed == 0;
-            return Ok((slow, is_blamed));
+            return Ok(if is_blamed { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) });
         }
-        let slow = self.inform()?;
+        let slow = self.measure()?;
         if slow.failed > 0 || (slow.runs as usize) < FEW_RUNS {
-            return Ok((slow, false));
+            return Ok(SpeedVerdict::Stands(slow));
         }
         let fast = self.count(&self.with_faults(), FEW_RUNS, &|rate| rate.failed < rate.runs)?;
-        Ok((slow, fast.failed as usize == FEW_RUNS))
+        let always_fails = fast.failed as usize == FEW_RUNS;
+        Ok(if always_fails { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) })
     }
 
     /// How long the faults must go on to last until well after the time of the violation.
@@ -84,7 +94,7 @@ impl<'a> Trial<'a> {
             return whole_ns;
         }
         let lasted = violation.saturating_sub(self.recorded.start_of(Phase::Faults).unwrap_or(violation));
-        lasted.saturating_mul(2).saturating_add(2 * SECOND).min(whole_ns)
+        lasted.saturating_mul(2).saturating_add(MARGIN_NS).min(whole_ns)
     }
 
     fn with_faults(&self) -> Plan {
@@ -100,7 +110,7 @@ impl<'a> Trial<'a> {
         let plan = &self.recorded.plan;
         let duration_ns = self.duration_ns();
         let suite = Suite { faults: None, duration_ns, thresholds: Vec::new(), ..plan.suite.clone() };
-        lab::plan(suite, plan.seed)
+        run_pool::plan(suite, plan.seed)
     }
 
     fn at_true_speed(&self, mut plan: Plan, runs: usize) -> Result<TrueSpeed, Failure> {
@@ -116,9 +126,10 @@ impl<'a> Trial<'a> {
         runs: usize,
         enough: &(dyn Fn(&Rate) -> bool + Sync),
     ) -> Result<Rate, Failure> {
-        let (plans, deadline) = (vec![plan.clone(); runs], self.deadline);
+        let plans = vec![plan.clone(); runs];
+        let deadline = self.deadline;
         let is_late = || Instant::now() >= deadline;
-        let runs = self.lab.repeat_until(&plans, &self.recorded.text, self.check, enough, &is_late)?;
+        let runs = self.pool.repeat_until(&plans, &self.recorded.text, self.check, enough, &is_late)?;
         // A lost write may show as a stale read this time.
         let is_alike = |check: &Check| {
             check.name == self.check || (is_value_check(&check.name) && is_value_check(self.check))
@@ -155,9 +166,10 @@ impl TrueSpeed {
     pub(super) fn remark(&self, finding: &Finding) -> String {
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let quote = finding.cause.as_ref().and_then(|cause| cause.quote());
-        let said = quote.map(|quote| format!(" ({})", report::cut::lines(quote))).unwrap_or_default();
+        let store_message =
+            quote.map(|quote| format!(" ({})", report::cut::lines(quote))).unwrap_or_default();
         format!(
-            "the hunt went on at 1x: `{check}` was violated at {}x{said}, but not in {} at 1x, so that is no finding. The store \
+            "the hunt went on at 1x: `{check}` was violated at {}x{store_message}, but not in {} at 1x, so that is no finding. The store \
              may read a clock that raftcheck does not speed up. --speed 1x skips this test",
             self.found_at,
             counted(self.runs.into(), "runs")

@@ -268,6 +268,11 @@ impl Problems {
         report
     }
 
+    /// The plain report without its first word, for a caller that prints `error: ` itself.
+    pub fn message(&self) -> String {
+        self.render(Colour::Plain).trim_start_matches("error: ").to_owned()
+    }
+
     fn group<'a>(&'a self, found: &'a Diagnostic) -> Group<'a> {
         let (path, text) = self.text(found.place.origin);
         let mut snippet = Snippet::source(text).path(path).fold(true);

@@ -1,14 +1,21 @@
 //! `raftcheck bench detection`: the score of `hunt`. Each unsafe rule value of the bundled node is one bug to find.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use crate::cli::amount;
 use crate::exit::{Exit, Failure};
-use crate::hunt::lab::Lab;
+use crate::hunt::options::SearchOptions;
+use crate::hunt::run_pool::RunPool;
 use crate::hunt::search::Search;
 use crate::hunt::subject::Subject;
 use crate::interrupt::runner;
+use crate::runs::part::Part;
 use crate::{interrupt, runs, stdout, suite};
+
+/// The last lines count the values that were found within each of these times, in seconds.
+const SUMMARY_BOUNDS: [f64; 2] = [10.0, 60.0];
+/// With --seed, the first seeds of two searches lie this far apart, so that they share no episode.
+const SEED_DISTANCE: u64 = 1_000_003;
 
 /// The arguments of `raftcheck bench detection`.
 #[derive(Clone, Debug, clap::Args)]
@@ -25,6 +32,15 @@ pub(super) struct Args {
     /// The columns to measure
     #[arg(long, value_enum, value_delimiter = ',', default_value = "all,clients")]
     checks: Vec<Checks>,
+    /// How the episodes are chosen. Each strategy gets its own columns
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "tuned")]
+    strategy: Vec<Strategy>,
+    /// End each search after this many episodes, and list the episodes that it needed. They depend less on the machine than seconds do
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
+    episodes: Option<u64>,
+    /// The seed of the first search; random if not given. All strategies get the same seeds
+    #[arg(long)]
+    seed: Option<u64>,
     /// How many episodes go on side by side
     #[arg(long, value_parser = crate::cli::jobs)]
     jobs: Option<usize>,
@@ -47,6 +63,53 @@ impl Checks {
     }
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Strategy {
+    /// That of `raftcheck hunt`
+    Tuned,
+    /// A baseline that prefers no episode to another
+    Uniform,
+}
+
+/// One kind of search, which gets a few columns of the table.
+struct Setup {
+    checks: Checks,
+    strategy: Strategy,
+    /// The median seconds of each value so far.
+    medians: Vec<f64>,
+}
+
+impl Setup {
+    fn title(&self) -> String {
+        match self.strategy {
+            Strategy::Tuned => self.checks.title().to_owned(),
+            Strategy::Uniform => format!("{}, uniform", self.checks.title()),
+        }
+    }
+
+    fn options(&self) -> &'static SearchOptions {
+        match self.strategy {
+            Strategy::Tuned => &SearchOptions::TUNED,
+            Strategy::Uniform => &SearchOptions::UNIFORM,
+        }
+    }
+}
+
+/// The result of one search.
+struct Searched {
+    /// The time until the finding. It is infinite if there was none.
+    seconds: f64,
+    episodes: u64,
+    /// The check that proved the bug.
+    check: Option<String>,
+}
+
+impl Searched {
+    fn episodes_text(&self) -> String {
+        if self.check.is_some() { self.episodes.to_string() } else { format!("> {}", self.episodes) }
+    }
+}
+
 /// Prints the table as Markdown, a row at a time.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let values: Vec<&str> = raftkv::raft::rules::UNSAFE_RULES
@@ -60,40 +123,43 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         ));
     }
     interrupt::watch()?;
-    let limit = args.limit.as_secs_f64();
-    let seconds = |time: f64| if time.is_finite() { format!("{time:.1}") } else { format!("> {limit}") };
-    let head: String = args
-        .checks
-        .iter()
-        .map(|checks| format!(" {}: median, s | worst | first proof |", checks.title()))
-        .collect();
-    stdout::print(&format!("| rule |{head}\n|---|{}\n", "---|".repeat(3 * args.checks.len())));
-    let mut medians = vec![Vec::new(); args.checks.len()];
-    for value in &values {
-        let mut row = format!("| `{value}` |");
-        for (checks, medians) in args.checks.iter().zip(&mut medians) {
-            let found = searches(args, value, *checks)?;
-            let time = |rank: u32| found.get(rank as usize).map_or(f64::INFINITY, |(time, _)| *time);
-            medians.push(time(args.searches / 2));
-            row += &format!(
-                " {} | {} | {} |",
-                seconds(time(args.searches / 2)),
-                seconds(time(args.searches - 1)),
-                found.first().map_or("", |(_, check)| check)
-            );
-        }
-        stdout::print(&(row + "\n"));
+    let mut setups = Vec::new();
+    for &checks in &args.checks {
+        setups.extend(args.strategy.iter().map(|&strategy| Setup { checks, strategy, medians: Vec::new() }));
     }
-    for (checks, medians) in args.checks.iter().zip(medians) {
-        let bounds = [10.0, 60.0].into_iter().filter(|bound| *bound < limit).chain([limit]);
-        let counts: Vec<String> = bounds
-            .map(|bound| {
-                format!("{} within {bound} s", medians.iter().filter(|median| **median <= bound).count())
-            })
-            .collect();
+    let mut titles = Vec::new();
+    for setup in &setups {
+        titles.extend([
+            format!("{}: median, s", setup.title()),
+            "worst".to_owned(),
+            "first proof".to_owned(),
+        ]);
+        if args.episodes.is_some() {
+            titles.push("episodes".to_owned());
+        }
+    }
+    stdout::print(&format!("| rule | {} |\n|---|{}\n", titles.join(" | "), "---|".repeat(titles.len())));
+    let mut seed = args.seed.unwrap_or_else(runs::random_seed);
+    for value in &values {
+        let mut cells = Vec::new();
+        for setup in &mut setups {
+            let searched = searches(args, value, setup, seed)?;
+            setup.medians.push(seconds_of(&searched, args.searches / 2));
+            cells.extend(cells_of(args, &searched));
+        }
+        stdout::print(&format!("| `{value}` | {} |\n", cells.join(" | ")));
+        seed = seed.wrapping_add(SEED_DISTANCE * u64::from(args.searches));
+    }
+    let limit = args.limit.as_secs_f64();
+    for setup in &setups {
+        let mut counts = Vec::new();
+        for bound in SUMMARY_BOUNDS.into_iter().filter(|bound| *bound < limit).chain([limit]) {
+            let found = setup.medians.iter().filter(|median| **median <= bound).count();
+            counts.push(format!("{found} within {bound} s"));
+        }
         stdout::print(&format!(
             "\nFound with {}, of {}: {}.\n",
-            checks.title(),
+            setup.title(),
             values.len(),
             counts.join(", ")
         ));
@@ -101,51 +167,76 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
-/// The seconds and the check of each search that found something, the fastest first.
-fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String)>, Failure> {
+/// The time of the search of this rank. A search that was left out counts as one without a finding.
+fn seconds_of(searched: &[Searched], rank: u32) -> f64 {
+    searched.get(rank as usize).map_or(f64::INFINITY, |one| one.seconds)
+}
+
+fn cells_of(args: &Args, searched: &[Searched]) -> Vec<String> {
+    let time = |rank| match seconds_of(searched, rank) {
+        seconds if seconds.is_finite() => format!("{seconds:.1}"),
+        _ if args.episodes.is_some() => "not found".to_owned(),
+        _ => format!("> {}", args.limit.as_secs_f64()),
+    };
+    let proof = searched.first().and_then(|one| one.check.clone()).unwrap_or_default();
+    let mut cells = vec![time(args.searches / 2), time(args.searches - 1), proof];
+    if args.episodes.is_some() {
+        cells.push(searched.iter().map(Searched::episodes_text).collect::<Vec<_>>().join(", "));
+    }
+    cells
+}
+
+/// The searches for one value, the fastest first.
+fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Searched>, Failure> {
     let sets: Vec<String> = value.split_whitespace().map(str::to_owned).collect();
     let mut subject = Subject::of_store("raftkv", &sets, &suite::vocabulary())?;
-    if checks == Checks::Clients {
+    if setup.checks == Checks::Clients {
         subject.judge_clients_only();
     }
     let out = tempfile::tempdir()?;
-    let lab = Lab {
+    let pool = RunPool {
         runner: runner().clone(),
         out: out.path().to_owned(),
         jobs: args.jobs.unwrap_or_else(|| Subject::usual_jobs(subject.suite())),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     };
-    subject.calibrate(None, None, &lab, std::time::Instant::now() + args.limit)?;
-    let mut found = Vec::new();
-    for done in 0..args.searches {
+    subject.calibrate(None, None, &pool, Instant::now() + args.limit)?;
+    let mut searched: Vec<Searched> = Vec::new();
+    for number in 0..args.searches {
         // If half of the searches have failed, the median and the worst time are known.
-        if done - found.len() as u32 >= args.searches.div_ceil(2) {
+        let failed = searched.iter().filter(|one| one.check.is_none()).count();
+        if failed >= args.searches.div_ceil(2) as usize {
             break;
         }
         let search = Search {
             subject: &subject,
+            options: setup.options(),
             name: "raftkv",
             fingerprint: String::new(),
             earlier: &[],
-            lab: &lab,
+            pool: &pool,
             limit: args.limit,
-            seed: runs::random_seed(),
-            part: (1, 1),
+            seed: seed.wrapping_add(SEED_DISTANCE * u64::from(number)),
+            part: Part::WHOLE,
+            episodes_max: args.episodes,
             kept: &[],
             keep_in: None,
-            start: std::time::Instant::now(),
+            start: Instant::now(),
             keep_going: None,
-            memory: Default::default(),
+            coverage: Default::default(),
             fills_host: args.jobs.is_none(),
         };
         let summary = search.run(None, |_| ())?;
         if summary.interrupted {
             return Err(Failure::new(Exit::Interrupted, ""));
         }
-        found.extend(
-            summary.findings.first().map(|finding| (finding.after_seconds, finding.violated[0].0.clone())),
-        );
+        let finding = summary.findings.first();
+        searched.push(Searched {
+            seconds: finding.map_or(f64::INFINITY, |finding| finding.after_seconds),
+            episodes: summary.episodes,
+            check: finding.map(|finding| finding.violated[0].0.clone()),
+        });
     }
-    found.sort_by(|one, other| one.0.total_cmp(&other.0));
-    Ok(found)
+    searched.sort_by(|one, other| one.seconds.total_cmp(&other.seconds));
+    Ok(searched)
 }

@@ -20,7 +20,8 @@ pub(super) fn main(paths: &[PathBuf], common: &Common) -> Result<Exit, Failure> 
         let why = "these folders hold no file hunt-I-of-N.json; each hunt writes one into its --out folder";
         return Err(Failure::usage(why));
     }
-    let (mut stored, mut problems) = (Vec::new(), Vec::new());
+    let mut stored = Vec::new();
+    let mut problems = Vec::new();
     for file in files {
         match Stored::read(&file) {
             Ok(result) => stored.push(result),

@@ -1,7 +1,7 @@
 //! `raftcheck hunt`, and the options that it shares with `replay` and `shrink`.
 
-mod again;
 mod merge;
+mod recorded;
 pub(super) mod replay;
 pub(super) mod shrink;
 
@@ -13,14 +13,16 @@ use super::run::sources::{self, Source};
 use super::{amount, builtin_suites, failure, stores};
 use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
-use crate::hunt::found::{self, Kept};
-use crate::hunt::lab::Lab;
+use crate::hunt::found::{self, KeptSuite};
+use crate::hunt::options::SearchOptions;
 use crate::hunt::results::{self, ResultFile, Stored};
+use crate::hunt::run_pool::RunPool;
 use crate::hunt::search::Search;
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::Summary;
 use crate::interrupt::runner;
 use crate::report::terminal::{self, note};
+use crate::runs::part::Part;
 use crate::suite::{self, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
 
@@ -69,9 +71,9 @@ pub(super) struct Args {
     /// Shrink a violation at once
     #[arg(long)]
     shrink: bool,
-    /// Take only this share of the seeds, such as 2/5, in one job of a CI matrix
-    #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = part)]
-    part: (u64, u64),
+    /// Take only this share of the seeds, such as 2/5, in one job of a CI matrix. `auto` reads it from Slurm, Kubernetes, GitLab or Buildkite
+    #[arg(long, value_name = "I/N|auto", default_value = "1/1")]
+    part: Part,
     /// Join the results of parts instead of searching. Name their hunt-*.json files, or folders that hold them
     #[arg(long, value_name = "FILE|DIR", num_args = 1.., conflicts_with_all = ["subject", "set", "part", "shrink"])]
     merge: Vec<PathBuf>,
@@ -110,13 +112,6 @@ enum Format {
     Json,
 }
 
-fn part(text: &str) -> Result<(u64, u64), String> {
-    let numbers = text.split_once('/').and_then(|(part, all)| part.parse().ok().zip(all.parse().ok()));
-    numbers
-        .filter(|(part, all)| (1..=*all).contains(part) && *all <= 1000)
-        .ok_or_else(|| "write 2/5 for the second of five parts; the first part is 1".to_owned())
-}
-
 /// Prints the reason of a failure, unless that was done already.
 fn exit(result: Result<Exit, Failure>) -> Exit {
     result.map_err(failure::unless_interrupted).unwrap_or_else(failure::print)
@@ -124,11 +119,11 @@ fn exit(result: Result<Exit, Failure>) -> Exit {
 
 impl Common {
     /// Makes sure that runs of this suite can begin, and begins to watch for Ctrl-C.
-    fn lab(&self, suite: &Suite) -> Result<Lab, Failure> {
+    fn pool(&self, suite: &Suite) -> Result<RunPool, Failure> {
         super::can_write_runs(&self.out, [suite.title()])?;
         interrupt::watch()?;
         let version = runner().probe(suite, &suite.system.system)?;
-        Ok(Lab {
+        Ok(RunPool {
             runner: runner().clone(),
             out: self.out.clone(),
             jobs: self.jobs.unwrap_or_else(|| Subject::usual_jobs(suite)),
@@ -158,55 +153,59 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     subject.leave_out(&args.without)?;
     subject.vary(&args.vary)?;
-    args.upgrade_from.iter().try_for_each(|program| subject.upgrade_from(program))?;
+    if let Some(program) = &args.upgrade_from {
+        subject.upgrade_from(program)?;
+    }
     let folder = args.found.join(&key);
     let accepted = args.keep_going.then(|| accepted(&folder, &key, &args.common.out)).transpose()?;
     let kept = if args.no_found { Vec::new() } else { kept(&folder, accepted.as_ref())? };
-    let lab = args.common.lab(subject.suite())?;
+    let pool = args.common.pool(subject.suite())?;
     let seed = args.seed.unwrap_or_else(runs::random_seed);
     note(&format!(
         "hunting {key} for {} from seed {seed}, with --jobs {}",
         units::duration_text(args.limit.as_nanos() as u64),
-        lab.jobs
+        pool.jobs
     ));
     if env!("OPT_LEVEL") == "0" {
         note("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
     kept.iter().for_each(|one| note(&format!("first: {}", one.file)));
     let start = Instant::now();
-    let memory = if args.forget { Default::default() } else { results::memory(&lab.out, &key) };
-    let mut result = ResultFile::begin(&lab.out, &key, args.part, seed);
+    let coverage = if args.forget { Default::default() } else { results::coverage(&pool.out, &key) };
+    let mut result = ResultFile::begin(&pool.out, &key, args.part, seed);
     let measuring = terminal::busy("measuring how fast the store starts and replaces its leader");
-    let calibrated = subject.calibrate(args.speed, memory.pace.as_ref(), &lab, start + args.limit);
+    let calibrated = subject.calibrate(args.speed, coverage.calibration.as_ref(), &pool, start + args.limit);
     drop(measuring);
     if let Err(failure) = calibrated {
         result.abandon();
         return Err(failure);
     }
-    if subject.beat_ns > 0 {
+    if subject.failover_ns > 0 {
         note(&format!(
             "faults go by a beat of {}, and time runs at {}x",
-            units::duration_text(subject.beat_ns),
+            units::duration_text(subject.failover_ns),
             subject.suite().system.speed
         ));
     }
 
-    let mut earlier = results::read_all(results::in_folder(&lab.out));
+    let mut earlier = results::read_all(results::in_folder(&pool.out));
     earlier.retain(|one| one.is_earlier() && one.summary.subject == key);
     let search = Search {
         subject: &subject,
+        options: &SearchOptions::TUNED,
         name: &key,
-        fingerprint: lab.runner.fingerprint(&subject.suite().system),
+        fingerprint: pool.runner.fingerprint(&subject.suite().system),
         earlier: &earlier,
-        lab: &lab,
+        pool: &pool,
         limit: args.limit,
         seed,
         part: args.part,
+        episodes_max: None,
         kept: &kept,
         keep_in: Some(folder),
         start,
         keep_going: accepted.as_ref(),
-        memory,
+        coverage,
         fills_host: args.common.jobs.is_none(),
     };
     let summary = match with_status_line(&search, &mut result) {
@@ -216,17 +215,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
             return Err(failure);
         }
     };
-    let stored = results::read_all(results::in_folder(&lab.out));
+    let stored = results::read_all(results::in_folder(&pool.out));
     for reminder in stored.iter().filter_map(|one| one.reminder(&stored)) {
         note(&format!("note: {reminder}"));
     }
     let saved = result.finish().map(|()| Exit::AsExpected).map_err(Failure::harness);
-    let ending = exit(saved).worst(report(args, &summary, &kept, &lab));
-    super::overview::announce(&lab.out);
+    let ending = exit(saved).worst(report(args, &summary, &kept, &pool));
+    super::overview::announce(&pool.out);
     Ok(ending)
 }
 
-/// Reads `accepted.txt`, and what earlier hunts tell about its ids.
+/// Reads `accepted.txt`, and what earlier hunts have recorded about its ids.
 fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failure> {
     let mut accepted = Accepted::read(folder)?;
     accepted.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
@@ -236,13 +235,13 @@ fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failur
     Ok(accepted)
 }
 
-fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<Kept>, Failure> {
+fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<KeptSuite>, Failure> {
     let files: Vec<Source> = found::files(folder).into_iter().map(Source::File).collect();
     let mut kept = Vec::new();
     for mut one in sources::load(&files, &[], None, Replaced::default())? {
         let path = Path::new(&one.file);
         found::name_by_id(&mut one.suite, path);
-        kept.push(Kept {
+        kept.push(KeptSuite {
             is_accepted: accepted.is_some_and(|accepted| accepted.has_suite(path)),
             found_in: found::Header::read(path).store,
             text: one.text.to_string(),
@@ -254,22 +253,27 @@ fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<Kept>, Failure
 }
 
 /// Prints the result, and shrinks its finding if that is wanted.
-fn report(args: &Args, summary: &Summary, kept: &[Kept], lab: &Lab) -> Exit {
-    let (mut json, mut ending) = (serde_json::json!(summary), summary.exit());
+fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) -> Exit {
+    let mut json = serde_json::json!(summary);
+    let mut ending = summary.exit();
     let mut text = format!("\n{}", summary.text());
     if ending == Exit::Interrupted {
         text += &format!("To go on, run the same command with --seed {}\n", summary.next_seed);
     }
-    if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !interrupt::interrupted()) {
+    if args.shrink
+        && !interrupt::interrupted()
+        && let Some(finding) = summary.findings.first()
+    {
         if args.common.format == Format::Human {
             terminal::print(&std::mem::take(&mut text));
         }
         // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
         let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
         let shrunk =
-            shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), lab, &args.common);
-        ending = ending.worst(exit(shrunk.map(|result| {
-            (text, json["shrunk"]) = result;
+            shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), pool, &args.common);
+        ending = ending.worst(exit(shrunk.map(|report| {
+            text = report.text;
+            json["shrunk"] = report.json;
             Exit::AsExpected
         })));
     }
@@ -279,7 +283,8 @@ fn report(args: &Args, summary: &Summary, kept: &[Kept], lab: &Lab) -> Exit {
 
 /// Reads the subject, and returns it with its name.
 fn subject(args: &Args) -> Result<(Subject, String), Failure> {
-    let (word, vocabulary) = (args.subject.display().to_string(), suite::vocabulary());
+    let word = args.subject.display().to_string();
+    let vocabulary = suite::vocabulary();
     let is_suite = match std::fs::read(&args.subject) {
         _ if vocabulary.system(&word).is_some() => false,
         Ok(bytes) => suite::has_system(&bytes),
@@ -310,13 +315,16 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
     ))
 }
 
-/// Searches. A terminal shows one line that lives, and a log gets one line a minute.
+/// Searches. A terminal shows a status line, and a log gets one line a minute.
 fn with_status_line(search: &Search<'_>, result: &mut ResultFile) -> Result<Summary, Failure> {
-    let (busy, is_log, mut minutes) = (terminal::busy("hunting"), !std::io::stderr().is_terminal(), 1.0);
+    let busy = terminal::busy("hunting");
+    let is_log = !std::io::stderr().is_terminal();
+    let mut minutes = 1.0;
     search.run(Some(result), |summary| {
-        let groups = Some(summary.findings.len() as u64).filter(|groups| *groups > 0);
-        let found = groups.map(|groups| format!("{} found; ", checker::verdict::counted(groups, "groups")));
-        let line = found.unwrap_or_default() + &summary.line();
+        let line = match summary.findings.len() as u64 {
+            0 => summary.line(),
+            count => format!("{} found; {}", checker::verdict::counted(count, "groups"), summary.line()),
+        };
         busy.show(&line);
         if is_log && summary.seconds >= 60.0 * minutes {
             minutes += 1.0;

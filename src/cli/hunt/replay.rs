@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use checker::verdict::counted;
 use serde_json::json;
 
-use super::again::{self, StoreOptions};
+use super::recorded::{self, StoreOptions};
 use super::{Common, Format};
 use crate::exit::{Exit, Failure};
-use crate::hunt::lab::{Lab, Rate, violations};
 use crate::hunt::replay::{Omission, Recorded};
 use crate::hunt::run_files;
+use crate::hunt::run_pool::{Rate, RunPool, violations};
 use crate::judge::{Check, Judged};
 use crate::layout;
 use crate::plan::Plan;
@@ -50,18 +50,19 @@ pub(in crate::cli) struct Args {
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let run = crate::cli::finding::run_of(&args.run, &args.common.out)?;
     let recorded = args.store.read(&run)?;
-    let (plan, lab) = (args.plan(&recorded), again::lab(&recorded, &args.common)?);
+    let plan = args.plan(&recorded);
+    let pool = recorded::pool(&recorded, &args.common)?;
     let reporter: Box<dyn Reporter> = match args.common.format {
         Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
         Format::Json => Box::new(Silent),
     };
-    let (runs, cut_short): (Vec<Judged>, Vec<bool>) =
-        args.run_all(&recorded, &plan, &lab, reporter.as_ref())?.into_iter().unzip();
+    let replays = args.run_all(&recorded, &plan, &pool, reporter.as_ref())?;
+    let runs: Vec<&Judged> = replays.iter().map(|replay| &replay.judged).collect();
     if let Some(last) = runs.last() {
         move_latest(&last.directory, &run);
     }
     let whole: Vec<Judged> =
-        runs.iter().zip(cut_short).filter(|(_, is_cut)| !is_cut).map(|(judged, _)| judged.clone()).collect();
+        replays.iter().filter(|replay| !replay.was_cut_short).map(|replay| replay.judged.clone()).collect();
     reporter.finished(&whole);
 
     let recurrences: Vec<Recurrence<'_>> = violations(&recorded.judged)
@@ -76,9 +77,9 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
             "check": first.check.name,
             "failed": first.rate.failed,
             "runs": first.tested(),
-            "version": lab.version,
+            "version": pool.version,
         });
-        again::leave(&recorded, RESULT, &result);
+        recorded::save_result(&recorded, RESULT, &result);
     }
     let cut_short = runs.len() - whole.len();
     let again: serde_json::Map<_, _> =
@@ -97,6 +98,11 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
         exit = Exit::Inconclusive;
     }
     Ok(exit)
+}
+
+struct Replay {
+    judged: Judged,
+    was_cut_short: bool,
 }
 
 /// How often the replays have repeated one violation of the recorded run.
@@ -175,16 +181,15 @@ impl Args {
         plan
     }
 
-    /// Each run, and whether Ctrl-C has cut it short.
     fn run_all(
         &self,
         recorded: &Recorded,
         plan: &Plan,
-        lab: &Lab,
+        pool: &RunPool,
         reporter: &dyn Reporter,
-    ) -> Result<Vec<(Judged, bool)>, Failure> {
+    ) -> Result<Vec<Replay>, Failure> {
         let request = RunRequest {
-            version: &lab.version,
+            version: &pool.version,
             ..RunRequest::new(&plan.suite, &recorded.text, "", plan.seed)
         };
         let last = if self.whole { None } else { recorded.last_violation() };
@@ -192,12 +197,11 @@ impl Args {
             let is_sought = |one: &Check| one.is_violated() && last.is_some_and(|last| last.name == one.name);
             let supervision = Supervision { is_cancelled: &|| false, is_sought: &is_sought };
             let judged =
-                lab.runner.execute_plan(&request, plan, last.map(|_| supervision), &lab.out, reporter)?;
+                pool.runner.execute_plan(&request, plan, last.map(|_| supervision), &pool.out, reporter)?;
             reporter.judged(&judged);
-            let is_cut = was_cut_short(&judged);
-            Ok((judged, is_cut))
+            Ok(Replay { was_cut_short: was_cut_short(&judged), judged })
         };
-        lab.runner.in_order(lab.jobs, &vec![(); self.runs.into()], work, |_| ()).into_iter().collect()
+        pool.runner.in_order(pool.jobs, &vec![(); self.runs.into()], work, |_| ()).into_iter().collect()
     }
 }
 
@@ -209,7 +213,7 @@ fn move_latest(replay: &Path, replayed: &Path) {
     }
 }
 
-/// Whether Ctrl-C has ended a run. To count only those of them that had failed already would flatter the rate.
+/// Whether Ctrl-C has ended a run. To count only those of them that had failed already would raise the rate.
 fn was_cut_short(judged: &Judged) -> bool {
     crate::interrupt::interrupted()
         && !run_files::record(judged)

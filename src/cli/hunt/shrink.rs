@@ -8,13 +8,13 @@ use checker::verdict::counted;
 use serde_json::{Value, json};
 
 use super::Common;
-use super::again::{self, StoreOptions};
+use super::recorded::{self, StoreOptions};
 use crate::cli::amount;
 use crate::exit::{Exit, Failure};
 use crate::hunt::found;
-use crate::hunt::lab::{Lab, violations};
 use crate::hunt::replay::Recorded;
-use crate::hunt::shrink::{Happened, Limits, Listener, RealTrials, Shrunk, shrink};
+use crate::hunt::run_pool::{RunPool, violations};
+use crate::hunt::shrink::{Limits, Listener, RealTrials, RecordedFaults, Shrunk, shrink};
 use crate::hunt::store::Store;
 use crate::report::terminal::{self, Busy, note};
 use crate::{files, interrupt, shell};
@@ -58,23 +58,30 @@ struct Options {
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let run = crate::cli::finding::run_of(&args.run, &args.common.out)?;
     let task = Task::new(Instant::now(), args.store.read(&run)?, &args.options)?;
-    let (text, json) = task.carry_out(&again::lab(&task.recorded, &args.common)?, &args.common)?;
+    let Report { text, json } =
+        task.carry_out(&recorded::pool(&task.recorded, &args.common)?, &args.common)?;
     args.common.print(&text, &json);
     Ok(if interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected })
 }
 
-/// Shrinks a run with the usual options, and returns the report as text and as JSON.
+/// The result, in both formats.
+pub(super) struct Report {
+    pub(super) text: String,
+    pub(super) json: Value,
+}
+
+/// Shrinks a run with the usual options.
 pub(super) fn after_hunt(
     run: &Path,
     to: Option<&Path>,
-    lab: &Lab,
+    pool: &RunPool,
     common: &Common,
-) -> Result<(String, Value), Failure> {
+) -> Result<Report, Failure> {
     let options = Options { to: to.map(Path::to_owned), ..Options::default() };
-    Task::new(Instant::now(), Recorded::read(run)?, &options)?.carry_out(lab, common)
+    Task::new(Instant::now(), Recorded::read(run)?, &options)?.carry_out(pool, common)
 }
 
-/// Tells the progress, with the seconds since the start.
+/// Shows the progress, with the seconds since the start.
 struct Status {
     start: Instant,
     line: Busy,
@@ -87,7 +94,7 @@ impl Status {
 }
 
 impl Listener for Status {
-    fn tell(&self, line: &str) {
+    fn log(&self, line: &str) {
         note(&self.timed(line));
     }
 
@@ -101,7 +108,7 @@ struct Task<'a> {
     start: Instant,
     recorded: Recorded,
     options: &'a Options,
-    happened: Happened,
+    recorded_faults: RecordedFaults,
     store: Store,
     check: String,
 }
@@ -121,49 +128,53 @@ impl<'a> Task<'a> {
             )));
         };
         options.to.iter().try_for_each(|file| crate::cli::can_write("--to", file))?;
-        let (happened, store) = (Happened::of(&recorded, violation)?, Store::of(&recorded.plan.suite.system));
-        Ok(Self { start, recorded, options, happened, store, check })
+        let recorded_faults = RecordedFaults::of(&recorded, violation)?;
+        let store = Store::of(&recorded.plan.suite.system);
+        Ok(Self { start, recorded, options, recorded_faults, store, check })
     }
 
-    fn carry_out(&self, lab: &Lab, common: &Common) -> Result<(String, Value), Failure> {
-        let Self { start, recorded, options, happened, store, check } = self;
+    fn carry_out(&self, pool: &RunPool, common: &Common) -> Result<Report, Failure> {
+        let Self { start, recorded, options, recorded_faults, store, check } = self;
         let limits = Limits { time: options.limit.unwrap_or(LIMIT), runs: options.runs.unwrap_or(RUNS) };
         let time = units::duration_text(limits.time.as_nanos() as u64);
-        note(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", lab.jobs));
+        note(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", pool.jobs));
         let status = Status { start: *start, line: terminal::busy("shrinking") };
-        let (before, struck) = (happened.whole.faults(), happened.start.faults());
-        status.tell(&format!("{struck} of {} struck before the violation", counted(before as u64, "faults")));
-        let mut trials = RealTrials::new(lab, store, recorded, check, *start);
+        let before = recorded_faults.whole.faults();
+        let injected = recorded_faults.start.faults();
+        status
+            .log(&format!("{injected} of {} struck before the violation", counted(before as u64, "faults")));
+        let mut trials = RealTrials::new(pool, store, recorded, check, *start);
         if common.jobs.is_none() {
             trials.fill_host();
         }
-        let shrunk = shrink(happened, &mut trials, &status, limits)?;
+        let shrunk = shrink(recorded_faults, &mut trials, &status, limits)?;
         trials.keep(&shrunk.example);
         drop((trials, status));
 
-        let file = self.save(&shrunk, lab)?;
+        let file = self.save(&shrunk, pool)?;
         let Shrunk { draft, rate, without, example, is_complete } = &shrunk;
         let json = json!({
             "format": 1, "check": check, "file": file.to_string_lossy(), "failed": rate.failed, "runs": rate.runs, "rate": rate,
             "faults_before": before, "faults": draft.faults(), "turns": draft.turns(), "without": without,
-            "example": example.to_string_lossy(), "version": lab.version, "complete": is_complete,
+            "example": example.to_string_lossy(), "version": pool.version, "complete": is_complete,
             "seconds": start.elapsed().as_secs_f64(),
         });
-        again::leave(recorded, RESULT, &json);
-        Ok((self.text(&shrunk, &file), json))
+        recorded::save_result(recorded, RESULT, &json);
+        Ok(Report { text: self.text(&shrunk, &file), json })
     }
 
     /// Writes the suite into the run directory and to `--to`. Returns the file to name.
-    fn save(&self, shrunk: &Shrunk, lab: &Lab) -> Result<PathBuf, Failure> {
-        let (comment, dir) = (shrunk.comment(&self.check), &self.recorded.dir);
+    fn save(&self, shrunk: &Shrunk, pool: &RunPool) -> Result<PathBuf, Failure> {
+        let comment = shrunk.comment(&self.check);
+        let dir = &self.recorded.dir;
         let save = |file: PathBuf| {
             found::save(&file, &comment, &|store| shrunk.draft.text(store), &self.store).map(|()| file)
         };
         // A run of an older release gets its copy of the store now.
-        lab.runner.carry_store(&self.recorded.plan.suite.system, dir);
+        pool.runner.carry_store(&self.recorded.plan.suite.system, dir);
         // The directory may move away from the store's own folder, so only its copy gets a relative path.
-        let is_carried = self.recorded.uses_carried_store();
-        let word = if is_carried { self.store.word_in(dir.path()) } else { self.store.word.clone() };
+        let is_bundled = self.recorded.uses_bundled_store();
+        let word = if is_bundled { self.store.word_in(dir.path()) } else { self.store.word.clone() };
         let own = files::replace(
             &dir.file(SUITE),
             (found::comment(&comment) + &shrunk.draft.text(&word)).as_bytes(),
@@ -171,7 +182,7 @@ impl<'a> Task<'a> {
         Ok(match (&self.options.to, own) {
             (Some(file), _) => save(file.clone())?,
             (None, Ok(())) => dir.file(SUITE),
-            (None, Err(_)) => save(found::free_file(&lab.out, "shrunk"))?,
+            (None, Err(_)) => save(found::free_file(&pool.out, "shrunk"))?,
         })
     }
 
@@ -182,7 +193,8 @@ impl<'a> Task<'a> {
         if !shrunk.is_complete {
             text += "Not every change was tried. To go on, shrink the run that the next line names.\n";
         }
-        let (example, file) = (shell::near(&shrunk.example), shell::near(file));
+        let example = shell::near(&shrunk.example);
+        let file = shell::near(file);
         format!(
             "{text}\nTo see why: raftcheck explain {example}\nTo run it: raftcheck run {file} --runs 20\n"
         )

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use checker::verdict::counted;
+use hunt::coverage::PointCoverage;
 use hunt::earlier::{self, Earlier};
 use hunt::finding::Finding;
-use hunt::memory::PointMemory;
 use hunt::results::{self, Stored};
 use hunt::summary::Summary;
 use report::html::overview::{EarlierFinding, Group, Part, Reach, Run};
@@ -90,7 +90,7 @@ fn group(finding: &Finding, run: Option<Run>) -> Group {
     let (cause, first) = (finding.cause.as_ref(), finding.violated.first());
     let sentences = [
         first.map(|(check, sentence)| format!("{check}: {sentence}")),
-        cause.and_then(|cause| cause.said()),
+        cause.and_then(|cause| cause.quoted_message()),
         cause.map(|cause| {
             format!("{} The first one was found after {:.0} s.", cause.sentence(), cause.first_after_seconds)
         }),
@@ -138,15 +138,15 @@ fn reach(summary: &Summary) -> Vec<Reach> {
     let absence = |name: &str, count| {
         Some(events::moment::Moment::named(name).filter(|_| count == 0)?.absence().to_owned())
     };
-    let point = |(name, point): (&String, &PointMemory)| {
+    let point = |(name, point): (&String, &PointCoverage)| {
         (
             name.clone(),
-            sum(&point.struck),
+            sum(&point.hits),
             format!("the nodes came to it {}", counted(sum(&point.passes), "times")),
         )
     };
     vec![
-        Reach::points(summary.memory.known_points().map(point).collect()),
+        Reach::points(summary.coverage.known_points().map(point).collect()),
         Reach::faults(things(&summary.faults, &skipped)),
         Reach {
             title: "Moments",
@@ -159,7 +159,7 @@ fn reach(summary: &Summary) -> Vec<Reach> {
 }
 
 fn notes(summary: &Summary) -> Vec<String> {
-    let mut notes = if summary.exit() == Exit::Vacuous { summary.starvation() } else { Vec::new() };
+    let mut notes = if summary.exit() == Exit::Vacuous { summary.shortfalls() } else { Vec::new() };
     notes.extend(summary.missing.iter().map(|part| format!("The part {part} has no result.")));
     notes.extend(
         summary

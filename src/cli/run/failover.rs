@@ -13,7 +13,7 @@ use super::sources::LoadedSuite;
 use super::{Args, Job};
 use crate::cli::builtin_suites;
 use crate::hunt::failover::{self, Measured, NoFailover};
-use crate::hunt::lab;
+use crate::hunt::run_pool;
 use crate::interrupt::runner;
 use crate::judge::{Check, Judged};
 use crate::plan::Demands;
@@ -200,7 +200,7 @@ fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judge
     if judged.checks.iter().any(Check::is_unexpected) {
         violated.push(judged);
     } else {
-        lab::discard(&judged);
+        run_pool::discard(&judged);
         let _ = judged.directory.parent().map(std::fs::remove_dir);
     }
     failover_ns

@@ -5,19 +5,19 @@
 use suite::{Suite, write};
 use util::exit::Failure;
 
-use super::choreography::Choreography;
 use super::faults::{self, Part};
+use super::scenario::Scenario;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Draft {
     pub(super) suite: Suite,
-    /// The steps of a choreography, in the place of the suite's own.
-    pub(super) choreography: Option<Choreography>,
+    /// The steps of a scenario, in the place of the suite's own.
+    pub(super) scenario: Option<Scenario>,
 }
 
 impl From<Suite> for Draft {
     fn from(suite: Suite) -> Self {
-        Self { suite, choreography: None }
+        Self { suite, scenario: None }
     }
 }
 
@@ -25,23 +25,22 @@ impl Draft {
     /// `text` is the file that the suite was read from.
     pub(crate) fn of(suite: Suite, text: &str) -> Result<Self, Failure> {
         let unreadable = || Failure::usage("suite.yaml does not have the steps that this run has taken");
-        let choreography =
-            suite.script.as_ref().map(|_| Choreography::read(&suite, text).ok_or_else(unreadable));
-        Ok(Self { choreography: choreography.transpose()?, suite: Suite { script: None, ..suite } })
+        let scenario = suite.script.as_ref().map(|_| Scenario::read(&suite, text).ok_or_else(unreadable));
+        Ok(Self { scenario: scenario.transpose()?, suite: Suite { script: None, ..suite } })
     }
 
     /// The whole file. `store` is the word after `use:`.
     pub fn text(&self, store: &str) -> String {
         let text = write::suite(&self.suite, store);
-        match &self.choreography {
+        match &self.scenario {
             Some(steps) => steps.in_suite(&text),
             None => text,
         }
     }
 
-    /// How many faults it names. Each strike at a crash point is one.
+    /// How many faults it names. Each injection at a crash point counts as one.
     pub fn faults(&self) -> usize {
-        self.choreography.as_ref().map_or_else(|| faults::count(&self.suite), Choreography::faults)
+        self.scenario.as_ref().map_or_else(|| faults::count(&self.suite), Scenario::faults)
     }
 
     /// How often its faults are played.
@@ -50,21 +49,39 @@ impl Draft {
     }
 
     pub(super) fn parts(&self) -> Vec<Part> {
-        self.choreography.as_ref().map_or_else(|| faults::parts(&self.suite), Choreography::parts)
+        self.scenario.as_ref().map_or_else(|| faults::parts(&self.suite), Scenario::parts)
     }
 
     /// The draft without the parts of these numbers.
     pub(super) fn without(&self, is_gone: &dyn Fn(usize) -> bool) -> Self {
-        match &self.choreography {
-            Some(steps) => Self { suite: self.suite.clone(), choreography: Some(steps.without(is_gone)) },
+        match &self.scenario {
+            Some(steps) => Self { suite: self.suite.clone(), scenario: Some(steps.without(is_gone)) },
             None => faults::without(&self.suite, is_gone).into(),
         }
+    }
+
+    /// The draft with only some of its faults. The parts that are no faults stay.
+    pub(super) fn keeping(&self, stays: &dyn Fn(&Part) -> bool) -> Self {
+        let parts = self.parts();
+        self.without(&|at| parts[at].class.is_some() && !stays(&parts[at]))
+    }
+
+    /// The draft whose `crash-at` injects its fault once at each of these points, and at no other.
+    pub(super) fn at_points(&self, points: &[&str]) -> Self {
+        let suite = faults::rebuilt(&self.suite, &mut |_, used| {
+            if faults::is_at_crash_points(used) {
+                faults::at_points(used, points)
+            } else {
+                Some(used.clone())
+            }
+        });
+        Self { suite, scenario: self.scenario.clone() }
     }
 
     /// The guesses that leave out most faults at once, the boldest first.
     pub(super) fn guesses(&self) -> Vec<(String, Self)> {
         let parts = self.parts();
-        let faults: Vec<usize> = (0..parts.len()).filter(|at| parts[*at].family.is_some()).collect();
+        let faults: Vec<usize> = (0..parts.len()).filter(|at| parts[*at].class.is_some()).collect();
         let only = |stays: &dyn Fn(usize) -> bool| self.without(&|at| faults.contains(&at) && !stays(at));
         let last = |count: usize| only(&|at| faults.iter().rev().take(count).any(|last| *last == at));
         let mut guesses =
@@ -77,9 +94,9 @@ impl Draft {
             ));
         }
         guesses.push(("the last two faults".to_owned(), last(2)));
-        for family in parts.iter().rev().filter_map(|part| part.family.as_ref()) {
-            guesses
-                .push((format!("`{family}` alone"), only(&|at| parts[at].family.as_ref() == Some(family))));
+        for class in parts.iter().rev().filter_map(|part| part.class.as_ref()) {
+            let alone = self.keeping(&|part| part.class.as_ref() == Some(class));
+            guesses.push((format!("`{class}` alone"), alone));
         }
         guesses.retain(|(_, guess)| guess.faults() < self.faults());
         guesses
@@ -88,11 +105,14 @@ impl Draft {
     /// The draft without a half of its parts, without a quarter, and so on down to one part. Then each crash point alone.
     pub(super) fn pieces(&self) -> Vec<(String, Self)> {
         let parts = self.parts();
-        let sizes = std::iter::successors(Some(parts.len().div_ceil(2)), |size| {
-            (*size > 1).then(|| size.div_ceil(2))
-        });
+        let mut sizes = Vec::new();
+        let mut size = parts.len();
+        while size > 0 && sizes.last() != Some(&1) {
+            size = size.div_ceil(2);
+            sizes.push(size);
+        }
         let mut pieces = Vec::new();
-        for size in sizes.filter(|size| *size > 0) {
+        for size in sizes {
             for start in (0..parts.len()).step_by(size) {
                 let words = if size == 1 { "one step less" } else { "fewer steps" };
                 pieces.push((words.to_owned(), self.without(&|at| (start..start + size).contains(&at))));

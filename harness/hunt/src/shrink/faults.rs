@@ -7,15 +7,15 @@ use events::moment::{Moment, aim};
 use nemesis::settings;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
 
-use crate::cause::event_of;
-use crate::replay::beat_ns;
-use crate::storms::round;
+use crate::cause::class_of;
+use crate::fault_patterns::round;
+use crate::replay::failover_ns;
 
-/// Something that a suite can do without: a fault, one point of a `crash-at`, or a step of a choreography.
+/// Something that a suite can do without: a fault, one point of a `crash-at`, or a step of a scenario.
 pub(super) struct Part {
     pub(super) words: String,
-    /// The real event that it stands for. `None` if it is no fault.
-    pub(super) family: Option<String>,
+    /// The id of its fault class. `None` if it is no fault.
+    pub(super) class: Option<String>,
     pub(super) is_point: bool,
 }
 
@@ -23,31 +23,34 @@ pub(super) fn uses(suite: &Suite) -> impl Iterator<Item = &FaultUse> {
     suite.faults.iter().flat_map(FaultPlan::uses)
 }
 
-pub(super) fn is_trap(used: &FaultUse) -> bool {
+pub(super) fn is_at_crash_points(used: &FaultUse) -> bool {
     nemesis::faults::strikes_at_files(&used.fault, &used.settings)
 }
 
-fn strikes(used: &FaultUse) -> usize {
-    settings::count(&used.settings, "strikes").map_or(1, |strikes| strikes as usize)
+fn injections(used: &FaultUse) -> usize {
+    settings::count(&used.settings, "strikes").map_or(1, |count| count as usize)
 }
 
 pub(super) fn count(suite: &Suite) -> usize {
-    uses(suite).map(strikes).sum()
+    uses(suite).map(injections).sum()
 }
 
-/// The points of a trap that strikes each of them.
+/// The points of a `crash-at` that injects its fault at each of them.
 pub(super) fn points(used: &FaultUse) -> Option<Vec<&str>> {
-    settings::words(&used.settings, "point")
-        .ok()
-        .filter(|points| is_trap(used) && points.len() == strikes(used))
+    let points = settings::words(&used.settings, "point").ok()?;
+    (is_at_crash_points(used) && points.len() == injections(used)).then_some(points)
 }
 
-/// The trap that strikes each of these points. `None` if there is none.
+/// The `crash-at` that injects its fault at each of these points. `None` if there are no points.
 pub(super) fn at_points(used: &FaultUse, points: &[&str]) -> Option<FaultUse> {
-    let (mut used, list) = (used.clone(), points.iter().map(|point| Param::Text((*point).to_owned())));
-    used.settings.0.insert("point".to_owned(), Param::List(list.collect()));
+    if points.is_empty() {
+        return None;
+    }
+    let mut used = used.clone();
+    let list = points.iter().map(|point| Param::Text((*point).to_owned())).collect();
+    used.settings.0.insert("point".to_owned(), Param::List(list));
     used.settings.0.insert("strikes".to_owned(), Param::Count(points.len() as u64));
-    (!points.is_empty()).then_some(used)
+    Some(used)
 }
 
 /// How long a fault lasts at most. 0 if it stays until the healing.
@@ -56,11 +59,8 @@ pub(super) fn length_ns(used: &FaultUse) -> u64 {
 }
 
 pub(super) fn parts(suite: &Suite) -> Vec<Part> {
-    let part = |used: &FaultUse, is_point| Part {
-        words: write::fault(used),
-        family: Some(event_of(used)),
-        is_point,
-    };
+    let part =
+        |used: &FaultUse, is_point| Part { words: write::fault(used), class: Some(class_of(used)), is_point };
     let of_use = |used| match points(used) {
         Some(points) => {
             points.iter().filter_map(|one| at_points(used, &[one])).map(|one| part(&one, true)).collect()
@@ -86,30 +86,32 @@ pub(super) fn without(suite: &Suite, is_gone: &dyn Fn(usize) -> bool) -> Suite {
 /// The suite with what `rest` leaves of the fault of each step. The permanent fault comes after the last step.
 pub(super) fn rebuilt(suite: &Suite, rest: &mut dyn FnMut(usize, &FaultUse) -> Option<FaultUse>) -> Suite {
     let Some(plan) = &suite.faults else { return suite.clone() };
-    let anybody = steady_moment(suite);
+    let steady = steady_moment(suite);
     // `Some` while the waits are those for a missing fault. It holds the time until that would have ended.
-    let (mut steps, mut missing) = (Vec::new(), None);
+    let mut missing = None;
+    let mut steps = Vec::new();
     for (at, step) in plan.steps.iter().enumerate() {
         match (step, &mut missing) {
             (FaultStep::Fault(used), _) => {
-                let (rest, follows_fault) =
-                    (rest(at, used), matches!(steps.last(), Some(FaultStep::Fault(one)) if !is_trap(one)));
+                let rest = rest(at, used);
+                let follows_fault =
+                    matches!(steps.last(), Some(FaultStep::Fault(one)) if !is_at_crash_points(one));
                 missing = (rest.is_none() && !follows_fault).then(|| length_ns(used));
                 steps.extend(rest.map(FaultStep::Fault));
             }
-            (FaultStep::Wait(moment), Some(left_ns)) => steps.extend(in_place_of(*moment, left_ns, anybody)),
+            (FaultStep::Wait(moment), Some(left_ns)) => steps.extend(in_place_of(*moment, left_ns, steady)),
             _ => steps.push(step.clone()),
         }
     }
     let permanent = plan.permanent.as_ref().and_then(|used| rest(plan.steps.len(), used));
-    let rebuilt = FaultPlan { steps: tidy(steps, anybody), permanent, ..plan.clone() };
+    let rebuilt = FaultPlan { steps: tidy(steps, steady), permanent, ..plan.clone() };
     if rebuilt.uses().next().is_some() {
         return Suite { faults: Some(rebuilt), ..suite.clone() };
     }
     let lasted = plan.all_steps().map(|step| time_ns(step, 0)).fold(0, u64::saturating_add);
     Suite {
         faults: None,
-        duration_ns: round(lasted.max(beat_ns(suite)) as f64).min(suite.duration_ns),
+        duration_ns: round(lasted.max(failover_ns(suite)) as f64).min(suite.duration_ns),
         ..suite.clone()
     }
 }
@@ -134,18 +136,18 @@ pub(super) fn is_steady(moment: Moment) -> bool {
     matches!(moment, Leader | Write | Append | Ack | Commit | Snapshot)
 }
 
-fn in_place_of(moment: Moment, left_ns: &mut u64, anybody: Moment) -> Option<FaultStep> {
+/// What takes the place of a wait whose fault is gone. `left_ns` is the time that the fault would still have lasted.
+fn in_place_of(moment: Moment, left_ns: &mut u64, steady: Moment) -> Option<FaultStep> {
     match moment {
         _ if is_steady(moment) => Some(FaultStep::Wait(moment)),
-        Moment::Healed | Moment::Restart => {
-            Some(std::mem::take(left_ns)).filter(|ns| *ns > 0).map(FaultStep::Delay)
-        }
-        _ => Some(FaultStep::Wait(anybody)),
+        Moment::Healed | Moment::Restart if *left_ns == 0 => None,
+        Moment::Healed | Moment::Restart => Some(FaultStep::Delay(std::mem::take(left_ns))),
+        _ => Some(FaultStep::Wait(steady)),
     }
 }
 
 /// Joins waits that meet, and gives the first fault that needs an actor a moment.
-pub(super) fn tidy(mut steps: Vec<FaultStep>, anybody: Moment) -> Vec<FaultStep> {
+pub(super) fn tidy(mut steps: Vec<FaultStep>, steady: Moment) -> Vec<FaultStep> {
     steps.dedup_by(|next, first| match (first, next) {
         (FaultStep::Delay(first), FaultStep::Delay(next)) => {
             *first = first.saturating_add(*next);
@@ -157,7 +159,7 @@ pub(super) fn tidy(mut steps: Vec<FaultStep>, anybody: Moment) -> Vec<FaultStep>
     let mut before_moments = steps.iter().take_while(|step| !matches!(step, FaultStep::Wait(_)));
     let aimed = before_moments.position(|step| step.fault().is_some_and(needs_actor));
     if let Some(at) = aimed.or(steps.is_empty().then_some(0)) {
-        steps.insert(at, FaultStep::Wait(anybody));
+        steps.insert(at, FaultStep::Wait(steady));
     }
     steps
 }

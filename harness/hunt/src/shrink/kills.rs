@@ -1,4 +1,4 @@
-//! Turns a kill by the clock into the crash point that it hit.
+//! Turns a timed kill into the crash point that it hit.
 //!
 //! Invariant: this only makes guesses. The timed log of a node has its last points if the run has watched them.
 
@@ -15,9 +15,9 @@ use rundir::timed_log::{self, LineKind, TIMED_LOG};
 use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults::{self, length_ns, needs_actor};
-use crate::replay::beat_ns;
+use crate::replay::failover_ns;
 
-/// So many of the last kills before a violation are looked at.
+/// This many of the last kills before a violation are looked at.
 const KILLS: usize = 2;
 
 /// The last point that a node had come to when a fault killed it.
@@ -57,7 +57,7 @@ pub(super) fn hits(dir: &RunDir, plan: &Plan, until: u64) -> Vec<Hit> {
     hits
 }
 
-/// The last point of the life that was the first to end from this time on.
+/// The last point of the first process of a node that ended at or after this time.
 fn last_point(log: &Path, from: u64) -> Option<String> {
     let mut point = None;
     for line in BufReader::new(File::open(log).ok()?).split(b'\n') {
@@ -72,7 +72,7 @@ fn last_point(log: &Path, from: u64) -> Option<String> {
 }
 
 impl Hit {
-    /// The suite with a trap in the place of its last such kill. `None` if it has none.
+    /// The suite with a `crash-at` in the place of its last such kill. `None` if it has none.
     pub(super) fn in_suite(&self, suite: &Suite) -> Option<Suite> {
         let steps = &suite.faults.as_ref()?.steps;
         let is_it = |used: &FaultUse| {
@@ -80,8 +80,8 @@ impl Hit {
         };
         let at = steps.iter().rposition(|step| step.fault().is_some_and(is_it))?;
         let kill = steps[at].fault()?;
-        let trap = self.trap(kill, beat_ns(suite))?;
-        // The node came to the point before the kill, and may not come to it again. So the trap is set early.
+        let crash_at = self.crash_at(kill, failover_ns(suite))?;
+        // The node came to the point before the kill, and may not come to it again. So the point is armed early.
         let moment = steps[..at].iter().rposition(|step| matches!(step, FaultStep::Wait(_)));
         let early = match moment {
             Some(moment) if needs_actor(kill) => moment + 1,
@@ -90,19 +90,19 @@ impl Hit {
         Some(faults::with_plan(suite, |plan| {
             plan.steps.remove(at);
             plan.steps.push(FaultStep::Delay(length_ns(kill)));
-            plan.steps.insert(early, FaultStep::Fault(trap));
+            plan.steps.insert(early, FaultStep::Fault(crash_at));
             plan.steps = faults::tidy(std::mem::take(&mut plan.steps), faults::steady_moment(suite));
         }))
     }
 
-    fn trap(&self, kill: &FaultUse, beat_ns: u64) -> Option<FaultUse> {
+    fn crash_at(&self, kill: &FaultUse, failover_ns: u64) -> Option<FaultUse> {
         let mut settings = suite::defaults(nemesis::faults::find(CRASH_AT)?.settings);
         let word = |text: &str| Param::Text(text.to_owned());
         settings.0.remove("for");
         let aiming =
             kill.settings.0.iter().filter(|(name, _)| matches!(name.as_str(), "target" | "limit" | "role"));
         settings.0.extend(aiming.map(|(name, value)| (name.clone(), value.clone())));
-        let together_ns = if self.is_together { crate::storms::round(beat_ns as f64) } else { 0 };
+        let together_ns = if self.is_together { crate::fault_patterns::round(failover_ns as f64) } else { 0 };
         let effect = traits::crash_effect(&self.fault)?;
         settings.0.insert("how".to_owned(), word(effect.word()));
         settings.0.insert("side".to_owned(), word("after"));

@@ -1,25 +1,29 @@
 //! Makes a failing run small: from what happened in it to a suite with few faults that fails often.
 //!
-//! `happened` drops faults without a run. `search` then tries smaller [`Draft`]s through `book`, which gives each of them only the
-//! runs that the next decision needs. Invariant: the rate of the result comes from fresh runs. The runs that chose it would flatter it.
+//! `recorded_faults` drops faults without a run. `search` then tries smaller [`Draft`]s through `candidates`, which gives each of them only the
+//! runs that the next decision needs. A hunt runs its [`follow_ups()`] on the same drafts.
+//!
+//! Invariant: the rate of the result comes from fresh runs. The runs that chose it would bias it.
 //! Reference: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
 
-mod book;
-mod choreography;
+mod candidates;
 mod draft;
 mod faults;
-mod happened;
+mod follow_ups;
 mod kills;
-mod plainer;
+mod recorded_faults;
+mod scenario;
 mod search;
 mod shrunk;
+mod simplify;
 #[cfg(test)]
 mod tests;
 mod trials;
 
-pub use book::{Limits, Listener};
+pub use candidates::{Limits, Listener};
 pub use draft::Draft;
-pub use happened::Happened;
+pub(crate) use follow_ups::follow_ups;
+pub use recorded_faults::RecordedFaults;
 pub use search::shrink;
 pub use shrunk::{Need, Shrunk, Without};
 pub use trials::RealTrials;

@@ -8,15 +8,17 @@ use std::path::PathBuf;
 use serde::Serialize;
 
 use super::draft::Draft;
-use crate::lab::Rate;
+use crate::run_pool::Rate;
 
 /// A difference counts if chance makes it less often than this.
 const CHANCE_MAX: f64 = 0.05;
+/// This is added to a probability, so that rounding cannot move one of exactly [`CHANCE_MAX`] below it.
+const ROUNDING_ERROR: f64 = 1e-9;
 
 #[derive(Clone, Debug)]
 pub struct Shrunk {
     pub draft: Draft,
-    /// From runs that have chosen nothing.
+    /// From new runs, which had no part in choosing the draft.
     pub rate: Rate,
     /// Each fault that is left.
     pub without: Vec<Without>,
@@ -69,7 +71,7 @@ impl Need {
     }
 }
 
-/// The chance that so few of the failures fall to `without`, if the fault makes no difference. Only runs with a verdict count.
+/// The probability that `without` has this few of the failures or fewer, if the fault makes no difference. Only runs with a verdict count.
 fn chance(with: &Rate, without: &Rate) -> f64 {
     let ln_choose = |all: u32, some: u32| -> f64 {
         if some > all {
@@ -83,8 +85,7 @@ fn chance(with: &Rate, without: &Rate) -> f64 {
     let exactly = |few| {
         (ln_choose(theirs, few) + ln_choose(ours, failed - few) - ln_choose(ours + theirs, failed)).exp()
     };
-    // One in twenty is not less than one in twenty, however it is rounded.
-    (0..=without.failed).map(exactly).sum::<f64>() + 1e-9
+    (0..=without.failed).map(exactly).sum::<f64>() + ROUNDING_ERROR
 }
 
 impl Shrunk {

@@ -1,4 +1,4 @@
-//! Tests of the shrinker on imagined bugs, in virtual time.
+//! Tests of the shrinker on simulated bugs, in virtual time.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,8 +10,8 @@ use util::exit::{Exit, Failure};
 use super::kills::Hit;
 use super::search::clean_runs_to_refuse;
 use super::trials::{Outcome, Purpose, Trials};
-use super::{Draft, Happened, Limits, Listener, Need, Shrunk, faults, shrink};
-use crate::lab::Rate;
+use super::{Draft, Limits, Listener, Need, RecordedFaults, Shrunk, faults, shrink};
+use crate::run_pool::Rate;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -19,7 +19,7 @@ const SECOND: Duration = Duration::from_secs(1);
 type Bug = fn(&str, u32, Purpose) -> bool;
 
 /// Two runs side by side. Each takes `cost`.
-struct Imagined {
+struct SimulatedTrials {
     bug: Bug,
     cost: Duration,
     now: Duration,
@@ -27,7 +27,7 @@ struct Imagined {
     begun: BTreeMap<usize, u32>,
 }
 
-impl Trials for Imagined {
+impl Trials for SimulatedTrials {
     fn elapsed(&self) -> Duration {
         self.now
     }
@@ -45,7 +45,8 @@ impl Trials for Imagined {
     }
 
     fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure> {
-        let (text, run) = (draft.text("raftkv"), self.begun.entry(number).or_default());
+        let text = draft.text("raftkv");
+        let run = self.begun.entry(number).or_default();
         read(&text);
         self.open.push((self.now + self.cost, number, (self.bug)(&text, *run, purpose)));
         *run += 1;
@@ -71,7 +72,7 @@ impl Trials for Imagined {
 }
 
 impl Listener for () {
-    fn tell(&self, _: &str) {}
+    fn log(&self, _: &str) {}
     fn show(&self, _: &str) {}
 }
 
@@ -91,10 +92,10 @@ fn steps_of(suite: &Suite) -> String {
     suite.faults.iter().flat_map(|plan| &plan.steps).map(suite::write::step).collect::<Vec<_>>().join(", ")
 }
 
-fn happened(steps: &str) -> Happened {
+fn recorded_faults(steps: &str) -> RecordedFaults {
     let whole = Draft::from(with_steps(steps));
     let played_max = whole.faults();
-    Happened {
+    RecordedFaults {
         start: whole.clone(),
         whole,
         last: None,
@@ -105,28 +106,38 @@ fn happened(steps: &str) -> Happened {
     }
 }
 
-/// The result after so many seconds at most, with the trials as they have ended.
-fn shrunk(happened: &Happened, bug: Bug, cost: u32, limit: u32) -> (Result<Shrunk, Failure>, Imagined) {
-    let mut trials =
-        Imagined { bug, cost: cost * SECOND, now: Duration::ZERO, open: Vec::new(), begun: BTreeMap::new() };
-    (shrink(happened, &mut trials, &(), Limits { time: limit * SECOND, runs: 20 }), trials)
+/// The result after `limit` seconds at most, with the trials as they have ended.
+fn shrunk(
+    recorded_faults: &RecordedFaults,
+    bug: Bug,
+    cost: u32,
+    limit: u32,
+) -> (Result<Shrunk, Failure>, SimulatedTrials) {
+    let mut trials = SimulatedTrials {
+        bug,
+        cost: cost * SECOND,
+        now: Duration::ZERO,
+        open: Vec::new(),
+        begun: BTreeMap::new(),
+    };
+    (shrink(recorded_faults, &mut trials, &(), Limits { time: limit * SECOND, runs: 20 }), trials)
 }
 
-const STORM: &str =
+const MANY_FAULTS: &str =
     "flap, wait: 1s, pause: { for: 2s }, partition, wait: vote, stop, kill: { for: 1ms }, campaign, flap";
 /// A bug that needs a pause and a kill, and shows in three of four runs.
 const PAUSE_AND_KILL: Bug = |text, run, _| text.contains("pause") && text.contains("kill") && run % 4 != 3;
 
 #[test]
 fn shrinking_leaves_the_faults_that_matter() {
-    let result = shrunk(&happened(STORM), PAUSE_AND_KILL, 1, 3600).0.unwrap();
+    let result = shrunk(&recorded_faults(MANY_FAULTS), PAUSE_AND_KILL, 1, 3600).0.unwrap();
     let table: Vec<_> =
         result.without.iter().map(|row| (row.fault.as_str(), row.rate.failed, row.need)).collect();
     assert_eq!(table, [("pause: { for: 250ms }", 0, Need::Needed), ("kill: { for: 1ms }", 0, Need::Needed)]);
     assert_eq!((result.rate.failed, result.rate.runs, result.draft.suite.system.nodes), (15, 20, 3));
     assert!(result.is_complete);
     assert_eq!(
-        shrunk(&happened("pause, flap"), PAUSE_AND_KILL, 1, 3600).0.unwrap_err().exit,
+        shrunk(&recorded_faults("pause, flap"), PAUSE_AND_KILL, 1, 3600).0.unwrap_err().exit,
         Exit::Inconclusive
     );
     assert_eq!([1.0, 0.5, 0.2].map(clean_runs_to_refuse), [3, 6, 17]);
@@ -135,14 +146,14 @@ fn shrinking_leaves_the_faults_that_matter() {
 #[test]
 fn shrinking_never_ends_with_a_suite_that_failed_by_luck() {
     let luck: Bug = |text, _, purpose| purpose == Purpose::Search || text.contains("pause");
-    let result = shrunk(&happened("pause"), luck, 1, 3600).0.unwrap();
+    let result = shrunk(&recorded_faults("pause"), luck, 1, 3600).0.unwrap();
     assert_eq!((result.rate.failed, result.without.len(), result.is_complete), (20, 1, false));
 }
 
 #[test]
 fn the_limit_is_passed_by_one_run_at_most_and_the_result_is_always_measured() {
     for (cost, limit) in [(1, 0), (1, 7), (7, 180), (40, 180), (100, 180), (500, 180)] {
-        let (result, trials) = shrunk(&happened(STORM), PAUSE_AND_KILL, cost, limit);
+        let (result, trials) = shrunk(&recorded_faults(MANY_FAULTS), PAUSE_AND_KILL, cost, limit);
         assert!(trials.now <= (limit + cost) * SECOND, "{cost} {limit}: {:?}", trials.now);
         assert!(result.unwrap().rate.runs >= 2, "{cost} {limit}");
     }
@@ -151,16 +162,17 @@ fn the_limit_is_passed_by_one_run_at_most_and_the_result_is_always_measured() {
 #[test]
 fn a_bold_guess_needs_no_run_of_the_whole_suite() {
     let last_alone: Bug = |text, _, _| text.contains("flap");
-    let (result, trials) = shrunk(&happened("pause, kill, partition, stop, flap"), last_alone, 30, 180);
+    let (result, trials) =
+        shrunk(&recorded_faults("pause, kill, partition, stop, flap"), last_alone, 30, 180);
     assert_eq!((result.unwrap().draft.faults(), trials.begun.get(&0)), (1, None));
 }
 
 #[test]
 fn a_rare_result_gets_turns_but_never_more_faults_than_the_run_had() {
     let rare: Bug = |text, run, _| text.contains("kill") && (text.contains("repeat") || run % 3 != 2);
-    let given = happened("pause: { for: 1s }, flap: { for: 1s }, kill: { for: 1s }");
+    let given = recorded_faults("pause: { for: 1s }, flap: { for: 1s }, kill: { for: 1s }");
     assert_eq!(shrunk(&given, rare, 1, 3600).0.unwrap().draft.turns(), 1);
-    let draft = shrunk(&Happened { turns_max: 4, ..given }, rare, 1, 3600).0.unwrap().draft;
+    let draft = shrunk(&RecordedFaults { turns_max: 4, ..given }, rare, 1, 3600).0.unwrap().draft;
     assert_eq!((draft.faults(), draft.turns(), draft.suite.duration()), (1, 3, 9 * SECOND));
 }
 
@@ -169,15 +181,17 @@ fn a_kill_that_never_hits_again_becomes_its_crash_point() {
     let target = Some(Param::Text("actor".to_owned()));
     let hits =
         vec![Hit { fault: "kill".to_owned(), target, point: "rename a".to_owned(), is_together: false }];
-    let given =
-        Happened { hits, ..happened("wait: write, wait: 1s, kill: { target: actor, for: 20ms }, wait: 1s") };
-    let trap = "crash-at: { target: actor, point: \"rename a\", how: kill, side: after, down: 20ms }";
+    let given = RecordedFaults {
+        hits,
+        ..recorded_faults("wait: write, wait: 1s, kill: { target: actor, for: 20ms }, wait: 1s")
+    };
+    let crash_at = "crash-at: { target: actor, point: \"rename a\", how: kill, side: after, down: 20ms }";
     assert_eq!(
         steps_of(&given.hits[0].in_suite(&given.start.suite).unwrap()),
-        format!("wait: write, {trap}, wait: 2s20ms")
+        format!("wait: write, {crash_at}, wait: 2s20ms")
     );
     let result = shrunk(&given, |text, _, _| text.contains("rename a"), 1, 3600).0.unwrap();
-    assert_eq!(result.without[0].fault, trap);
+    assert_eq!(result.without[0].fault, crash_at);
 }
 
 #[test]
@@ -213,8 +227,9 @@ fn a_fault_is_needed_only_if_the_numbers_say_so() {
 }
 
 #[test]
-fn the_choreographies_of_the_catalogue_read_back_from_their_drafts() {
-    let (vocabulary, mut seen) = (suite::vocabulary(), 0);
+fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
+    let vocabulary = suite::vocabulary();
+    let mut seen = 0;
     for file in crate::found::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions").as_ref()) {
         let text = std::fs::read_to_string(&file).unwrap();
         let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;

@@ -21,18 +21,19 @@ use util::exit::{Exit, Failure};
 use super::draft::Draft;
 use super::faults;
 use super::kills::{self, Hit};
-use crate::lab::{self, Lab, Rate};
 use crate::load::{self, Load};
 use crate::replay::{self, Recorded};
 use crate::run_files;
-use crate::said::Said;
+use crate::run_pool::{self, Rate, RunPool};
 use crate::store::Store;
+use crate::store_message::StoreMessage;
 
 /// The most runs for each processor, while it has time to spare.
 const JOBS_PER_CORE_MAX: usize = 3;
 /// The time for each check. A history that needs longer is not worth the wait.
 const CHECK_NS: u64 = 10_000_000_000;
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+const KILL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Why a draft is run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +65,7 @@ pub trait Trials {
     fn jobs(&self) -> usize;
     /// Whether one more run may begin.
     fn has_room(&mut self) -> bool;
-    /// Begins a run. `Err` says why the draft is no suite.
+    /// Begins a run. `Err` says why the reader refuses the draft.
     fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure>;
     /// Waits a moment for the end of a run.
     fn next(&mut self) -> Result<Option<(usize, Outcome)>, Failure>;
@@ -78,7 +79,7 @@ struct Sought {
     check: String,
     /// The crash message of the node that exited. Another message is another bug.
     message: Option<String>,
-    /// Whether a node that ends makes the rest of a run useless.
+    /// Whether a node that crashes makes the rest of a run useless.
     ends_at_exit: bool,
 }
 
@@ -92,11 +93,11 @@ type Ended = (u64, Result<Outcome, Failure>);
 
 /// Trials on real processes. Dropping it ends them, and removes their directories.
 pub struct RealTrials<'a> {
-    lab: &'a Lab,
+    pool: &'a RunPool,
     store: &'a Store,
     sought: Sought,
     start: Instant,
-    /// With this, more runs than the lab's jobs go on while the processors have time for them.
+    /// With this, more runs than the pool's jobs go on while the processors have time for them.
     load: Option<Load>,
     begun: u64,
     open: BTreeMap<u64, Open>,
@@ -107,7 +108,13 @@ pub struct RealTrials<'a> {
 
 impl<'a> RealTrials<'a> {
     /// Trials that look for the violation of `check` in the recorded run. Their time counts from `start`.
-    pub fn new(lab: &'a Lab, store: &'a Store, recorded: &Recorded, check: &str, start: Instant) -> Self {
+    pub fn new(
+        pool: &'a RunPool,
+        store: &'a Store,
+        recorded: &Recorded,
+        check: &str,
+        start: Instant,
+    ) -> Self {
         let has_exit =
             recorded.judged.checks.iter().any(|one| one.name == NODES_STAY_UP && one.is_violated());
         let messages = crash_messages(&recorded.judged, recorded.record.as_ref());
@@ -116,8 +123,17 @@ impl<'a> RealTrials<'a> {
             message: if check == NODES_STAY_UP { messages.into_iter().next() } else { None },
             ends_at_exit: !has_exit && check != RECOVERS,
         };
-        let (open, examples) = Default::default();
-        Self { lab, store, sought, start, load: None, begun: 0, open, channel: mpsc::channel(), examples }
+        Self {
+            pool,
+            store,
+            sought,
+            start,
+            load: None,
+            begun: 0,
+            open: BTreeMap::new(),
+            channel: mpsc::channel(),
+            examples: BTreeMap::new(),
+        }
     }
 
     pub fn fill_host(&mut self) {
@@ -135,7 +151,7 @@ impl<'a> RealTrials<'a> {
         while !thread.is_finished() {
             interrupt.request();
             interrupt.request();
-            std::thread::sleep(Duration::from_millis(5));
+            std::thread::sleep(KILL_INTERVAL);
         }
     }
 }
@@ -146,15 +162,15 @@ impl Trials for RealTrials<'_> {
     }
 
     fn is_interrupted(&self) -> bool {
-        self.lab.is_interrupted()
+        self.pool.is_interrupted()
     }
 
     fn jobs(&self) -> usize {
-        self.lab.jobs
+        self.pool.jobs
     }
 
     fn has_room(&mut self) -> bool {
-        self.open.len() < self.lab.jobs
+        self.open.len() < self.pool.jobs
             || (self.open.len() < load::cores() * JOBS_PER_CORE_MAX
                 && self.load.as_mut().is_some_and(Load::admits))
     }
@@ -162,23 +178,26 @@ impl Trials for RealTrials<'_> {
     fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure> {
         let text = draft.text(&self.store.word);
         let read = suite::read("the smaller suite", text.as_bytes(), &[], &self.store.vocabulary);
-        let mut suite =
-            read.map_err(|why| Failure::harness(why.to_string().trim_start_matches("error: ")))?;
+        let mut suite = read.map_err(|why| Failure::harness(why.message()))?;
         suite.checks.iter_mut().for_each(|check| check.timeout_ns = check.timeout_ns.min(CHECK_NS));
-        let lab = Lab { runner: self.lab.runner.with_own_interrupt(), ..self.lab.clone() };
-        let (interrupt, sought) = (lab.runner.interrupt().clone(), self.sought.clone());
-        let (serial, sender) = (self.begun, self.channel.0.clone());
+        let pool = RunPool { runner: self.pool.runner.with_own_interrupt(), ..self.pool.clone() };
+        let interrupt = pool.runner.interrupt().clone();
+        let sought = self.sought.clone();
+        let serial = self.begun;
+        let sender = self.channel.0.clone();
         let thread =
-            std::thread::spawn(move || drop(sender.send((serial, sought.run(&lab, suite, &text, purpose)))));
+            std::thread::spawn(move || drop(sender.send((serial, sought.run(&pool, suite, &text, purpose)))));
         self.open.insert(serial, Open { number, interrupt, thread });
         self.begun += 1;
         // A new run needs some time to show its load.
-        self.load = self.load.take().map(|_| Load::from_now());
+        if let Some(load) = &mut self.load {
+            *load = Load::from_now();
+        }
         Ok(())
     }
 
     fn next(&mut self) -> Result<Option<(usize, Outcome)>, Failure> {
-        let Ok((serial, outcome)) = self.channel.1.recv_timeout(LOOK_EVERY) else { return Ok(None) };
+        let Ok((serial, outcome)) = self.channel.1.recv_timeout(POLL_INTERVAL) else { return Ok(None) };
         let Some(Open { number, .. }) = self.open.remove(&serial) else {
             remove(outcome.ok().and_then(|outcome| outcome.example));
             return Ok(None);
@@ -211,19 +230,21 @@ impl Drop for RealTrials<'_> {
 
 /// A directory that stays does no harm.
 fn remove(directory: Option<PathBuf>) {
-    let _ = directory.map(std::fs::remove_dir_all);
+    if let Some(directory) = directory {
+        let _ = std::fs::remove_dir_all(directory);
+    }
 }
 
 fn crash_messages(judged: &Judged, record: Option<&RunRecord>) -> Vec<String> {
     let exits = record.iter().flat_map(|record| &record.unexpected_exits).filter(|exit| exit.words.is_some());
-    exits.map(|exit| Said::of_exit(&judged.directory, exit).message).collect()
+    exits.map(|exit| StoreMessage::of_exit(&judged.directory, exit).message).collect()
 }
 
 impl Sought {
-    fn run(&self, lab: &Lab, suite: Suite, text: &str, purpose: Purpose) -> Result<Outcome, Failure> {
-        let (begun, has_kills) =
-            (Instant::now(), faults::uses(&suite).any(|used| kills::is_kill(&used.fault)));
-        let mut plan = lab::plan(Suite { name: "shrink".to_owned(), ..suite }, runs::random_seed())?;
+    fn run(&self, pool: &RunPool, suite: Suite, text: &str, purpose: Purpose) -> Result<Outcome, Failure> {
+        let begun = Instant::now();
+        let has_kills = faults::uses(&suite).any(|used| kills::is_kill(&used.fault));
+        let mut plan = run_pool::plan(Suite { name: "shrink".to_owned(), ..suite }, runs::random_seed())?;
         // A rate does not depend on what would have ended an outage.
         plan.demands =
             Demands { crash_points: has_kills && purpose == Purpose::Search, ..Demands::default() };
@@ -231,7 +252,7 @@ impl Sought {
             one.is_violated() && (one.name == self.check || (self.ends_at_exit && one.name == NODES_STAY_UP))
         };
         let judged =
-            lab.run(&plan, text, Supervision { is_cancelled: &|| false, is_sought: &is_sought }, &Silent)?;
+            pool.run(&plan, text, Supervision { is_cancelled: &|| false, is_sought: &is_sought }, &Silent)?;
         let record = run_files::record(&judged);
         let unavailable = judged.unavailable.as_ref().map(|why| Failure::new(Exit::Unavailable, why));
         let trouble = unavailable.or(judged.failure());
@@ -242,7 +263,7 @@ impl Sought {
             ..Outcome::default()
         };
         if outcome.rate.failed == 0 {
-            lab::discard(&judged);
+            run_pool::discard(&judged);
             return Ok(outcome);
         }
         let violated = judged.checks.iter().find(|one| one.name == self.check);
@@ -253,7 +274,8 @@ impl Sought {
     }
 
     fn rate(&self, judged: &Judged, record: Option<&RunRecord>) -> Rate {
-        let (rate, one_run) = (Rate::of(&self.check, [judged]), Rate { runs: 1, ..Rate::default() });
+        let rate = Rate::of(&self.check, [judged]);
+        let one_run = Rate { runs: 1, ..Rate::default() };
         let has_message = |message: &String| crash_messages(judged, record).contains(message);
         match rate {
             // Without its record the run was killed, and its nodes may still have been writing.

@@ -1,45 +1,33 @@
-//! What a search knows so far, and what follows from that for its next episode. It starts no run.
+//! What a search knows so far. It starts no run.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use judge::Judged;
-use rand::{RngExt, SeedableRng};
-use rand_chacha::ChaCha12Rng;
-use rundir::{Lack, Stage};
+use rundir::Lack;
 use suite::{FaultPlan, Suite};
 use util::exit::{Exit, Failure};
 use util::files::shown;
 
-use super::coverage::DRAWN_EPISODES_MIN;
+use super::coverage::Coverage;
 use super::earlier::SuiteRuns;
-use super::episode::Guide;
+use super::exercised::DRAWN_EPISODES_MIN;
 use super::finding::Finding;
-use super::found::Kept;
-use super::memory::Memory;
+use super::found::KeptSuite;
+use super::options::FindingOptions;
 use super::subject::{FaultSource, Subject};
 use super::summary::Summary;
-use super::traps::Traps;
-use super::{calibration, groups, lab, steering, storms};
+use super::{calibration, dedup, fault_patterns, run_pool, shrink};
 
-/// So many directories of episodes without a verdict stay.
+/// The most directories of episodes without a verdict that are kept.
 const UNDECIDED_KEPT: usize = 5;
-/// The search gives up after so many failures of the harness in a row.
+/// The search gives up after this many failures of the harness in a row.
 const FAILURES_MAX: u32 = 8;
-/// How often each simpler suite is tried.
-const TRIES: usize = 2;
-/// The share of the episodes that are about crash points: usually, while some were not struck, and if storms have failpoints.
-const TRAP_SHARE: f64 = 0.35;
-const TRAP_SHARE_WITH_NEWS: f64 = 0.6;
-const TRAP_SHARE_BESIDE_FAILPOINTS: f64 = 0.1;
-/// Keeps the draws of the guide apart from those of the episode.
-const GUIDE_SEED: u64 = 0x67_7569_6465;
 
 #[derive(Default)]
 pub(super) struct State {
-    /// Its findings are the groups.
     pub(super) summary: Summary,
-    /// Every finding by itself.
-    pub(super) findings: Vec<Finding>,
+    /// Every occurrence of every finding.
+    pub(super) occurrences: Vec<Finding>,
     /// The directories of the findings that were tried at 1x.
     pub(super) tried: BTreeSet<String>,
     /// The runs of kept suites that have not begun, each as the position of its suite.
@@ -48,9 +36,9 @@ pub(super) struct State {
     pub(super) kept_runs: BTreeMap<String, SuiteRuns>,
     /// The runs of a hunted suite that runs as it is.
     pub(super) own_runs: SuiteRuns,
-    /// The memory of earlier hunts and of this one.
-    pub(super) memory: Memory,
-    /// Simpler suites, each with the directory of the finding that it comes from.
+    /// The coverage of earlier hunts and of this one.
+    pub(super) coverage: Coverage,
+    /// Simpler suites, each with the run directory of the occurrence that it comes from.
     pub(super) follow_ups: VecDeque<(String, Suite)>,
     /// How many episodes have begun, and how many of them were drawn.
     pub(super) begun: usize,
@@ -66,84 +54,60 @@ pub(super) struct State {
 }
 
 impl State {
-    /// What the episodes so far say about the one of this seed.
-    pub(super) fn guide(&self, subject: &Subject, seed: u64, part: (u64, u64)) -> Guide {
-        let random = &mut ChaCha12Rng::seed_from_u64(seed ^ GUIDE_SEED);
-        let avoided = steering::avoid(&self.summary.findings, &self.findings, self.summary.episodes, random);
-        let banned = [self.left_out(subject), avoided.faults].concat();
-        let stages = &Stage::ALL[usize::from(subject.suite().system.facts().has_first_command)..];
-        let traps = Traps {
-            all: &self.memory,
-            own: &self.summary.memory,
-            stages,
-            banned: &banned,
-            avoided: &avoided.points,
-            part,
-        };
-        let share = match () {
-            () if subject.faults != FaultSource::Storms => 0.0,
-            () if subject.has_failpoints() => TRAP_SHARE_BESIDE_FAILPOINTS,
-            () if traps.have_news() => TRAP_SHARE_WITH_NEWS,
-            () => TRAP_SHARE,
-        };
-        let trap = random.random_bool(share).then(|| traps.choose(random)).flatten();
-        let memory = Memory {
-            pairs: self.memory.pairs.clone(),
-            missed_pairs: self.memory.missed_pairs.clone(),
-            ..Memory::default()
-        };
-        Guide { banned, avoided: avoided.workloads, trap, memory }
-    }
-
     /// The faults that the user or the host leaves out.
     pub(super) fn left_out(&self, subject: &Subject) -> Vec<String> {
         self.banned.iter().map(|fault| (*fault).to_owned()).chain(subject.without.iter().cloned()).collect()
     }
 
-    pub(super) fn remember(&mut self, memory: Memory) {
-        self.memory.add(memory.clone());
-        self.summary.memory.add(memory);
+    pub(super) fn add_coverage(&mut self, coverage: Coverage) {
+        self.coverage.add(coverage.clone());
+        self.summary.coverage.add(coverage);
     }
 
-    /// Adds a finding to its group. If it is the simplest one there, simpler suites will be tried.
-    pub(super) fn add_finding(&mut self, finding: Finding, suite: Suite, subject: &Subject) {
-        self.findings.push(finding.clone());
-        self.summary.findings = groups::of(self.findings.clone());
-        let Some(cause) = finding.cause.as_ref().filter(|_| self.is_example(&finding.directory)) else {
+    /// Adds an occurrence to its finding. If it is the simplest one so far, still simpler suites will be tried.
+    pub(super) fn add_occurrence(
+        &mut self,
+        finding: Finding,
+        suite: &Suite,
+        subject: &Subject,
+        options: &FindingOptions,
+    ) {
+        self.occurrences.push(finding.clone());
+        self.summary.findings = dedup::findings_of(self.occurrences.clone());
+        let Some(cause) = &finding.cause else { return };
+        let has_mix = suite.faults.as_ref().is_some_and(|plan| plan.steps.is_empty());
+        if !self.is_example(&finding.directory) || has_mix || subject.faults == FaultSource::AsWritten {
             return;
-        };
-        if suite.faults.as_ref().is_none_or(|plan| !plan.steps.is_empty())
-            && subject.faults != FaultSource::AsWritten
-        {
-            let simpler = steering::simpler(&suite, cause, subject);
-            let tries = simpler.iter().cycle().take(simpler.len() * TRIES);
-            self.follow_ups.extend(tries.map(|suite| (finding.directory.clone(), suite.clone())));
+        }
+        let simpler = shrink::follow_ups(suite, cause, subject);
+        for _ in 0..options.follow_up_runs {
+            self.follow_ups.extend(simpler.iter().map(|suite| (finding.directory.clone(), suite.clone())));
         }
     }
 
-    /// Forgets the sped-up findings of a group that is blamed on the speed. Their episodes have tested nothing.
+    /// Forgets the sped-up occurrences of a finding that is blamed on the speed. Their episodes have tested nothing.
     pub(super) fn retract(&mut self, blamed: &Finding) {
-        let is_blamed = |one: &mut Finding| one.true_speed.is_some() && blamed.has_member(one);
-        for finding in self.findings.extract_if(.., is_blamed) {
-            if let Some(coverage) = &mut self.summary.exercised {
-                coverage.counting = coverage.counting.saturating_sub(1);
+        let is_blamed = |one: &mut Finding| one.true_speed.is_some() && blamed.has_occurrence(one);
+        for occurrence in self.occurrences.extract_if(.., is_blamed) {
+            if let Some(exercised) = &mut self.summary.exercised {
+                exercised.counting = exercised.counting.saturating_sub(1);
             }
-            if let Some(runs) = finding.file.and_then(|file| self.kept_runs.get_mut(&file)) {
+            if let Some(runs) = occurrence.file.and_then(|file| self.kept_runs.get_mut(&file)) {
                 runs.failed = runs.failed.saturating_sub(1);
             }
         }
-        self.summary.findings = groups::of(self.findings.clone());
+        self.summary.findings = dedup::findings_of(self.occurrences.clone());
         self.is_slowed = true;
     }
 
-    /// Whether a run at 1x has shown the finding of this group.
-    pub(super) fn is_confirmed(&self, group: &Finding) -> bool {
-        let mut members = self.findings.iter().filter(|one| group.has_member(one));
-        members.any(|one| one.true_speed.as_ref().is_none_or(|trial| trial.failed > 0))
+    /// Whether a run at 1x has shown this finding.
+    pub(super) fn is_confirmed(&self, finding: &Finding) -> bool {
+        let mut own = self.occurrences.iter().filter(|one| finding.has_occurrence(one));
+        own.any(|one| one.true_speed.as_ref().is_none_or(|result| result.failed > 0))
     }
 
     /// The kept suite to run next. One whose crash point seems to be gone waits until the hunt has tested enough for a pass.
-    pub(super) fn next_kept<'k>(&mut self, kept: &'k [Kept]) -> Option<&'k Kept> {
+    pub(super) fn next_kept<'k>(&mut self, kept: &'k [KeptSuite]) -> Option<&'k KeptSuite> {
         let has_tested =
             self.summary.exercised.as_ref().is_some_and(|all| all.counting >= DRAWN_EPISODES_MIN);
         let is_due = |number: &usize| {
@@ -170,10 +134,10 @@ impl State {
     }
 
     pub(super) fn is_example(&self, directory: &str) -> bool {
-        self.summary.findings.iter().any(|group| group.directory == directory)
+        self.summary.findings.iter().any(|finding| finding.directory == directory)
     }
 
-    /// The next simpler suite of a finding that is still the example of its group. Groups take turns.
+    /// The next simpler suite of an occurrence that is still the example of its finding. Findings take turns.
     pub(super) fn next_follow_up(&mut self) -> Option<Suite> {
         let mut waiting = std::mem::take(&mut self.follow_ups);
         waiting.retain(|(origin, _)| self.is_example(origin));
@@ -195,7 +159,7 @@ impl State {
             self.failure = Some(Failure::new(failure.exit, why));
         }
         if failure.exit == Exit::Usage && self.start_failure.is_none() {
-            self.start_failure = lab::failure(judged);
+            self.start_failure = run_pool::failure(judged);
         }
     }
 
@@ -212,17 +176,18 @@ impl State {
         if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
             self.summary.undecided_runs.push(shown(&judged.directory));
         } else {
-            lab::discard(judged);
+            run_pool::discard(judged);
         }
     }
 
     /// Goes on without the speed or the faults that an episode was refused for, if the rest suffices.
     pub(super) fn do_without(&mut self, lack: Lack, why: &str, subject: &Subject, refused: &Suite) {
-        let (needing, speed) = (storms::faults_needing(lack), refused.system.speed);
+        let needing = fault_patterns::faults_needing(lack);
+        let speed = refused.system.speed;
         let mut uses = refused.faults.iter().flat_map(FaultPlan::uses);
         // A higher speed needs clocks and timers too, so leaving out faults does not help then.
-        let are_faults_to_blame = subject.faults == FaultSource::Storms
-            && uses.any(|used| storms::is_needing(&used.fault, &used.settings, lack))
+        let are_faults_to_blame = subject.faults == FaultSource::Patterns
+            && uses.any(|used| fault_patterns::is_needing(&used.fault, &used.settings, lack))
             && (lack == Lack::Disks || speed == 1);
         if are_faults_to_blame {
             if needing.iter().any(|fault| !self.banned.contains(fault)) {
@@ -231,8 +196,9 @@ impl State {
             }
         } else if speed == 1 || subject.has_given_speed {
             self.failure = Some(Failure::new(Exit::Unavailable, why));
-        } else if !std::mem::replace(&mut self.is_slowed, true) {
-            self.summary.remarks.push(calibration::refusal(speed, why));
+        } else if !self.is_slowed {
+            self.is_slowed = true;
+            self.summary.remarks.push(calibration::speed_remark(speed, why));
         }
     }
 }

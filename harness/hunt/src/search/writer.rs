@@ -9,20 +9,20 @@ use std::{fs, io};
 use rundir::layout;
 use suite::Suite;
 
-use super::accepted::Decision;
-use super::finding::Finding;
-use super::found::{self, Header};
-use super::results::ResultFile;
-use super::search::Search;
-use super::subject::FaultSource;
-use super::summary::Summary;
+use super::Search;
+use crate::accepted::Decision;
+use crate::finding::Finding;
+use crate::found::{self, Header};
+use crate::results::ResultFile;
+use crate::subject::FaultSource;
+use crate::summary::Summary;
 
 /// The most run directories of findings that a hunt keeps. The suites of all findings stay.
 const RUNS_MAX: usize = 40;
 /// The most runs that stay because they may still become the example of a finding.
 const SPARE_RUNS_MAX: usize = 8;
 
-pub(super) struct Keeper<'a> {
+pub(super) struct Writer<'a> {
     search: &'a Search<'a>,
     result: Option<&'a mut ResultFile>,
     /// The suites that this hunt has written, each with the run and the decision that it was written for.
@@ -31,7 +31,7 @@ pub(super) struct Keeper<'a> {
     runs: BTreeSet<String>,
 }
 
-impl<'a> Keeper<'a> {
+impl<'a> Writer<'a> {
     pub(super) fn new(search: &'a Search<'a>, result: Option<&'a mut ResultFile>) -> Self {
         Self { search, result, suites: BTreeMap::new(), runs: BTreeSet::new() }
     }
@@ -40,33 +40,34 @@ impl<'a> Keeper<'a> {
         self.runs.insert(directory.to_owned());
     }
 
-    /// Sets the accepted findings aside, writes everything, and removes what is not needed any more. `occurrences` are the findings
-    /// before they were grouped.
+    /// Sets the accepted findings aside, writes everything, and removes what is not needed any more. `occurrences` are all
+    /// occurrences of the findings.
     pub(super) fn save(&mut self, summary: &mut Summary, occurrences: &[Finding]) {
-        let groups = summary.findings.clone();
+        let findings = summary.findings.clone();
         let mut current = BTreeSet::new();
-        for group in &mut summary.findings {
-            let decision = match (&group.cause, self.search.keep_going) {
-                (Some(cause), Some(accepted)) => accepted.decide(cause, &groups),
+        for finding in &mut summary.findings {
+            let decision = match (&finding.cause, self.search.keep_going) {
+                (Some(cause), Some(accepted)) => accepted.decide(cause, &findings),
                 (cause, _) => {
                     let owns_old_id = cause.as_ref().is_some_and(|cause| cause.is_old_id_complete());
                     Decision { owns_old_id, ..Decision::default() }
                 }
             };
-            group.reason.clone_from(&decision.reason);
+            finding.reason.clone_from(&decision.reason);
             summary.remarks.extend(decision.warning.iter().map(|warning| format!("warning: {warning}")));
-            match self.keep_suite(group, &decision) {
+            match self.keep_suite(finding, &decision) {
                 Ok(file) => current.extend(file),
                 Err(error) => summary
                     .remarks
                     .push(format!("the suite could not be kept, and is in the run directory only: {error}")),
             }
-            if !self.runs.contains(&group.directory) {
-                summary.remarks.push(format!("the run of {} was removed to save disk space", group.id()));
+            if !self.runs.contains(&finding.directory) {
+                summary.remarks.push(format!("the run of {} was removed to save disk space", finding.id()));
             }
         }
         if let Some(kept_going) = &mut summary.kept_going {
-            kept_going.accepted = summary.findings.extract_if(.., |group| group.reason.is_some()).collect();
+            kept_going.accepted =
+                summary.findings.extract_if(.., |finding| finding.reason.is_some()).collect();
         }
         if let Some(result) = &mut self.result {
             result.write(summary);
@@ -85,7 +86,7 @@ impl<'a> Keeper<'a> {
         let needed: Vec<&Finding> =
             examples.iter().copied().filter(is_on_disk).take(RUNS_MAX).chain(spares).collect();
         for run in self.runs.extract_if(.., |run| needed.iter().all(|one| one.directory != *run)) {
-            super::lab::remove_run(Path::new(&run));
+            crate::run_pool::remove_run(Path::new(&run));
         }
         if let Some(worst) = needed.first() {
             layout::make_latest(worst.directory());
@@ -144,7 +145,9 @@ impl<'a> Keeper<'a> {
         let mut header = Header { store: Some(self.search.fingerprint.clone()), ..Header::default() };
         if let Some(cause) = &finding.cause {
             header.message.clone_from(&cause.message);
-            header.old_id = (decision.owns_old_id && cause.message.is_some()).then(|| cause.old_id());
+            if decision.owns_old_id && cause.message.is_some() {
+                header.old_id = Some(cause.old_id());
+            }
         }
         let mut comment = vec![format!("`raftcheck hunt` found this with seed {}.", finding.seed)];
         comment.extend(finding.violated.first().map(|(check, sentence)| format!("{check}: {sentence}")));
@@ -153,12 +156,14 @@ impl<'a> Keeper<'a> {
     }
 }
 
-/// Whether a simpler finding may still split it from its group. That cannot happen while it has all events of an example.
-fn may_become_example(finding: &Finding, examples: &[&Finding]) -> bool {
-    let Some(cause) = &finding.cause else { return false };
+/// Whether a simpler occurrence may still split this one off as a finding of its own. That cannot happen while it has all fault
+/// classes of an example.
+fn may_become_example(occurrence: &Finding, examples: &[&Finding]) -> bool {
+    let Some(cause) = &occurrence.cause else { return false };
     let mut known = examples.iter().filter_map(|example| example.cause.as_ref());
-    !cause.is_telling
+    !cause.is_distinctive
         && !known.any(|example| {
-            example.explains(cause) && example.events.keys().all(|event| cause.events.contains_key(event))
+            example.explains(cause)
+                && example.fault_classes.keys().all(|event| cause.fault_classes.contains_key(event))
         })
 }

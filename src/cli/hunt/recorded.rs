@@ -7,10 +7,10 @@ use checker::history::visible;
 use super::Common;
 use crate::cli::stores;
 use crate::exit::{Exit, Failure};
-use crate::hunt::lab::Lab;
+use crate::hunt::locate_store::BUNDLED;
 use crate::hunt::replay::Recorded;
+use crate::hunt::run_pool::RunPool;
 use crate::hunt::store::Store;
-use crate::hunt::travel::CARRIED;
 use crate::report::terminal::note;
 use crate::{shell, suite};
 
@@ -41,35 +41,36 @@ impl StoreOptions {
 }
 
 fn given_store(path: &Path) -> Result<Store, Failure> {
-    let (name, vocabulary) = (path.display().to_string(), suite::vocabulary());
-    let file = path.canonicalize().ok().filter(|_| vocabulary.system(&name).is_none());
+    let name = path.display().to_string();
+    let vocabulary = suite::vocabulary();
+    let file = if vocabulary.system(&name).is_none() { path.canonicalize().ok() } else { None };
     let word = file.map_or(name, |file| file.display().to_string());
     Ok(Store { vocabulary: stores::with_file(vocabulary, path, &word)?, word })
 }
 
-/// Makes sure that the store of a recorded run can start, and tells if its version is another one.
-pub(super) fn lab(recorded: &Recorded, common: &Common) -> Result<Lab, Failure> {
-    let lab = common.lab(&recorded.plan.suite).map_err(|failure| {
-        if !recorded.uses_carried_store() || !matches!(failure.exit, Exit::Unavailable | Exit::Usage) {
+/// Makes sure that the store of a recorded run can start, and prints a note if its version differs.
+pub(super) fn pool(recorded: &Recorded, common: &Common) -> Result<RunPool, Failure> {
+    let pool = common.pool(&recorded.plan.suite).map_err(|failure| {
+        if !recorded.uses_bundled_store() || !matches!(failure.exit, Exit::Unavailable | Exit::Usage) {
             return failure;
         }
-        let folder = shell::path(&recorded.dir.file(CARRIED));
+        let folder = shell::path(&recorded.dir.file(BUNDLED));
         let advice =
             "A run carries only small files. Name your store file with --store FILE, or install the rest in";
         Failure::new(failure.exit, format!("{failure}\n  {advice} {folder}"))
     })?;
-    if let Some(version) = recorded.version().filter(|version| *version != lab.version) {
+    if let Some(version) = recorded.version().filter(|version| *version != pool.version) {
         note(&format!(
             "note: the run had the version `{}`, and this is `{}`",
             visible(&version),
-            lab.version
+            pool.version
         ));
     }
-    Ok(lab)
+    Ok(pool)
 }
 
-/// Leaves a result in the run directory, if that can be written to.
-pub(super) fn leave(recorded: &Recorded, name: &str, result: &serde_json::Value) {
+/// Saves a result in the run directory, if that can be written to.
+pub(super) fn save_result(recorded: &Recorded, name: &str, result: &serde_json::Value) {
     if let Err(error) = recorded.dir.write_json(name, result) {
         note(&format!("note: the run directory gets no {name}: {}", error.kind()));
     }

@@ -1,15 +1,18 @@
-//! Draws steps of faults from the grammar in `storms.yaml`, whose head explains it.
+//! Draws steps of faults from the grammar in `fault_patterns.yaml`, which begins with its syntax.
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use checker::params::Params;
 use nemesis::fault::FaultKind;
-use nemesis::traits::{self, SwarmGroup};
+use nemesis::traits;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
 use rundir::Lack;
+
+/// How many failover times a step of an episode waits for its moment. `replay` derives the failover time of a suite from this.
+pub(super) const WITHIN_FAILOVERS: u64 = 3;
+const MILLISECOND_NS: f64 = 1e6;
 
 /// Each name of the grammar, with its alternatives.
 type Grammar = Vec<(String, Vec<String>)>;
@@ -23,20 +26,23 @@ static GRAMMAR: LazyLock<Grammar> = LazyLock::new(|| {
 });
 
 fn written_grammar() -> Grammar {
-    suite::read_lists(include_str!("storms.yaml")).expect("a test reads this file")
+    suite::read_lists(include_str!("fault_patterns.yaml")).expect("a test reads this file")
 }
 
 fn drawn_kinds() -> impl Iterator<Item = &'static FaultKind> {
-    families().into_iter().flatten().filter_map(nemesis::faults::find)
+    drawn_faults().into_iter().filter_map(nemesis::faults::find)
+}
+
+fn is_in_name(sign: char) -> bool {
+    sign.is_ascii_lowercase() || sign == '-'
 }
 
 /// Whether a text of the grammar has a step with this fault.
 fn has_step(text: &str, fault: &str) -> bool {
-    let is_in_name = |sign: char| sign.is_ascii_lowercase() || sign == '-';
     text.match_indices(&format!("{fault}: {{")).any(|(at, _)| !text[..at].ends_with(is_in_name))
 }
 
-/// Gives a fault that no alternative names a storm of its own, and a place among the faults that come at any moment.
+/// Gives a fault that no alternative names a pattern of its own, and a place among the faults that come at any moment.
 fn add_if_missing(grammar: &mut Grammar, kind: &FaultKind) {
     if grammar.iter().flat_map(|(_, texts)| texts).any(|text| has_step(text, kind.name)) {
         return;
@@ -44,14 +50,14 @@ fn add_if_missing(grammar: &mut Grammar, kind: &FaultKind) {
     let step = default_step(kind);
     for (name, texts) in grammar {
         match name.as_str() {
-            "storm" => texts.push(format!("wait: <leader|write>; {step}; $aimed")),
-            "strike" => texts.push(step.clone()),
+            "pattern" => texts.push(format!("wait: <leader|write>; {step}; $fault-at-moment")),
+            "fault" => texts.push(step.clone()),
             _ => {}
         }
     }
 }
 
-/// A fault with its default settings. It may be aimed at the actor, and its length is in beats, so that it fits an episode.
+/// A fault with its default settings. It may be aimed at the actor, and its length is in failover times, so that it fits an episode.
 fn default_step(kind: &FaultKind) -> String {
     let mut settings = Vec::new();
     for setting in kind.settings {
@@ -68,15 +74,9 @@ fn alternatives(name: &str) -> &'static [String] {
     &GRAMMAR.iter().find(|(known, _)| known == name).expect("a test draws every name of the grammar").1
 }
 
-/// The names of all faults that a hunt draws, by swarm group. An episode leaves out half of the groups.
-pub(super) fn families() -> Vec<Vec<&'static str>> {
-    let mut groups: BTreeMap<SwarmGroup, Vec<&str>> = BTreeMap::new();
-    for (name, traits) in traits::all() {
-        if let Some(group) = traits.swarm_group {
-            groups.entry(group).or_default().push(name);
-        }
-    }
-    groups.into_values().collect()
+/// The names of all faults that a hunt draws.
+pub(super) fn drawn_faults() -> Vec<&'static str> {
+    traits::all().filter(|(_, traits)| traits.swarm_group.is_some()).map(|(name, _)| name).collect()
 }
 
 /// Whether a fault with these settings cannot be done while this is lacking.
@@ -95,52 +95,62 @@ pub(super) fn faults_needing(lack: Lack) -> Vec<&'static str> {
     needing.map(|kind| kind.name).collect()
 }
 
-/// The storm of a seed. Seeds in a row take the storms in turn, so a short hunt misses none by chance.
+/// The text of the grammar that upgrades the node of this number.
+pub(super) fn upgrade_of(node: usize) -> String {
+    alternatives("upgrade")[0].replace("NODE", &format!("n{node}"))
+}
+
+/// The pattern of a seed. Consecutive seeds take the patterns in turn, so a short hunt misses none by chance.
 pub(super) fn in_turn(seed: u64) -> &'static str {
-    let all = alternatives("storm");
+    let all = alternatives("pattern");
     &all[(seed % all.len() as u64) as usize]
 }
 
-/// Makes all choices in a text of the grammar, for a store with this beat and these alternatives of its `own`.
+/// Makes all choices in a text of the grammar, for a store with this failover time. `own` replaces the alternatives of some names.
 /// The result is a text for [`suite::read_steps`].
 pub(super) fn expand(
     text: &str,
     own: &[(&str, Vec<String>)],
-    beat_ns: u64,
+    failover_ns: u64,
     random: &mut ChaCha12Rng,
 ) -> String {
     let mut text = text.to_owned();
     while let Some((before, rest)) = text.find(['$', '<']).map(|at| text.split_at(at)) {
-        let (choices, after): (Vec<&str>, _) =
-            match rest.strip_prefix('<').and_then(|rest| rest.split_once('>')) {
-                Some((inner, after)) => (inner.split('|').collect(), after),
-                None => {
-                    let after = rest[1..].trim_start_matches(|c: char| c.is_ascii_lowercase() || c == '-');
-                    let name = &rest[1..rest.len() - after.len()];
-                    let own = own.iter().find(|(known, _)| *known == name).map(|(_, texts)| &texts[..]);
-                    (own.unwrap_or_else(|| alternatives(name)).iter().map(String::as_str).collect(), after)
-                }
-            };
+        let (choices, after) = first_choice(rest, own);
         text = format!("{before}{}{after}", choices.choose(random).unwrap_or(&""));
     }
     let timed: String = text
         .split_inclusive('T')
-        .map(|piece| with_time(piece, beat_ns, random).unwrap_or_else(|| piece.to_owned()))
+        .map(|piece| with_time(piece, failover_ns, random).unwrap_or_else(|| piece.to_owned()))
         .collect();
     timed.split(';').map(str::trim).filter(|step| !step.is_empty()).collect::<Vec<_>>().join(", ")
 }
 
-/// Replaces the beats at the end of a text by a duration.
-fn with_time(piece: &str, beat_ns: u64, random: &mut ChaCha12Rng) -> Option<String> {
-    let (before, beats) = piece.strip_suffix('T')?.rsplit_once(' ')?;
-    let (low, high) = beats.split_once("..").unwrap_or((beats, beats));
-    let beats = random.random_range(low.parse::<f64>().ok()?..=high.parse().ok()?);
-    Some(format!("{before} {}", units::duration_text(round(beats * beat_ns as f64))))
+/// The alternatives of the `<a|b>` or the `$name` that a text begins with, and the text after it.
+fn first_choice<'t>(text: &'t str, own: &'t [(&str, Vec<String>)]) -> (Vec<&'t str>, &'t str) {
+    if let Some((inner, after)) = text.strip_prefix('<').and_then(|text| text.split_once('>')) {
+        return (inner.split('|').collect(), after);
+    }
+    let after = text[1..].trim_start_matches(is_in_name);
+    let name = &text[1..text.len() - after.len()];
+    let texts = match own.iter().find(|(known, _)| *known == name) {
+        Some((_, texts)) => texts.as_slice(),
+        None => alternatives(name),
+    };
+    (texts.iter().map(String::as_str).collect(), after)
+}
+
+/// Replaces the `T` time at the end of a text by a duration.
+fn with_time(piece: &str, failover_ns: u64, random: &mut ChaCha12Rng) -> Option<String> {
+    let (before, failovers) = piece.strip_suffix('T')?.rsplit_once(' ')?;
+    let (low, high) = failovers.split_once("..").unwrap_or((failovers, failovers));
+    let failovers = random.random_range(low.parse::<f64>().ok()?..=high.parse().ok()?);
+    Some(format!("{before} {}", units::duration_text(round(failovers * failover_ns as f64))))
 }
 
 /// Nanoseconds, rounded to two digits and to at least one whole millisecond.
 pub(super) fn round(ns: f64) -> u64 {
-    let unit = 10_f64.powf(ns.max(1.0).log10().floor() - 1.0).max(1e6);
+    let unit = 10_f64.powf(ns.max(1.0).log10().floor() - 1.0).max(MILLISECOND_NS);
     ((ns / unit).round().max(1.0) * unit) as u64
 }
 
@@ -171,9 +181,9 @@ mod tests {
         add_if_missing(&mut grammar, kind("starve"));
         let subject = Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap();
         let mut random = ChaCha12Rng::seed_from_u64(1);
-        for name in ["storm", "strike"] {
+        for name in ["pattern", "fault"] {
             let (_, texts) = grammar.iter().find(|(known, _)| known == name).unwrap();
-            let text = format!("wait: write; {}", texts.last().unwrap().replace("$aimed", ""));
+            let text = format!("wait: write; {}", texts.last().unwrap().replace("$fault-at-moment", ""));
             let drawn = expand(&text, &[], 100_000_000, &mut random);
             let steps = subject.store.read_steps(&drawn, &subject.suite().system).unwrap();
             let used = steps.iter().find_map(suite::FaultStep::fault).unwrap();

@@ -1,4 +1,4 @@
-//! Reads from the files of a run what the store said when it failed: crash messages, `never` lines and assertions.
+//! Reads from the files of a run the messages with which the store failed: crash messages, `never` lines and assertions.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
@@ -15,17 +15,17 @@ use super::{id, message};
 /// A crash message is looked for in this much of the end of a log.
 const LOG_TAIL_BYTES: u64 = 4 << 20;
 
-/// One failure in the words of the store.
+/// The message of one failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Said {
+pub(super) struct StoreMessage {
     pub(super) symptom: String,
     pub(super) message: String,
     pub(super) location: Option<String>,
-    /// False for a node that exited without a word.
+    /// False for a node that exited without a message.
     pub(super) is_distinctive: bool,
 }
 
-impl Said {
+impl StoreMessage {
     /// `line` is what release 0.1.1 made the id from, and `whole` is the complete message.
     fn new(run: &Path, line: &str, whole: &str, location: Option<String>) -> Self {
         // The name of the run directory may have any character, so no rule for paths would find its end.
@@ -76,7 +76,7 @@ impl Said {
     }
 
     pub(super) fn of_assertions(dir: &RunDir) -> Vec<Self> {
-        let said = |failed: judge::FailedAssertion| {
+        let message_of = |failed: judge::FailedAssertion| {
             let line = format!(
                 "an assertion of the store has failed: {}",
                 checker::history::visible(&failed.message)
@@ -84,11 +84,11 @@ impl Said {
             let location = failed.location.as_deref().map(crash_message::source_location);
             Self::new(dir.path(), &line, &format!("assertion: {}", failed.message), location)
         };
-        judge::failed_assertions(dir).into_iter().map(said).collect()
+        judge::failed_assertions(dir).into_iter().map(message_of).collect()
     }
 }
 
-/// The last lines of a log that are not blank.
+/// The last lines of a log that are not empty.
 fn tail(path: &Path) -> io::Result<Vec<String>> {
     let mut file = File::open(path)?;
     file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(LOG_TAIL_BYTES)))?;

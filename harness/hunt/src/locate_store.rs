@@ -1,7 +1,7 @@
 //! Finds the store of a recorded run on this machine.
 //!
-//! Invariant: the store's own folder wins over the copy in the run directory, so a replay tests a program that was mended since.
-//! Each choice other than the recorded one is told.
+//! Invariant: the store's own folder wins over the copy in the run directory, so a replay tests a program that has been fixed since.
+//! The user gets a note about each choice other than the recorded one.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -18,15 +18,16 @@ use super::shrink::Draft;
 use super::store::Store;
 
 /// The folder of a run directory that has the copy.
-pub const CARRIED: &str = "store";
+pub const BUNDLED: &str = "store";
 
 impl Recorded {
     /// Points the plan at the store on this machine: at `given`, or else at the recorded one. Returns notes for the user.
     pub fn find_store(&mut self, given: Option<Store>, sets: &[String]) -> Result<Vec<String>, Failure> {
-        let (carried, system) = (self.dir.file(CARRIED), &mut self.plan.suite.system);
+        let bundled = self.dir.file(BUNDLED);
+        let system = &mut self.plan.suite.system;
         let mut notes = match given {
             Some(_) => Vec::new(),
-            None => Vec::from_iter(find_folder(system, &carried)?),
+            None => Vec::from_iter(find_folder(system, &bundled)?),
         };
         notes.extend(forget_missing_paths(system, sets));
         if given.is_some() || !sets.is_empty() {
@@ -34,24 +35,25 @@ impl Recorded {
             let suite = Suite { faults: None, ..self.plan.suite.clone() };
             let text = Draft::of(suite, &self.text)?.text(&store.word);
             let read = suite::read("the suite of the run", text.as_bytes(), sets, &store.vocabulary);
-            let read = read.map_err(|why| Failure::usage(why.to_string().trim_start_matches("error: ")))?;
+            let read = read.map_err(|why| Failure::usage(why.message()))?;
             self.plan.suite.system = read.system;
         }
         Ok(notes)
     }
 
     /// Whether the plan uses the copy of its store in the run directory.
-    pub fn uses_carried_store(&self) -> bool {
-        self.plan.suite.system.described.as_ref().is_some_and(|store| store.folder == self.dir.file(CARRIED))
+    pub fn uses_bundled_store(&self) -> bool {
+        self.plan.suite.system.described.as_ref().is_some_and(|store| store.folder == self.dir.file(BUNDLED))
     }
 }
 
 /// Gives a described store a folder that exists here.
-fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>, Failure> {
+fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>, Failure> {
     let Some(store) = system.described.as_deref_mut() else { return Ok(None) };
-    let (name, recorded) = (store.name.clone(), store.folder.clone());
+    let name = store.name.clone();
+    let recorded = store.folder.clone();
     let shipped =
-        suite::shipped::descriptions().find(|one| one.name == name).filter(|_| is_in_a_cache(store));
+        if is_in_a_cache(store) { suite::shipped::descriptions().find(|one| one.name == name) } else { None };
     // The name of such a folder is a hash of its files.
     if let Some(same) = shipped.as_ref().filter(|one| one.folder.file_name() == recorded.file_name()) {
         move_to(store, &same.folder);
@@ -66,10 +68,10 @@ fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>,
         rebase_paths(system, &recorded, &folder);
         return Ok(Some(format!("the store {name} has moved. This uses {}", shell::path(&folder))));
     }
-    if has_store(carried, &store.name) {
-        make_programs_executable(carried);
-        move_to(store, carried);
-        rebase_paths(system, &recorded, carried);
+    if has_store(bundled, &store.name) {
+        make_programs_executable(bundled);
+        move_to(store, bundled);
+        rebase_paths(system, &recorded, bundled);
         return Ok(Some(format!(
             "this uses the copy of {name} that the run carries. --store names another one"
         )));
@@ -87,8 +89,9 @@ fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>,
 
 /// Whether the store came with some release of raftcheck, which writes it to `CACHE/raftcheck/NAME-HASH`.
 fn is_in_a_cache(store: &Description) -> bool {
+    const HASH_DIGITS: usize = 16;
     let hash = store.folder.file_name().and_then(|name| name.to_str()?.strip_prefix(&store.name));
-    hash.is_some_and(|hash| hash.len() == 17)
+    hash.is_some_and(|hash| hash.len() == "-".len() + HASH_DIGITS)
         && store.folder.parent().is_some_and(|up| up.ends_with("raftcheck"))
 }
 
@@ -111,14 +114,18 @@ fn move_to(store: &mut Description, folder: &Path) {
     store.roles.iter_mut().for_each(|role| move_to(&mut role.description, folder));
 }
 
-/// Lets the settings and programs that lay in the old folder lie in the new one.
+/// Points the settings and programs that were in the old folder at the new one.
 fn rebase_paths(system: &mut SystemUse, old: &Path, new: &Path) {
     let moved = |path: &Path| Some(new.join(path.strip_prefix(old).ok()?)).filter(|path| path.exists());
     for value in system.rules.iter_mut().flat_map(|rules| rules.set.values_mut()) {
-        moved(Path::new(value)).into_iter().for_each(|path| *value = path.display().to_string());
+        if let Some(path) = moved(Path::new(value)) {
+            *value = path.display().to_string();
+        }
     }
     for program in system.programs.values_mut() {
-        moved(&program.path).into_iter().for_each(|path| program.path = path);
+        if let Some(path) = moved(&program.path) {
+            program.path = path;
+        }
     }
 }
 
@@ -141,13 +148,14 @@ fn forget_missing_paths(system: &mut SystemUse, sets: &[String]) -> Option<Strin
 /// A zip file, such as an artifact of a CI, forgets which files can be executed.
 fn make_programs_executable(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-        let (path, Ok(about)) = (entry.path(), entry.metadata()) else { continue };
+        let Ok(about) = entry.metadata() else { continue };
+        let path = entry.path();
         let is_program =
             || fs::read(&path).is_ok_and(|bytes| bytes.starts_with(b"#!") || bytes.starts_with(b"\x7fELF"));
         if about.is_dir() {
             make_programs_executable(&path);
         } else if about.is_file() && about.permissions().mode() & 0o100 == 0 && is_program() {
-            // If this fails, the start of the program tells why.
+            // If this fails, the start of the program reports why.
             let _ =
                 fs::set_permissions(&path, fs::Permissions::from_mode(about.permissions().mode() | 0o111));
         }

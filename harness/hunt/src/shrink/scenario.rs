@@ -1,4 +1,4 @@
-//! The steps of a choreography as its author wrote them, so that some can be left out and the rest written again. Pure.
+//! The steps of a scenario as its author wrote them, so that some can be left out and the rest written again. Pure.
 //!
 //! Invariant: a step stays whole, with all that is inside it. The cell of a matrix becomes a suite of its own.
 
@@ -18,7 +18,7 @@ const KEYS: [&str; 3] = ["within", "op-timeout", "finish"];
 const ENDINGS: [&str; 3] = ["start", "resume", "heal"];
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Choreography {
+pub(super) struct Scenario {
     steps: Vec<Step>,
     procedures: Vec<MapEntry>,
     settings: Vec<MapEntry>,
@@ -33,10 +33,11 @@ struct Step {
     faults: Vec<String>,
 }
 
-impl Choreography {
+impl Scenario {
     /// `None` if the text is not that of the suite.
     pub(super) fn read(suite: &Suite, text: &str) -> Option<Self> {
-        let (root, script) = (tree::parse(text, &mut Diagnostics::default())?, suite.script.as_ref()?);
+        let root = tree::parse(text, &mut Diagnostics::default())?;
+        let script = suite.script.as_ref()?;
         let is_own = |cell: &&YamlNode| get(cell, "cell").and_then(scalar) == suite.cell.as_deref();
         let cell = get(&root, "matrix").and_then(|matrix| items(matrix).iter().find(is_own));
         let values = cell.and_then(|cell| get(cell, "values")).map_or(&[][..], entries);
@@ -45,13 +46,16 @@ impl Choreography {
             Some(MapEntry { value: filled(&found.value, values), ..found.clone() })
         };
         let written = section("steps")?.value;
-        let step = |(node, read): (&YamlNode, &ScriptStep)| Step {
+        let step = |node: &YamlNode, read: &ScriptStep| Step {
             keys: entries(node).to_vec(),
             words: read.text.clone(),
             faults: within(read).into_iter().filter(|step| is_fault(&step.verb)).map(verb).collect(),
         };
-        (items(&written).len() == script.steps.len()).then(|| Self {
-            steps: items(&written).iter().zip(&script.steps).map(step).collect(),
+        if items(&written).len() != script.steps.len() {
+            return None;
+        }
+        Some(Self {
+            steps: items(&written).iter().zip(&script.steps).map(|(node, read)| step(node, read)).collect(),
             procedures: section("procedures").map(|all| entries(&all.value).to_vec()).unwrap_or_default(),
             settings: KEYS.into_iter().filter_map(section).collect(),
             has_clients: suite.workload.kind != SCRIPTED,
@@ -65,30 +69,31 @@ impl Choreography {
     pub(super) fn parts(&self) -> Vec<Part> {
         let part = |step: &Step| Part {
             words: step.words.clone(),
-            family: step.faults.first().cloned(),
+            class: step.faults.first().cloned(),
             is_point: false,
         };
         self.steps.iter().map(part).collect()
     }
 
     /// The steps that had begun at this time of their run.
-    pub(super) fn until(&self, script: &Script, story: &[StepRecord], until: u64) -> Self {
+    pub(super) fn until(&self, script: &Script, log: &[StepRecord], until: u64) -> Self {
         // A line of a procedure may have been played earlier. Its step then stays.
         let began = |step: &ScriptStep| {
             let lines: BTreeSet<usize> = within(step).iter().map(|step| step.line).collect();
-            story.iter().filter(|told| lines.contains(&told.line)).map(|told| told.from).min()
+            log.iter().filter(|played| lines.contains(&played.line)).map(|played| played.from).min()
         };
         let last = script.steps.iter().rposition(|step| began(step).is_some_and(|at| at <= until));
-        // A step that was cut short is not in the story.
+        // A step that was cut short is not in the log.
         let is_late =
             |at: &usize| began(&script.steps[*at]).is_some() || last.is_some_and(|last| *at > last + 1);
         let end = (last.map_or(1, |last| last + 1)..self.steps.len()).find(is_late);
         self.without(&|at| end.is_some_and(|end| at >= end))
     }
 
-    /// The choreography without these steps, and without those that end their faults.
+    /// The scenario without these steps, and without those that end their faults.
     pub(super) fn without(&self, is_gone: &dyn Fn(usize) -> bool) -> Self {
-        let (mut steps, mut missing) = (Vec::new(), Vec::<String>::new());
+        let mut steps = Vec::new();
+        let mut missing = Vec::<String>::new();
         for (at, step) in self.steps.iter().enumerate() {
             let ending = step.keys.iter().find(|entry| ENDINGS.contains(&entry.key.as_str()));
             let ended = ending.and_then(|entry| missing.iter().position(|one| *one == flow(&entry.value)));
@@ -198,7 +203,8 @@ fn filled(node: &YamlNode, values: &[MapEntry]) -> YamlNode {
             let mut text = pieces.next().unwrap_or_default().to_owned();
             for (name, after) in pieces.filter_map(|piece| piece.split_once("}}")) {
                 let value = values.iter().find(|entry| entry.key == name.trim()).map(|entry| &entry.value);
-                if let Some(whole) = value.filter(|_| written.text.len() == name.len() + "${{}}".len()) {
+                let is_only_a_template = written.text.len() == name.len() + "${{}}".len();
+                if is_only_a_template && let Some(whole) = value {
                     return whole.clone();
                 }
                 text = text + value.and_then(scalar).unwrap_or_default() + after;

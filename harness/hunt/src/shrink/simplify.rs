@@ -7,14 +7,19 @@ use events::moment::Moment;
 use suite::{FaultStep, FaultUse, SEED, Suite};
 
 use super::faults::{self, is_steady, with_plan};
-use crate::storms::round;
+use crate::fault_patterns::round;
+
+/// The smallest cluster that survives the loss of a node.
+const FEW_NODES: u16 = 3;
+/// Calls per second that give a short history.
+const LOW_RATE: f64 = 100.0;
 
 /// A changed suite, and the change in words.
-type Candidate = (String, Suite);
+type Change = (String, Suite);
 
 /// The kinds of change. Those that make the next runs quicker come first.
-pub(super) const CHANGES: [fn(&Suite) -> Vec<Candidate>; 6] =
-    [sooner, smaller_cluster, plainer_faults, fewer_waits, shorter_faults, moments_for_times];
+pub(super) const CHANGES: [fn(&Suite) -> Vec<Change>; 6] =
+    [sooner, smaller_cluster, simpler_faults, fewer_waits, shorter_faults, moments_for_times];
 
 fn steps(suite: &Suite) -> &[FaultStep] {
     suite.faults.as_ref().map_or(&[], |plan| &plan.steps)
@@ -27,7 +32,7 @@ fn changed(suite: &Suite, change: impl FnOnce(&mut Suite)) -> Suite {
 }
 
 /// The suite with one turn, or with no other wait before its first fault than the one that aims it.
-fn sooner(suite: &Suite) -> Vec<Candidate> {
+fn sooner(suite: &Suite) -> Vec<Change> {
     let at_once = with_plan(suite, |plan| {
         let first = plan.steps.iter().position(|step| step.fault().is_some()).unwrap_or(0);
         let aiming = plan
@@ -43,7 +48,8 @@ fn sooner(suite: &Suite) -> Vec<Candidate> {
     )
 }
 
-fn others<const N: usize>(suite: &Suite, changes: [(&str, Suite); N]) -> Vec<Candidate> {
+/// The changes that differ from the suite.
+fn others<const N: usize>(suite: &Suite, changes: [(&str, Suite); N]) -> Vec<Change> {
     changes
         .into_iter()
         .filter(|(_, other)| other != suite)
@@ -52,21 +58,22 @@ fn others<const N: usize>(suite: &Suite, changes: [(&str, Suite); N]) -> Vec<Can
 }
 
 /// The suite without one wait, from the last one to the first.
-fn fewer_waits(suite: &Suite) -> Vec<Candidate> {
-    let without = |(at, step)| {
+fn fewer_waits(suite: &Suite) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for (at, step) in steps(suite).iter().enumerate().rev().filter(|(_, step)| step.fault().is_none()) {
         let shorter = with_plan(suite, |plan| drop(plan.steps.remove(at)));
-        (format!("no `{}`", suite::write::step(step)), shorter)
-    };
-    let waits = steps(suite).iter().enumerate().rev().filter(|(_, step)| step.fault().is_none());
-    // The reader would refuse a suite without a step, and an aimed fault without a moment.
-    let is_whole = |(_, shorter): &Candidate| {
-        faults::tidy(steps(shorter).to_vec(), Moment::Write).len() <= steps(shorter).len()
-    };
-    waits.map(without).filter(is_whole).collect()
+        // The reader would refuse a suite without a step, and an aimed fault without a moment.
+        let needs_the_wait =
+            faults::tidy(steps(&shorter).to_vec(), Moment::Write).len() > steps(&shorter).len();
+        if !needs_the_wait {
+            changes.push((format!("no `{}`", suite::write::step(step)), shorter));
+        }
+    }
+    changes
 }
 
 /// The suite with one fault that leaves less to chance, or that is milder.
-fn plainer_faults(suite: &Suite) -> Vec<Candidate> {
+fn simpler_faults(suite: &Suite) -> Vec<Change> {
     let word = |text: &str| Param::Text(text.to_owned());
     each_fault(suite, |used| {
         let with = |name: &str, value: Param| {
@@ -75,24 +82,26 @@ fn plainer_faults(suite: &Suite) -> Vec<Candidate> {
             used.settings.0.insert(name.to_owned(), value);
             used
         };
-        let mut plainer = Vec::new();
+        let mut variants = Vec::new();
         for (name, value) in &used.settings.0 {
             match (name.as_str(), value) {
                 ("shape" | "how" | "change" | "unsynced" | "kinds" | "point", Param::List(items))
                     if items.len() > 1 && faults::points(used).is_none() =>
                 {
-                    plainer.extend(items.iter().map(|item| with(name, Param::List(vec![item.clone()]))))
+                    variants.extend(items.iter().map(|item| with(name, Param::List(vec![item.clone()]))))
                 }
-                ("target", _) if *value == word("pair") => plainer.push(with(name, word("actor"))),
+                ("target", _) if *value == word("pair") => variants.push(with(name, word("actor"))),
                 ("target", _) if used.settings.0.contains_key(SEED) => {
-                    plainer.extend((*value == word("any")).then(|| with(name, word("leader"))));
-                    plainer.push(with(name, value.clone()));
+                    if *value == word("any") {
+                        variants.push(with(name, word("leader")));
+                    }
+                    variants.push(with(name, value.clone()));
                 }
                 _ => {}
             }
         }
-        plainer.extend(simpler_kind(used));
-        plainer
+        variants.extend(simpler_kind(used));
+        variants
     })
 }
 
@@ -108,11 +117,12 @@ fn simpler_kind(used: &FaultUse) -> Option<FaultUse> {
 }
 
 /// The suite with one long fault at half of its length.
-fn shorter_faults(suite: &Suite) -> Vec<Candidate> {
+fn shorter_faults(suite: &Suite) -> Vec<Change> {
     const SHORT_NS: u64 = 300_000_000;
     each_fault(suite, |used| match used.settings.0.get("for") {
         Some(Param::Range(_, longest)) if *longest > SHORT_NS * u64::from(suite.system.speed) => {
-            let (mut used, half) = (used.clone(), round(*longest as f64 / 2.0));
+            let mut used = used.clone();
+            let half = round(*longest as f64 / 2.0);
             used.settings.0.insert("for".to_owned(), Param::Range(half, half));
             vec![used]
         }
@@ -120,7 +130,7 @@ fn shorter_faults(suite: &Suite) -> Vec<Candidate> {
     })
 }
 
-fn each_fault(suite: &Suite, variants: impl Fn(&FaultUse) -> Vec<FaultUse>) -> Vec<Candidate> {
+fn each_fault(suite: &Suite, variants: impl Fn(&FaultUse) -> Vec<FaultUse>) -> Vec<Change> {
     let faults = steps(suite).iter().enumerate().filter_map(|(at, step)| Some((at, step.fault()?)));
     faults
         .flat_map(|(at, used)| {
@@ -132,11 +142,14 @@ fn each_fault(suite: &Suite, variants: impl Fn(&FaultUse) -> Vec<FaultUse>) -> V
 }
 
 /// The suite with fewer nodes, clients, keys, calls or drawn settings.
-fn smaller_cluster(suite: &Suite) -> Vec<Candidate> {
+fn smaller_cluster(suite: &Suite) -> Vec<Change> {
     others(
         suite,
         [
-            ("3 nodes", changed(suite, |suite| suite.system.nodes = suite.system.nodes.min(3))),
+            (
+                &format!("{FEW_NODES} nodes"),
+                changed(suite, |suite| suite.system.nodes = suite.system.nodes.min(FEW_NODES)),
+            ),
             ("the usual settings", changed(suite, |suite| crate::profile::reset(&mut suite.system))),
             (
                 "one client for each node",
@@ -156,9 +169,10 @@ fn smaller_cluster(suite: &Suite) -> Vec<Candidate> {
                 }),
             ),
             (
-                "100 calls a second",
+                &format!("{LOW_RATE} calls a second"),
                 changed(suite, |suite| {
-                    suite.workload.rate = Some(suite.workload.rate.map_or(100.0, |rate| rate.min(100.0)))
+                    suite.workload.rate =
+                        Some(suite.workload.rate.map_or(LOW_RATE, |rate| rate.min(LOW_RATE)))
                 }),
             ),
         ],
@@ -166,10 +180,11 @@ fn smaller_cluster(suite: &Suite) -> Vec<Candidate> {
 }
 
 /// The suite with a moment in the place of one delay between two faults.
-fn moments_for_times(suite: &Suite) -> Vec<Candidate> {
+fn moments_for_times(suite: &Suite) -> Vec<Change> {
     let steps = steps(suite);
     let has_fault = |steps: &[FaultStep]| steps.iter().any(|step| step.fault().is_some());
-    let (mut candidates, facts) = (Vec::new(), suite.system.facts());
+    let mut candidates = Vec::new();
+    let facts = suite.system.facts();
     for (at, step) in
         steps.iter().enumerate().filter(|(at, _)| has_fault(&steps[..*at]) && has_fault(&steps[*at..]))
     {

@@ -1,4 +1,4 @@
-//! What a recorded run tells about its faults, without another run.
+//! What a recorded run shows about its faults, without another run.
 //!
 //! Invariant: a fault stays unless the files show that it was skipped, had no effect, or came after the violation.
 
@@ -13,22 +13,22 @@ use suite::{FaultPlan, FaultStep, FaultUse, SEED, Suite, WHEN};
 use util::exit::Failure;
 
 use super::draft::Draft;
-use super::faults::{self, at_points, is_trap, with_plan};
+use super::faults::{self, at_points, is_at_crash_points, with_plan};
 use super::kills::{self, Hit};
+use crate::fault_patterns::{WITHIN_FAILOVERS, round};
 use crate::found;
-use crate::replay::{Recorded, beat_ns, with_margin};
-use crate::storms::round;
+use crate::replay::{Recorded, failover_ns, with_margin};
 
-/// The few faults that are left of a mix may be played so often.
+/// The few faults that are left of a mix may be played this often.
 const TURNS_OF_A_MIX: u32 = 4;
 
-/// The place from which a run is shrunk.
-pub struct Happened {
+/// The faults of a recorded run, from which shrinking starts.
+pub struct RecordedFaults {
     /// The suite with all its faults.
     pub whole: Draft,
-    /// The suite with those that struck before the violation.
+    /// The suite with those that were injected before the violation.
     pub start: Draft,
-    /// The one that struck last, alone.
+    /// The one that was injected last, alone.
     pub(super) last: Option<Draft>,
     /// No result plays its faults more often, or more of them in all.
     pub(super) turns_max: u32,
@@ -45,9 +45,10 @@ struct Begun {
     turn: u32,
 }
 
-impl Happened {
+impl RecordedFaults {
     pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {
-        let (plan, name) = (&recorded.plan, check.name.as_str());
+        let plan = &recorded.plan;
+        let name = check.name.as_str();
         if ![RECOVERS, NODES_STAY_UP].contains(&name)
             && plan.suite.checks.iter().all(|used| used.check != name)
         {
@@ -63,13 +64,13 @@ impl Happened {
             suite.faults = Some(mix_as_steps(plan));
         }
         let whole = Draft::of(suite, &recorded.text)?;
-        let (start, last) = match (&whole.choreography, &plan.suite.script) {
+        let (start, last) = match (&whole.scenario, &plan.suite.script) {
             (Some(steps), Some(script)) => {
                 let until = if recorded.is_before_healing(until) { until } else { u64::MAX };
-                let choreography = Some(steps.until(script, &recorded.judged.steps, until));
-                (Draft { choreography, ..whole.clone() }, None)
+                let scenario = Some(steps.until(script, &recorded.judged.steps, until));
+                (Draft { scenario, ..whole.clone() }, None)
             }
-            _ => struck(&whole.suite, recorded, until),
+            _ => injected(&whole.suite, recorded, until),
         };
         let end = recorded.record.as_ref().and_then(|record| record.phases.last()).map(|phase| phase.at);
         let turns_max = if is_mix { TURNS_OF_A_MIX } else { whole.turns() };
@@ -88,7 +89,8 @@ impl Happened {
 
 /// The faults that were drawn from a mix, with their times, lengths and seeds.
 fn mix_as_steps(plan: &Plan) -> FaultPlan {
-    let (mut steps, mut now) = (Vec::new(), 0);
+    let mut steps = Vec::new();
+    let mut now = 0;
     for fault in &plan.faults {
         steps.push(FaultStep::Delay(round(fault.at_ns.saturating_sub(now) as f64)));
         steps.extend(moment_of(fault).map(FaultStep::Wait));
@@ -109,42 +111,43 @@ fn mix_as_steps(plan: &Plan) -> FaultPlan {
     }
 }
 
-/// The suite with the faults that struck until then, and with the last of them alone.
-fn struck(whole: &Suite, recorded: &Recorded, until: u64) -> (Draft, Option<Draft>) {
+/// The suite with the faults that were injected until then, and with the last of them alone.
+fn injected(whole: &Suite, recorded: &Recorded, until: u64) -> (Draft, Option<Draft>) {
     let mut begun = whole.faults.as_ref().map(|plan| begun(plan, recorded, until)).unwrap_or_default();
-    let strikes = strikes(whole, recorded, until);
+    let injections = injections(whole, recorded, until);
     let mut points: Vec<&str> = Vec::new();
-    for strike in strikes.iter().flatten() {
-        points.retain(|point| *point != strike.point);
-        points.push(&strike.point);
+    for injection in injections.iter().flatten() {
+        points.retain(|point| *point != injection.point);
+        points.push(&injection.point);
     }
     let fault_of = |step: usize| whole.faults.as_ref().and_then(|plan| plan.steps.get(step)?.fault());
-    let is_known_trap = |step: usize| strikes.is_some() && fault_of(step).is_some_and(is_trap);
-    begun.retain(|step, _| !is_known_trap(*step) || !points.is_empty());
+    let is_traced_crash_at =
+        |step: usize| injections.is_some() && fault_of(step).is_some_and(is_at_crash_points);
+    begun.retain(|step, _| !is_traced_crash_at(*step) || !points.is_empty());
 
     let has_permanent = !recorded.is_before_healing(until);
-    let (cut, steps) =
-        (cut(whole, &begun, recorded, until), whole.faults.as_ref().map_or(0, |plan| plan.steps.len()));
+    let cut = cut(whole, &begun, recorded, until);
+    let steps = whole.faults.as_ref().map_or(0, |plan| plan.steps.len());
     let permanent = cut.faults.as_ref().map_or(steps, |plan| plan.steps.len());
     let keeping = |stays: &dyn Fn(usize) -> bool, points: &[&str]| -> Draft {
         let rest = &mut |step, used: &FaultUse| match step {
             _ if !stays(step) => None,
-            _ if step != permanent && is_known_trap(step) => at_points(used, points),
+            _ if step != permanent && is_traced_crash_at(step) => at_points(used, points),
             _ => Some(used.clone()),
         };
         faults::rebuilt(&cut, rest).into()
     };
-    let last_strike = strikes.iter().flatten().map(|strike| strike.at).max();
-    let time =
-        |(step, begun): &(&usize, &Begun)| last_strike.filter(|_| is_known_trap(**step)).unwrap_or(begun.at);
-    let last = begun
-        .iter()
-        .max_by_key(time)
-        .map(|(last, _)| keeping(&|step| step == *last, &points[points.len().saturating_sub(1)..]));
-    (
-        keeping(&|step| if step == permanent { has_permanent } else { begun.contains_key(&step) }, &points),
-        last,
-    )
+    let last_injection = injections.iter().flatten().map(|injection| injection.at).max();
+    let time_of = |step: usize| match last_injection {
+        Some(at) if is_traced_crash_at(step) => at,
+        _ => begun[&step].at,
+    };
+    let last_step = begun.keys().copied().max_by_key(|step| time_of(*step));
+    let last_point = &points[points.len().saturating_sub(1)..];
+    let last_alone = last_step.map(|last| keeping(&|step| step == last, last_point));
+    let all =
+        keeping(&|step| if step == permanent { has_permanent } else { begun.contains_key(&step) }, &points);
+    (all, last_alone)
 }
 
 /// The steps whose faults began until then, and had an effect.
@@ -152,32 +155,43 @@ fn begun(plan: &FaultPlan, recorded: &Recorded, until: u64) -> BTreeMap<usize, B
     let spans = recorded.dir.fault_spans();
     let causes = spans.iter().filter(|span| span.may_have_caused(until));
     let times: BTreeMap<u64, u64> = causes.filter_map(|span| Some((span.id?, span.start))).collect();
-    let (mut begun, mut planned) = (BTreeMap::new(), recorded.plan.faults.iter());
-    let (mut turn, mut before) = (0, None);
+    let mut begun = BTreeMap::new();
+    let mut planned = recorded.plan.faults.iter();
+    let mut turn = 0;
+    let mut before = None;
     for step in plan.all_steps() {
         let index = plan.steps.iter().position(|one| std::ptr::eq(one, step));
-        turn += u32::from(index <= before);
+        if index <= before {
+            turn += 1;
+        }
         before = index;
-        let at = step.fault().and_then(|_| times.get(&planned.next()?.id.0));
-        begun.extend(index.zip(at).map(|(index, at)| (index, Begun { at: *at, turn })));
+        if step.fault().is_some()
+            && let Some(fault) = planned.next()
+            && let (Some(index), Some(&at)) = (index, times.get(&fault.id.0))
+        {
+            begun.insert(index, Begun { at, turn });
+        }
     }
     begun
 }
 
-/// The strikes until then, the likeliest culprit last. `None` if nobody can tell which fault has made them.
-fn strikes<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<Vec<&'r CrashPointHitRecord>> {
-    let traps: Vec<&FaultUse> = faults::uses(whole).filter(|used| is_trap(used)).collect();
+/// The injections at crash points until then, the likeliest culprit last. `None` if nobody can tell which fault has made them.
+fn injections<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<Vec<&'r CrashPointHitRecord>> {
+    let crash_ats: Vec<&FaultUse> = faults::uses(whole).filter(|used| is_at_crash_points(used)).collect();
     // With `skip`, the other points count too.
-    let skips = |trap: &FaultUse| nemesis::settings::count(&trap.settings, "skip").is_ok_and(|skip| skip > 0);
-    let record = recorded.record.as_ref().filter(|_| matches!(traps[..], [trap] if !skips(trap)))?;
-    let mut strikes: Vec<_> = record.strikes.iter().filter(|strike| strike.at <= until).collect();
+    let skips = |used: &FaultUse| nemesis::settings::count(&used.settings, "skip").is_ok_and(|skip| skip > 0);
+    if !matches!(crash_ats[..], [only] if !skips(only)) {
+        return None;
+    }
+    let record = recorded.record.as_ref()?;
+    let mut injections: Vec<_> = record.strikes.iter().filter(|injection| injection.at <= until).collect();
     let unready = record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
     let victim = record.unexpected_exits.first().map(|exit| exit.node.clone()).or(unready);
-    strikes.sort_by_key(|strike| strike.nodes.iter().any(|node| Some(node.to_string()) == victim));
-    Some(strikes)
+    injections.sort_by_key(|injection| injection.nodes.iter().any(|node| Some(node.to_string()) == victim));
+    Some(injections)
 }
 
-/// The suite without the steps and turns that came after the last fault that struck.
+/// The suite without the steps and turns that came after the last fault that was injected.
 fn cut(whole: &Suite, begun: &BTreeMap<usize, Begun>, recorded: &Recorded, until: u64) -> Suite {
     let last = begun.values().max();
     if let Some(last) = last.filter(|last| last.turn > 0) {
@@ -187,7 +201,7 @@ fn cut(whole: &Suite, begun: &BTreeMap<usize, Begun>, recorded: &Recorded, until
     let tail_ns = match (from, recorded.start_of(Phase::Healing)) {
         (Some(from), Some(healing)) if healing < until => round(healing.saturating_sub(from) as f64),
         (Some(from), _) => with_margin(until.saturating_sub(from), whole),
-        (None, _) => round(beat_ns(whole) as f64),
+        (None, _) => round(failover_ns(whole) as f64),
     };
     let tail_ns = tail_ns.min(whole.duration_ns);
     if whole.faults.is_none() {
@@ -195,10 +209,14 @@ fn cut(whole: &Suite, begun: &BTreeMap<usize, Begun>, recorded: &Recorded, until
     }
     with_plan(whole, |plan| {
         let rest = plan.steps.split_off(begun.last_key_value().map_or(0, |(step, _)| step + 1));
-        let rest_ns =
-            rest.iter().map(|step| faults::time_ns(step, 3 * beat_ns(whole))).fold(0, u64::saturating_add);
+        let rest_ns = rest
+            .iter()
+            .map(|step| faults::time_ns(step, WITHIN_FAILOVERS * failover_ns(whole)))
+            .fold(0, u64::saturating_add);
         let tail_ns = if plan.repeat == 1 { tail_ns.min(rest_ns) } else { tail_ns };
-        plan.steps.extend((tail_ns > 0).then_some(FaultStep::Delay(tail_ns)));
+        if tail_ns > 0 {
+            plan.steps.push(FaultStep::Delay(tail_ns));
+        }
         plan.repeat = 1;
     })
 }

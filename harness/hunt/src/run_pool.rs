@@ -18,9 +18,9 @@ pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, Failure> {
     Plan::draw(suite, "", &[], seed)
 }
 
-/// What the many runs of one command share.
+/// Runs the many plans of one command side by side.
 #[derive(Clone, Debug)]
-pub struct Lab {
+pub struct RunPool {
     pub runner: Runner,
     /// The folder for run directories.
     pub out: PathBuf,
@@ -85,7 +85,7 @@ impl fmt::Display for Rate {
     }
 }
 
-impl Lab {
+impl RunPool {
     pub fn is_interrupted(&self) -> bool {
         self.runner.interrupt().is_requested()
     }
@@ -105,7 +105,7 @@ impl Lab {
 
     /// Runs the plans side by side until the rate of `check` is `enough`, or until it `is_late`. Their directories are removed.
     ///
-    /// Complete runs count, in the order of their plans. Failing runs end sooner, so the order of their ends would flatter the rate.
+    /// Complete runs count, in the order of their plans. Failing runs end sooner, so counting them in the order of their ends would raise the rate.
     pub fn repeat_until(
         &self,
         plans: &[Plan],

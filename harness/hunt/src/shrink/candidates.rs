@@ -1,4 +1,4 @@
-//! The drafts that were tried, each with its runs so far. It keeps the processors busy with the runs that a question needs.
+//! The drafts that were tried, each with its runs so far. It keeps the processors busy with the runs that the next decision needs.
 //!
 //! Invariant: no run begins after the limit, except the first runs of the last measurement. No run of the search outlasts the limit.
 
@@ -11,7 +11,14 @@ use util::exit::{Exit, Failure};
 use super::draft::Draft;
 use super::kills::Hit;
 use super::trials::{Outcome, Purpose, Trials};
-use crate::lab::Rate;
+use crate::run_pool::Rate;
+
+/// The search leaves time for this many runs of the last measurement, but within these shares of the whole time.
+const RESERVED_RUNS: u32 = 3;
+const RESERVED_SHARE_MIN: f64 = 0.25;
+const RESERVED_SHARE_MAX: f64 = 0.4;
+/// A killed run may have recorded no time at all.
+const COST_SECONDS_MIN: f64 = 0.001;
 
 /// The limits of one shrinking.
 #[derive(Clone, Copy, Debug)]
@@ -21,15 +28,16 @@ pub struct Limits {
     pub runs: u32,
 }
 
-/// Hears of the progress.
+/// Receives the progress.
 pub trait Listener {
-    /// A result on the way.
-    fn tell(&self, line: &str);
+    /// An intermediate result.
+    fn log(&self, line: &str);
     /// What goes on now. The next call replaces it.
     fn show(&self, line: &str);
 }
 
-pub(super) struct Entry {
+/// A draft and its runs.
+pub(super) struct Candidate {
     pub(super) draft: Draft,
     /// How it differs from the draft that it was made from.
     pub(super) words: String,
@@ -41,7 +49,7 @@ pub(super) struct Entry {
     pub(super) is_refused: bool,
 }
 
-impl Entry {
+impl Candidate {
     pub(super) fn begun(&self) -> u32 {
         self.rate.runs + self.open
     }
@@ -52,19 +60,19 @@ impl Entry {
     }
 }
 
-/// The answer to "what next?".
+/// What the table should do next.
 pub(super) enum Next {
     Run(usize),
-    /// The question is answered when no run is open.
+    /// Wait for the open runs. If there are none, it is done.
     Wait,
     Done,
 }
 
-pub(super) struct Book<'a> {
+pub(super) struct CandidateTable<'a> {
     trials: &'a mut dyn Trials,
     listener: &'a dyn Listener,
     pub(super) limits: Limits,
-    pub(super) entries: Vec<Entry>,
+    pub(super) candidates: Vec<Candidate>,
     /// The points that kills have hit in failing runs, the latest first.
     pub(super) hits: Vec<Hit>,
     /// Why a draft could not be run, the first time that happened.
@@ -74,20 +82,19 @@ pub(super) struct Book<'a> {
     has_measured: bool,
 }
 
-impl<'a> Book<'a> {
+impl<'a> CandidateTable<'a> {
     pub(super) fn new(
         trials: &'a mut dyn Trials,
         listener: &'a dyn Listener,
         limits: Limits,
         took: Duration,
     ) -> Self {
-        let (entries, hits) = Default::default();
         Self {
             trials,
             listener,
             limits,
-            entries,
-            hits,
+            candidates: Vec::new(),
+            hits: Vec::new(),
             trouble: None,
             times: vec![took],
             has_measured: false,
@@ -96,22 +103,26 @@ impl<'a> Book<'a> {
 
     /// The number of a draft. One that was tried before keeps its runs.
     pub(super) fn number(&mut self, words: &str, draft: Draft) -> usize {
-        self.entries.iter().position(|entry| entry.draft == draft).unwrap_or_else(|| self.fresh(words, draft))
+        self.candidates
+            .iter()
+            .position(|candidate| candidate.draft == draft)
+            .unwrap_or_else(|| self.fresh(words, draft))
     }
 
     /// The number of a draft whose earlier runs do not count.
     pub(super) fn fresh(&mut self, words: &str, draft: Draft) -> usize {
-        let (words, rate) = (words.to_owned(), Rate::default());
-        self.entries.push(Entry { draft, words, rate, open: 0, example: None, is_refused: false });
-        self.entries.len() - 1
+        let words = words.to_owned();
+        let rate = Rate::default();
+        self.candidates.push(Candidate { draft, words, rate, open: 0, example: None, is_refused: false });
+        self.candidates.len() - 1
     }
 
     pub(super) fn runs(&self) -> usize {
         self.times.len() - 1
     }
 
-    pub(super) fn tell(&self, line: &str) {
-        self.listener.tell(line);
+    pub(super) fn log(&self, line: &str) {
+        self.listener.log(line);
     }
 
     pub(super) fn is_interrupted(&self) -> bool {
@@ -120,19 +131,24 @@ impl<'a> Book<'a> {
 
     /// The usual time of a run. The recorded one counts until there is another.
     fn cost(&self) -> Duration {
-        let times = &self.times[usize::from(self.runs() > 0)..];
+        let times = if self.runs() > 0 { &self.times[1..] } else { &self.times[..] };
         times.iter().sum::<Duration>() / times.len() as u32
     }
 
     /// How many runs fit into the whole time.
     pub(super) fn affordable(&self) -> f64 {
-        self.limits.time.as_secs_f64() / self.cost().as_secs_f64().max(0.001) * self.trials.jobs() as f64
+        self.limits.time.as_secs_f64() / self.cost().as_secs_f64().max(COST_SECONDS_MIN)
+            * self.trials.jobs() as f64
     }
 
     /// Whether there is time for one more run. The search leaves a share for the last measurement.
     pub(super) fn has_time(&self, purpose: Purpose) -> bool {
-        let (now, limit, cost) = (self.trials.elapsed(), self.limits.time, self.cost());
-        let reserve = cost.saturating_mul(3).clamp(limit / 4, limit / 5 * 2);
+        let now = self.trials.elapsed();
+        let limit = self.limits.time;
+        let cost = self.cost();
+        let reserve = cost
+            .saturating_mul(RESERVED_RUNS)
+            .clamp(limit.mul_f64(RESERVED_SHARE_MIN), limit.mul_f64(RESERVED_SHARE_MAX));
         let has_time = match purpose {
             Purpose::Search => now < limit - reserve && (self.runs() == 0 || now + cost < limit),
             Purpose::Measure => now < limit || !self.has_measured,
@@ -141,11 +157,11 @@ impl<'a> Book<'a> {
     }
 
     /// Begins the runs that `next` asks for, until it is done or the time is over. Runs of drafts that are not `wanted` end at once.
-    pub(super) fn ask(
+    pub(super) fn run_until_done(
         &mut self,
         purpose: Purpose,
         wanted: &[usize],
-        next: &dyn Fn(&[Entry]) -> Next,
+        next: &dyn Fn(&[Candidate]) -> Next,
     ) -> Result<(), Failure> {
         self.cancel(&|number| !wanted.contains(&number));
         loop {
@@ -154,8 +170,8 @@ impl<'a> Book<'a> {
                 self.cancel(&|_| true);
                 return Ok(());
             }
-            let has_open = self.entries.iter().any(|entry| entry.open > 0);
-            match next(&self.entries) {
+            let has_open = self.candidates.iter().any(|candidate| candidate.open > 0);
+            match next(&self.candidates) {
                 Next::Done => return Ok(()),
                 Next::Run(number) if self.has_time(purpose) && self.trials.has_room() => {
                     self.begin(number, purpose)
@@ -167,30 +183,36 @@ impl<'a> Book<'a> {
     }
 
     fn begin(&mut self, number: usize, purpose: Purpose) {
-        let entry = &mut self.entries[number];
-        match self.trials.begin(number, &entry.draft, purpose) {
-            Ok(()) => entry.open += 1,
+        let candidate = &mut self.candidates[number];
+        match self.trials.begin(number, &candidate.draft, purpose) {
+            Ok(()) => candidate.open += 1,
             Err(why) => {
-                entry.is_refused = true;
-                // Many smaller drafts are no suites. Only the first one has to be.
-                self.trouble = self.trouble.take().or(Some(why).filter(|_| number == 0));
+                candidate.is_refused = true;
+                // The reader refuses many smaller drafts. That is an error only for the first one.
+                if number == 0 {
+                    self.trouble.get_or_insert(why);
+                }
             }
         }
     }
 
     fn wait(&mut self, purpose: Purpose) -> Result<(), Failure> {
         self.has_measured |= purpose == Purpose::Measure;
-        let open: Vec<&str> =
-            self.entries.iter().filter(|entry| entry.open > 0).map(|entry| &*entry.words).collect();
+        let open: Vec<&str> = self
+            .candidates
+            .iter()
+            .filter(|candidate| candidate.open > 0)
+            .map(|candidate| &*candidate.words)
+            .collect();
         self.listener.show(&format!("{}; trying {}", counted(self.runs() as u64, "runs"), open.join(", ")));
         let Some((number, Outcome { rate, took, example, hits, trouble })) = self.trials.next()? else {
             return Ok(());
         };
-        let entry = &mut self.entries[number];
-        entry.open -= 1;
-        entry.rate.add(&rate);
-        entry.example = entry.example.take().or(example);
-        entry.is_refused |= trouble.as_ref().is_some_and(|trouble| trouble.exit == Exit::Unavailable);
+        let candidate = &mut self.candidates[number];
+        candidate.open -= 1;
+        candidate.rate.add(&rate);
+        candidate.example = candidate.example.take().or(example);
+        candidate.is_refused |= trouble.as_ref().is_some_and(|trouble| trouble.exit == Exit::Unavailable);
         self.trouble = self.trouble.take().or(trouble);
         self.hits.splice(..0, hits);
         self.times.push(took);
@@ -198,11 +220,14 @@ impl<'a> Book<'a> {
     }
 
     fn cancel(&mut self, is_cancelled: &dyn Fn(usize) -> bool) {
-        for (number, entry) in
-            self.entries.iter_mut().enumerate().filter(|(at, entry)| entry.open > 0 && is_cancelled(*at))
+        for (number, candidate) in self
+            .candidates
+            .iter_mut()
+            .enumerate()
+            .filter(|(at, candidate)| candidate.open > 0 && is_cancelled(*at))
         {
             self.trials.cancel(number);
-            entry.open = 0;
+            candidate.open = 0;
         }
     }
 }

@@ -1,0 +1,182 @@
+//! Chooses the crash points of an episode, and the fault to inject at them. What has not been tried comes first.
+
+use std::collections::BTreeSet;
+
+use nemesis::traits::{CRASH_AT, timed_fault};
+use rand::RngExt;
+use rand::seq::{IndexedRandom, SliceRandom};
+use rand_chacha::ChaCha12Rng;
+use rundir::{CrashEffect, Side, Stage};
+
+use super::coverage::{Coverage, PointCoverage};
+use super::exercised::sum;
+use super::fault_patterns::round;
+use super::method::Method;
+use super::options::{EpisodeOptions, PointOptions};
+
+/// The `crash-at` of one episode.
+#[derive(Clone, Debug)]
+pub(super) struct CrashPointChoice {
+    pub(super) stage: Stage,
+    pub(super) method: Method,
+    pub(super) points: Vec<String>,
+    /// How many of the points get the fault, in the order in which the nodes reach them.
+    pub(super) injections: usize,
+}
+
+/// Everything that the choice depends on.
+pub(super) struct CrashPointChooser<'a> {
+    pub(super) options: &'a PointOptions,
+    pub(super) all_hunts: &'a Coverage,
+    pub(super) this_hunt: &'a Coverage,
+    pub(super) stages: &'a [Stage],
+    /// The faults to leave out.
+    pub(super) banned: &'a [String],
+    /// The points that have led to a known finding.
+    pub(super) avoided: &'a BTreeSet<String>,
+}
+
+#[derive(Clone, Copy)]
+struct ScoredPoint<'a> {
+    name: &'a str,
+    coverage: &'a PointCoverage,
+    score: f64,
+}
+
+/// A stage and a method, with the points that are worth arming for them.
+struct Candidate<'a> {
+    stage: Stage,
+    method: Method,
+    points: Vec<ScoredPoint<'a>>,
+    weight: f64,
+}
+
+impl<'a> CrashPointChooser<'a> {
+    /// `None` if no point is known, or if every method is left out.
+    pub(super) fn choose(&self, random: &mut ChaCha12Rng) -> Option<CrashPointChoice> {
+        let mut candidates = Vec::new();
+        for &stage in self.stages {
+            let points = self.points_in(stage);
+            for (method, weight) in self.options.methods {
+                if !points.is_empty() && self.is_allowed(method) {
+                    candidates.push(self.candidate(stage, method, weight, &points));
+                }
+            }
+        }
+        let chosen = candidates.choose_weighted(random, |candidate| candidate.weight).ok()?;
+        let mut points = chosen.points.clone();
+        // The sort is stable, so the shuffle decides among points with equal scores.
+        points.shuffle(random);
+        points.sort_by(|one, other| other.score.total_cmp(&one.score));
+        points.truncate(self.options.armed_max);
+        Some(CrashPointChoice {
+            stage: chosen.stage,
+            method: chosen.method,
+            injections: points.len().min(self.options.injections_max),
+            points: points.iter().map(|point| point.name.to_owned()).collect(),
+        })
+    }
+
+    fn is_allowed(&self, method: Method) -> bool {
+        !self.banned.iter().any(|fault| fault == timed_fault(method.effect) || fault == CRASH_AT)
+    }
+
+    /// The points that nodes pass in this stage, scored by the factors that do not depend on the method.
+    fn points_in(&self, stage: Stage) -> Vec<ScoredPoint<'a>> {
+        let options = self.options;
+        let mut points = Vec::new();
+        for (name, coverage) in self.all_hunts.known_points() {
+            if !coverage.passes.contains_key(stage.word()) {
+                continue;
+            }
+            let hits = hits_in(coverage, stage);
+            let misses = coverage.missed.get(stage.word()).copied().unwrap_or(0);
+            // Hits prove that the point can be reached, so each of them makes the misses count less.
+            let mut score = decay(misses / hits.saturating_add(2), options.miss_decay);
+            if self.this_hunt.points.get(name).is_none_or(|point| point.hits.is_empty()) {
+                score *= options.unhit_in_this_hunt_factor;
+            }
+            if hits == 0 {
+                score *= options.unhit_in_stage_factor;
+            }
+
+            if self.avoided.contains(name) {
+                score *= options.known_finding_factor;
+            }
+
+            points.push(ScoredPoint { name, coverage, score });
+        }
+        points
+    }
+
+    fn candidate(
+        &self,
+        stage: Stage,
+        method: Method,
+        weight: f64,
+        points: &[ScoredPoint<'a>],
+    ) -> Candidate<'a> {
+        let options = self.options;
+        let key = method.key(stage);
+        let mut points = points.to_vec();
+        for point in &mut points {
+            point.score *= decay(point.coverage.hits.get(&key).copied().unwrap_or(0), options.hit_decay);
+            if is_half_written(point.name, method.side) {
+                point.score *= options.half_written_factor;
+            }
+        }
+        let best = points.iter().map(|point| point.score).fold(0.0, f64::max);
+        points.retain(|point| point.score >= best * options.score_share_min);
+        let injections = points.len().min(options.injections_max) as f64;
+        let weight = weight * best * injections.powf(options.breadth_exponent);
+        Candidate { stage, method, points, weight }
+    }
+}
+
+fn hits_in(point: &PointCoverage, stage: Stage) -> u64 {
+    let in_stage = point.hits.iter().filter(|(key, _)| key.starts_with(stage.word()));
+    sum(in_stage.map(|(_, count)| count))
+}
+
+fn decay(count: u64, exponent: i32) -> f64 {
+    1.0 / (1.0 + count as f64).powi(exponent)
+}
+
+/// Whether a file is empty on this side of the point, or only one step of replacing it is done.
+fn is_half_written(point: &str, side: Side) -> bool {
+    match side {
+        Side::Before => point.ends_with(" following create") || point.ends_with(" following truncate"),
+        Side::After => {
+            ["create ", "truncate ", "rename "].iter().any(|operation| point.starts_with(operation))
+        }
+    }
+}
+
+impl CrashPointChoice {
+    /// The step as it is written in a suite.
+    pub(super) fn step(
+        &self,
+        options: &EpisodeOptions,
+        failover_ns: u64,
+        random: &mut ChaCha12Rng,
+    ) -> String {
+        let time = |failovers: f64| units::duration_text(round(failovers * failover_ns as f64));
+        let Method { effect, side, is_together } = self.method;
+        let down_failovers =
+            if effect == CrashEffect::Hold { &options.hold_failovers } else { &options.down_failovers };
+        let together = if is_together {
+            format!(", together: {}", time(options.together_failovers))
+        } else {
+            String::new()
+        };
+        format!(
+            "{CRASH_AT}: {{ target: all, point: {}, how: {}, side: {}, strikes: {}, down: {}, during: {}{together} }}",
+            serde_json::json!(self.points),
+            effect.word(),
+            side.word(),
+            self.injections,
+            time(random.random_range(down_failovers.clone())),
+            self.stage.word(),
+        )
+    }
+}

@@ -1,0 +1,84 @@
+//! Sorts occurrences into findings by their cause. A finding is its simplest occurrence, with the count of all.
+//!
+//! Invariant: the findings depend on the occurrences alone, and deduplicating them again changes no count. So results can be merged.
+
+use nemesis::traits::FaultClass;
+
+use super::cause::Cause;
+use super::finding::Finding;
+
+/// The findings, the worst first. An occurrence without a cause is a finding of its own.
+pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
+    occurrences.sort_by_key(|one| {
+        let size = one
+            .cause
+            .as_ref()
+            .map(|cause| (cause.fault_classes.len(), rarity(cause), one.true_speed.is_some(), cause.faults));
+        // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
+        let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
+        (lacks_message, size, milliseconds(one.after_seconds))
+    });
+    let mut findings: Vec<Finding> = Vec::new();
+    for occurrence in occurrences {
+        let mut known_causes = findings.iter_mut().filter_map(|finding| finding.cause.as_mut());
+        if let Some(cause) = &occurrence.cause
+            && let Some(known) = known_causes.find(|known| known.explains(cause))
+        {
+            known.add(cause);
+        } else {
+            findings.push(occurrence);
+        }
+    }
+    findings.sort_by_key(|finding| {
+        finding.cause.as_ref().map(|cause| (cause.severity, milliseconds(cause.first_after_seconds)))
+    });
+    findings
+}
+
+/// Floats have no total order, so a sort key needs whole numbers.
+pub(super) fn milliseconds(seconds: f64) -> u64 {
+    (seconds * 1e3) as u64
+}
+
+/// Which rare faults came before it. An occurrence after a kill is a better example than one that needs a disk to fail.
+fn rarity(cause: &Cause) -> [bool; FaultClass::RARE.len()] {
+    FaultClass::RARE.map(|class| cause.fault_classes.contains_key(class.id))
+}
+
+impl Finding {
+    /// Whether `other` is an occurrence of this finding.
+    pub(super) fn has_occurrence(&self, other: &Finding) -> bool {
+        match (&self.cause, &other.cause) {
+            (Some(own), Some(other)) => own.explains(other),
+            _ => other.directory == self.directory,
+        }
+    }
+}
+
+impl Cause {
+    /// Whether an occurrence that is no simpler may have this cause.
+    pub(super) fn explains(&self, other: &Cause) -> bool {
+        let shares_faults = match (self.needs.is_empty(), other.needs.is_empty()) {
+            (true, true) => true,
+            // A bug that needs no fault shows under any fault too, but only with the calls that it needs.
+            (true, false) => !self.workloads.is_disjoint(&other.workloads),
+            (false, _) => !self.needs.is_disjoint(&other.needs),
+        };
+        let is_same_symptom = match (&self.message, &other.message) {
+            (Some(mine), Some(theirs)) => mine == theirs && self.location == other.location,
+            _ => self.symptom == other.symptom,
+        };
+        is_same_symptom && (self.is_distinctive || shares_faults)
+    }
+
+    fn add(&mut self, other: &Cause) {
+        self.count = self.count.saturating_add(other.count);
+        self.severity = self.severity.min(other.severity);
+        self.first_after_seconds = self.first_after_seconds.min(other.first_after_seconds);
+        self.workloads.extend(other.workloads.iter().cloned());
+        if !self.is_distinctive {
+            self.needs.retain(|event| other.needs.contains(event));
+            self.name();
+        }
+    }
+}

@@ -1,0 +1,158 @@
+# The faults that `hunt` draws. A correct store survives all of them.
+#
+# Each name has a list of alternatives. An alternative is a text of steps, with `;` between them.
+#   $name    one alternative of that name
+#   <a|b>    one of these texts
+#   1..3T    a time between 1 and 3 times the failover time, which the store needs to replace its leader
+# An alternative that the store cannot take is drawn again.
+
+# A fault that has a `swarm_group` in its description and stands nowhere below is drawn too, with its default settings:
+# it gets an alternative of `pattern` and one of `fault`.
+
+pattern:
+  # Any fault at any moment.
+  - "wait: leader; $leader-failure; $fault-at-moment; $fault-at-moment"
+  - "wait: <leader|write>; $fault; $fault-at-moment; $fault-at-moment"
+  - "wait: write; $crash; wait: <restart|healed>; $short-delay; $fault"
+  # Each new leader is cut off at once, so that the logs differ.
+  - "wait: leader; $any-partition; wait: elected; $short-delay; $any-partition; wait: elected; $short-delay; <$any-partition|$crash>"
+  - "$latency; wait: leader; $any-partition; wait: <elected|vote>; $any-partition; wait: elected; wait: <commit|ack>; $any-partition"
+  - "$latency; wait: leader; $isolate; wait: elected; $isolate; wait: elected; wait: commit; <$isolate|$crash>"
+  # A deposed leader comes back while its successor fails.
+  - "wait: leader; $any-partition; wait: healed; $short-delay; $fault-elsewhere"
+  # Votes are late or come twice, and voters restart.
+  - "$bad-votes; wait: leader; $leader-failure; wait: <vote|campaign|elected>; <$quick-restart|$quick-restart|$any-partition|$force-election>"
+  - "$bad-votes; wait: leader; $leader-failure; wait: <campaign|0.5..0.7T>; $force-election; wait: <vote|campaign>; <$force-election|$quick-restart|>"
+  # The leader is cut off, and an election begins early, perhaps after a restart of the voters.
+  - "$wait-for-leader; $isolate; campaign: { target: neighbour }"
+  - "$wait-for-leader; $isolate; kill: { target: others, limit: none, for: 0.01T }; wait: restart; campaign: { target: actor }"
+  # The leader is cut off while its clock is wrong, while it takes a snapshot, or while it hands over.
+  - "$wait-for-leader; $isolate; $clock"
+  - "$wait-for-leader; $isolate; $short-delay; take-snapshot: { target: actor }; wait: healed"
+  - "$wait-for-leader; $delay-incoming; transfer-leader: { target: neighbour }; <|wait: transfer; $drop-incoming>"
+  # A disk fails or lags, and then the power fails.
+  - "wait: <leader|ack|write>; $bad-disk; wait: healed; $short-delay; $power-failure-many"
+  - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $power-failure-all"
+  - "wait: leader; <$leader-failure|$force-election>; wait: <vote|campaign|truncate>; $power-failure-many"
+  - "wait: leader; disk-slow: { target: <actor|pair|others>, sync: 0.1..0.5T, for: 2..3T }; <$cut-off-neighbour|>; wait: 0.5..1T; $crash-many"
+  - "wait: <write|commit|snapshot>; $crash-many; <$fault-at-moment|>"
+  # Old messages arrive under a new leader.
+  - "wait: leader; $stale-messages; wait: 0.1..0.5T; $leader-failure; <$fault-at-moment|>"
+  - "$bad-entries; wait: leader; $leader-failure; wait: <elected|healed>; <$fault|>"
+  # One slow link keeps old answers on their way while the leader is cut off.
+  - "wait: leader; network: { target: actor, peer: neighbour, direction: <incoming|both>, delay: 0.5..2T, for: 3..5T }; wait: 0..1T; <$any-partition|$pause|$cut-off-rest>"
+  # One link stays cut through many elections.
+  - "network: { target: n1, peer: n2, loss: 100% }; wait: leader; <wait: 2..3T|$leader-failure; wait: elected; wait: 1..2T>"
+  # A node falls behind and needs a snapshot.
+  - "<$bad-snapshots|$bad-snapshots|>; wait: <leader|ack>; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$fault|$leader-failure>"
+  - "$replayed-snapshots; wait: ack; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
+  - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: all }; wait: <0.02..0.15T|snapshot>; <$crash|$crash-many>"
+  - "wait: <leader|ack>; $crash-in-snapshot; wait: 0.1T; <$fault-elsewhere|>"
+  - "wait: <leader|ack>; $crash-at; <$fault-elsewhere|>"
+  # The members change while the leaders do.
+  - "$wait-for-leader; $isolate-or-split; $member-change; wait: elected; <$isolate-or-split|>; $member-change"
+  - "$wait-for-leader; $split; $member-change; wait: config; $member-change; wait: config; $member-change"
+  - "$wait-for-leader; $isolate; wait: 0.1..0.4T; $member-change; wait: elected; wait: commit; take-snapshot: { target: all }; wait: install"
+  - "wait: leader; $member-change; wait: 0.2..0.5T; $member-change; wait: config; $short-delay; <$any-partition|$crash|$crash-many>"
+
+# What an episode adds to its first pattern, and what it has if no pattern fits the store.
+second-pattern: ["wait: 0.5..2T; $pattern"]
+final-wait: ["wait: 1..3T"]
+fault-after-write: ["wait: write; $fault"]
+# With --upgrade-from, each node gets this step. NODE stands for its name.
+upgrade: ["upgrade: { target: NODE, back: false, for: 0.01T }; wait: 0.3..1T"]
+
+# What makes the nodes reach the armed crash points.
+first-start-activity: ["wait: write; wait: 0.3T"]
+recovery-activity: [$restart, $restart, "$activity; $restart"]
+activity-with-actions: ["<$activity|$operator-activity>; <$activity|$operator-activity|$operator-activity>"]
+idle: ["wait: 3T"]
+activity:
+  - "wait: write; wait: 0.5..1T"
+  - "wait: leader; $isolate; wait: healed; wait: 0.5T"
+  - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T"
+  - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T; take-snapshot: { target: all }; wait: 0.3..0.6T"
+  - "wait: ack; $isolate; wait: 0.5..1T; take-snapshot: { target: others }; wait: healed; wait: 0.5T"
+operator-activity: ["wait: write; $store-action; wait: 0.3..1T"]
+restart: ["wait: <write|leader>; kill: { target: actor, limit: none, for: <0.01|0.5..2>T }; wait: restart; wait: 0.5..1T"]
+restart-all: ["wait: write; kill: { target: all, limit: none, for: 0.01T }; wait: restart; wait: 1T"]
+
+# A fault that lasts for the whole episode.
+background: [$latency, $latency, $slow-disks, $bad-entries, $bad-votes, $bad-snapshots]
+wait-for-leader: ["wait: write; wait: leader"]
+fault-at-moment: ["wait: $moment; $short-delay; $fault"]
+moment: [leader, campaign, vote, elected, elected, deposed, append, ack, commit, snapshot, restart, healed, write, 0.2..1.5T]
+short-delay: ["", "", "wait: 0.01..0.1T", "wait: 0.05..0.5T"]
+fault: [$any-partition, $any-partition, $crash, $crash, $quick-restart, $pause, $crash-many, $fault-elsewhere, $bad-disk, $clock, $admin-command, $member-change, $bad-link, $crash-at]
+leader-failure: [$any-partition, $any-partition, $isolate, $crash, $pause]
+fall-behind: [$isolate, $crash, "messages: { target: actor, kinds: [append-entries], how: drop, for: 1..1.5T }"]
+permanent:
+  - "<kill|pause>: { target: <leader|any> }"
+  - "partition: { shape: <isolate-leader|isolate> }"
+
+isolate: ["partition: { shape: isolate, target: actor, for: 1.2..3T }"]
+split: ["partition: { shape: split, target: pair, for: 1.5..3T }"]
+isolate-or-split: [$isolate, $split]
+any-partition:
+  - $isolate
+  - $isolate-or-split
+  - $isolate-or-split
+  - "partition: { shape: one-way, target: actor, direction: <outgoing|outgoing|incoming>, for: 1.2..3T }"
+drop-incoming: ["partition: { shape: one-way, target: actor, direction: incoming, for: 1..2T }"]
+cut-off-neighbour: ["network: { target: actor, peer: neighbour, loss: 100%, for: 2.5..4T }"]
+delay-incoming: ["network: { target: actor, direction: incoming, delay: 0.1..0.3T, for: 1..2T }"]
+cut-off-rest: ["network: { target: actor, peer: rest, loss: 100%, for: 2.5..4T }"]
+fault-elsewhere:
+  - "partition: { shape: <majority|bridge|ring|isolate-leader|isolate-leader>, for: 1..3T }"
+  - "<kill|pause>: { target: <leader|neighbour>, limit: none, for: 1..2T }"
+latency: ["network: { target: all, delay: 0.02..0.08T }"]
+bad-link:
+  - "network: { target: actor, links: <nodes|all>, delay: 0.1T, jitter: 0.1T, loss: <5|20>%, for: 1..3T }"
+  - "network: { target: actor, links: clients, direction: outgoing, delay: 0.3..1T, for: 1..2T }"
+  - "connections: { target: actor, how: <reset|stall>, links: all, for: 0.5..2T }"
+  - "flap: { target: actor, down: 0.3..1T, up: 0.1..0.5T, for: 2..4T }"
+
+pause: ["pause: { target: actor, limit: none, for: 1..2.5T }"]
+kill-or-power-failure: ["kill: {", "power-failure: { unsynced: <lost|lost|some>,"]
+crash: ["$kill-or-power-failure target: actor, limit: none, for: 0.3..2T }"]
+quick-restart: ["$kill-or-power-failure target: actor, limit: none, for: 0.01T }"]
+power-failure-all: ["power-failure: { target: all, limit: none, for: 0.01..0.3T }"]
+power-failure-many: [$power-failure-all, $power-failure-all, "power-failure: { target: pair, limit: none, for: 0.01..0.5T }"]
+crash-many:
+  - $power-failure-many
+  - "$kill-or-power-failure target: <all|others|majority>, limit: none, for: 0.01..0.5T }"
+crash-at:
+  - "crash-at: { target: actor, point: <hard_state_mid_write|wal_mid_record|before_fsync|after_local_append>, for: 1..2T }"
+  - "crash-at: { target: actor, point: <after_send_to_k|mid_apply|after_apply_before_reply|config_append>, for: 1..2T }"
+crash-in-snapshot:
+  - "crash-at: { target: actor, point: <snapshot_write|snapshot_fsync|snapshot_rename|snapshot_compact|install_chunk_n>, for: 1..2T }"
+
+slow-disks: ["disk-slow: { target: all, sync: 0.02..0.08T }"]
+bad-disk:
+  - "disk-error: { target: <actor|pair|all>, on: <sync|sync|write>, errors: <1|1|0>, limit: none, for: 0.2..1T }"
+  - "disk-full: { target: <actor|pair|all>, as: <full|read-only>, limit: none, for: 0.3..1T }"
+# Leases allow for a drift of 10 % or so. The time of day may do anything.
+clock:
+  - "clock: { target: actor, clocks: wall, change: back, by: 5..20T, for: 2..4T }"
+  - "clock: { target: actor, clocks: wall, change: <forward|freeze>, by: 2..20T, for: 2..4T }"
+  - "clock: { target: actor, clocks: both, change: slow, drift: 9%, for: 2..4T }"
+
+force-election: ["campaign: { target: <all|others|neighbour> }"]
+admin-command: [$force-election, "transfer-leader: { target: neighbour }", "take-snapshot: { target: <actor|all> }"]
+member-change: ["change-members: { target: actor, how: <remove|remove|[remove, add]|[remove, add-witness]|replace> }"]
+# A store file has `rejoin` in the place of `member-change`, and its own actions in the place of `store-action`.
+rejoin: ["remove-member: { target: <actor|neighbour>, for: 1..2T }"]
+store-action: ["action: { name: compact }"]
+with-action:
+  - "wait: <write|leader>; $store-action; $short-delay; $store-action"
+  - "wait: <write|leader>; $store-action; $short-delay; $fault"
+  - "wait: <write|leader>; $fall-behind; wait: 0.3..1T; $store-action; wait: healed"
+
+duplicate-or-delay: ["how: duplicate", "how: delay, by: 0.1..0.4T", "how: delay, share: 50%, by: 0.2..1.5T"]
+bad-votes: ["messages: { target: all, kinds: <[vote-reply]|[request-vote]|[request-vote, vote-reply, pre-vote-reply]>, $duplicate-or-delay }"]
+bad-entries: ["messages: { target: all, kinds: <[append-entries]|[append-entries, probe]|[append-reply, heartbeat-reply]>, $duplicate-or-delay }"]
+bad-snapshots: ["messages: { target: all, kinds: <[install-snapshot]|[install-snapshot]|[install-reply]>, $duplicate-or-delay }"]
+replayed-snapshots: ["messages: { target: all, kinds: [install-snapshot, install-reply, probe], how: replay, for: 3..5T }"]
+stale-messages:
+  - "messages: { target: actor, direction: outgoing, kinds: [append-entries, install-snapshot], how: <hold|replay>, for: 2..3T }"
+  - "messages: { target: <actor|all>, kinds: [append-reply, heartbeat-reply, vote-reply], how: <hold|replay>, for: 2..4T }"

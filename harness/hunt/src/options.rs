@@ -1,0 +1,243 @@
+//! Every tuned number of the search. They decide what is tried first, and never a verdict.
+//!
+//! `simulation::ablation` measures what each factor contributes, and `raftcheck bench detection --strategy` compares whole sets of
+//! options on planted bugs.
+
+use std::ops::{Range, RangeInclusive};
+
+use rundir::{CrashEffect, Side};
+
+use super::method::Method;
+
+/// How a hunt chooses its episodes. A *share* is a probability, and a time in *failovers* is a multiple of the failover time of the store.
+#[derive(Clone, Debug)]
+pub struct SearchOptions {
+    /// The share of episodes that inject faults at crash points.
+    pub(super) crash_point_share: f64,
+    /// That share while this hunt knows a point that it has not hit yet.
+    pub(super) crash_point_share_while_unhit: f64,
+    /// That share for a store with failpoints, since the fault patterns already crash its nodes there.
+    pub(super) crash_point_share_with_failpoints: f64,
+    /// One in this many of the other episodes records the points that the nodes pass. Recording slows their writes down.
+    pub(super) record_points_every: u64,
+    /// The search stops expecting a point, or a pair of a moment and a fault, after this many episodes have waited for it in vain.
+    pub(super) misses_max: u64,
+    /// Whether consecutive seeds take the fault patterns in turn, so that a short hunt misses none by chance.
+    pub(super) takes_patterns_in_turn: bool,
+    /// This many episodes are drawn, and the one with the most untried pairs of a moment and a fault is run.
+    pub(super) candidates: u64,
+    pub(super) points: PointOptions,
+    pub(super) findings: FindingOptions,
+    pub(super) episode: EpisodeOptions,
+}
+
+type WeightedMethods = [(Method, f64); 10];
+
+/// Which crash points an episode arms. The score of a point is the product of the factors that apply to it.
+#[derive(Clone, Debug)]
+pub(super) struct PointOptions {
+    /// The most injections in one episode. Starting a cluster costs more than an injection.
+    pub(super) injections_max: usize,
+    /// The most armed points. There are more of them than injections, because not every episode reaches every point.
+    pub(super) armed_max: usize,
+    /// The methods of injection, each with its weight. Failures that are common in production weigh more.
+    pub(super) methods: WeightedMethods,
+    /// The factor for a point that this hunt has not hit.
+    pub(super) unhit_in_this_hunt_factor: f64,
+    /// The factor for a point that no hunt has hit in this stage.
+    pub(super) unhit_in_stage_factor: f64,
+    /// The factor for a point at which a file is empty or half replaced. Few stores expect that when they start.
+    pub(super) half_written_factor: f64,
+    /// The factor for a point that has led to a known finding.
+    pub(super) known_finding_factor: f64,
+    /// After n hits with one method, the score for that method is divided by (1 + n) to this power.
+    pub(super) hit_decay: i32,
+    /// The same for the episodes that have waited for the point in vain.
+    pub(super) miss_decay: i32,
+    /// A point is armed only if it has this share of the best score. Otherwise frequent points would use up the injections.
+    pub(super) score_share_min: f64,
+    /// A method is drawn in proportion to its weight, times the best score of a point, times the number of injections to this power.
+    pub(super) breadth_exponent: f64,
+}
+
+/// What a hunt that keeps going does after a finding.
+#[derive(Clone, Debug)]
+pub(super) struct FindingOptions {
+    /// The share of episodes that leave out the trigger of a finding is this multiple of the share that the finding has ended.
+    pub(super) avoidance: f64,
+    /// The limit of that share. It is below 1, because the same trigger may expose another bug.
+    pub(super) avoided_share_max: f64,
+    /// A finding that has occurred at more crash points than this is not specific to any of them.
+    pub(super) specific_points_max: usize,
+    /// How often each simpler suite of a finding is run.
+    pub(super) follow_up_runs: usize,
+    /// One in this many episodes runs such a suite in the first half of the time, when new bugs matter most.
+    pub(super) early_follow_up_every: usize,
+    /// The same for the second half, when the causes of the known bugs matter more.
+    pub(super) late_follow_up_every: usize,
+}
+
+/// The ranges that an episode is drawn from. Each value of a list is equally likely.
+#[derive(Clone, Debug)]
+pub(super) struct EpisodeOptions {
+    /// The number of faults in one turn of the steps.
+    pub(super) faults: RangeInclusive<usize>,
+    /// The longest time for all turns.
+    pub(super) duration_failovers: f64,
+    /// The most turns. Starting a cluster costs more than a turn.
+    pub(super) turns: u32,
+    /// The most turns with crash points. Each injection cuts a snapshot or a recovery short, so it needs one of its own.
+    pub(super) crash_point_turns: u32,
+    /// From this failover time on, some episodes heal each fault as soon as the store has got over it.
+    pub(super) slow_failover_ns: u64,
+    pub(super) early_healing_share: f64,
+    /// The share of episodes with slower timers, if the hunt has given the store fast ones.
+    pub(super) slower_timers_share: f64,
+    /// The share of episodes in which a setting of `--vary` differs from its default.
+    pub(super) varied_share: f64,
+    /// The shares of episodes with a background fault, with one more aimed fault, with an action, and with a permanent fault.
+    pub(super) background_share: f64,
+    pub(super) extra_fault_share: f64,
+    pub(super) action_share: f64,
+    pub(super) permanent_share: f64,
+    /// The time until TCP sends a lost packet again.
+    pub(super) tcp_retry_failovers: f64,
+    pub(super) keys: &'static [u64],
+    pub(super) clients_per_node: &'static [usize],
+    /// Shares of the workload's rate, and the calls per second of a workload that has no rate.
+    pub(super) rate_shares: &'static [f64],
+    pub(super) default_rate: f64,
+    /// The timeout of a call, and its minimum as a multiple of the usual latency.
+    pub(super) call_timeout_failovers: &'static [f64],
+    pub(super) call_timeout_latencies_min: f64,
+    /// The least time that the cluster gets to recover.
+    pub(super) recovery_failovers_min: f64,
+    /// At a crash point: how long a call is held, how long a node stays down, and how long a node waits for the others.
+    pub(super) hold_failovers: Range<f64>,
+    pub(super) down_failovers: Range<f64>,
+    pub(super) together_failovers: f64,
+    /// With the mix of a suite: the length of a fault, and the delay after it.
+    pub(super) mix_fault_failovers: Range<f64>,
+    pub(super) mix_delay_failovers: Range<f64>,
+    /// With the mix of a suite: the shares of faults that aim at the actor, and that are followed by a moment instead of a delay.
+    pub(super) mix_actor_share: f64,
+    pub(super) mix_moment_share: f64,
+}
+
+impl SearchOptions {
+    /// The options of `raftcheck hunt`.
+    pub const TUNED: Self = Self {
+        crash_point_share: 0.35,
+        crash_point_share_while_unhit: 0.6,
+        crash_point_share_with_failpoints: 0.1,
+        record_points_every: 4,
+        misses_max: 3,
+        takes_patterns_in_turn: true,
+        candidates: 3,
+        points: PointOptions::TUNED,
+        findings: FindingOptions::TUNED,
+        episode: EpisodeOptions::USUAL,
+    };
+
+    /// The baseline that [`Self::TUNED`] has to beat. It draws from the same episodes, but prefers none of them.
+    pub const UNIFORM: Self = Self {
+        crash_point_share_while_unhit: Self::TUNED.crash_point_share,
+        takes_patterns_in_turn: false,
+        candidates: 1,
+        points: PointOptions::UNIFORM,
+        findings: FindingOptions { avoidance: 0.0, ..FindingOptions::TUNED },
+        ..Self::TUNED
+    };
+}
+
+impl PointOptions {
+    const TUNED: Self = Self {
+        injections_max: 16,
+        armed_max: 40,
+        methods: [
+            (Method::on_one(CrashEffect::Kill, Side::Before), 3.0),
+            (Method::on_all(CrashEffect::Kill, Side::After), 3.0),
+            (Method::on_all(CrashEffect::Kill, Side::Before), 3.0),
+            (Method::on_one(CrashEffect::Kill, Side::After), 0.5),
+            (Method::on_all(CrashEffect::PowerFailure, Side::After), 1.5),
+            (Method::on_all(CrashEffect::PowerFailure, Side::Before), 1.0),
+            (Method::on_one(CrashEffect::PowerFailure, Side::Before), 1.0),
+            (Method::on_one(CrashEffect::Error, Side::Before), 0.7),
+            (Method::on_all(CrashEffect::Error, Side::Before), 0.7),
+            (Method::on_one(CrashEffect::Hold, Side::Before), 0.4),
+        ],
+        unhit_in_this_hunt_factor: 2.0,
+        unhit_in_stage_factor: 2.0,
+        half_written_factor: 2.5,
+        known_finding_factor: 0.02,
+        hit_decay: 2,
+        miss_decay: 2,
+        score_share_min: 0.3,
+        breadth_exponent: 0.5,
+    };
+
+    /// Every point is good enough to be armed, and every method is equally likely.
+    const UNIFORM: Self = Self {
+        unhit_in_this_hunt_factor: 1.0,
+        unhit_in_stage_factor: 1.0,
+        half_written_factor: 1.0,
+        known_finding_factor: 1.0,
+        hit_decay: 0,
+        miss_decay: 0,
+        breadth_exponent: 0.0,
+        methods: equally_weighted(Self::TUNED.methods),
+        ..Self::TUNED
+    };
+}
+
+const fn equally_weighted(mut methods: WeightedMethods) -> WeightedMethods {
+    let mut at = 0;
+    while at < methods.len() {
+        methods[at].1 = 1.0;
+        at += 1;
+    }
+    methods
+}
+
+impl FindingOptions {
+    const TUNED: Self = Self {
+        avoidance: 8.0,
+        avoided_share_max: 0.9,
+        specific_points_max: 3,
+        follow_up_runs: 2,
+        early_follow_up_every: 3,
+        late_follow_up_every: 2,
+    };
+}
+
+impl EpisodeOptions {
+    const USUAL: Self = Self {
+        faults: 2..=6,
+        duration_failovers: 12.0,
+        turns: 4,
+        crash_point_turns: 12,
+        slow_failover_ns: 500_000_000,
+        early_healing_share: 0.5,
+        slower_timers_share: 0.2,
+        varied_share: 0.5,
+        background_share: 0.5,
+        extra_fault_share: 0.25,
+        action_share: 2.0 / 3.0,
+        permanent_share: 0.25,
+        tcp_retry_failovers: 0.1,
+        keys: &[1, 2, 4],
+        clients_per_node: &[2, 3, 4],
+        rate_shares: &[0.4, 0.6, 1.0],
+        default_rate: 400.0,
+        call_timeout_failovers: &[0.5, 1.0, 2.0, 3.0],
+        call_timeout_latencies_min: 3.0,
+        recovery_failovers_min: 3.0,
+        hold_failovers: 0.3..2.0,
+        down_failovers: 0.02..0.3,
+        together_failovers: 0.7,
+        mix_fault_failovers: 0.1..3.0,
+        mix_delay_failovers: 0.1..2.0,
+        mix_actor_share: 0.5,
+        mix_moment_share: 2.0 / 3.0,
+    };
+}

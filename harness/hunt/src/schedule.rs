@@ -1,0 +1,174 @@
+//! Decides what the next episode is: a kept suite, a simpler suite of a finding, or a new draw. It reads no clock and starts no run,
+//! so `simulation` drives it just as `search` does.
+
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha12Rng;
+use rundir::Stage;
+use runs::part::Part;
+use suite::Suite;
+use util::exit::Failure;
+
+use super::crash_points::CrashPointChooser;
+use super::episode::{self, Episode, Guide};
+use super::found::KeptSuite;
+use super::options::SearchOptions;
+use super::state::State;
+use super::steering;
+use super::subject::{FaultSource, Subject};
+
+/// Keeps the random numbers of the guide apart from those of the episode.
+const GUIDE_SEED: u64 = 0x67_7569_6465;
+
+/// The inputs of the decision that stay the same throughout a search.
+pub(super) struct Scheduler<'a> {
+    pub(super) subject: &'a Subject,
+    pub(super) options: &'a SearchOptions,
+    pub(super) kept: &'a [KeptSuite],
+    /// The seed of the first episode.
+    pub(super) seed: u64,
+    pub(super) part: Part,
+}
+
+/// The next episode.
+pub(super) struct Scheduled {
+    pub(super) seed: u64,
+    /// The file of its suite, if that is a kept one.
+    pub(super) file: Option<String>,
+    /// Whether the run records the crash points that the nodes pass, even if it arms none.
+    pub(super) records_points: bool,
+    pub(super) source: Source,
+}
+
+pub(super) enum Source {
+    Ready(Box<Episode>),
+    /// Drawing takes a while, so it is left to the caller, who need not hold a lock for it.
+    Draw {
+        guide: Box<Guide>,
+        /// The faults that the user or the host leaves out.
+        left_out: Vec<String>,
+    },
+}
+
+impl Source {
+    pub(super) fn into_episode(
+        self,
+        subject: &Subject,
+        seed: u64,
+        options: &SearchOptions,
+    ) -> Result<Episode, Failure> {
+        let (guide, left_out) = match self {
+            Source::Ready(episode) => return Ok(*episode),
+            Source::Draw { guide, left_out } => (guide, left_out),
+        };
+        if let Some(episode) = episode::draw(subject, seed, &guide, options)? {
+            return Ok(episode);
+        }
+        // Avoiding the known findings has left no fault.
+        let unsteered = Guide { banned: left_out, ..Guide::default() };
+        episode::draw(subject, seed, &unsteered, options)?.ok_or_else(|| {
+            Failure::usage(
+                "no fault is left that a hunt can do to this store. Leave out fewer with --without",
+            )
+        })
+    }
+}
+
+impl Scheduler<'_> {
+    /// `time_used` is the share of the time of the search that has passed.
+    pub(super) fn next(&self, state: &mut State, time_used: f64) -> Scheduled {
+        let number = state.begun;
+        state.begun += 1;
+        let mut seed = self.seed.wrapping_add(number as u64);
+        let mut file = None;
+        let source = if let Some(kept) = state.next_kept(self.kept) {
+            file = Some(kept.file.clone());
+            let suite = at_usable_speed(kept.suite.clone(), state);
+            Source::Ready(Box::new(Episode { suite, text: kept.text.clone() }))
+        } else if let Some(episode) = self.follow_up(state, number, time_used) {
+            Source::Ready(Box::new(episode))
+        } else {
+            seed = self.take_seed(state);
+            Source::Draw { guide: Box::new(self.guide(state, seed)), left_out: state.left_out(self.subject) }
+        };
+        let records_points = self.subject.faults == FaultSource::Patterns
+            && (seed.is_multiple_of(self.options.record_points_every) || state.coverage.points.is_empty());
+        Scheduled { seed, file, records_points, source }
+    }
+
+    /// A simpler suite of a finding, if the episode of this number is due for one.
+    fn follow_up(&self, state: &mut State, number: usize, time_used: f64) -> Option<Episode> {
+        let options = &self.options.findings;
+        let is_first_half = time_used < 0.5;
+        let every = if is_first_half { options.early_follow_up_every } else { options.late_follow_up_every };
+        if !number.is_multiple_of(every) {
+            return None;
+        }
+        let suite = state.next_follow_up()?;
+        Episode::of(&at_usable_speed(suite, state), self.subject).ok()
+    }
+
+    /// The seed of the next drawn episode. The parts of a hunt take the seeds in turn.
+    fn take_seed(&self, state: &mut State) -> u64 {
+        let round = self.seed.wrapping_add(state.drawn * self.part.count());
+        state.drawn += 1;
+        state.summary.next_seed = round.wrapping_add(self.part.count());
+        round.wrapping_add(self.part.index() - 1)
+    }
+
+    /// What the episodes so far suggest for the one of this seed.
+    fn guide(&self, state: &State, seed: u64) -> Guide {
+        let random = &mut ChaCha12Rng::seed_from_u64(seed ^ GUIDE_SEED);
+        let summary = &state.summary;
+        let avoided = steering::avoid(
+            &summary.findings,
+            &state.occurrences,
+            summary.episodes,
+            &self.options.findings,
+            random,
+        );
+        let banned = [state.left_out(self.subject), avoided.faults].concat();
+        let mut crash_points = None;
+        if random.random_bool(self.crash_point_share(state)) {
+            let chooser = CrashPointChooser {
+                options: &self.options.points,
+                all_hunts: &state.coverage,
+                this_hunt: &summary.coverage,
+                stages: stages(self.subject),
+                banned: &banned,
+                avoided: &avoided.points,
+            };
+            crash_points = chooser.choose(random);
+        }
+        let tried_pairs = state.coverage.tried_pairs(self.options.misses_max);
+        Guide { banned, avoided: avoided.workloads, crash_points, tried_pairs }
+    }
+
+    fn crash_point_share(&self, state: &State) -> f64 {
+        if self.subject.faults != FaultSource::Patterns {
+            0.0
+        } else if self.subject.has_failpoints() {
+            self.options.crash_point_share_with_failpoints
+        } else if state.summary.coverage.has_unhit_point(self.options.misses_max) {
+            self.options.crash_point_share_while_unhit
+        } else {
+            self.options.crash_point_share
+        }
+    }
+}
+
+/// The stages in which faults are injected. If a store has a special command for its first start, nobody knows which command is right
+/// after a crash in it.
+pub(super) fn stages(subject: &Subject) -> &'static [Stage] {
+    if subject.suite().system.facts().has_first_command {
+        &[Stage::Recovery, Stage::Run]
+    } else {
+        &Stage::ALL
+    }
+}
+
+fn at_usable_speed(mut suite: Suite, state: &State) -> Suite {
+    if state.is_slowed {
+        suite.system.speed = 1;
+    }
+    suite
+}

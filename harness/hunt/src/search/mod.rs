@@ -1,0 +1,196 @@
+//! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
+//!
+//! `schedule` chooses each episode, `workers` runs it, `outcome` adds it to the result, `speed_check` tries findings at 1x, and
+//! `writer` keeps the files up to date.
+//!
+//! Invariant: an episode that was cut off counts only if its closed files prove a violation. A finding is on disk before anything
+//! else is done about it.
+
+mod outcome;
+mod speed_check;
+mod workers;
+mod writer;
+
+use std::path::PathBuf;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use runs::part::Part;
+use util::exit::Failure;
+
+use self::writer::Writer;
+use crate::accepted::Accepted;
+use crate::coverage::Coverage;
+use crate::earlier::Evidence;
+use crate::exercised::ExercisedTotals;
+use crate::found::KeptSuite;
+use crate::load::Load;
+use crate::options::SearchOptions;
+use crate::results::{ResultFile, Stored};
+use crate::run_pool::RunPool;
+use crate::state::State;
+use crate::subject::Subject;
+use crate::summary::{FORMAT, KeptGoing, Summary};
+use crate::true_speed;
+
+/// How often each suite that has failed before is tried.
+const KEPT_RUNS: usize = 3;
+
+/// What one search looks at, and for how long.
+pub struct Search<'a> {
+    pub subject: &'a Subject,
+    pub options: &'a SearchOptions,
+    /// The name of the subject in the result.
+    pub name: &'a str,
+    /// The fingerprint of the store.
+    pub fingerprint: String,
+    /// The earlier results of the subject, the oldest first.
+    pub earlier: &'a [Stored],
+    pub pool: &'a RunPool,
+    /// The limit counts from here.
+    pub start: Instant,
+    pub limit: Duration,
+    /// The seed of the first episode. The others count up from it.
+    pub seed: u64,
+    pub part: Part,
+    /// With this, the search also ends after this many episodes.
+    pub episodes_max: Option<u64>,
+    /// The suites to try first.
+    pub kept: &'a [KeptSuite],
+    /// The folder for the suites of findings.
+    pub keep_in: Option<PathBuf>,
+    /// With this, the search goes on after a finding.
+    pub keep_going: Option<&'a Accepted>,
+    /// What earlier hunts have tried.
+    pub coverage: Coverage,
+    /// Whether it runs more episodes than the pool's jobs, while the processors have time for them.
+    pub fills_host: bool,
+}
+
+struct Searching<'a> {
+    search: &'a Search<'a>,
+    /// The subject at 1x.
+    slowed: Subject,
+    state: Mutex<State>,
+    /// It is locked only while `state` is.
+    writer: Mutex<Writer<'a>>,
+    load: Mutex<Load>,
+}
+
+impl Search<'_> {
+    /// Searches, and keeps `result` up to date. `progress` gets the state a few times a second. `Err` if no episode can be run.
+    pub fn run(
+        &self,
+        result: Option<&mut ResultFile>,
+        mut progress: impl FnMut(&Summary),
+    ) -> Result<Summary, Failure> {
+        let mut slowed = Subject { first_run: None, ..self.subject.clone() };
+        slowed.set_speed(1);
+        let state = State {
+            summary: self.empty_summary(),
+            coverage: self.coverage.clone(),
+            kept_queue: (0..self.kept.len()).cycle().take(self.kept.len() * KEPT_RUNS).collect(),
+            ..State::default()
+        };
+        let mut searching = Searching {
+            search: self,
+            slowed,
+            state: Mutex::new(state),
+            writer: Mutex::new(Writer::new(self, result)),
+            load: Mutex::new(Load::from_now()),
+        };
+        searching.save_progress(&searching.state());
+        if let Some(first) = &self.subject.first_run {
+            searching.take_first_run(first)?;
+        }
+        loop {
+            searching.run_workers(&mut progress);
+            let deadline = Instant::now() + true_speed::LIMIT;
+            while let Some(finding) = searching.next_to_try(deadline) {
+                searching.try_at_true_speed(&finding, deadline);
+            }
+            if searching.is_over() || self.pool.is_interrupted() {
+                break;
+            }
+        }
+        let mut state = searching.state();
+        let mut summary = Summary { interrupted: self.pool.is_interrupted(), ..searching.snapshot(&state) };
+        match state.take_failure() {
+            Some(failure) if summary.findings.is_empty() => return Err(failure),
+            Some(failure) => summary.remarks.push(format!("the hunt ended early: {}", failure.message)),
+            None => {}
+        }
+        searching.writer().save(&mut summary, &state.occurrences);
+        Ok(summary)
+    }
+
+    fn empty_summary(&self) -> Summary {
+        let kept_going = self.keep_going.map(|accepted| KeptGoing {
+            accepted: Vec::new(),
+            file: accepted.file.display().to_string(),
+            ids: accepted.ids(),
+        });
+        let mut remarks = self.subject.remarks.clone();
+        if !self.subject.without.is_empty() {
+            remarks.push(format!("--without left out {}", self.subject.without.join(", ")));
+        }
+        Summary {
+            format: FORMAT,
+            subject: self.name.to_owned(),
+            fingerprint: Some(self.fingerprint.clone()),
+            parts: vec![(self.part.index(), self.part.count())],
+            reached: self.subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect(),
+            next_seed: self.seed,
+            seed: Some(self.seed),
+            exercised: Some(ExercisedTotals { needs: self.subject.needs(), ..ExercisedTotals::default() }),
+            remarks,
+            coverage: Coverage { calibration: self.subject.calibration.clone(), ..Coverage::default() },
+            kept_going,
+            ..Summary::default()
+        }
+    }
+}
+
+impl<'a> Searching<'a> {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn writer(&self) -> MutexGuard<'_, Writer<'a>> {
+        self.writer.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The result so far. Accepted findings are still among its findings.
+    fn snapshot(&self, state: &State) -> Summary {
+        let evidence = Evidence {
+            fingerprint: &self.search.fingerprint,
+            findings: &state.occurrences,
+            kept: self.search.kept,
+            kept_runs: &state.kept_runs,
+            own_runs: state.own_runs,
+        };
+        Summary {
+            seconds: self.search.start.elapsed().as_secs_f64(),
+            earlier: evidence.review(self.search.earlier),
+            ..state.summary.clone()
+        }
+    }
+
+    fn save_progress(&self, state: &State) {
+        let mut summary = Summary { interrupted: true, unfinished: true, ..self.snapshot(state) };
+        self.writer().save(&mut summary, &state.occurrences);
+    }
+
+    fn is_decided(&self) -> bool {
+        let state = self.state();
+        (self.search.keep_going.is_none() && !state.occurrences.is_empty())
+            || state.failure.is_some()
+            || self.urgent(&state).is_some()
+    }
+
+    fn is_over(&self) -> bool {
+        let episodes = self.state().summary.episodes;
+        let has_enough = self.search.episodes_max.is_some_and(|most| episodes >= most);
+        has_enough || self.is_decided() || self.search.start.elapsed() >= self.search.limit
+    }
+}

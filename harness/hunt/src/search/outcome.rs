@@ -1,0 +1,159 @@
+//! Adds a judged episode to the search: as coverage, as a finding, or as an episode without a verdict.
+
+use checker::verdict::Verdict;
+use judge::{Check, Judged, RECOVERS};
+use rundir::plan::Plan;
+use rundir::{Lack, OutageEnd, RunRecord};
+use util::exit::{Exit, Failure};
+use util::files::shown;
+
+use super::Searching;
+use crate::calibration::FirstRun;
+use crate::cause::Violated;
+use crate::coverage::Coverage;
+use crate::finding::Finding;
+use crate::run_files;
+use crate::run_pool::{self, Rate};
+use crate::severity::Severity;
+use crate::subject::FaultSource;
+use crate::tally::Finished;
+use crate::true_speed::TrueSpeed;
+
+/// A cluster may also stall because the machine is busy. So a stall that waiting has ended counts only if it comes back in one of this
+/// many new runs.
+const STALL_RUNS: usize = 3;
+
+impl Searching<'_> {
+    /// The run of the calibration is an episode only if it has a violation. Its crash points count in any case.
+    pub(super) fn take_first_run(&self, FirstRun { plan, text, judged }: &FirstRun) -> Result<(), Failure> {
+        if judged.checks.iter().any(Check::is_unexpected) {
+            return self.take(plan, text.clone(), None, judged);
+        }
+        if let Some(record) = run_files::record(judged) {
+            self.state().add_coverage(Coverage::of_run(plan, &record, &[]));
+        }
+        run_pool::discard(judged);
+        Ok(())
+    }
+
+    /// Adds an episode to the result.
+    pub(super) fn take(
+        &self,
+        plan: &Plan,
+        text: String,
+        file: Option<String>,
+        judged: &Judged,
+    ) -> Result<(), Failure> {
+        let subject = self.search.subject;
+        let record = run_files::record(judged);
+        // Without its record the run was killed, and its nodes may still have been writing.
+        let run = record.as_ref().map(|record| Violated { subject, plan, judged, record });
+        let mut violated: Vec<&Check> =
+            judged.checks.iter().filter(|check| run.is_some() && check.is_unexpected()).collect();
+        violated.sort_by_key(|check| Severity::of(check, &judged.directory));
+        let doubt = match violated[..] {
+            [only] if only.name == RECOVERS && !record.as_ref().is_some_and(is_lasting) => {
+                self.doubt_about_stall(plan, &text)?
+            }
+            _ => None,
+        };
+        let was_cancelled = record.is_none() && self.is_over();
+        let was_cut_off = violated.is_empty() && (was_cancelled || self.search.pool.is_interrupted());
+
+        let mut state = self.state();
+        if was_cut_off || (self.search.keep_going.is_none() && !state.occurrences.is_empty()) {
+            run_pool::discard(judged);
+            return Ok(());
+        }
+        if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
+            // The store may need more true time to start.
+            run_pool::discard(judged);
+            state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
+            return Ok(());
+        }
+        if let Some(why) = &judged.unavailable {
+            run_pool::discard(judged);
+            state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
+            return Ok(());
+        }
+        Finished { suite: &plan.suite, faults: subject.faults, judged, record: record.as_ref() }
+            .add_to(&mut state.summary);
+        if let Some(record) = &record
+            && subject.faults != FaultSource::AsWritten
+        {
+            state.add_coverage(Coverage::of_run(plan, record, &run_files::fault_spans(judged)));
+        }
+        if doubt.is_none() && (file.is_some() || subject.faults == FaultSource::AsWritten) {
+            state.count_run(file.as_deref(), judged);
+        }
+        if violated.is_empty() {
+            state.count_failure(judged);
+        }
+        if let Some(doubt) = doubt {
+            state.add_undecided(doubt, judged);
+        } else if !violated.is_empty() {
+            let after_seconds = self.search.start.elapsed().as_secs_f64();
+            let finding = Finding {
+                violated: violated.iter().filter_map(|check| sentence(check)).collect(),
+                seed: plan.seed,
+                after_seconds,
+                directory: shown(&judged.directory),
+                suite: text,
+                file,
+                true_speed: TrueSpeed::untried(plan.suite.system.speed),
+                cause: None,
+                reason: None,
+                moved_to: None,
+            };
+            self.writer().add_run(&finding.directory);
+            let options = &self.search.options.findings;
+            match run.and_then(|run| run.causes(&violated, after_seconds)) {
+                None => state.add_occurrence(finding, &plan.suite, subject, options),
+                Some(mut causes) => {
+                    if self.search.keep_going.is_none() {
+                        causes.truncate(1);
+                    }
+                    for cause in causes {
+                        let finding = Finding { cause: Some(cause), ..finding.clone() };
+                        state.add_occurrence(finding, &plan.suite, subject, options);
+                    }
+                }
+            }
+            self.save_progress(&state);
+        } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
+        {
+            state.add_undecided(&judged.headline, judged);
+        } else {
+            run_pool::discard(judged);
+        }
+        Ok(())
+    }
+
+    /// Why an episode that only failed to recover is no finding. `None` if it is one.
+    fn doubt_about_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, Failure> {
+        let plans = vec![plan.clone(); STALL_RUNS];
+        let runs = self
+            .search
+            .pool
+            .repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| self.is_over())?;
+        Ok(match Rate::of(RECOVERS, &runs) {
+            rate if rate.failed > 0 => None,
+            _ if runs.len() < STALL_RUNS => {
+                Some("the cluster recovered too late once, and no time was left for new runs")
+            }
+            _ => Some("the cluster recovered too late once, and that did not come back"),
+        })
+    }
+}
+
+/// Whether the run had an outage that waiting did not end. A busy host does not explain that.
+fn is_lasting(record: &RunRecord) -> bool {
+    record.unformed.is_some() || record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
+}
+
+fn sentence(check: &Check) -> Option<(String, String)> {
+    match &check.verdict {
+        Verdict::Violated(found) => Some((check.name.clone(), found.summary.clone())),
+        _ => None,
+    }
+}

@@ -1,0 +1,106 @@
+//! Runs the episodes of a search side by side.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{PoisonError, mpsc};
+use std::time::Duration;
+
+use judge::{Check, Judged};
+use report::Reporter;
+use rundir::plan::{Plan, StartCopy};
+use rundir::{Phase, RunEvent};
+use runs::Supervision;
+use util::exit::Failure;
+
+use super::{Search, Searching};
+use crate::episode::Episode;
+use crate::schedule::{Scheduled, Scheduler};
+use crate::subject::FaultSource;
+use crate::summary::Summary;
+use crate::{load, run_pool};
+
+/// The most episodes for each processor, and in all, while the processors have time to spare.
+const JOBS_PER_CORE_MAX: usize = 5;
+const JOBS_MAX: usize = 128;
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+/// How often an extra worker asks whether the host has room for it.
+const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Notes that an episode has healed its faults.
+#[derive(Default)]
+struct HealingWatch(AtomicBool);
+
+impl Reporter for HealingWatch {
+    fn event(&self, _: &Plan, event: &RunEvent) {
+        if matches!(event, RunEvent::Phase { phase: Phase::Recovery, .. }) {
+            self.0.store(true, Ordering::Relaxed);
+        }
+    }
+
+    fn judged(&self, _: &Judged) {}
+
+    fn finished(&self, _: &[Judged]) {}
+}
+
+impl Searching<'_> {
+    /// Runs episodes until the search is over, or until a finding must be tried at 1x first.
+    pub(super) fn run_workers(&self, progress: &mut dyn FnMut(&Summary)) {
+        let jobs = self.search.pool.jobs;
+        let most = if self.search.fills_host {
+            jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(JOBS_MAX))
+        } else {
+            jobs
+        };
+        std::thread::scope(|scope| {
+            let (working, all_done) = mpsc::channel::<()>();
+            for (number, working) in vec![working; most].into_iter().enumerate() {
+                scope.spawn(move || {
+                    self.work(number);
+                    drop(working);
+                });
+            }
+            while all_done.recv_timeout(PROGRESS_INTERVAL) == Err(mpsc::RecvTimeoutError::Timeout) {
+                let summary = self.state().summary.clone();
+                progress(&Summary { seconds: self.search.start.elapsed().as_secs_f64(), ..summary });
+            }
+        });
+    }
+
+    /// Runs episodes. A worker beyond the pool's jobs does so only while the host has room.
+    fn work(&self, number: usize) {
+        let is_extra = number >= self.search.pool.jobs;
+        while !self.is_over() && !self.search.pool.is_interrupted() {
+            if is_extra && !self.load.lock().unwrap_or_else(PoisonError::into_inner).admits() {
+                std::thread::sleep(LOAD_POLL_INTERVAL);
+            } else if let Err(failure) = self.run_episode() {
+                self.state().failure.get_or_insert(failure);
+            }
+        }
+    }
+
+    fn run_episode(&self) -> Result<(), Failure> {
+        let Search { subject, options, kept, seed, part, start, limit, .. } = *self.search;
+        let scheduler = Scheduler { subject, options, kept, seed, part };
+        let mut state = self.state();
+        let Scheduled { seed, file, records_points, source } =
+            scheduler.next(&mut state, start.elapsed().div_duration_f64(limit));
+        let at_usable_speed = if state.is_slowed { &self.slowed } else { subject };
+        drop(state);
+        let Episode { suite, text } = source.into_episode(at_usable_speed, seed, options)?;
+        let mut plan = run_pool::plan(suite, seed)?;
+        plan.demands.every_fault = subject.faults == FaultSource::AsWritten && file.is_none();
+        plan.demands.is_kept_suite = file.is_some();
+        plan.demands.crash_points = records_points;
+        let fits_copy = file.is_none()
+            && plan.suite.system.nodes == subject.sizes[0]
+            && plan.first_start_faults().next().is_none();
+        if fits_copy && let Some(copy) = &subject.copy {
+            plan.copy = Some(StartCopy::Use(copy.path().to_owned()));
+        }
+        // The end of the time must not hide an outage. An episode that has none ends soon after its healing.
+        let healing = HealingWatch::default();
+        let is_cancelled = || self.is_decided() || (self.is_over() && !healing.0.load(Ordering::Relaxed));
+        let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
+        let judged = self.search.pool.run(&plan, &text, supervision, &healing)?;
+        self.take(&plan, text, file, &judged)
+    }
+}
