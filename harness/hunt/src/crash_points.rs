@@ -99,11 +99,9 @@ impl<'a> CrashPointChooser<'a> {
             if hits == 0 {
                 score *= options.unhit_in_stage_factor;
             }
-
             if self.avoided.contains(name) {
                 score *= options.known_finding_factor;
             }
-
             points.push(ScoredPoint { name, coverage, score });
         }
         points
