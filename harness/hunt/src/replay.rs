@@ -97,7 +97,8 @@ impl Recorded {
         if self.record.as_ref()?.end != EndRecord::Interrupted || !suite.expect.claims().is_empty() {
             return None;
         }
-        let stopped = self.start_of(Phase::Healing)?;
+        // A run that was stopped in its warm-up has no healing.
+        let stopped = self.start_of(Phase::Healing).or(self.start_of(Phase::Stopping))?;
         let lasted = stopped.saturating_sub(self.start_of(Phase::Faults).unwrap_or(stopped));
         let duration_ns = with_margin(lasted, suite).saturating_add(failover_ns(suite));
         if duration_ns >= suite.duration_ns {
