@@ -13,6 +13,8 @@ matrix:
       majority: lost
       size: 3+
     steps:
+      - call: write-back
+      - let: { L: first(primaries()) }
       - let: { F: first(peers(half(L))) }
       - call: write-to-bare-majority
       - power-loss: F
@@ -28,6 +30,8 @@ matrix:
       hits: minority
       size: 5+
     steps:
+      - call: write-back
+      - let: { L: first(primaries()) }
       - let: { Down: "half(L)" }
       - power-loss: Down
         label: fault
@@ -43,6 +47,8 @@ matrix:
       brief: true
       size: 3+
     steps:
+      - call: write-back
+      - let: { L: first(primaries()) }
       - call: write-to-bare-majority
       - power-loss: majority(L)
       - heal: all

@@ -54,7 +54,7 @@ procedures:
             note: No write was acknowledged in the time before the fault, so there was nothing to lose.
       - wait: 500ms
 
-  # Makes everything durable that was written so far, as the kernel does in time. It is a power failure that loses nothing.
+  # Makes the data durable that was written so far, as the kernel does in time. It is a power failure that keeps all unsynced pages.
   # Without it, a store that never syncs would lose the files of its first start too, and stay down instead of showing lost writes.
   write-back:
     steps:
