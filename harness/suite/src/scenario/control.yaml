@@ -6,9 +6,9 @@ scenario:
   en: What does the store do when nothing goes wrong?
   zh: 没有任何故障时，存储表现如何？
 steps:
-  - wait: 2s
+  - wait: 1s
     label: fault
-  - wait: 2s
+  - wait: 1s
     label: healed
 matrix:
   - cell: no-fault
