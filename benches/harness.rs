@@ -41,7 +41,7 @@ fn record() {
     });
 }
 
-/// One completion told to the director of 64 clients without a rate, and the next call asked for.
+/// Reports one completion to the director of 64 clients without a rate, and asks for the next call.
 fn direct() {
     let second = 1_000_000_000;
     let settings = DirectorSettings {

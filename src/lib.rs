@@ -1,6 +1,6 @@
 //! The `raftcheck` command. Its work is done by the crates of `harness/`, which it exports too.
 //!
-//! `docs/architecture.md` tells where things are and what is deliberately absent.
+//! `docs/architecture.md` says where things are and what is deliberately absent.
 
 pub mod catalogue;
 pub mod cli;
@@ -19,7 +19,7 @@ pub use script;
 pub use suite;
 pub use util::{allocator, exit, files, shell, stdout};
 
-/// What a run tells its reporters.
+/// The events that a run sends to its reporters.
 pub mod events {
     pub use rundir::{CallCounts, Lack, Phase, RunEvent};
 }

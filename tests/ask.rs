@@ -57,7 +57,8 @@ fn the_understood_question_comes_first() {
 
 #[test]
 fn a_result_is_a_sentence_in_the_language_of_the_question() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let mut command = raftcheck(&[
         "ask",
         "还没等多数副本收到就先给客户端返回成功，行吗",

@@ -129,14 +129,15 @@ fn mistakes_in_arguments_are_usage_errors() {
 }
 
 #[test]
-fn every_error_of_every_suite_is_told_at_once_with_its_place_and_nothing_is_started() {
+fn every_error_of_every_suite_is_reported_at_once_with_its_place_and_nothing_is_started() {
     let place = Place::new();
     let one = "version: 1\nname: one\nsystem: { use: raftkv, nodes: 3 }\n\
                workload: { kind: regster, clients: 6, rate: 200/s, op-timeout: 500 }\nduration: 3s\nfaults:\n  \
                every: 300ms..500ms\n  mix:\n    - partion: { shape: majority, for: 300ms }\n\
                quiesce: 5s\nchecks: [linearisable]\ncolour: red\nexpect: safe\n";
     let other = head(3) + "thresholds: { ops_ok: [count>=1000000] }\nexpect: { violates: [linearizabl] }\n";
-    let (one, other) = (place.write("one.yaml", one), place.write("other.yaml", other));
+    let one = place.write("one.yaml", one);
+    let other = place.write("other.yaml", other);
     let mut command = raftcheck(&["run"]);
     command.arg(&one).arg(&other).arg("--out").arg(place.out());
     let done = finish(&mut command).exits(USAGE);

@@ -104,7 +104,8 @@ fn with_disposition(command: &mut Command, which: Signal, handler: SigHandler) {
 
 #[test]
 fn a_background_job_under_nohup_survives_a_hangup_and_takes_ctrl_c_while_its_nodes_start() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let store = place.write(
         "never-ready.yaml",
         "name: never-ready\nstart: sh -c 'grep SigIgn /proc/self/status; exec sleep 600'\nstartup: 10m\n\
@@ -155,7 +156,7 @@ fn ctrl_c_at_any_moment_ends_a_run_and_leaves_nothing() {
             kill(Pid::from_raw(pid), Signal::SIGINT).expect("kill");
         }
         let status = support::ended(&mut child);
-        // Before it watches for signals it ends like any other program; a run that was over has its own result.
+        // Before it watches for signals it exits like any other program; a run that was over has its own result.
         let natural = status.signal() == Some(Signal::SIGINT as i32) || ended_before.is_some();
         assert!(natural || status.code() == Some(130), "after {delay:?}: {status}");
         let running: BTreeSet<_> =
@@ -276,7 +277,7 @@ fn a_system_that_is_not_installed_comes_with_the_command_that_installs_it() {
 }
 
 #[test]
-fn a_node_that_does_not_start_is_shown_with_its_last_words() {
+fn a_node_that_does_not_start_is_shown_with_its_crash_message() {
     let place = Place::new();
     let script = place.write(
         "script",
@@ -326,9 +327,11 @@ fn in_namespaces(command: &std::process::Command, before: &str, after: &str) -> 
 #[test]
 fn a_full_disk_is_said_and_what_was_written_stays_valid() {
     let _slot = slot();
-    let (place, kept) = (Place::new(), Place::new());
+    let place = Place::new();
+    let kept = Place::new();
     std::fs::create_dir(place.out()).expect("create");
-    let (out, kept_path) = (place.out().display().to_string(), kept.path().display().to_string());
+    let out = place.out().display().to_string();
+    let kept_path = kept.path().display().to_string();
     // Room for a second or so.
     let before = format!("mount -t tmpfs -o size=300k none '{out}'");
     let after = format!("cp -a '{out}/.' '{kept_path}'");
@@ -469,7 +472,7 @@ fn any_other_file_may_be_cut_off_or_missing_too() {
         judged(name, Some(&whole[..whole.len().saturating_sub(1)]));
         judged(name, Some(b"\xff\x00{"));
     }
-    // Whichever node led: what its trace no longer tells is not held against it.
+    // Whichever node led: what its trace no longer shows is not held against it.
     for node in ["n1", "n2", "n3"] {
         let name = format!("nodes/{node}/trace.jsonl");
         let whole = bytes(&name);

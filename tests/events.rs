@@ -1,10 +1,10 @@
-//! Choreographies that wait for moments and events, on a store with traces and on one without.
+//! Scenarios that wait for moments and events, on a store with traces and on one without.
 
 use crate::support::{Place, json_lines};
 
 /// Elections begin by steps only, so each actor is known.
 #[test]
-fn a_choreography_strikes_the_actor_of_a_moment() {
+fn a_scenario_targets_the_actor_of_a_moment() {
     let place = Place::new();
     let suite = "version: 1
 name: moments
@@ -27,9 +27,9 @@ steps:
 ";
     place.run(suite, &[]).exits(0);
     let faults = json_lines(&place.only_run().join("faults.jsonl"));
-    let told: Vec<String> =
+    let recorded: Vec<String> =
         faults.iter().map(|line| format!("{} {}", line["fault"], line["event"]).replace('"', "")).collect();
-    assert_eq!(told, ["pause installed", "pause undone", "kill installed", "kill undone"]);
+    assert_eq!(recorded, ["pause installed", "pause undone", "kill installed", "kill undone"]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The mistakes in a first store file: each gets its cause and its cure, and a slow but correct file gets none.
+//! The mistakes in a first store file: each gets its cause and a hint, and a slow but correct file gets none.
 
 use std::process::Stdio;
 
@@ -79,7 +79,7 @@ fn a_store_that_starts_slowly_and_redirects_passes_and_the_next_command_works() 
 }
 
 #[test]
-fn a_node_at_loopback_is_told_to_bind() {
+fn a_node_at_loopback_gets_the_hint_to_bind() {
     let done = tried(&[("{address} {folder}", "127.0.0.1 {folder}")]).exits(1);
     done.complains("n1 listens at 127.0.0.1:7100, but clients call 10.77.0.1:7100").complains("`{address}`");
 }
@@ -118,9 +118,9 @@ fn a_leader_that_fits_all_nodes_is_a_mistake() {
 #[test]
 fn a_command_that_fails_shows_its_status_and_its_output() {
     const COMMAND: &str = "{ run: \"sh -c 'echo no such tool >&2; exit 127'\"";
-    const TOLD: &str = "failed (exit status: 127): no such tool";
-    tried(&[("leader: { get: /who", &format!("leader: {COMMAND}"))]).exits(1).prints(TOLD);
-    tried(&[("client:", &format!("prepare: {COMMAND} }}\nclient:"))]).exits(1).complains(TOLD);
+    const MESSAGE: &str = "failed (exit status: 127): no such tool";
+    tried(&[("leader: { get: /who", &format!("leader: {COMMAND}"))]).exits(1).prints(MESSAGE);
+    tried(&[("client:", &format!("prepare: {COMMAND} }}\nclient:"))]).exits(1).complains(MESSAGE);
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn a_refused_token_gets_a_header_and_no_row() {
 }
 
 #[test]
-fn a_node_that_ends_is_told_why() {
+fn the_exit_of_a_node_is_explained() {
     tried(&[(START, "sh -c 'sleep 600 &'")]).exits(1).complains("must stay in the foreground");
     tried(&[("server.py", "-m server")]).exits(1).complains("PYTHONPATH: \"{folder}\"");
 }
@@ -204,7 +204,8 @@ fn a_build_and_a_version_end_with_raftcheck_and_leave_nothing() {
             "slow.sh",
             "trap '' TERM INT; setsid --fork sh -c 'touch begun; exec sleep 600'; sleep 600\n",
         );
-        let (marker, log) = (place.path().display().to_string(), place.path().join("stderr"));
+        let marker = place.path().display().to_string();
+        let log = place.path().join("stderr");
         let mut command = raftcheck(&line.split(' ').collect::<Vec<_>>());
         command.current_dir(place.path()).env("MARKER", &marker).stdout(Stdio::null());
         let mut child = command.stderr(std::fs::File::create(&log).unwrap()).spawn().unwrap();

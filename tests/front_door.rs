@@ -29,7 +29,8 @@ fn the_number_of_nodes_is_replaced_before_the_suite_is_checked() {
 
 #[test]
 fn a_violation_reaches_the_summary_the_annotations_and_the_diagram() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     place.write(
         "stale.yaml",
         "version: 1

@@ -28,7 +28,8 @@ fn suite(folder: &Path, system: &str, faults: &str) {
 #[test]
 #[ignore = "slow"]
 fn a_violation_is_found_kept_replayed_and_shrunk() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     let run = |command: &str, exit| json(folder.path(), command, exit);
     let hunt = "hunt --set persist_log=false --jobs 2 --seed 1 --for 40s";
     let finding = run(hunt, 1)["findings"][0].take();
@@ -47,7 +48,8 @@ fn a_violation_is_found_kept_replayed_and_shrunk() {
 
 #[test]
 fn a_majority_must_go_on_under_a_permanent_fault() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     suite(folder.path(), "", "{ steps: [wait: write], permanent: { kill: { target: any } } }");
     json(folder.path(), "run s.yaml", 0);
     let stalled = json(folder.path(), "run s.yaml --set quorum=replication=all", 1);
@@ -56,7 +58,8 @@ fn a_majority_must_go_on_under_a_permanent_fault() {
 
 #[test]
 fn the_nodes_and_the_run_go_by_one_faster_clock() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     // At the true speed, no election would begin within these 20 s of the run.
     let system = "speed: 10x, rules: { election_timeout: 3s..5s, heartbeat_interval: 500ms }";
     suite(
@@ -73,7 +76,8 @@ fn the_nodes_and_the_run_go_by_one_faster_clock() {
 
 #[test]
 fn an_episode_ends_when_a_node_ends_by_itself() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     let long = include_str!("../suites/found/nodes-stay-up-260277.yaml")
         .replace("duration: 1s400ms", "duration: 50s")
         .replace("repeat: 4", "repeat: 100");
@@ -97,8 +101,10 @@ fn paste(folder: &Path, text: &str, label: &str) -> Done {
 
 #[test]
 fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
-    let (here, out) = (folder.path(), "Anna's runs & more");
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
+    let here = folder.path();
+    let out = "Anna's runs & more";
     let typed = |words: &[&str]| finish(raftcheck(words).current_dir(here));
     let stale = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3, data: memory, rules: { election_timer: manual } }\nsteps:\n  - elect: n1\n  - isolate: n2\n  - put: { at: n1, key: k, value: 1, expect: ok }\n  - get: { at: n2, key: k }\nchecks: [linearizable]\n";
     fs::write(here.join("my suite.yaml"), stale).unwrap();
@@ -124,7 +130,8 @@ fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
 
 #[test]
 fn an_interrupted_replay_does_not_count_the_run_that_it_cut_short() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     suite(
         folder.path(),
         "rules: { persist_log: false }",
@@ -150,7 +157,8 @@ fn an_interrupted_replay_does_not_count_the_run_that_it_cut_short() {
 
 #[test]
 fn a_hunt_with_fewer_nodes_leaves_out_the_shapes_that_need_more() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     let ring = "{ every: 1s, mix: [partition: { shape: [ring, isolate], for: 500ms }] }";
     suite(folder.path(), "", ring);
     let file = folder.path().join("s.yaml");
@@ -159,7 +167,7 @@ fn a_hunt_with_fewer_nodes_leaves_out_the_shapes_that_need_more() {
     finish(hunt.current_dir(folder.path())).exits(4).complains("ring");
 }
 
-/// A store that serves until it is killed. The first kill of all leaves it dead for good, and later kills do no harm.
+/// A store that serves until it is killed. The first kill of all leaves it dead permanently, and later kills do no harm.
 const DIES_ONCE: &str = r#"
 import http.server, os, socketserver, sys
 address, data, marks = sys.argv[1:]
@@ -184,7 +192,8 @@ socketserver.TCPServer((address, 8000), Handler).serve_forever()
 #[test]
 #[ignore = "slow"]
 fn an_outage_that_waiting_does_not_end_is_a_finding_although_it_never_comes_back() {
-    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
     let store = format!(
         "name: once\nstart: [python3, once.py, '{{address}}', '{{data}}', '{}']\nready: {{ get: / }}\nrecovery: 2s\nclient:\n  port: 8000\n  read: {{ get: '/{{key}}', missing: 404 }}\n  write: {{ put: '/{{key}}', body: '{{value}}' }}\n  failed: 421\n",
         folder.path().display()

@@ -52,7 +52,7 @@ fn a_node_that_is_started_twice_is_refused_or_not_listened_to() {
     let proofs = proofs(&run);
     let said = |text: &str| proofs.iter().any(|proof| proof.contains(text));
     assert!(said("ended at once") && said("n4 answers as"), "{proofs:#?}");
-    // A twin that ends does right, and nothing of it is left on its host.
+    // A twin may exit, and nothing of it is left on its host.
     let record = json(&run.join("run.json"));
     assert_eq!(record["unexpected_exits"], value!([]), "{record:#}");
     let effects = effects(&run);
@@ -95,7 +95,7 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
 fn the_doctor_tries_a_fault_of_every_family() {
     let _slot = slot();
     let done = finish(&mut raftcheck(&["doctor", "--json"]));
-    let findings: Vec<Value> =
+    let diagnoses: Vec<Value> =
         done.stdout.lines().map(|line| serde_json::from_str(line).expect("a finding")).collect();
     let families = [
         "network",
@@ -114,11 +114,12 @@ fn the_doctor_tries_a_fault_of_every_family() {
         "data-damage",
     ];
     for fault in families {
-        let named = |finding: &&Value| {
-            finding["what"].as_str().is_some_and(|what| what.ends_with(&format!(" ({fault})")))
+        let named = |diagnosis: &&Value| {
+            diagnosis["what"].as_str().is_some_and(|what| what.ends_with(&format!(" ({fault})")))
         };
-        let finding = findings.iter().find(named).unwrap_or_else(|| panic!("{fault} is not tried\n{done}"));
-        assert_eq!(finding["works"], true, "{finding:#}");
+        let diagnosis =
+            diagnoses.iter().find(named).unwrap_or_else(|| panic!("{fault} is not tried\n{done}"));
+        assert_eq!(diagnosis["works"], true, "{diagnosis:#}");
     }
 }
 

@@ -26,10 +26,10 @@ fn possible() -> bool {
     *TRIED.get_or_init(|| {
         let _slot = slot();
         let done = finish(&mut raftcheck(&["doctor", "--json"]));
-        let findings: Vec<Value> =
+        let diagnoses: Vec<Value> =
             done.stdout.lines().map(|line| serde_json::from_str(line).expect("a finding")).collect();
-        let bridge = findings.iter().find(|finding| {
-            finding["what"].as_str().is_some_and(|what| what.starts_with("network of the kernel"))
+        let bridge = diagnoses.iter().find(|diagnosis| {
+            diagnosis["what"].as_str().is_some_and(|what| what.starts_with("network of the kernel"))
         });
         let bridge = bridge.unwrap_or_else(|| panic!("doctor does not try the bridge\n{done}"));
         let why = bridge["detail"].as_str().expect("a detail");
@@ -88,7 +88,7 @@ fn stale_reads_are_caught_over_the_kernels_bridge() {
 }
 
 #[test]
-fn a_suite_that_needs_bad_lines_is_not_run_over_the_kernels_bridge() {
+fn a_suite_that_needs_link_shaping_is_not_run_over_the_kernels_bridge() {
     for (fault, word) in [
         ("    - network: { delay: 20ms, for: 1s }\n", "network"),
         ("    - flap: { for: 1s }\n", "flap"),

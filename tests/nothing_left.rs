@@ -80,7 +80,7 @@ impl Site {
     }
 }
 
-/// Honest suites. All but the first go on for much longer than the kernel is given to end them, so that a run that
+/// Honest suites. All but the first go on for much longer than the kernel is given to kill them, so that a run that
 /// outlives its harness is seen. The first is over soon: kills hit the healing, the final reads and the judging, too.
 fn suites(site: &Site) -> Vec<PathBuf> {
     let suite = |name: &str, system: &str, duration: &str, mix: &str| {
@@ -170,7 +170,8 @@ fn kill_one(site: &Site, suite: &Path, seed: u64, delay: Duration) -> Hit {
     child.wait().expect("wait");
     let everything_gone = || (before.left().is_empty() && site.left().is_empty()).then_some(());
     if until(GONE_WITHIN, everything_gone).is_none() {
-        let (left, marked) = (before.left(), site.left());
+        let left = before.left();
+        let marked = site.left();
         // The test that finds something left does not leave it, too.
         for process in &marked {
             let _ = kill(Pid::from_raw(process.pid), Signal::SIGKILL);
@@ -198,12 +199,14 @@ fn all_can_be_judged(site: &Site) -> usize {
 fn survives_kills(user: User) {
     let site = Site::new(user);
     let suites = suites(&site);
-    let (mounts, interfaces) = (processes::mounts(), processes::interfaces());
+    let mounts = processes::mounts();
+    let interfaces = processes::interfaces();
     let seed = support::fresh_seed();
     println!("{user:?}: kills at moments drawn from seed {seed}");
     let mut generator = ChaCha12Rng::seed_from_u64(seed);
     let mut hits = Vec::new();
-    let (kills, long) = (kills(), suites.len() - 1);
+    let kills = kills();
+    let long = suites.len() - 1;
     for round in 0..kills {
         // Many kills fall on the start, where namespaces, mounts and processes come into being.
         let (suite, limit) = match round % 3 {

@@ -113,7 +113,7 @@ fn a_question_that_was_cut_short_leaves_its_earlier_result_alone() {
         let running = || {
             let runs = processes::marked(Path::new("/"), &place.out().display().to_string());
             let begun = std::fs::read_dir(place.out().join("ack-before-commit")).is_ok();
-            runs.into_iter().find(|process| process.arguments.contains(" ask ")).filter(|_| begun)
+            if begun { runs.into_iter().find(|process| process.arguments.contains(" ask ")) } else { None }
         };
         let asking = until(DEADLINE, running).expect("it runs");
         kill(Pid::from_raw(asking.pid), Signal::SIGINT).expect("kill");
@@ -158,7 +158,7 @@ fn the_doctor_and_the_measurements_end_with_all_that_they_have_started() {
 }
 
 #[test]
-fn a_dry_run_tells_the_plans_of_the_runs_that_it_stands_for() {
+fn a_dry_run_prints_the_plans_of_the_runs_that_it_stands_for() {
     let place = Place::new();
     let dry = |options: &str| {
         let line = format!("raftcheck run kill --dry-run --seed 5 --runs 2 --jobs 2 {options}");

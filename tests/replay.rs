@@ -35,8 +35,8 @@ fn typed(place: &Place, line: &str) -> Done {
 #[test]
 #[ignore = "slow"]
 fn a_replay_goes_on_to_a_later_bug_when_an_earlier_one_is_fixed() {
-    let (place, _slot) =
-        (place_with("wait: 3s, kill: { target: n1, limit: none, for: 100ms }, wait: 1s"), slot());
+    let place = place_with("wait: 3s, kill: { target: n1, limit: none, for: 100ms }, wait: 1s");
+    let _slot = slot();
     typed(&place, "run s.yaml --out runs --set habit=complains,forgets").exits(1);
     typed(&place, &format!("replay {RUN} --set habit=forgets"))
         .exits(1)
@@ -49,7 +49,8 @@ fn a_replay_goes_on_to_a_later_bug_when_an_earlier_one_is_fixed() {
 
 #[test]
 fn a_replay_without_the_program_that_failed_gives_no_rate() {
-    let (place, _slot) = (place_with("pause: { target: n1, limit: none, for: 100ms }, wait: 500ms"), slot());
+    let place = place_with("pause: { target: n1, limit: none, for: 100ms }, wait: 500ms");
+    let _slot = slot();
     typed(&place, "run s.yaml --out runs -- false").exits(1);
     typed(&place, &format!("replay {RUN}")).exits(2).prints("`command` was not tested again");
     assert!(!place.path().join(RUN).join("replayed.json").exists());
@@ -57,7 +58,9 @@ fn a_replay_without_the_program_that_failed_gives_no_rate() {
 
 #[test]
 fn a_moved_run_runs_from_its_resolved_suite_and_its_draft_names_no_local_folder() {
-    let (first, second, _slot) = (place_with("wait: 1s"), Place::new(), slot());
+    let first = place_with("wait: 1s");
+    let second = Place::new();
+    let _slot = slot();
     typed(&first, "run s.yaml --out runs --set habit=format-crashes").exits(1);
     let draft = typed(&first, &format!("report {RUN} --format markdown")).exits(0);
     assert!(!draft.stdout.contains(&*first.path().to_string_lossy()), "{draft}");

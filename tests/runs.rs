@@ -67,7 +67,7 @@ fn an_honest_cluster_passes_a_mix_of_faults_and_leaves_everything_that_judging_n
 
     assert_eq!(json(&run.join("run.json"))["end"], "complete");
     every_fault_was_undone(&run);
-    junit_tells(&junit, 1, 0, 0);
+    junit_reports(&junit, 1, 0, 0);
     checks_the_same(&run, 0);
 }
 
@@ -87,13 +87,13 @@ fn every_fault_was_undone(run: &std::path::Path) {
 }
 
 /// The report is well-formed and counts these cases.
-fn junit_tells(path: &std::path::Path, tests: usize, failures: usize, errors: usize) {
+fn junit_reports(path: &std::path::Path, tests: usize, failures: usize, errors: usize) {
     let xml = std::fs::read_to_string(path).expect("JUnit report");
     let report = quick_junit::Report::deserialize_from_str(&xml).unwrap_or_else(|e| panic!("{e}\n{xml}"));
     assert_eq!((report.tests, report.failures, report.errors), (tests, failures, errors), "{xml}");
 }
 
-/// `raftcheck check` comes to the same verdicts and the same exit code.
+/// `raftcheck check` gives the same verdicts and the same exit code.
 fn checks_the_same(run: &std::path::Path, code: i32) {
     let without_times = |mut judged: serde_json::Value| {
         for check in judged["checks"].as_array_mut().expect("checks") {
@@ -146,7 +146,7 @@ fn stale_reads_fail_a_suite_that_expects_safety_with_the_evidence() {
     let shown = done.stdout.lines().skip_while(|line| !line.contains("!! linearizable")).skip(1);
     let evidence = shown.take_while(|line| line.starts_with("     ")).count();
     assert!((2..=30).contains(&evidence), "{evidence} lines of evidence\n{}", done.stdout);
-    junit_tells(&junit, 1, 1, 0);
+    junit_reports(&junit, 1, 1, 0);
     checks_the_same(&run, 1);
 }
 

@@ -11,7 +11,9 @@ const SUITE: &str = "version: 1\nname: side\nsystem: { use: raftkv, nodes: 3, da
 
 #[test]
 fn two_programs_at_once_both_pass() {
-    let (one, other, _slot) = (Place::new(), Place::new(), slot());
+    let one = Place::new();
+    let other = Place::new();
+    let _slot = slot();
     let first = Live::start(&mut one.command(SUITE, &["--seed", "1"]));
     let mut second = Live::start(&mut other.command(SUITE, &["--seed", "1"]));
     // The same seed and the same addresses: only the namespaces keep them apart.
@@ -25,7 +27,8 @@ fn two_programs_at_once_both_pass() {
 
 #[test]
 fn runs_of_one_program_side_by_side_do_not_share_a_directory() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let done =
         support::finish(&mut place.command(SUITE, &["--runs", "2", "--jobs", "2", "--seed", "5"])).exits(0);
     done.prints("2 of 2 runs as expected");

@@ -1,4 +1,4 @@
-//! Choreographies on real processes: every family of verbs, and what becomes of a run whose scenario does not come about.
+//! Scenarios on real processes: every family of verbs, and what becomes of a run that misses a step.
 //!
 //! Each suite asserts what it relies on, so that a verb without effect ends its run inconclusive and fails the test.
 

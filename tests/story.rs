@@ -41,11 +41,12 @@ client:
 
 #[test]
 #[ignore = "slow"]
-fn the_story_has_the_fault_the_lost_file_and_the_last_words() {
+fn the_timeline_has_the_fault_the_lost_file_and_the_crash_message() {
     if lacks_fuse("the story of a power failure") {
         return;
     }
-    let (_slot, place) = (slot(), Place::new());
+    let _slot = slot();
+    let place = Place::new();
     place.write("node.py", NODE);
     place.write("store.yaml", STORE);
     let suite = format!(
@@ -64,8 +65,8 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
     let verdict = fs::read(run.join("verdict.json")).unwrap();
     let explain = |options: &[&str]| finish(raftcheck(&["explain"]).arg(&run).args(options));
 
-    let story = explain(&[]).exits(0);
-    let mut rest = &*story.stdout;
+    let timeline = explain(&[]).exits(0);
+    let mut rest = &*timeline.stdout;
     for row in [
         "nodes-stay-up: ",
         "!! power-failure n1",
@@ -75,13 +76,13 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
         "n1 | ValueError: invalid literal",
         "=> n1 ended by itself",
     ] {
-        rest = rest.split_once(row).unwrap_or_else(|| panic!("`{row}` is not next in {story}")).1;
+        rest = rest.split_once(row).unwrap_or_else(|| panic!("`{row}` is not next in {timeline}")).1;
     }
     assert!(
-        story.stdout.lines().count() <= 40 && story.stdout.lines().all(|line| line.len() <= 80),
-        "{story}"
+        timeline.stdout.lines().count() <= 40 && timeline.stdout.lines().all(|line| line.len() <= 80),
+        "{timeline}"
     );
-    assert!(!story.stdout.contains("PUT /"), "usual lines: {story}");
+    assert!(!timeline.stdout.contains("PUT /"), "usual lines: {timeline}");
     explain(&["--from", "0", "--node", "n1", "--lines", "5000"])
         .prints("n1 | INFO hello from process")
         .prints("PUT /");
@@ -99,7 +100,8 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
     assert!(!draft.stdout.contains(['\x1b', '\x07']), "{draft}");
     assert_eq!(fs::read(run.join("verdict.json")).unwrap(), verdict, "a story changes no recording");
 
-    let (raw, timed) = (run.join("nodes/n1/stdout.log"), run.join("nodes/n1/timed.log"));
+    let raw = run.join("nodes/n1/stdout.log");
+    let timed = run.join("nodes/n1/timed.log");
     let timed_lines = fs::read_to_string(&timed).unwrap();
     let printed: Vec<&str> =
         timed_lines.lines().filter_map(|line| Some(line.split_once(" n1 out ")?.1)).collect();

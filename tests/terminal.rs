@@ -67,7 +67,8 @@ impl Screen {
         assert_eq!(ended(&mut self.child).code(), Some(code), "{text}");
         let rows = text.split('\n').map(|row| row.rsplit_once(ERASE).unwrap_or(("", row)));
         let (erased, staying): (Vec<&str>, Vec<&str>) = rows.unzip();
-        let (staying, erased) = (staying.join("\n"), erased.join("\n").replace(ERASE, "\n"));
+        let staying = staying.join("\n");
+        let erased = erased.join("\n").replace(ERASE, "\n");
         assert_fits(&staying);
         assert_fits(&erased);
         (staying, erased)
@@ -99,7 +100,8 @@ fn commands(of: &clap::Command) -> Vec<String> {
 fn every_command_is_in_one_group_and_has_a_manual_page_and_a_completion() {
     let place = Place::new();
     finish(raftcheck(&["man"]).arg(place.path())).exits(0);
-    let (help, completions) = (typed("--help").exits(0).stdout, typed("completions fish").exits(0).stdout);
+    let help = typed("--help").exits(0).stdout;
+    let completions = typed("completions fish").exits(0).stdout;
     for name in commands(&raftcheck::cli::command()).iter().filter(|name| !name.contains(' ')) {
         assert_eq!(
             help.matches(&format!("\n  {name} ")).count(),

@@ -83,7 +83,7 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// A report that quotes ratios of a busy machine only if told to.
+    /// A report that quotes ratios of a busy machine only on request.
     pub(crate) fn new(anyway: bool) -> Self {
         Self { rows: Vec::new(), anyway }
     }
@@ -110,7 +110,8 @@ impl Report {
         value: f64,
         rest: f64,
     ) {
-        let (name, side) = (name.into(), side.side());
+        let name = name.into();
+        let side = side.side();
         println!("  {name}: {side} {value:.2} {unit} (other work {rest:.2} cores)");
         let at = self.rows.iter().position(|row| row.name == name).unwrap_or_else(|| {
             self.rows.push(Row { name, unit, better, series: Vec::new() });

@@ -26,7 +26,7 @@ impl Connection {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
         let (sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
-        // It ends with an error when the member is killed; the calls on it tell.
+        // It fails when the member is killed, and the calls on it report that.
         tokio::spawn(async { connection.await.ok() });
         Ok(Self { sender, authority: address.to_string() })
     }

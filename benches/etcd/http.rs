@@ -22,7 +22,7 @@ impl Connection {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        // It ends with an error when the node is killed; the requests on it tell.
+        // It fails when the node is killed, and the requests on it report that.
         tokio::spawn(async { connection.await.ok() });
         Ok(Self { sender, host: address.to_string() })
     }

@@ -30,7 +30,7 @@ pub(crate) enum Kind {
 pub(crate) struct Load {
     pub(crate) kind: Kind,
     pub(crate) clients: usize,
-    /// At most so many a second in all, evenly spread.
+    /// The limit of requests per second, for all clients together. They are spread evenly.
     pub(crate) rate: Option<u64>,
 }
 
@@ -45,7 +45,7 @@ impl Run {
         self.latencies.len() as f64 / self.took.as_secs_f64()
     }
 
-    /// The latency that so many percent of the requests did not exceed.
+    /// The latency that `percent` percent of the requests did not exceed.
     pub(crate) fn percentile_ms(&self, percent: f64) -> f64 {
         let rank = (percent / 100.0 * self.latencies.len() as f64).ceil() as usize;
         self.latencies[rank.clamp(1, self.latencies.len()) - 1].as_secs_f64() * 1e3
@@ -75,7 +75,7 @@ impl Load {
         Ok((run, used, rest))
     }
 
-    /// Sends so many requests.
+    /// Sends this many requests.
     pub(crate) async fn count(self, cluster: &Cluster, count: u64) -> Outcome {
         if count > 0 {
             self.play(cluster, count, None).await?;

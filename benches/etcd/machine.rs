@@ -60,7 +60,8 @@ impl Clock {
     /// The cores that the cluster used since `earlier`, and those that neither it nor this program used.
     pub(crate) fn since(&self, earlier: &Self) -> (f64, f64) {
         let seconds = self.at.duration_since(earlier.at).as_secs_f64();
-        let (cluster, own) = (self.cluster - earlier.cluster, self.own - earlier.own);
+        let cluster = self.cluster - earlier.cluster;
+        let own = self.own - earlier.own;
         let rest = self.everything - earlier.everything - cluster - own;
         (cluster / seconds, (rest / seconds).max(0.0))
     }

@@ -78,7 +78,7 @@ struct Node {
 
 impl Drop for Node {
     fn drop(&mut self) {
-        // It may have ended already.
+        // It may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
@@ -173,8 +173,10 @@ impl Cluster {
             }
             System::Etcd => {
                 let mut command = Command::new("etcd");
-                let (client, peer) = (self.address(number, CLIENT_PORT), self.address(number, PEER_PORT));
-                let (client, peer) = (format!("http://{client}"), format!("http://{peer}"));
+                let client = self.address(number, CLIENT_PORT);
+                let peer = self.address(number, PEER_PORT);
+                let client = format!("http://{client}");
+                let peer = format!("http://{peer}");
                 let cluster = all(&|n| format!("n{n}=http://{}", self.address(n, PEER_PORT)));
                 command.args(["--name", &name, "--log-level", "error", "--initial-cluster", &cluster]);
                 command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
@@ -235,7 +237,7 @@ impl Cluster {
         })
     }
 
-    /// Which member leads, as the members' JSON gateway tells.
+    /// Which member leads, according to the members' JSON gateway.
     async fn find_etcd_leader(&mut self) -> Outcome {
         for position in 0..self.nodes.len() {
             let address = self.address(position as u8 + 1, CLIENT_PORT);

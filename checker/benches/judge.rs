@@ -22,7 +22,9 @@ const PER_KEY: usize = 400;
 fn history(operations: usize) -> History {
     let mut rng = ChaCha8Rng::seed_from_u64(7);
     let mut events = Vec::with_capacity(operations * 2);
-    let (mut time, mut fresh, mut next_process) = (0u64, 0i64, 10u64);
+    let mut time = 0u64;
+    let mut fresh = 0i64;
+    let mut next_process = 10u64;
     let mut open: Vec<Option<(u64, Op, Option<Outcome>)>> = vec![None; 10];
     let mut processes: Vec<u64> = (0..10).collect();
     let mut state = Value::Nil;
@@ -86,7 +88,8 @@ fn history(operations: usize) -> History {
 }
 
 fn written(history: &History) -> String {
-    let (mut writer, mut text) = (jsonl::Writer::new(), String::new());
+    let mut writer = jsonl::Writer::new();
+    let mut text = String::new();
     writer.header(&mut text);
     history.events.iter().for_each(|event| writer.event(event, &mut text));
     text
@@ -170,10 +173,13 @@ struct Contention {
 fn contended(of: Contention) -> History {
     let mut rng = ChaCha8Rng::seed_from_u64(11);
     let mut events = Vec::with_capacity(of.operations * 2);
-    let (mut time, mut started, mut next_process) = (0, 0, of.clients as u64);
+    let mut time = 0;
+    let mut started = 0;
+    let mut next_process = of.clients as u64;
     let mut open: Vec<Option<(Op, Option<Outcome>)>> = vec![None; of.clients];
     let mut processes: Vec<u64> = (0..next_process).collect();
-    let (mut state, mut to_lose) = (Value::Nil, of.lost);
+    let mut state = Value::Nil;
+    let mut to_lose = of.lost;
     while started < of.operations || open.iter().any(Option::is_some) {
         time += 1;
         let client = rng.random_range(0..of.clients);
@@ -226,7 +232,8 @@ fn contended(of: Contention) -> History {
 
 /// Judges each of these once, with 60 s and 2 GiB at most, and prints a line: some take too long to repeat.
 fn contention() {
-    let (none, some) = (0, 10);
+    let none = 0;
+    let some = 10;
     for (operations, clients, unknown, lost) in [
         (300, 10, 7, none),
         (300, 10, 7, some),

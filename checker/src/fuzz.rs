@@ -59,7 +59,7 @@ fn piece(how: u8) -> usize {
     [1, 2, 3, 5, 16, 61, 1024, 4096][usize::from(how) % 8]
 }
 
-/// A text in blocks of so many lines.
+/// A text in blocks of `lines` lines.
 fn blocks(text: &[u8], lines: usize) -> impl Iterator<Item = &[u8]> {
     let mut rest = text;
     std::iter::from_fn(move || {
@@ -71,7 +71,7 @@ fn blocks(text: &[u8], lines: usize) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// A byte as what the text does not tell.
+/// Derives from one byte the options that the text itself does not give.
 fn reading(how: u8) -> Reading {
     Reading {
         cas_failure: [CasFailure::NothingHappened, CasFailure::Mismatch][usize::from(how / 8) % 2],

@@ -6,7 +6,7 @@
 
 use std::cmp::{Ordering, Reverse};
 
-/// Up to so many items are sorted in place, without an allocation.
+/// Up to this many items are sorted in place, without an allocation.
 const SHORT: usize = 20;
 
 /// A key whose order is that of a `u64`.
@@ -84,7 +84,8 @@ pub(crate) fn by_counting<T: Copy, N: Number>(items: &mut Vec<T>, key: impl Fn(&
     if items.len() > u32::MAX as usize {
         return by(items, |a, b| number(a).cmp(&number(b)));
     }
-    let (mut first, mut last) = (u64::MAX, 0);
+    let mut first = u64::MAX;
+    let mut last = 0;
     for item in items.iter() {
         let at = number(item);
         (first, last) = (first.min(at), last.max(at));
@@ -161,7 +162,8 @@ mod tests {
         ];
         for seed in 0..1000 {
             let mut random = Random::new(seed);
-            let (count, first) = (random.below([40, 400][seed as usize % 2]), random.below(1 << 40));
+            let count = random.below([40, 400][seed as usize % 2]);
+            let first = random.below(1 << 40);
             // Clusters of several widths make spans that have to be counted again.
             let widths = [seed % 62, seed % 23, seed % 5].map(|bits| 1 + random.below(1 << bits));
             let mut number = |n: u64| match n % 16 {

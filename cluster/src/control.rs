@@ -38,14 +38,14 @@ pub trait ClusterControl: Send + Sync {
 
     fn process(&self, node: NodeId) -> ProcessState;
 
-    /// The names of the node's processes that do not stand still. A paused node has none.
+    /// The names of the node's processes that are not stopped. A paused node has none.
     fn awake(&self, node: NodeId) -> Vec<String> {
         let _ = node;
         Vec::new()
     }
 
-    /// The programs that have ended of a disk error or a limit while the node's first process went on, and that the node has not
-    /// started again by itself.
+    /// The programs that have exited because of a disk error or a limit while the node's first process went on, and that the node
+    /// has not started again by itself.
     fn lost_servers(&self, node: NodeId) -> Vec<String> {
         let _ = node;
         Vec::new()
@@ -117,13 +117,13 @@ pub trait ClusterControl: Send + Sync {
         )
     }
 
-    /// Strikes nodes at crash points from now on, also in their later starts.
-    fn arm_crash_point(&self, _trap: &ArmedCrashPoint) -> Result<(), ControlError> {
+    /// Arms crash points from now on, also for later starts of the nodes.
+    fn arm_crash_point(&self, _armed: &ArmedCrashPoint) -> Result<(), ControlError> {
         Err(ControlError::Unsupported("this cluster has no crash points".to_owned()))
     }
 
-    /// Takes a trap away, and returns its strikes. The nodes that it has ended are started again by then.
-    fn disarm_crash_point<'a>(&'a self, _trap: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
+    /// Disarms crash points, and returns their hits. The nodes that it has killed are started again by then.
+    fn disarm_crash_point<'a>(&'a self, _armed: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
         Box::pin(async { Vec::new() })
     }
 
@@ -132,7 +132,7 @@ pub trait ClusterControl: Send + Sync {
         None
     }
 
-    /// Says whether a node has left its cluster, or is leaving or joining it. Meanwhile each of its processes may end by itself.
+    /// Says whether a node has left its cluster, or is leaving or joining it. Meanwhile each of its processes may exit by itself.
     fn set_outside(&self, _node: NodeId, _is_outside: bool) {}
 
     /// See [`Self::set_outside`]. Only the fault that takes such a node back should start it.

@@ -2,7 +2,7 @@
 //!
 //! Invariant: ids in users' files were made from the line that [`of`] chooses, so that choice must not change.
 
-/// Only so many of its last messages can be the reason. Earlier errors were survived.
+/// Only this many of its last messages can be the reason. Earlier errors were survived.
 const MESSAGES: usize = 8;
 /// What a program prints only when it dies. A long report follows it, with registers, statistics and advice.
 const DEADLY: [&str; 5] = [
@@ -12,7 +12,7 @@ const DEADLY: [&str; 5] = [
     "ERROR: AddressSanitizer",
     "] Check failed: ",
 ];
-/// Such a report has at most so many lines.
+/// Such a report has at most this many lines.
 const REPORT_MAX: usize = 2000;
 const LENGTH_MAX: usize = 300;
 
@@ -27,7 +27,7 @@ pub fn of(streams: &[Vec<String>]) -> Option<String> {
     Some(reason)
 }
 
-/// All that tells one crash from another.
+/// Everything that distinguishes one crash from another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Crash {
@@ -58,7 +58,8 @@ pub fn in_full(lines: &[String], words: &str) -> Option<Crash> {
         _ => at..at,
     };
     at = nearby.rev().find(|at| is_foreign_alarm(&lines[*at])).unwrap_or(at);
-    let (before, after) = (&lines[..at], &lines[at + 1..]);
+    let before = &lines[..at];
+    let after = &lines[at + 1..];
     let mut message = message_at(at);
     let json: serde_json::Value = serde_json::from_str(&lines[at]).unwrap_or_default();
     let fields = ["reason", "cause", "panic", "exception"].iter().filter_map(|key| json[key].as_str());
@@ -170,7 +171,8 @@ fn is_deadly(message: &str) -> bool {
 pub fn without_date(line: &str) -> &str {
     const MONTHS: [&str; 12] =
         ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-    let (mut rest, mut has_month) = (line, false);
+    let mut rest = line;
+    let mut has_month = false;
     for _ in 0..5 {
         let Some((word, after)) = rest.split_once(' ') else { break };
         rest = after.trim_start();

@@ -137,7 +137,8 @@ fn restore_file(paths: &EditPaths, name: &str, pattern: &str) -> Result<String, 
 
 /// Both may be mounts, so the files go through a third place.
 fn swap(paths: &EditPaths) -> Result<String, DataError> {
-    let (one, aside) = (&paths.data, paths.copies.join(".swap"));
+    let one = &paths.data;
+    let aside = paths.copies.join(".swap");
     let Some(other) = &paths.other else {
         return Err(DataError::Nothing("a swap needs two nodes".to_owned()));
     };
@@ -220,7 +221,8 @@ fn matches(pattern: &[u8], name: &[u8]) -> bool {
 
 /// The files below a directory, relative to it, sorted.
 fn files(directory: &Path) -> Result<Vec<PathBuf>, DataError> {
-    let (mut found, mut open) = (Vec::new(), vec![PathBuf::new()]);
+    let mut found = Vec::new();
+    let mut open = vec![PathBuf::new()];
     while let Some(at) = open.pop() {
         let path = directory.join(&at);
         for entry in fs::read_dir(&path).map_err(failed("list", &path))? {
@@ -256,7 +258,8 @@ fn copy_files(from: &Path, to: &Path) -> Result<usize, DataError> {
     let mut count = 0;
     for entry in fs::read_dir(from).map_err(failed("list", from))? {
         let entry = entry.map_err(failed("list", from))?;
-        let (source, target) = (entry.path(), to.join(entry.file_name()));
+        let source = entry.path();
+        let target = to.join(entry.file_name());
         let about = entry.metadata().map_err(failed("look at", &source))?;
         if about.is_dir() {
             count += copy_files(&source, &target)?;

@@ -97,7 +97,7 @@ pub(crate) fn own_namespace(kind: &str) -> io::Result<OwnedFd> {
     File::open(format!("/proc/thread-self/ns/{kind}")).map(OwnedFd::from)
 }
 
-/// A thread changes its namespaces for good, so each change gets a thread that ends.
+/// A thread changes its namespaces permanently, so each change gets a thread of its own.
 pub(crate) fn on_thread<T: Send>(work: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
     let mut result = Err(io::Error::other("a namespace thread panicked"));
     spawn::thread_and_wait(Box::new(|| result = work()));

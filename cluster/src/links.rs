@@ -30,7 +30,7 @@ pub enum LinkRule {
     Pass,
     /// Frames vanish, as on a cut cable: no reset, no ICMP.
     Drop,
-    /// Frames pass as over a bad line.
+    /// Frames are delayed, dropped or reordered.
     Shape(Shaping),
 }
 
@@ -64,12 +64,13 @@ pub struct Shaping {
 }
 
 impl Shaping {
-    /// Two bad lines one after the other: delays and their jitters add up, a frame gets through where both let it, and
-    /// the slower one sets the rate.
+    /// Two shaped links in series: delays and their jitters add up, a frame gets through where both let it, and the slower
+    /// one sets the rate.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         let either = |one: u32, other: u32| {
-            let (one, other) = (u64::from(one), u64::from(other));
+            let one = u64::from(one);
+            let other = u64::from(other);
             (one + other - one * other / 1_000_000).min(1_000_000) as u32
         };
         let slower = match (self.rate_kbit, other.rate_kbit) {
@@ -103,7 +104,7 @@ pub enum Connections {
     /// They go on.
     #[default]
     Pass,
-    /// Nothing of them gets through, and neither end is told.
+    /// Nothing of them gets through, and neither end is notified.
     Stall,
     /// The next segment of each is answered with a reset to both ends, as by a firewall that has lost its table.
     Reset,

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 const LIMIT_BYTES: u64 = 16 << 20;
 /// How far the end of a line is looked for.
 const LINE_BYTES: u64 = 4096;
-/// What is appended between the last look and the cut is lost.
+/// What is appended between the last check and the cut is lost.
 const CUT_NOTE: &[u8] =
     b"[raftcheck: this log was shortened at this moment, so a few lines may be missing here]\n";
 
@@ -59,7 +59,8 @@ impl LimitedLog {
 
     fn shorten_and_append(&mut self, seam: &[u8]) -> io::Result<()> {
         let file = OpenOptions::new().read(true).write(true).open(&self.path)?;
-        let (length, part) = (file.metadata()?.len(), self.limit / 4);
+        let length = file.metadata()?.len();
+        let part = self.limit / 4;
         if length <= self.limit {
             return Ok(());
         }

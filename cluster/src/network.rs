@@ -33,8 +33,8 @@ pub enum Network {
 }
 
 impl Network {
-    /// Makes the hosts of so many nodes and connects them, every link passing. The calling thread's network namespace becomes
-    /// the clients' host. What bad lines do is drawn from `seed`.
+    /// Makes the hosts of this many nodes and connects them, every link passing. The calling thread's network namespace becomes the
+    /// clients' host. Link shaping is drawn from `seed`.
     pub fn build(kind: NetworkKind, nodes: u16, seed: u64) -> io::Result<(Hosts, Self)> {
         match kind {
             NetworkKind::Switch => {

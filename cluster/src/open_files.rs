@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// A socket that listens, in `/proc/net/tcp`.
 const LISTEN: &str = "0A";
 
-/// The addresses at which somebody listens on the host of a process.
+/// The listening addresses on the host of a process.
 pub(crate) fn listens(process: i32) -> Vec<SocketAddr> {
     let mut found = Vec::new();
     for table in ["tcp", "tcp6"] {
@@ -54,7 +54,8 @@ pub(crate) fn writes_outside(process: i32, directory: &Path) -> Vec<PathBuf> {
         let path = fs::read_link(entry.path()).ok()?;
         let writes = flags & libc::O_ACCMODE != libc::O_RDONLY;
         // A process in a container has other files under the same paths, and no other node sees those.
-        let (opened, at_path) = (fs::metadata(entry.path()).ok()?, fs::metadata(&path).ok()?);
+        let opened = fs::metadata(entry.path()).ok()?;
+        let at_path = fs::metadata(&path).ok()?;
         let is_shared = opened.is_file() && opened.dev() == at_path.dev() && opened.ino() == at_path.ino();
         (writes && is_shared && !path.starts_with(directory)).then_some(path)
     });
@@ -77,7 +78,8 @@ mod tests {
 
     #[test]
     fn files_elsewhere_are_found() {
-        let (here, elsewhere) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let here = tempfile::tempdir().unwrap();
+        let elsewhere = tempfile::tempdir().unwrap();
         let path = elsewhere.path().canonicalize().unwrap().join("journal");
         let _open = fs::File::create(&path).unwrap();
         let _mine = fs::File::create(here.path().join("journal")).unwrap();

@@ -51,7 +51,8 @@ pub fn folder(path: &Path) -> io::Result<PathBuf> {
         STORE_FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).push(path.to_owned());
     }
     let has_special_name = |part: &&Path| part.file_name().is_some_and(|name| !is_plain_path(name.as_ref()));
-    let Some(special) = path.ancestors().find(has_special_name).filter(|_| path.is_dir()) else {
+    let special = if path.is_dir() { path.ancestors().find(has_special_name) } else { None };
+    let Some(special) = special else {
         return Ok(path.to_owned());
     };
     let mut second = second_path(special, |second| std::os::unix::fs::symlink(special, second))?;

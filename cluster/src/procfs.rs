@@ -1,8 +1,7 @@
 //! Reads facts about processes from `/proc`: states, groups, namespaces, memory.
 //!
-//! Invariant: a process that ends while it is looked at is simply not in the answer.
-//! The kernel cuts the name of a program after 15 bytes, so these files are not always UTF-8.
-//! Reference: proc(5).
+//! Invariant: a process that exits while it is looked at is simply not in the answer. The kernel cuts the name of a
+//! program after 15 bytes, so these files are not always UTF-8. Reference: proc(5).
 
 use std::fs;
 use std::io::Read;
@@ -32,7 +31,7 @@ pub(crate) struct Stat {
 }
 
 impl Stat {
-    /// Whether the process has not ended. Its first thread may have.
+    /// Whether the process has not exited. Its first thread may have.
     pub(crate) fn lives(&self) -> bool {
         !matches!(self.state, 'Z' | 'X' | 'x') || self.threads > 1
     }
@@ -115,7 +114,8 @@ pub(crate) fn parse_stat(line: &str) -> Option<Stat> {
     let id = line.split(' ').next()?.parse().ok()?;
     let mut fields = line[line.rfind(')')? + 1..].split_whitespace();
     let state = fields.next()?.chars().next()?;
-    let (parent, group) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+    let parent = fields.next()?.parse().ok()?;
+    let group = fields.next()?.parse().ok()?;
     let is_fork = fields.nth(3)?.parse::<u32>().ok()? & PF_FORKNOEXEC != 0;
     let threads = fields.nth(10)?.parse().ok()?;
     let started = from_ticks(fields.nth(1)?.parse().ok()?);

@@ -79,7 +79,7 @@ pub enum SandboxError {
 /// Moves the rest of the program into a sandbox. Called from `main` before any thread exists.
 ///
 /// Returns twice, as `fork` does: at once as [`Entered::Inside`] in the new process, and in the calling process as
-/// [`Entered::Outer`] after that one ended. While it waits, the outer process hands SIGINT and SIGTERM on.
+/// [`Entered::Outer`] after that one exited. While it waits, the outer process hands SIGINT and SIGTERM on.
 pub fn enter() -> Result<Entered, SandboxError> {
     let threads = thread_count().map_err(|source| setup("reading /proc/self/status", source))?;
     if threads != 1 {
@@ -88,7 +88,7 @@ pub fn enter() -> Result<Entered, SandboxError> {
     let who = if geteuid().is_root() { "root" } else { "an ordinary user" };
     // Otherwise both processes would print the buffered output.
     let _ = io::stdout().flush();
-    // An inherited SIG_IGN would make the kernel reap our children before we can ask how they ended.
+    // An inherited SIG_IGN would make the kernel reap our children before we can ask how they exited.
     default_disposition(Signal::SIGCHLD)?;
     unshare_namespaces(who)?;
 
@@ -156,7 +156,8 @@ fn unshare_namespaces(who: &'static str) -> Result<(), SandboxError> {
         | CloneFlags::CLONE_NEWPID
         | CloneFlags::CLONE_NEWIPC
         | CloneFlags::CLONE_NEWUTS;
-    let (uid, gid) = (geteuid(), getegid());
+    let uid = geteuid();
+    let gid = getegid();
     let mapper = if uid.is_root() { Some(Mapper::start()?) } else { None };
     match unshare(spaces | CloneFlags::CLONE_NEWUSER) {
         Ok(()) => {}
@@ -201,8 +202,9 @@ impl Mapper {
             ForkResult::Child => {
                 drop(go);
                 let mut byte = [0];
-                let told = fs::File::from(wait).read(&mut byte).is_ok_and(|n| n == 1);
-                let mapped = told && ["uid_map", "gid_map"].iter().all(|map| copy_map(target, map).is_ok());
+                let notified = fs::File::from(wait).read(&mut byte).is_ok_and(|n| n == 1);
+                let mapped =
+                    notified && ["uid_map", "gid_map"].iter().all(|map| copy_map(target, map).is_ok());
                 // SAFETY: `_exit` only ends this process; no destructor or buffer of the parent's may run here.
                 unsafe { libc::_exit(if mapped { 0 } else { 1 }) }
             }
@@ -212,9 +214,9 @@ impl Mapper {
     /// True if both maps are in place.
     fn map_everything(mut self) -> bool {
         let Some(go) = self.go.take() else { return false };
-        let told = fs::File::from(go).write_all(b"x").is_ok();
+        let notified = fs::File::from(go).write_all(b"x").is_ok();
         let ended = self.wait();
-        told && matches!(ended, Ok(WaitStatus::Exited(_, 0)))
+        notified && matches!(ended, Ok(WaitStatus::Exited(_, 0)))
     }
 
     fn wait(&mut self) -> nix::Result<WaitStatus> {

@@ -1,8 +1,8 @@
 //! Filters of system calls: their instructions, and installing one between fork and exec.
 //!
-//! Invariant: a filter binds the process that installs it and all that it starts, for good. Several may be installed: each is asked
-//! for every call, and the strictest answer counts, so that filters that watch different calls do not see each other.
-//! Reference: seccomp(2).
+//! Invariant: a filter binds the process that installs it and all that it starts, permanently. Several may be installed: each is asked
+//! for every call, and the strictest answer counts, so that filters that watch different calls do not see each other. Reference:
+//! seccomp(2).
 
 use std::io;
 use std::os::fd::RawFd;

@@ -1,4 +1,4 @@
-//! How a node is started otherwise than before, and what came of it.
+//! The options for starting a node differently than before, and the outcome of such a start.
 //!
 //! Invariant: a start that the node itself refuses is an outcome, not an error of the harness: it has an exit code and what
 //! the node said.
@@ -21,7 +21,7 @@ pub struct StartAs {
     pub bootstrap: Bootstrap,
     /// The name of its cluster, which it keeps for later starts. Absent: the one that it has, that of the suite at first.
     pub cluster: Option<String>,
-    /// The first members of its cluster as it is told, which it keeps for later starts. Absent: those that it was told.
+    /// The initial members that it is given, which it keeps for later starts. If absent, it keeps those that it had.
     pub members: Option<Vec<NodeId>>,
     /// Which program it runs, by its name among [`crate::programs::Programs`]; it keeps that for later starts. Absent: the one
     /// that it ran.
@@ -56,11 +56,11 @@ pub enum TwinData {
 pub enum StartOutcome {
     /// The node answers.
     Answers,
-    /// The process ended by itself before it answered.
+    /// The process exited by itself before it answered.
     Refused {
-        /// The exit code; absent if a signal ended it.
+        /// The exit code; absent if a signal killed it.
         code: Option<i32>,
-        /// How it ended, in words.
+        /// How it exited, in words.
         status: String,
         /// The last lines that it printed at this start.
         said: String,

@@ -26,13 +26,13 @@ pub enum LineKind {
     /// A line of a log file.
     File,
     Start,
-    /// The node has ended. The text says how.
+    /// The node has exited. The text says how.
     End,
-    /// One of the last crash points that the node came to before it ended, at the time of that.
+    /// One of the last crash points that the node reached before it exited, at the time when it did.
     Point,
     /// One thing that a power failure has lost.
     Lost,
-    /// The run is over, and the harness ends the node.
+    /// The run is over, and the harness stops the node.
     Over,
 }
 
@@ -145,7 +145,8 @@ mod tests {
 
     #[test]
     fn a_line_is_read_as_it_was_written() {
-        let (directory, origin) = (tempfile::tempdir().unwrap(), Instant::now());
+        let directory = tempfile::tempdir().unwrap();
+        let origin = Instant::now();
         let path = directory.path().join(TIMED_LOG);
         let mut log = TimedLog::create(&path, NodeId(2), origin, 2).unwrap();
         log.write(origin + Duration::from_millis(750), LineKind::Err, &[&b"  at \xff"[..], b""]);

@@ -1,4 +1,4 @@
-//! Raft with a member that lies. The core is that of `raftkv`. The lies are told between the core and the network.
+//! Raft with a member that lies. The core is that of `raftkv`. It forges messages between the core and the network.
 //!
 //! Two defences can be switched on. A MAC on each message stops a node without the cluster's key. A hash chain over the commands
 //! stops accidental damage. A member has the key and can compute hashes, so neither stops its lies.
@@ -18,7 +18,7 @@ use tokio::time::timeout;
 use crate::failover::FAILOVER;
 use crate::groups::{self, Application, Groups};
 use crate::kind::{DesignKind, STORE_FUNCTIONS, Setup, Switch};
-use crate::node::{self, Node, PATIENCE, decode, done, encode, refused};
+use crate::node::{self, Node, TIMEOUT, decode, done, encode, refused};
 
 pub(crate) const KIND: DesignKind = DesignKind {
     name: "byzantine-raft",
@@ -73,7 +73,7 @@ impl Application for Member {
 
     async fn on_client(node: &Node<Groups<Self>>, call: Proposal) -> RequestResult {
         let turn = node.state().application.turn.clone();
-        let Ok(_turn) = timeout(PATIENCE, turn.lock()).await else {
+        let Ok(_turn) = timeout(TIMEOUT, turn.lock()).await else {
             return refused("an earlier call is still open");
         };
         let status = node.state().cores[0].status();
@@ -102,12 +102,14 @@ impl Application for Member {
     }
 
     fn open(node: &Node<Groups<Self>>, from: NodeId, bytes: &[u8]) -> Option<groups::Bundle> {
-        let (setup, (tag, bytes)) = (&node.setup, bytes.split_at_checked(TAG)?);
+        let setup = &node.setup;
+        let (tag, bytes) = bytes.split_at_checked(TAG)?;
         if setup.rule(&AUTH) == "mac" && tag != mac(setup, from, setup.id, bytes) {
             eprintln!("a message of {from} has a wrong MAC");
             return None;
         }
-        let (mut bundle, state): (groups::Bundle, _) = (decode(bytes)?, node.state());
+        let mut bundle: groups::Bundle = decode(bytes)?;
+        let state: _ = node.state();
         bundle.retain(|(_, message)| match lie(setup.rule(&LIE), &state.cores[0], message) {
             Some(answer) => {
                 groups::send(node, from, vec![(0, answer)]);
@@ -145,7 +147,8 @@ fn lie(kind: &str, core: &Raft, message: &Message) -> Option<Message> {
 
 /// Claims to lead the next term, and overwrites the key of the last command. Raft never asks a leader to prove its election.
 fn forge(core: &Raft) -> Option<Message> {
-    let (log, term) = (core.log(), core.term() + 1);
+    let log = core.log();
+    let term = core.term() + 1;
     let last = last_command(log, u64::MAX);
     let key = Proposal::decode(last.get(TAG..)?)?.command.key().to_owned();
     let put = Proposal { stamp_ms: 0, session: None, command: Command::Put(key, "forged".into()) };

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 use tokio::time::sleep;
 
 use crate::kind::{Setup, Switch};
-use crate::node::{BEAT, Design, Node, jitter};
+use crate::node::{Design, Node, TICK, jitter};
 
 pub(crate) const FAILOVER: Switch = Switch {
     name: "election_timer",
@@ -45,7 +45,7 @@ pub(crate) struct Leadership {
     pub(crate) epoch: Epoch,
     /// Whether this node leads that epoch. A restart ends that.
     pub(crate) leads: bool,
-    /// Whether the leader was heard since the last look.
+    /// Whether the leader was heard since the last check.
     pub(crate) heard: bool,
 }
 
@@ -76,12 +76,13 @@ impl Leadership {
 
 /// Lets the node campaign whenever the leader is silent.
 pub(crate) async fn watch<D: Design>(node: Rc<Node<D>>, leadership: fn(&mut D) -> &mut Leadership) {
-    let (mut silent, mut limit) = (Duration::ZERO, SILENCE + jitter(SILENCE));
+    let mut silent = Duration::ZERO;
+    let mut limit = SILENCE + jitter(SILENCE);
     while node.setup.rule(&FAILOVER) != "manual" {
-        sleep(BEAT).await;
+        sleep(TICK).await;
         let leads = leadership(&mut node.state()).leads;
         let heard = std::mem::take(&mut leadership(&mut node.state()).heard);
-        silent = if leads || heard { Duration::ZERO } else { silent + BEAT };
+        silent = if leads || heard { Duration::ZERO } else { silent + TICK };
         if silent >= limit {
             D::campaign(&node).await;
             limit = SILENCE + jitter(SILENCE);

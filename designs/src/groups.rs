@@ -1,7 +1,7 @@
 //! Several Raft groups in one process. Each is the unchanged core of `raftkv`, and all nodes are members of all groups.
 //!
 //! One turn steps all groups. Their writes share one record and one sync, and their messages to a peer share one frame. Their clock
-//! moves in whole beats, so their heartbeats fall into the same turn. Reads go through the log.
+//! moves in whole ticks, so their heartbeats fall into the same turn. Reads go through the log.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::rc::Rc;
@@ -10,7 +10,7 @@ use raftkv::host::{RequestResult, drawn_seed};
 use raftkv::raft::control::AdminCommand;
 use raftkv::raft::io::{Effects, HardState, Input, Micros, NodeId, RequestId};
 use raftkv::raft::log::{Entry, Payload};
-use raftkv::raft::message::GuestKind::Write;
+use raftkv::raft::message::ForeignKind::Write;
 use raftkv::raft::message::Message;
 use raftkv::raft::quorum::Configuration;
 use raftkv::raft::rules::Rules;
@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 
 use crate::kind::Setup;
-use crate::node::{self, BEAT, Design, Node, PATIENCE, decode, encode};
+use crate::node::{self, Design, Node, TICK, TIMEOUT, decode, encode};
 
 /// The state machines of all groups, and the way from a client's call to a group.
 pub(crate) trait Application: Default + 'static {
@@ -86,10 +86,10 @@ impl<A: Application> Design for Groups<A> {
 
     fn start(node: &Rc<Node<Self>>) {
         for (group, rules) in A::groups(&node.setup).iter().enumerate() {
-            let recovered = node.state().recovered.remove(&group).unwrap_or_default();
+            let (hard_state, log) = node.state().recovered.remove(&group).unwrap_or_default();
             node.state()
                 .cores
-                .push(core(&node.setup, rules, recovered).unwrap_or_else(|why| node::stop(why)));
+                .push(core(&node.setup, rules, hard_state, log).unwrap_or_else(|why| node::stop(why)));
         }
         node::spawn(take_turns(node.clone()));
         A::start(node);
@@ -136,7 +136,8 @@ impl<A: Application> Design for Groups<A> {
 fn core(
     setup: &Setup,
     own: &[(&str, String)],
-    (hard_state, log): (HardState, Vec<Entry>),
+    hard_state: HardState,
+    log: Vec<Entry>,
 ) -> Result<Raft, String> {
     let mut rules = Rules::default();
     let common = [("snapshot", "off"), ("periodic_hash_check", "off"), ("election_timeout", "300ms..600ms")];
@@ -173,10 +174,11 @@ pub(crate) async fn propose<A: Application>(
     group: usize,
     command: Vec<u8>,
 ) -> RequestResult {
-    let (request, (sender, receiver)) = (RequestId(drawn_seed()), oneshot::channel());
+    let request = RequestId(drawn_seed());
+    let (sender, receiver) = oneshot::channel();
     node.state().waiting.insert(request, sender);
     feed(node, group, Input::Propose { request, command });
-    let result = timeout(PATIENCE, receiver).await;
+    let result = timeout(TIMEOUT, receiver).await;
     node.state().waiting.remove(&request);
     result
         .ok()
@@ -185,7 +187,7 @@ pub(crate) async fn propose<A: Application>(
 }
 
 pub(crate) fn send<A: Application>(node: &Node<Groups<A>>, to: NodeId, bundle: Bundle) {
-    node.tell(to, Write, &A::seal(&node.setup, to, bundle));
+    node.notify(to, Write, &A::seal(&node.setup, to, bundle));
 }
 
 /// The output of all groups in one turn.
@@ -197,12 +199,13 @@ struct Turn {
 }
 
 async fn take_turns<A: Application>(node: Rc<Node<Groups<A>>>) {
-    let (begun, mut beats) = (Instant::now(), 0);
+    let begun = Instant::now();
+    let mut ticks = 0;
     loop {
-        node.until((BEAT * (beats + 1)).saturating_sub(begun.elapsed()), |state| !state.inputs.is_empty())
+        node.until((TICK * (ticks + 1)).saturating_sub(begun.elapsed()), |state| !state.inputs.is_empty())
             .await;
-        beats = (begun.elapsed().as_millis() / BEAT.as_millis()) as u32;
-        let turn = node.state().step(Micros((BEAT * beats).as_micros() as u64));
+        ticks = (begun.elapsed().as_millis() / TICK.as_millis()) as u32;
+        let turn = node.state().step(Micros((TICK * ticks).as_micros() as u64));
         node.wake();
         turn.at_once.into_iter().for_each(|(to, bundle)| send(&node, to, bundle));
         if !turn.writes.is_empty() {
@@ -217,7 +220,8 @@ async fn take_turns<A: Application>(node: Rc<Node<Groups<A>>>) {
 
 impl<A: Application> Groups<A> {
     fn step(&mut self, now: Micros) -> Turn {
-        let (mut turn, mut all) = (Turn::default(), std::mem::take(&mut self.inputs));
+        let mut turn = Turn::default();
+        let mut all = std::mem::take(&mut self.inputs);
         for group in 0..self.cores.len() {
             let mut inputs = all.remove(&group).unwrap_or_default();
             if !inputs.is_empty() || self.cores[group].deadline().is_some_and(|due| due <= now) {

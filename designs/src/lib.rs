@@ -59,7 +59,7 @@ pub struct Args {
     rules: Vec<String>,
 }
 
-/// Runs a node until a signal ends it. `Err` if it cannot start.
+/// Runs a node until a signal stops it. `Err` if it cannot start.
 pub fn run(args: &Args) -> Result<(), Box<dyn Error>> {
     let kind = ALL.iter().find(|kind| kind.name == args.design).ok_or("there is no such design")?;
     let members = Configuration::new(args.members.iter().map(|member| member.id).collect());

@@ -50,7 +50,8 @@ impl Application for Stores {
     }
 
     async fn on_client(node: &Node<Groups<Self>>, call: Proposal) -> RequestResult {
-        let (key, count) = (call.command.key().as_bytes(), node.state().cores.len());
+        let key = call.command.key().as_bytes();
+        let count = node.state().cores.len();
         let group = match node.setup.rule(&SHARD) {
             "hash" => crc32fast::hash(key) as usize % count,
             // Neighbours stay together. That suits scans, but keys with a common prefix load one leader.

@@ -14,7 +14,7 @@ use raftkv::peers::Outbox;
 use raftkv::raft::control::{AdminCommand, OrderOutcome};
 use raftkv::raft::io::{NodeId, Persist, Refusal};
 use raftkv::raft::log::{Entry, Payload};
-use raftkv::raft::message::{GuestKind, Message};
+use raftkv::raft::message::{ForeignKind, Message};
 use raftkv::store::{CommandReply, Proposal};
 use raftkv::wal::Wal;
 use serde::Serialize;
@@ -27,9 +27,9 @@ use tokio::time::{Instant, timeout, timeout_at};
 use crate::kind::Setup;
 
 /// The longest wait for other nodes.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(2);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(2);
 /// The time between two heartbeats, and between two copies of a request.
-pub(crate) const BEAT: Duration = Duration::from_millis(50);
+pub(crate) const TICK: Duration = Duration::from_millis(50);
 
 /// A protocol, and its state at one node.
 pub(crate) trait Design: Default + 'static {
@@ -128,7 +128,7 @@ impl<D: Design> Node<D> {
         match decode(&bytes) {
             Some(Envelope::Request(tag, request)) => {
                 if let Some(response) = D::on_request(self, from, request) {
-                    self.send(from, GuestKind::Answer, &Envelope::Response(tag, response));
+                    self.send(from, ForeignKind::Answer, &Envelope::Response(tag, response));
                 }
             }
             Some(Envelope::Response(tag, ())) => {
@@ -140,7 +140,7 @@ impl<D: Design> Node<D> {
         }
     }
 
-    fn send(&self, to: NodeId, kind: GuestKind, envelope: &Envelope<&D::Request, D::Response>) {
+    fn send(&self, to: NodeId, kind: ForeignKind, envelope: &Envelope<&D::Request, D::Response>) {
         self.sent.set(self.sent.get() + 1);
         self.outbox.send(to, Message::Guest(kind, encode(envelope)));
     }
@@ -168,20 +168,22 @@ impl<D: Design> Node<D> {
     }
 
     /// Sends a request once, and waits for no answer.
-    pub(crate) fn tell(&self, to: NodeId, kind: GuestKind, request: &D::Request) {
+    pub(crate) fn notify(&self, to: NodeId, kind: ForeignKind, request: &D::Request) {
         self.send(to, kind, &Envelope::Request(0, request));
     }
 
-    /// Asks nodes until their responses are `enough`. This node answers first, if it is among them. `None` after [`PATIENCE`].
+    /// Asks nodes until their responses are `enough`. This node answers first, if it is among them. `None` after [`TIMEOUT`].
     pub(crate) async fn ask(
         &self,
         nodes: &[NodeId],
-        kind: GuestKind,
+        kind: ForeignKind,
         request: D::Request,
         enough: impl Fn(&[&D::Response]) -> bool,
     ) -> Option<Vec<D::Response>> {
         // A random tag, so that no response from before a restart fits.
-        let (id, tag, mut responses) = (self.setup.id, drawn_seed(), Vec::new());
+        let id = self.setup.id;
+        let tag = drawn_seed();
+        let mut responses = Vec::new();
         let (sender, mut receiver) = mpsc::unbounded_channel();
         self.open.borrow_mut().insert(tag, sender);
         if nodes.contains(&id) {
@@ -194,7 +196,7 @@ impl<D: Design> Node<D> {
                 {
                     self.send(to, kind, &Envelope::Request(tag, &request));
                 }
-                let due = Instant::now() + BEAT;
+                let due = Instant::now() + TICK;
                 while !enough(&responses.iter().map(|(_, response)| response).collect::<Vec<_>>()) {
                     let Ok(Some((from, bytes))) = timeout_at(due, receiver.recv()).await else {
                         continue 'again;
@@ -204,7 +206,7 @@ impl<D: Design> Node<D> {
                 return;
             }
         };
-        let gathered = timeout(PATIENCE, gather).await;
+        let gathered = timeout(TIMEOUT, gather).await;
         self.open.borrow_mut().remove(&tag);
         gathered.ok().map(|()| responses.into_iter().map(|(_, response)| response).collect())
     }
@@ -213,7 +215,7 @@ impl<D: Design> Node<D> {
     pub(crate) async fn quorum(
         &self,
         count: usize,
-        kind: GuestKind,
+        kind: ForeignKind,
         request: D::Request,
     ) -> Option<Vec<D::Response>> {
         self.ask(&self.setup.members, kind, request, |responses| responses.len() >= count).await
@@ -274,7 +276,7 @@ pub(crate) fn refused(why: &'static str) -> RequestResult {
     RequestResult::Refused(Refusal::Busy(why))
 }
 
-/// Ends a node that cannot keep its promises.
+/// Stops a node that cannot keep its promises.
 pub(crate) fn stop(why: impl std::fmt::Display) -> ! {
     eprintln!("error: the node stops: {why}");
     std::process::exit(70)

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use raftkv::host::{RequestResult, drawn_seed};
 use raftkv::raft::io::NodeId;
-use raftkv::raft::message::GuestKind::{Question, Write};
+use raftkv::raft::message::ForeignKind::{Question, Write};
 use raftkv::store::{Command, CommandReply, Proposal};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::failover::Epoch;
 use crate::kind::{DesignKind, Switch};
-use crate::node::{self, Design, Node, PATIENCE, done, jitter, refused};
+use crate::node::{self, Design, Node, TIMEOUT, done, jitter, refused};
 use crate::register::{self, Content};
 
 pub(crate) const KIND: DesignKind = DesignKind {
@@ -109,7 +109,9 @@ impl Design for Acceptor {
         if matches!(command, Command::Get(_)) && node.setup.rule(&READ) != "full_round" {
             return look(node, &command).await;
         }
-        let (begun, call, mut rival) = (Instant::now(), drawn_seed(), Epoch::default());
+        let begun = Instant::now();
+        let call = drawn_seed();
+        let mut rival = Epoch::default();
         let turn = node.state().turns.entry(command.key().to_owned()).or_default().clone();
         let _turn = turn.lock().await;
         let first_round = Instant::now();
@@ -119,9 +121,9 @@ impl Design for Acceptor {
                 Ok(reply) => return done(reply),
                 Err(higher) => rival = higher,
             }
-            // Without a pause, each prepare cancels the accept of the rival, perhaps for ever.
+            // Without a pause, each prepare cancels the accept of the rival, perhaps forever.
             if node.setup.rule(&BACKOFF) == "random" {
-                sleep(jitter((2 * first_round.elapsed()).min(PATIENCE / 2))).await;
+                sleep(jitter((2 * first_round.elapsed()).min(TIMEOUT / 2))).await;
             }
         }
         RequestResult::Unknown("no round has reached a majority")
@@ -172,5 +174,6 @@ async fn look(node: &Node<Acceptor>, command: &Command) -> RequestResult {
         return refused("too few acceptors answer");
     };
     let counts = mode != "majority_agree" || slots.iter().all(|slot| slot.accepted == slots[0].accepted);
-    done(register::execute(command, latest(slots).value.content.filter(|_| counts)).1)
+    let content = if counts { latest(slots).value.content } else { None };
+    done(register::execute(command, content).1)
 }

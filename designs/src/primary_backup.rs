@@ -9,14 +9,14 @@ use std::rc::Rc;
 
 use raftkv::host::RequestResult;
 use raftkv::raft::io::NodeId;
-use raftkv::raft::message::GuestKind::{Question, Write};
+use raftkv::raft::message::ForeignKind::{Question, Write};
 use raftkv::store::{Proposal, Store};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 use crate::failover::{self, Epoch, FAILOVER, FENCING, Leadership};
 use crate::kind::{DesignKind, STORE_FUNCTIONS, Setup, Switch};
-use crate::node::{self, BEAT, Design, Node, PATIENCE, done};
+use crate::node::{self, Design, Node, TICK, TIMEOUT, done};
 
 pub(crate) const KIND: DesignKind = DesignKind {
     name: "primary-backup",
@@ -116,14 +116,15 @@ impl Design for Replica {
     async fn campaign(node: &Node<Self>) {
         let setup = &node.setup;
         let epoch = node.state().leadership.epoch.next(setup.id);
-        // So many nodes include one copy of each acknowledged write. With `async`, only all of them would.
+        // Any set of this many nodes includes a copy of each acknowledged write. With `async`, only all of them would.
         let asked = setup.members.len() - backups_needed(setup).max(1);
         let Some(found) = node.quorum(asked, Question, (epoch, Request::Promote)).await else { return };
         if node.state().leadership.epoch != epoch {
             return;
         }
         let mut log = node.state().log.clone();
-        for response in found.into_iter().filter(|_| setup.rule(&PROMOTION) == "most_advanced") {
+        let candidates = if setup.rule(&PROMOTION) == "most_advanced" { found } else { Vec::new() };
+        for response in candidates {
             if let Response::Whole(other) = response
                 && (last_epoch(&other), other.len()) > (last_epoch(&log), log.len())
             {
@@ -143,14 +144,15 @@ impl Design for Replica {
     async fn on_client(node: &Node<Self>, call: Proposal) -> RequestResult {
         let own = node.state().leadership.own();
         let Some(epoch) = own else { return node.state().leadership.redirect(node.setup.id) };
-        let (position, command) = (node.state().log.len(), call.encode());
+        let position = node.state().log.len();
+        let command = call.encode();
         let reply = node.state().store.apply(position as u64 + 1, &command).reply;
         node.record(Record::Entries(position, vec![(epoch, command)]));
         let is_confirmed = |replica: &Replica| {
             let copies = replica.confirmed.values().filter(|length| **length > position).count();
             replica.leadership.own() == own && copies >= backups_needed(&node.setup)
         };
-        if node.until(PATIENCE, is_confirmed).await {
+        if node.until(TIMEOUT, is_confirmed).await {
             done(reply)
         } else {
             RequestResult::Unknown("too few backups have confirmed it")
@@ -188,7 +190,7 @@ fn adopt(node: &Node<Replica>, from: usize, entries: &[LogEntry]) {
 async fn ship(node: Rc<Node<Replica>>, backup: NodeId) {
     let mut next = usize::MAX;
     loop {
-        node.until(BEAT, |replica| replica.leadership.leads && replica.log.len() != next).await;
+        node.until(TICK, |replica| replica.leadership.leads && replica.log.len() != next).await;
         let Some(epoch) = node.state().leadership.own() else { continue };
         let request = {
             let log = &node.state().log;
@@ -203,7 +205,8 @@ async fn ship(node: Rc<Node<Replica>>, backup: NodeId) {
         let responses = node
             .ask(&[backup], Write, (epoch, request), |responses| !responses.is_empty() || is_over())
             .await;
-        match responses.unwrap_or_default().pop().filter(|_| !is_over()) {
+        let response = if is_over() { None } else { responses.unwrap_or_default().pop() };
+        match response {
             Some(Response::Has(length)) => {
                 next = length;
                 node.state().confirmed.insert(backup, length);

@@ -6,7 +6,7 @@
 
 use raftkv::host::{RequestResult, drawn_seed};
 use raftkv::raft::io::NodeId;
-use raftkv::raft::message::GuestKind::{Question, Write};
+use raftkv::raft::message::ForeignKind::{Question, Write};
 use raftkv::store::{Command, CommandReply, Proposal, wall_clock_ms};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
@@ -81,7 +81,8 @@ impl Design for Replica {
     }
 
     async fn on_client(node: &Node<Self>, Proposal { command, .. }: Proposal) -> RequestResult {
-        let (setup, key) = (&node.setup, command.key().to_owned());
+        let setup = &node.setup;
+        let key = command.key().to_owned();
         if matches!(command, Command::Cas(_)) && setup.rule(&CAS) == "refuse" {
             return refused("compare-and-set needs consensus");
         }

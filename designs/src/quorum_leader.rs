@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use raftkv::host::RequestResult;
 use raftkv::raft::io::NodeId;
-use raftkv::raft::message::GuestKind::{Question, Write};
+use raftkv::raft::message::ForeignKind::{Question, Write};
 use raftkv::store::{Command, Proposal};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -16,7 +16,7 @@ use tokio::time::sleep;
 
 use crate::failover::{self, Epoch, FAILOVER, FENCING, Leadership};
 use crate::kind::{DesignKind, Switch};
-use crate::node::{self, BEAT, Design, Node, done};
+use crate::node::{self, Design, Node, TICK, done};
 use crate::register::{self, Copies, Versioned};
 
 pub(crate) const KIND: DesignKind = DesignKind {
@@ -79,7 +79,7 @@ impl Design for Replica {
 
     fn start(node: &Rc<Node<Self>>) {
         node::spawn(failover::watch(node.clone(), |replica| &mut replica.leadership));
-        node::spawn(beat(node.clone()));
+        node::spawn(send_heartbeats(node.clone()));
     }
 
     fn on_request(node: &Node<Self>, _: NodeId, (epoch, request): Self::Request) -> Option<Self::Response> {
@@ -144,12 +144,12 @@ impl Design for Replica {
     }
 }
 
-async fn beat(node: Rc<Node<Replica>>) {
+async fn send_heartbeats(node: Rc<Node<Replica>>) {
     loop {
-        sleep(BEAT).await;
+        sleep(TICK).await;
         let Some(epoch) = node.state().leadership.own() else { continue };
         for to in node.setup.others() {
-            node.tell(to, Question, &(epoch, Request::Heartbeat));
+            node.notify(to, Question, &(epoch, Request::Heartbeat));
         }
     }
 }

@@ -9,7 +9,7 @@
 //! 5. The controller *ends* the move.
 //!
 //! Any leader goes on from the committed state, and a repeated entry changes nothing. All groups live on the same nodes, so a
-//! leader reads the other groups from its local replicas. The controller moves one shard after another, for ever.
+//! leader reads the other groups from its local replicas. The controller moves one shard after another, forever.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -25,7 +25,7 @@ use tokio::time::sleep;
 
 use crate::groups::{self, Application, Groups};
 use crate::kind::{DesignKind, STORE_FUNCTIONS, Setup, Switch};
-use crate::node::{self, Node, PATIENCE, decode, done, encode, refused};
+use crate::node::{self, Node, TIMEOUT, decode, done, encode, refused};
 
 pub(crate) const KIND: DesignKind = DesignKind {
     name: "sharded",
@@ -149,7 +149,7 @@ impl Application for Shards {
 
     async fn on_client(node: &Node<Groups<Self>>, call: Proposal) -> RequestResult {
         let shard = crc32fast::hash(call.command.key().as_bytes()) as usize % SHARDS;
-        node.until(PATIENCE, |state| state.application.server(shard).is_some()).await;
+        node.until(TIMEOUT, |state| state.application.server(shard).is_some()).await;
         let Some(group) = node.state().application.server(shard) else {
             return refused("the shard is moving");
         };
@@ -186,7 +186,8 @@ impl Shards {
                 Step::Begin(Move { number: self.moves_done + 1, shard, from, to: 3 - from }),
             ));
         };
-        let (old, new) = (&self.held[current.from][current.shard], &self.held[current.to][current.shard]);
+        let old = &self.held[current.from][current.shard];
+        let new = &self.held[current.to][current.shard];
         // Only the copy from this shard's last move may be passed on.
         if old.since != current.number.saturating_sub(SHARDS) {
             return None;
@@ -220,7 +221,7 @@ async fn drive_moves(node: Rc<Node<Groups<Shards>>>) {
             .filter(|(group, _)| state.cores[*group].role() == Role::Leader)
     };
     loop {
-        node.until(PATIENCE, |state| own_step(state).is_some()).await;
+        node.until(TIMEOUT, |state| own_step(state).is_some()).await;
         let Some((group, mut step)) = own_step(&node.state()) else { continue };
         if let Step::Install(current, _, image) = &mut step {
             *image = node.state().application.image(&node.setup, *current);

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use raftkv::host::{RequestResult, drawn_seed};
 use raftkv::raft::io::{NodeId, Refusal};
-use raftkv::raft::message::GuestKind::{Question, Write};
+use raftkv::raft::message::ForeignKind::{Question, Write};
 use raftkv::store::{Command, CommandReply, Proposal};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 use tokio::time::sleep;
 
 use crate::kind::{DesignKind, Switch};
-use crate::node::{self, BEAT, Design, Node, PATIENCE, done, refused};
+use crate::node::{self, Design, Node, TICK, TIMEOUT, done, refused};
 use crate::register::{self, Content};
 
 pub(crate) const KIND: DesignKind = DesignKind {
@@ -34,7 +34,7 @@ const IN_DOUBT: Switch = Switch {
     doc: "Without its coordinator, a participant waits, asks the other participants, or aborts after 400 ms.",
 };
 
-/// With `in_doubt=abort`, a participant asks so often before it guesses.
+/// With `in_doubt=abort`, a participant asks this many times before it guesses.
 const QUESTIONS: u32 = 8;
 
 type Transaction = u64;
@@ -84,8 +84,11 @@ impl Design for Site {
             }
             Record::Decided(transaction, commits) => {
                 self.decided.insert(transaction, commits);
-                let released = self.locks.extract_if(|_, lock| lock.transaction == transaction);
-                self.values.extend(released.filter(|_| commits).map(|(key, lock)| (key, lock.content)));
+                for (key, lock) in self.locks.extract_if(|_, lock| lock.transaction == transaction) {
+                    if commits {
+                        self.values.insert(key, lock.content);
+                    }
+                }
             }
         }
     }
@@ -115,7 +118,7 @@ impl Design for Site {
                 let is_forgotten =
                     node.setup.id == node.setup.members[0] && !node.state().voting.contains(&transaction);
                 let commits = decision.or(is_forgotten.then_some(false))?;
-                node.tell(from, Write, &Request::Decide(transaction, commits));
+                node.notify(from, Write, &Request::Decide(transaction, commits));
             }
         }
         None
@@ -129,7 +132,7 @@ impl Design for Site {
         match (command, node.setup.id == coordinator) {
             (Command::Get(_), true) => redirect(participant),
             (read @ Command::Get(_), false) => {
-                if !node.until(PATIENCE, |site| !site.locks.contains_key(read.key())).await {
+                if !node.until(TIMEOUT, |site| !site.locks.contains_key(read.key())).await {
                     return refused("a transaction in doubt has locked the key");
                 }
                 done(register::execute(&read, node.state().values.get(read.key()).cloned().flatten()).1)
@@ -147,7 +150,8 @@ impl Design for Site {
 }
 
 async fn coordinate(node: &Node<Site>, key: String, content: Content) -> RequestResult {
-    let (transaction, participants) = (drawn_seed(), node.setup.others());
+    let transaction = drawn_seed();
+    let participants = node.setup.others();
     node.state().voting.insert(transaction);
     let is_decided = |votes: &[&bool]| votes.len() == participants.len() || votes.contains(&&false);
     let votes =
@@ -159,7 +163,7 @@ async fn coordinate(node: &Node<Site>, key: String, content: Content) -> Request
     }
     node.state().voting.remove(&transaction);
     for participant in participants {
-        node.tell(participant, Write, &Request::Decide(transaction, commits));
+        node.notify(participant, Write, &Request::Decide(transaction, commits));
     }
     if commits { done(CommandReply::Done) } else { refused("the transaction was aborted") }
 }
@@ -168,7 +172,7 @@ async fn resolve_doubts(node: Rc<Node<Site>>) {
     let mode = node.setup.rule(&IN_DOUBT);
     let asked = if mode == "ask_others" { node.setup.others() } else { vec![node.setup.members[0]] };
     loop {
-        sleep(BEAT).await;
+        sleep(TICK).await;
         node.state().locks.values_mut().for_each(|lock| lock.questions += 1);
         let doubts: Vec<_> =
             node.state().locks.values().map(|lock| (lock.transaction, lock.questions)).collect();
@@ -176,7 +180,7 @@ async fn resolve_doubts(node: Rc<Node<Site>>) {
             if mode == "abort" && questions > QUESTIONS {
                 node.record(Record::Decided(transaction, false));
             } else {
-                asked.iter().for_each(|to| node.tell(*to, Question, &Request::Inquire(transaction)));
+                asked.iter().for_each(|to| node.notify(*to, Question, &Request::Inquire(transaction)));
             }
         }
     }

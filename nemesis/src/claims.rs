@@ -38,7 +38,7 @@ impl Claims {
     }
 }
 
-/// The rule of a link on which two faults put a rule each: a cut is a cut, and bad lines add up.
+/// The rule of a link on which two faults put a rule each: a cut is a cut, and shaping adds up.
 pub fn stronger(one: LinkRule, other: LinkRule) -> LinkRule {
     match (one, other) {
         (LinkRule::Drop, _) | (_, LinkRule::Drop) => LinkRule::Drop,

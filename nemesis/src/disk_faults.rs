@@ -54,7 +54,7 @@ impl DiskFaultChooser {
 impl Fault for DiskFaultChooser {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let fault = self.faults.choose(rng).copied().unwrap_or_default();
-        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+        choose_within(self.selector, self.limit, snapshot, rng, |nodes| {
             Target::DiskTroubled(FaultyDisks { nodes, trouble: fault })
         })
     }

@@ -39,7 +39,7 @@ pub type FaultBuilder = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 pub struct Requirements {
     /// The system must know how to edit the files of a stopped node.
     pub edits: bool,
-    /// The system must tell the roles of its nodes.
+    /// The system must report the roles of its nodes.
     pub roles: bool,
     /// The data of the nodes must lie on disks that can fail, made like this.
     pub disk: Option<FailingDisk>,
@@ -47,7 +47,7 @@ pub struct Requirements {
     pub order: Option<OrderKind>,
     /// The nodes must be able to start under other rules than the rest.
     pub starts: bool,
-    /// The nodes must tell who the members are, and one that was removed must be free to come back with what it knows.
+    /// The nodes must report who the members are, and one that was removed must be free to come back with what it knows.
     pub returns: bool,
     /// The network must make lines bad, not only cut them: a bridge of the kernel does not.
     pub bad_lines: bool,
@@ -103,14 +103,14 @@ impl Requirements {
     pub fn in_words(&self) -> Vec<&'static str> {
         let Requirements { edits, roles, disk, order, starts, returns, bad_lines, spare, programs, clocks } =
             self;
-        let told = order.map(|order| match order {
+        let orders = order.map(|order| match order {
             OrderKind::Members => "a store that can change its members on request",
             OrderKind::Messages => "a store that can hold back the messages of its peers",
             _ => "a store that takes this order",
         });
         let needs = [
             edits.then_some("a store whose files raftcheck can edit"),
-            told,
+            orders,
             starts.then_some("a store with rules that can differ between nodes"),
             returns.then_some("a store that takes a removed member back"),
             disk.map(|disk| match disk.part {

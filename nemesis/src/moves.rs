@@ -103,7 +103,8 @@ pub(crate) async fn bring_back(
     control: &dyn ClusterControl,
 ) -> Result<Undone, NotUndone> {
     let steps = nodes.iter().map(|node| bring_one_back(*node, after_exit, control)).collect();
-    let (mut done, mut failed) = (Vec::new(), Vec::new());
+    let mut done = Vec::new();
+    let mut failed = Vec::new();
     for (node, step) in nodes.iter().zip(together(steps).await) {
         match step {
             Ok(word) => done.push(format!("{node} {word}")),

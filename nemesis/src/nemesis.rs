@@ -58,8 +58,8 @@ pub struct Healed {
     /// The faults that are not undone because the cluster did not do its part, with what it left undone. Whether it is still
     /// of use is for others to find out.
     pub outstanding: Vec<(LedgerEntry, String)>,
-    /// The remaining differences from a healthy cluster. With nothing broken, this is what the nodes did by
-    /// themselves (a process that ended), or a defect of the harness.
+    /// The remaining differences from a healthy cluster. With nothing broken, this is what the nodes did by themselves
+    /// (a process that exited), or a defect of the harness.
     pub differences: Vec<Difference>,
 }
 
@@ -74,9 +74,9 @@ struct ActiveFaults {
     /// Ended faults of which something may still come true late: their injection was never confirmed, or what they refused may
     /// yet bring a node down.
     late: Vec<Target>,
-    /// The nodes that the fault was done to that ended last.
+    /// The targets of the fault that ended last.
     healed: Vec<NodeId>,
-    /// Nodes that have ended of a fault which was over, while another one held them.
+    /// Nodes that exited because of a fault that was already over, while another fault held them.
     missing: BTreeSet<NodeId>,
 }
 
@@ -145,7 +145,7 @@ impl Nemesis {
         self.faults().all_claims()
     }
 
-    /// The nodes that the fault was done to that ended last, for a [`crate::snapshot::ClusterSnapshot`].
+    /// The targets of the fault that ended last, for a [`crate::snapshot::ClusterSnapshot`].
     pub fn healed(&self) -> Vec<NodeId> {
         self.faults().healed.clone()
     }
@@ -266,7 +266,7 @@ impl Nemesis {
         healed
     }
 
-    /// Starts the nodes that another fault held when they ended late, if none does any more.
+    /// Starts the nodes that another fault held when they exited late, if none does any more.
     async fn bring_back_missing(&self) {
         let missing = std::mem::take(&mut self.faults().missing);
         for node in missing {
@@ -276,8 +276,8 @@ impl Nemesis {
         }
     }
 
-    /// Starts a node that has ended of a fault which is over by now; true if it did. One that another fault holds comes back when
-    /// that ends, and what ran on a spare host does not.
+    /// Restarts a node that exited because of a fault that is over by now. Returns whether it did. One that another fault holds comes
+    /// back when that ends, and what ran on a spare host does not.
     pub async fn bring_back(&self, node: NodeId) -> Result<bool, ControlError> {
         // An undoing that is under way may have seen it alive.
         let undoing = self.faults().undoing(node);
@@ -347,7 +347,7 @@ impl ActiveFaults {
         if !touched.is_empty() {
             self.healed = touched;
         }
-        if certainty == Certainty::Unconfirmed || target.family().may_end_late() {
+        if certainty == Certainty::Unconfirmed || target.family().may_crash_late() {
             self.late.push(target);
         }
         self.end(id);
@@ -384,7 +384,7 @@ struct SharedLinks<'a> {
 
 impl Links for SharedLinks<'_> {
     fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
-        // The lock is held while the switch is told, or two overlapping faults could each set what was right before
+        // The lock is held while the switch is updated, or two overlapping faults could each set what was right before
         // the other moved.
         let faults = self.nemesis.faults();
         let others = faults.claims_beside(self.id);

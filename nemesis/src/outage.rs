@@ -1,7 +1,7 @@
 //! How many nodes the active faults have out at one time, which is what `limit: minority` is about.
 //!
 //! Invariant: a node is out if it cannot take part, not if it only does so late: one that is slow, or goes by a wrong clock, still
-//! answers and still counts for a majority. If the process of a slow node has ended, it counts as out.
+//! answers and still counts for a majority. If the process of a slow node has exited, it counts as out.
 
 use cluster::control::ProcessState;
 use cluster::system::NodeId;

@@ -27,8 +27,8 @@ impl Injection {
 pub struct Installed {
     /// The proof that it is in place.
     pub proof: String,
-    /// The instant from which on it had its effect, where the cluster tells. Where it does not, the fault was in place at
-    /// the latest when the injection returned.
+    /// The instant at which it took effect, if the cluster reports that. Where it does not, the fault was in place at the
+    /// latest when the injection returned.
     pub effective: Option<Instant>,
 }
 
@@ -36,9 +36,9 @@ pub struct Installed {
 pub struct Undone {
     /// The actions, in words.
     pub done: String,
-    /// The instant from which on the fault had no effect, where the cluster tells.
+    /// The instant at which the fault stopped having an effect, if the cluster reports that.
     pub effective: Option<Instant>,
-    /// Whether the fault did anything, where only undoing it tells.
+    /// Whether the fault did anything, where only undoing it shows that.
     pub effect: Option<Effect>,
 }
 

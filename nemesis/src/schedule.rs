@@ -98,15 +98,22 @@ pub fn draw_in(
 ) -> Result<Vec<Planned>, String> {
     check(mix, duration_ns)?;
     let mut credits = vec![0; mix.entries.len()];
-    let (mut when, mut which) = (stream(seed, "faults.when"), stream(seed, "faults.which"));
-    let (mut length, mut seeds) = (stream(seed, "faults.for"), stream(seed, "faults.seed"));
+    let mut when = stream(seed, "faults.when");
+    let mut which = stream(seed, "faults.which");
+    let mut length = stream(seed, "faults.for");
+    let mut seeds = stream(seed, "faults.seed");
     let mut planned = Vec::new();
     let mut at_ns = 0_u64;
     for number in 0.. {
         let pause = when.random_range(mix.every_ns.0..=mix.every_ns.1);
-        at_ns = first_ns.filter(|_| number == 0).unwrap_or(at_ns.saturating_add(pause));
+        at_ns = match first_ns {
+            Some(first_ns) if number == 0 => first_ns,
+            _ => at_ns.saturating_add(pause),
+        };
         // Each stream gives exactly one number per fault, whether or not the fault is kept, so that none shifts.
-        let (ticket, fraction, seed) = (which.next_u64(), length.next_u64(), seeds.next_u64());
+        let ticket = which.next_u64();
+        let fraction = length.next_u64();
+        let seed = seeds.next_u64();
         if at_ns >= duration_ns {
             break;
         }
@@ -118,7 +125,8 @@ pub fn draw_in(
         let (low, high) = lasts(entry)?;
         let for_ns = scale(fraction, low, high).min(duration_ns - at_ns);
         if for_ns >= low {
-            let (kind, params) = (entry.kind.clone(), entry.params.clone());
+            let kind = entry.kind.clone();
+            let params = entry.params.clone();
             planned.push(Planned { id: FaultId(number), at_ns, for_ns, kind, params, seed });
         }
     }

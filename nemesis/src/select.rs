@@ -153,7 +153,7 @@ impl Limit {
         }
     }
 
-    /// Why so many nodes, chosen by this selector, must not be taken out now, if they must not.
+    /// Why this selector must not take out more nodes now, if it must not.
     pub fn objection(self, selector: Selector, more: usize, snapshot: &ClusterSnapshot) -> Option<String> {
         if self == Limit::None || more == 0 || matches!(selector, Selector::Majority | Selector::All) {
             return None;
@@ -186,7 +186,8 @@ pub(crate) fn take_out(
 
 /// Selects nodes for a fault that may leave some of them at work, within the limit.
 pub(crate) fn choose_within(
-    (selector, limit): (Selector, Limit),
+    selector: Selector,
+    limit: Limit,
     snapshot: &ClusterSnapshot,
     rng: &mut dyn Rng,
     target: impl FnOnce(Vec<NodeId>) -> Target,
@@ -233,7 +234,8 @@ fn some(
     rng: &mut dyn Rng,
 ) -> Result<Vec<NodeId>, String> {
     if eligible.len() < count || count == 0 {
-        let (free, all) = (eligible.len(), snapshot.settled());
+        let free = eligible.len();
+        let all = snapshot.settled();
         return Err(format!(
             "{count} nodes are wanted and {free} of {all} are free: {}",
             snapshot.obstacles()

@@ -19,7 +19,7 @@ pub struct ClusterSnapshot {
     pub spares: Vec<NodeId>,
     /// The programs that nodes can run.
     pub programs: Vec<String>,
-    /// The nodes that the fault was done to that ended last.
+    /// The targets of the fault that ended last.
     pub healed: Vec<NodeId>,
     pub active: Claims,
     /// The greatest age at which a view still counts.
@@ -55,7 +55,8 @@ impl ClusterSnapshot {
             rules: control.own_rules(id),
             program: control.program(id),
         });
-        let (spares, healed) = (Self::free_spares(control), Vec::new());
+        let spares = Self::free_spares(control);
+        let healed = Vec::new();
         Self { nodes: nodes.collect(), spares, programs: control.programs(), healed, active, fresh }
     }
 

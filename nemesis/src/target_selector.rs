@@ -66,7 +66,7 @@ impl TargetSelector {
         for (tried, group) in
             groups.iter().cycle().skip(turn % groups.len().max(1)).take(groups.len()).enumerate()
         {
-            match self.within(shot, group, (snapshot, turn), rng) {
+            match self.within(shot, group, snapshot, turn, rng) {
                 Ok(aimed) => {
                     self.turns[usize::from(wants_leader)] += tried + 1;
                     return Ok(aimed);
@@ -77,7 +77,7 @@ impl TargetSelector {
         Err(first_reason.unwrap_or_else(|| "no role of its target can take this fault".to_owned()))
     }
 
-    /// The groups that a fault can strike, in the order of their turns.
+    /// The groups that a fault can target, in the order of their turns.
     fn groups(&self, shot: &TargetRequest<'_>, snapshot: &ClusterSnapshot) -> Vec<Vec<NodeId>> {
         let mut groups: BTreeMap<_, Vec<NodeId>> = BTreeMap::new();
         for node in snapshot
@@ -109,8 +109,8 @@ impl TargetSelector {
     }
 
     fn can_take(&self, role: &RoleFacts, shot: &TargetRequest<'_>) -> bool {
-        let (needs, text) =
-            ((shot.kind.needs)(shot.settings), |name| settings::text(shot.settings, name).ok());
+        let needs = (shot.kind.needs)(shot.settings);
+        let text = |name| settings::text(shot.settings, name).ok();
         let is_last = self.facts.roles.last().is_some_and(|last| last.name == role.name);
         text(ROLE).is_none_or(|name| name == role.name)
             && (role.tells_leader || !needs.roles)
@@ -124,10 +124,12 @@ impl TargetSelector {
         &self,
         shot: &TargetRequest<'_>,
         group: &[NodeId],
-        (whole, turn): (&ClusterSnapshot, usize),
+        whole: &ClusterSnapshot,
+        turn: usize,
         rng: &mut dyn Rng,
     ) -> Result<Aimed, String> {
-        let (role, mut settings) = (self.facts.role_of(group[0]), shot.settings.clone());
+        let role = self.facts.role_of(group[0]);
+        let mut settings = shot.settings.clone();
         let action = role.and_then(|role| {
             role.actions.iter().find(|action| settings::text(shot.settings, "name") == Ok(&action.name))
         });
@@ -166,7 +168,7 @@ impl TargetSelector {
                 Target::Acted(acted)
             }
             (target @ (Target::Removed(_) | Target::Added(_)), Some(how), _) => {
-                Rejoined::of(target, (how, self.facts.recovery), among, whole)?
+                Rejoined::of(target, how, self.facts.recovery, among, whole)?
             }
             (target, ..) => target,
         };
@@ -193,7 +195,7 @@ impl TargetSelector {
     }
 }
 
-/// The cluster, in which only the nodes of a group have roles. Leaders that tell no terms take turns: they may be those of shards.
+/// The cluster, in which only the nodes of a group have roles. Leaders that report no terms take turns: they may be those of shards.
 fn seen_from(group: &[NodeId], whole: &ClusterSnapshot, turn: usize) -> ClusterSnapshot {
     let mut seen = whole.clone();
     seen.nodes.iter_mut().filter(|node| !group.contains(&node.id)).for_each(|node| node.view = None);

@@ -123,7 +123,9 @@ impl Figures {
                 let Some(values) = self.values.get(&(program, name.clone())) else { continue };
                 let mut values = values.clone();
                 values.sort_unstable_by(f64::total_cmp);
-                let (min, median, max) = (values[0], values[values.len() / 2], values[values.len() - 1]);
+                let min = values[0];
+                let median = values[values.len() / 2];
+                let max = values[values.len() - 1];
                 println!("{name:<34} {program:<6} {median:>10.2} {min:>10.2} {max:>10.2}");
             }
         }
@@ -136,7 +138,7 @@ struct Nodes(Vec<Child>);
 impl Drop for Nodes {
     fn drop(&mut self) {
         for child in &mut self.0 {
-            // It may have ended already.
+            // It may have exited already.
             let _ = child.kill();
             let _ = child.wait();
         }
@@ -198,7 +200,8 @@ async fn measure(cli: &Cli, program: &PathBuf) -> Vec<(String, f64)> {
 
 /// Tries all nodes until one takes a write.
 async fn first_put(cli: &Cli) -> SocketAddr {
-    let (mut request, mut response) = (Vec::new(), Vec::new());
+    let mut request = Vec::new();
+    let mut response = Vec::new();
     loop {
         for id in 1..=cli.nodes {
             let Ok(mut stream) = TcpStream::connect(address(id)).await else { continue };
@@ -256,7 +259,9 @@ async fn client(
 ) -> Vec<Duration> {
     let mut stream = TcpStream::connect(leader).await.expect("the leader accepts connections");
     stream.set_nodelay(true).expect("TCP_NODELAY");
-    let (mut latencies, mut request, mut response) = (Vec::new(), Vec::new(), Vec::with_capacity(4096));
+    let mut latencies = Vec::new();
+    let mut request = Vec::new();
+    let mut response = Vec::with_capacity(4096);
     for number in 0.. {
         let sent = Instant::now();
         if sent >= until {
@@ -313,10 +318,11 @@ async fn run_load(
 
 /// Sends puts at a fixed rate and returns how many cores the nodes keep busy.
 async fn paced(cli: &Cli, nodes: &Nodes, leader: SocketAddr, rate: u64) -> f64 {
-    /// So many clients share the rate.
+    /// This many clients share the rate.
     const CLIENTS: u64 = 8;
     let period = Duration::from_secs_f64(CLIENTS as f64 / rate as f64);
-    let (seconds, value_bytes) = (cli.seconds, cli.value_bytes);
+    let seconds = cli.seconds;
+    let value_bytes = cli.value_bytes;
     let cpu: f64 = cpu_times(nodes).iter().sum();
     let began = Instant::now();
     let work: Vec<_> = (0..CLIENTS)
@@ -324,7 +330,8 @@ async fn paced(cli: &Cli, nodes: &Nodes, leader: SocketAddr, rate: u64) -> f64 {
             tokio::spawn(async move {
                 let mut stream = TcpStream::connect(leader).await.expect("the leader accepts connections");
                 stream.set_nodelay(true).expect("TCP_NODELAY");
-                let (mut request, mut response) = (Vec::new(), Vec::new());
+                let mut request = Vec::new();
+                let mut response = Vec::new();
                 let mut due = tokio::time::interval(period);
                 let phase = period.mul_f64(connection as f64 / CLIENTS as f64);
                 tokio::time::sleep(phase).await;

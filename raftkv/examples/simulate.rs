@@ -64,8 +64,14 @@ fn rules(arguments: &Arguments) -> Result<Rules, String> {
 fn play(arguments: &Arguments, rules: &Rules) -> ExitCode {
     let started = Instant::now();
     let demand = if arguments.progress { Demand::Progress } else { Demand::Safety };
-    let (mut steps, mut elections, mut transfers, mut writes, mut reads) = (0, 0, 0, 0, 0);
-    let (mut crashes, mut cuts, mut changes) = (0, 0, 0);
+    let mut steps = 0;
+    let mut elections = 0;
+    let mut transfers = 0;
+    let mut writes = 0;
+    let mut reads = 0;
+    let mut crashes = 0;
+    let mut cuts = 0;
+    let mut changes = 0;
     for (played, seed) in (arguments.first..).take(arguments.seeds as usize).enumerate() {
         let report = sim::run(seed, rules, demand);
         steps += report.steps;
@@ -81,9 +87,9 @@ fn play(arguments: &Arguments, rules: &Rules) -> ExitCode {
             println!("  {}", report.shape);
             say_how_to_repeat(arguments, seed);
             if let Some(path) = &arguments.trace {
-                // The seed fixes the run, so it is told only now that somebody wants to know.
-                let (_, story) = sim::tell(seed, rules, demand);
-                if let Err(error) = std::fs::write(path, story) {
+                // The seed fixes the run, so its log is only produced when somebody asks for it.
+                let (_, log) = sim::tell(seed, rules, demand);
+                if let Err(error) = std::fs::write(path, log) {
                     eprintln!("simulate: cannot write {}: {error}", path.display());
                 }
             }
@@ -120,7 +126,8 @@ fn table(arguments: &Arguments) -> ExitCode {
             Some((seeds, finding)) => (true, format!("{seeds} | {:?}", finding.invariant)),
             None => (false, format!("none in {} | ", arguments.seeds)),
         };
-        let (production, paper) = (hunt("production"), hunt("paper"));
+        let production = hunt("production");
+        let paper = hunt("paper");
         println!("| `{unsafe_rule}` | {} | {} |", production.1, paper.1);
         if !production.0 && !paper.0 {
             code = ExitCode::FAILURE;

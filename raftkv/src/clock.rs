@@ -30,7 +30,8 @@ impl LeaseTime {
         // SAFETY: the pointer is to a live timespec, which is all that the call writes. It fails only for a clock that does not
         // exist, and these three exist on every Linux that this crate builds for.
         unsafe { libc::clock_gettime(self.0, &raw mut time) };
-        let (seconds, nanos) = (u64::try_from(time.tv_sec), u64::try_from(time.tv_nsec));
+        let seconds = u64::try_from(time.tv_sec);
+        let nanos = u64::try_from(time.tv_nsec);
         Micros(seconds.unwrap_or(0).saturating_mul(1_000_000).saturating_add(nanos.unwrap_or(0) / 1000))
     }
 }
@@ -52,7 +53,8 @@ mod tests {
             rules.set("lease_clock", clock).unwrap();
             LeaseTime::of(&rules).now()
         };
-        let (monotonic, boottime) = (read("monotonic"), read("boottime"));
+        let monotonic = read("monotonic");
+        let boottime = read("boottime");
         assert!(monotonic.0 > 0 && monotonic <= boottime, "{monotonic:?} {boottime:?}");
         // The time of day counts from 1970: more than fifty years.
         assert!(read("wall").0 > 50 * 365 * 86_400 * 1_000_000);

@@ -1,8 +1,8 @@
 //! The data directory: whose it is, and who holds it.
 //!
-//! Invariants: at most one process works in a directory (`flock` on the directory itself, which the kernel drops with
-//! the process, however it ends); and a directory is only ever used by the node and the cluster that it was made for, so
-//! that a node started on a foreign directory does not vote with somebody else's past.
+//! Invariants: at most one process works in a directory (`flock` on the directory itself, which the kernel drops with the
+//! process, however it exits); and a directory is only ever used by the node and the cluster that it was made for, so that a
+//! node started on a foreign directory does not vote with somebody else's past.
 
 use std::fs::{self, File, TryLockError};
 use std::io::Write;
@@ -195,11 +195,13 @@ impl DataDir {
             }
             None => {
                 let standing = Self::status_when_empty(rules, path, identity.node, first_start)?;
-                let (directory, release) = (drawn(), RELEASE.to_owned());
+                let directory = drawn();
+                let release = RELEASE.to_owned();
                 IdentityFile { identity: identity.clone(), directory, standing, release, has_log: false }
             }
         };
-        let (found, wanted) = (&identity_file.identity, identity);
+        let found = &identity_file.identity;
+        let wanted = identity;
         if found.node != wanted.node || !same_cluster(rules, &found.cluster, &wanted.cluster) {
             return Err(DataDirError::Foreign {
                 path: path.into(),
@@ -329,7 +331,8 @@ impl DataDir {
         };
         let head: FormatFields = serde_json::from_slice(&text).map_err(damaged)?;
         if head.format > FORMAT {
-            let (found, release) = (head.format, head.release);
+            let found = head.format;
+            let release = head.release;
             let newer = Newer { what: "the data directory", found, known: FORMAT, release };
             return Err(DataDirError::Newer { path: self.path.clone(), newer });
         }
@@ -383,7 +386,8 @@ mod tests {
     fn a_directory_belongs_to_one_node_and_one_process() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a/b");
-        let (mine, other) = (Identity::new(NodeId(1), "c"), Identity::new(NodeId(2), "c"));
+        let mine = Identity::new(NodeId(1), "c");
+        let other = Identity::new(NodeId(2), "c");
         let held = DataDir::open(&path, &mine).unwrap();
         assert!(matches!(DataDir::open(&path, &mine), Err(DataDirError::InUse(_))));
         assert!(matches!(DataDir::open_stopped(&path), Err(DataDirError::InUse(_))));
@@ -432,7 +436,8 @@ mod tests {
     #[test]
     fn it_says_which_release_was_there_last() {
         let dir = tempfile::tempdir().unwrap();
-        let (path, mine) = (dir.path().join(IDENTITY), Identity::new(NodeId(1), "c"));
+        let path = dir.path().join(IDENTITY);
+        let mine = Identity::new(NodeId(1), "c");
         let text = |path| fs::read_to_string(path).unwrap();
         // The file as release 0.1.0 wrote it.
         fs::write(&path, r#"{"format":1,"node":1,"cluster":"c","directory":"d0","standing":"voter"}"#)

@@ -44,9 +44,9 @@ use crate::writer::{WriteJob, WriteReport};
 
 /// Requests that may be open at once; more are refused as busy.
 const PENDING_MAX: usize = 16_384;
-/// At most so many events share one step, so that messages and answers are not held back.
+/// At most this many events share one step, so that messages and answers are not held back.
 const BATCH_MAX: usize = 1024;
-/// Entries that only end keys are at least so far apart.
+/// Entries that only expire keys are at least this far apart.
 const TICK_PAUSE_MS: u64 = 20;
 /// While requests are open, how often those that wait for too long are answered, and those that nobody waits for are
 /// forgotten. One look at all of them costs less than a timer for each.
@@ -93,7 +93,7 @@ pub(crate) struct Driver {
     replied: Vec<At>,
     /// Messages of this step that wait for that point.
     unsent: Vec<(NodeId, Message)>,
-    /// A received snapshot that the core has been told of, and the state in it.
+    /// A received snapshot that the core knows of, and the state in it.
     received: Option<(SnapshotId, Box<Store>)>,
     load: LoadMeter,
     outputs: Outputs,
@@ -475,7 +475,7 @@ impl Driver {
             self.send(job.send);
             return Ok(());
         }
-        // A writer that has ended has reported why, and the report is on its way.
+        // A writer that has exited has reported why, and the report is on its way.
         let _ = self.outputs.jobs.send(job);
         Ok(())
     }
@@ -531,7 +531,7 @@ impl Driver {
         match self.received.take() {
             Some((received, state)) if received == id => {
                 let before = self.machine.restore(id.last.index, *state)?;
-                // A thread that has ended has done so because the node ends.
+                // A thread has only exited if the node is stopping.
                 let _ = self.outputs.snapshots.send(snapshot::SnapshotJob::Free(Box::new(before)));
                 Ok(())
             }
@@ -541,7 +541,7 @@ impl Driver {
 
     /// Hands work to the thread of snapshots.
     fn work_on_snapshots(&mut self, work: SnapshotWork) {
-        // A thread that has ended has done so because the node ends.
+        // A thread has only exited if the node is stopping.
         match work {
             SnapshotWork::Take(take) if self.machine.is_ahead_of(self.machine.applied()) => {
                 let reason = format!("the state that was kept is newer than {}", take.last);

@@ -216,7 +216,7 @@ pub fn raft_steps(bytes: &[u8]) {
     let _ = raft.status();
 }
 
-/// Lets the node take everything, and tells it how its work on snapshots ended.
+/// Lets the node take everything, and reports to it how its work on snapshots ended.
 fn take_all(raft: &mut Raft, now: u64, inputs: &mut VecDeque<Input>, script: &mut Script<'_>) {
     let mut answers = 0;
     while !inputs.is_empty() {

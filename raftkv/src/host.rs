@@ -87,7 +87,7 @@ impl Host {
             at: SocketAddr::new(own, PEER_PORT),
             cluster: cluster.to_owned(),
             others: peer_addresses(members, id, PEER_PORT),
-            patience: QueueLimit::Bounded,
+            queue_limit: QueueLimit::Bounded,
             incarnation: Incarnation::default(),
             known_peers: KnownPeers::open(&rules, data_dir.known_peers())?,
             rules: rules.clone(),
@@ -98,7 +98,7 @@ impl Host {
             listen(PEER_PORT)?,
             Arc::new(move |from, message| to_node.put(NodeEvent::Peer(from, message))),
         )?;
-        let (guest, statuses) = mpsc::unbounded_channel();
+        let (foreign_status, statuses) = mpsc::unbounded_channel();
         let config = HttpConfig {
             addresses: AddressBook::new(
                 CLIENT_PORT,
@@ -113,7 +113,7 @@ impl Host {
             limits: HttpTimeouts::default(),
             control: ControlAccess::On,
             gate: peers.gate(),
-            guest: Some(guest),
+            foreign_status: Some(foreign_status),
         };
         for port in [CLIENT_PORT, CONTROL_PORT] {
             http::spawn(config.clone(), listen(port)?, inbox.clone())?;

@@ -1,8 +1,8 @@
 //! The events of a node, and the queue in which they wait for the driver.
 //!
-//! Every task that has something to tell the node holds a clone of the [`Inbox`] and puts a [`NodeEvent`] into it: the tasks of the
-//! same thread (HTTP, peers) as well as other threads (the writer, whatever works in the background). The driver takes all
-//! that is there at once, so what arrives together shares one step of the core and one write to the disk.
+//! Every task that has an event for the node holds a clone of the [`Inbox`] and puts a [`NodeEvent`] into it: the tasks of the same
+//! thread (HTTP, peers) as well as other threads (the writer, whatever works in the background). The driver takes all that is there at
+//! once, so what arrives together shares one step of the core and one write to the disk.
 //!
 //! A new kind of input is a variant of [`NodeEvent`] and an arm of `Driver::take`. A new question of clients is a variant of
 //! [`ClientRequest`] and an arm of `Driver::call`; it is answered with an [`RequestResult`] through the sender that came with it. What the
@@ -101,7 +101,7 @@ impl Inbox {
         (Self(sender), Arrivals(receiver))
     }
 
-    /// Tells the node. Returns false if it has ended; then what was told is dropped, and with it the sender of its answer.
+    /// Sends an event to the node. Returns false if it has stopped. The event is then dropped, and with it the sender of its answer.
     pub(crate) fn put(&self, event: NodeEvent) -> bool {
         self.0.send(event).is_ok()
     }

@@ -68,7 +68,7 @@ impl Machine {
         self.applied
     }
 
-    /// Tells it about its process and the time.
+    /// Informs it of its process and the time.
     pub fn observe(&mut self, local: Local) {
         self.store.observe(local);
     }
@@ -241,7 +241,8 @@ mod tests {
 
     #[test]
     fn a_kept_state_takes_each_entry_once_and_gives_way_to_newer_snapshots() {
-        let (rules, dir) = (Rules::default(), tempfile::tempdir().unwrap());
+        let rules = Rules::default();
+        let dir = tempfile::tempdir().unwrap();
         let open = |index, snapshot| Machine::kept(&rules, dir.path(), index, snapshot).unwrap();
         let value = |machine: &Machine| machine.store().get("n").cloned();
         open(0, Store::new(&rules)).apply(&[incr(1), incr(2), incr(3)], 3).unwrap();

@@ -160,7 +160,8 @@ pub fn truncate_log(data_dir: &Path, count: u64) -> Result<String, EditError> {
     let (dir, _) = DataDir::open_stopped(data_dir)?;
     let mut contents = contents(&dir)?;
     let held = contents.entries.len();
-    let kept = usize::try_from(count).ok().and_then(|count| held.checked_sub(count)).filter(|_| held > 0);
+    let kept =
+        if held > 0 { usize::try_from(count).ok().and_then(|count| held.checked_sub(count)) } else { None };
     let Some(kept) = kept else {
         return Err(EditError::Nothing(format!("cannot remove {count} entries: the log has {held}")));
     };
@@ -351,7 +352,8 @@ pub(crate) mod tests {
             Payload::Command(command) => command.as_bytes().to_vec(),
             other => panic!("{other:?}"),
         };
-        let (old, new) = (command(&before[0]), command(&found.entries[0]));
+        let old = command(&before[0]);
+        let new = command(&found.entries[0]);
         let last = old.len() - 1;
         assert!(old[..last] == new[..last] && old[last] ^ 1 == new[last], "{old:?} {new:?}");
     }

@@ -132,7 +132,8 @@ impl FrozenSessions {
 impl Sessions {
     /// Keeps at most `max` sessions, each for `timeout_ms` after its last use.
     pub(crate) fn new(max: usize, timeout_ms: u64) -> Self {
-        let (by_client, by_use) = (Shards::default(), BTreeMap::new());
+        let by_client = Shards::default();
+        let by_use = BTreeMap::new();
         Self { max, timeout_ms, by_client, by_use, ended: 0, hash: 0 }
     }
 
@@ -250,7 +251,10 @@ impl LeaderMemory {
 
     /// The result of a command that was answered in this term.
     pub fn answer(&self, term: u64, call: SessionCall) -> Option<CommandReply> {
-        let (sequence, reply) = self.last.get(&call.client).filter(|_| self.term == term)?;
+        if self.term != term {
+            return None;
+        }
+        let (sequence, reply) = self.last.get(&call.client)?;
         match call.sequence.cmp(sequence) {
             std::cmp::Ordering::Greater => None,
             std::cmp::Ordering::Equal => Some(reply.clone()),
@@ -353,7 +357,8 @@ mod tests {
     fn what_was_frozen_never_changes() {
         let mut sessions = sessions(64);
         (1..=50).for_each(|index| sessions.record(at(index), call(index, 1), &CommandReply::Done));
-        let (frozen, hash) = (sessions.frozen(), sessions.hash());
+        let frozen = sessions.frozen();
+        let hash = sessions.hash();
         sessions.admit(at(60), call(7, 2));
         sessions.record(at(60), call(7, 2), &CommandReply::Swapped);
         sessions.expire(1_000 + 10 * 20);

@@ -108,7 +108,8 @@ mod tests {
             writes in proptest::collection::vec((0..40u8, 0..4u8), 0..200),
             copy_at in 0..200usize,
         ) {
-            let (mut shards, mut model) = (Shards::default(), Model::new());
+            let mut shards = Shards::default();
+            let mut model = Model::new();
             let mut copies = Vec::new();
             for (number, (key, kind)) in writes.into_iter().enumerate() {
                 if number % (copy_at + 1) == copy_at {
@@ -118,7 +119,8 @@ mod tests {
                 match kind {
                     0 => prop_assert_eq!(shards.remove_entry(&key), model.remove_entry(&key)),
                     1 => {
-                        let (one, two) = (shards.get_mut(&key), model.get_mut(&key));
+                        let one = shards.get_mut(&key);
+                        let two = model.get_mut(&key);
                         prop_assert_eq!(&one, &two);
                         one.into_iter().chain(two).for_each(|value| *value += 1);
                     }

@@ -147,7 +147,9 @@ impl WalWriter {
         if let Some(persist) = &job.persist {
             self.wal.stage(persist);
             // A cached hard state is written after all synced records, unless a synced one is newer.
-            group.cached = persist.cached.or(group.cached.filter(|_| persist.hard_state.is_none()));
+            if persist.cached.is_some() || persist.hard_state.is_some() {
+                group.cached = persist.cached;
+            }
         }
         group.jobs.push(job);
     }
@@ -205,7 +207,8 @@ impl WalWriter {
             self.wal.compact(index).map_err(|error| error.to_string())?;
         }
         self.trace(group.jobs.iter_mut().flat_map(|job| job.trace.drain(..)).collect())?;
-        let (mut persisted, mut send) = (None, Vec::new());
+        let mut persisted = None;
+        let mut send = Vec::new();
         for mut job in group.jobs.drain(..) {
             send.append(&mut job.send);
             persisted = job.persist.map(|persist| persist.id).or(persisted);
@@ -251,7 +254,7 @@ impl WalWriter {
         jobs: &Receiver<WriteJob>,
         report: &impl Fn(WriteReport),
     ) -> Result<(), String> {
-        let mut told = false;
+        let mut reported = false;
         loop {
             match self.wal.write() {
                 Ok(()) => break,
@@ -263,13 +266,13 @@ impl WalWriter {
                 continue;
             }
             self.wal.remove_spares();
-            if !std::mem::replace(&mut told, true) {
+            if !std::mem::replace(&mut reported, true) {
                 tracing::error!("the disk is full: this node acknowledges nothing until there is room");
                 report(WriteReport::Disk(DiskSpace::Full));
             }
             self.wait_for_room(jobs)?;
         }
-        if told {
+        if reported {
             tracing::info!("the disk has room again");
             report(WriteReport::Disk(DiskSpace::Free));
         }
@@ -301,7 +304,10 @@ impl WalWriter {
     }
 
     fn trace(&self, events: Vec<RaftEvent>) -> Result<(), String> {
-        let Some(trace) = self.trace.as_ref().filter(|_| !events.is_empty()) else { return Ok(()) };
+        if events.is_empty() {
+            return Ok(());
+        }
+        let Some(trace) = self.trace.as_ref() else { return Ok(()) };
         trace.write(&merge_syncs(events)).map_err(|error| format!("cannot write the trace: {error}"))
     }
 }
@@ -342,7 +348,7 @@ mod tests {
         assert_eq!(merge_syncs(vec![sync(1, 1, false), sync(2, 1, true)]).len(), 2, "the terms differ");
     }
 
-    /// How many reports it takes until so many jobs, which all waited before the writer began, are durable.
+    /// How many reports it takes until this many jobs, which all waited before the writer began, are durable.
     fn reports(rule: (&str, &str)) -> usize {
         let dir = tempfile::tempdir().unwrap();
         let (wal, _) = Wal::open(&dir.path().join("wal"), crate::wal::Sizes::default()).unwrap();

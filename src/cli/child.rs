@@ -1,6 +1,6 @@
 //! This program once more, as a child that measures or tries something and says what it found.
 //!
-//! Invariant: the child never outlives this process, however it ends; a sandbox that it has entered goes with it. Its temporary
+//! Invariant: the child never outlives this process, however it exits; a sandbox that it has entered goes with it. Its temporary
 //! files lie in a directory of this process, which is removed also where the child was killed.
 
 use std::ffi::OsStr;

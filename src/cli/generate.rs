@@ -143,7 +143,8 @@ fn settings(args: &HistoryArgs) -> Settings {
 }
 
 fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Failure> {
-    let (mut jsonl, mut edn) = (jsonl::Writer::new(), EdnWriter::new(args.keys));
+    let mut jsonl = jsonl::Writer::new();
+    let mut edn = EdnWriter::new(args.keys);
     let mut line = String::new();
     if format == Format::Jsonl {
         jsonl.header(&mut line);
@@ -156,7 +157,7 @@ fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Fai
         sink.write(&line);
         line.clear();
     });
-    finish(truth, sink, ("linearizable", "operations"))?;
+    finish(truth, sink, "linearizable", "operations")?;
     if format == Format::Edn && args.keys > 1 {
         terminal::note("note: its values are [key value], so judge it with --independent");
     }
@@ -165,7 +166,7 @@ fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Fai
 
 fn transactions(args: &HistoryArgs, mut sink: Sink) -> Result<(), Failure> {
     let truth = generate::transactions(&settings(args), &mut |line| sink.write(line));
-    finish(truth, sink, ("strict-serializable", "transactions"))
+    finish(truth, sink, "strict-serializable", "transactions")
 }
 
 /// Where the lines go, until that fails.
@@ -190,7 +191,8 @@ impl Sink {
 fn finish(
     truth: Result<generate::Truth, generate::Impossible>,
     sink: Sink,
-    (property, unit): (&str, &str),
+    property: &str,
+    unit: &str,
 ) -> Result<(), Failure> {
     let truth = truth.map_err(Failure::usage)?;
     match sink.finish() {

@@ -1,7 +1,7 @@
 //! The help: commands in groups, and one name for each idea.
 //!
-//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of the long `--help` tells what it
-//! has become. You may still find it in a script.
+//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of the long `--help` gives its new
+//! name. You may still find it in a script.
 
 use std::fmt::Write as _;
 
@@ -28,7 +28,8 @@ pub(super) fn arrange(command: Command) -> Command {
 
 /// The list of commands, and the heading of the options below it.
 fn commands(command: &Command) -> String {
-    let (header, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
+    let header = command.get_styles().get_header();
+    let literal = command.get_styles().get_literal();
     let width = GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
     let mut text = format!("{header}Commands:{header:#}\n");
     for (job, names) in GROUPS {

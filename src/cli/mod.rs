@@ -317,7 +317,7 @@ fn log() {
         .init();
 }
 
-/// Ends a process that stands in for a node: with its exit code, or as a shell does that cannot run a command.
+/// Exits a process that stands in for a node: with its exit code, or as a shell does that cannot run a command.
 fn end_node(code: std::io::Result<i32>) -> ! {
     std::process::exit(code.unwrap_or_else(|error| {
         eprintln!("error: {error}");

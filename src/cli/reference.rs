@@ -24,7 +24,7 @@ The targets `leader` and `follower` need a store that reports its leader.
 
 const TABLE: &str = "| setting | value | default | meaning |\n|---|---|---|---|\n";
 
-/// A setting that so many faults have in the same form is described once, at the top.
+/// A setting that at least this many faults share is described once, at the top.
 const COMMON_FROM: usize = 10;
 
 pub(super) fn faults() -> String {
@@ -36,7 +36,8 @@ pub(super) fn faults() -> String {
     let mut page = format!("{HEAD}\n{}\n\n## Common settings\n\n{TABLE}{table}", links.join(", "));
     for kind in registry() {
         let (does, proof) = kind.page_and_proof();
-        let (settings, needs) = (settings(kind.settings, &common), needs(kind));
+        let settings = settings(kind.settings, &common);
+        let needs = needs(kind);
         // Writing to a String cannot fail.
         let _ = write!(
             page,
@@ -51,7 +52,8 @@ pub(super) fn faults() -> String {
 
 /// A table of the fault's own settings, and the names of its common ones.
 fn settings(settings: &[Setting], common: &BTreeSet<&str>) -> String {
-    let (mut own, mut names) = (String::new(), Vec::new());
+    let mut own = String::new();
+    let mut names = Vec::new();
     for setting in settings {
         let row = row(setting);
         if common.contains(row.as_str()) {

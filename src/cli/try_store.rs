@@ -51,7 +51,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&store.count_nodes_from_n1());
         exit = carry_out(&fresh(&directory)?, &suite)?;
     }
-    if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
+    if exit == Exit::AsExpected
+        && let Some(command) = next_command(args, &name, &vocabulary)
+    {
         terminal::print(&format!("\nNow break it: {command}\n"));
     }
     Ok(exit)
@@ -70,7 +72,9 @@ fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Opti
     let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(&args.store));
     command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
-    command.extend((args.out != Path::new(OUT)).then(|| format!(" --out {}", shell::path(&args.out))));
+    if args.out != Path::new(OUT) {
+        command += &format!(" --out {}", shell::path(&args.out));
+    }
     Some(command)
 }
 
@@ -108,7 +112,8 @@ fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
         .process_group(0)
         .spawn()?;
     let registered = runner().interrupt().register(child.id());
-    let (said, errors) = (child.stdout.take(), child.stderr.take());
+    let said = child.stdout.take();
+    let errors = child.stderr.take();
     let errors = std::thread::spawn(|| lines(errors).collect::<Vec<_>>());
     lines(said).for_each(|line| terminal::print(&format!("{line}\n")));
     // An error ends the trial, so it belongs below the last entry.
@@ -133,7 +138,7 @@ fn lines(pipe: Option<impl Read>) -> impl Iterator<Item = String> {
     lines.map(|line| String::from_utf8_lossy(&line).into_owned())
 }
 
-/// A directory for this trial. The one before is removed: a look leaves nothing that somebody would want to keep.
+/// A directory for this trial. The previous one is removed, because it holds nothing worth keeping.
 fn fresh(directory: &Path) -> std::io::Result<PathBuf> {
     let made = match std::fs::remove_dir_all(directory) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),

@@ -83,7 +83,9 @@ async fn main() {
         }
     }
     for (name, _, times) in &rows {
-        let (least, median, most) = (times[0], times[TURNS / 2], times[TURNS - 1]);
+        let least = times[0];
+        let median = times[TURNS / 2];
+        let most = times[TURNS - 1];
         let ratio = median.div_duration_f64(rows[0].2[TURNS / 2]);
         println!("{name:20} median {median:.1?} ({least:.1?} to {most:.1?}), {ratio:.2}x");
     }

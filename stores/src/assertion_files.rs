@@ -41,17 +41,18 @@ impl AssertionGuard {
     /// Fails if the file system has no leases, as NFS. The path is then an ordinary file.
     pub fn start(path: &Path) -> io::Result<Self> {
         let is_over = Arc::new(AtomicBool::new(false));
-        let (tell, ready) = mpsc::channel();
-        let (path, stops) = (path.to_owned(), Arc::clone(&is_over));
+        let (notify, ready) = mpsc::channel();
+        let path = path.to_owned();
+        let stops = Arc::clone(&is_over);
         let thread = std::thread::Builder::new().name("assertions".to_owned()).spawn(move || {
             let signals = block_lease_signal();
             match leased(&path) {
                 Ok(file) => {
-                    let _ = tell.send(Ok(()));
+                    let _ = notify.send(Ok(()));
                     Files { path, current: file, count: 0, handed_out: VecDeque::new() }
                         .serve(&signals, &stops);
                 }
-                Err(error) => drop(tell.send(Err(error))),
+                Err(error) => drop(notify.send(Err(error))),
             }
         })?;
         ready.recv().map_err(io::Error::other)??;
@@ -174,9 +175,10 @@ fn control(file: &File, command: libc::c_int, argument: libc::c_int) -> io::Resu
 }
 
 fn exchange(one: &Path, other: &Path) -> io::Result<()> {
-    let (one, other) =
-        (CString::new(one.as_os_str().as_bytes())?, CString::new(other.as_os_str().as_bytes())?);
-    let (here, flags) = (libc::AT_FDCWD, libc::RENAME_EXCHANGE);
+    let one = CString::new(one.as_os_str().as_bytes())?;
+    let other = CString::new(other.as_os_str().as_bytes())?;
+    let here = libc::AT_FDCWD;
+    let flags = libc::RENAME_EXCHANGE;
     // SAFETY: both paths are C strings that outlive the call.
     match unsafe { libc::syscall(libc::SYS_renameat2, here, one.as_ptr(), here, other.as_ptr(), flags) } {
         0 => Ok(()),
@@ -235,7 +237,9 @@ mod tests {
     #[test]
     fn only_files_that_are_closed_are_merged() {
         let folder = folder("merge");
-        let (path, open, closed) = (folder.join("assertions"), folder.join("open"), folder.join("closed"));
+        let path = folder.join("assertions");
+        let open = folder.join("open");
+        let closed = folder.join("closed");
         let files = Files { current: leased(&path).unwrap(), path, count: 0, handed_out: VecDeque::new() };
         let mut writer = File::create(&open).unwrap();
         let mut child = std::process::Command::new("sh");

@@ -55,7 +55,7 @@ pub trait Client: Send + Sync {
     }
 
     /// The highest index whose effects an answer has shown, for somebody who goes on through another client; 0 where the
-    /// store tells none.
+    /// store reports none.
     fn seen(&self) -> u64 {
         0
     }

@@ -30,7 +30,7 @@ pub enum FileEdit {
         /// The vote; it stays if absent and the term does.
         vote: Option<Vote>,
     },
-    /// Make the term so many later. The new one has no vote unless one is given.
+    /// Raise the term by this much. The new one has no vote unless one is given.
     RaiseTerm {
         by: u64,
         /// Whom the node voted for in it.

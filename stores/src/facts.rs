@@ -25,7 +25,7 @@ pub struct StoreFacts {
     /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
     pub leader_question: Option<LeaderQuestion>,
     pub keeps: Keeps,
-    /// Whether nobody knows how fast it answers and recovers. The harness is more patient then.
+    /// Whether nobody knows how fast it answers and recovers. The harness then uses longer timeouts.
     pub may_be_slow: bool,
     /// Whether the user has said which answers prove that a call had no effect.
     pub has_stated_refusals: bool,
@@ -107,7 +107,7 @@ impl CallLimits {
     }
 }
 
-/// The kinds of events that a store tells.
+/// The kinds of events that a store reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ToldEvents {
@@ -156,13 +156,13 @@ pub enum Exercise {
     UniqueIds,
 }
 
-/// The question that tells whether a node leads.
+/// The question that finds out whether a node leads.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LeaderQuestion {
     /// Whether each asking starts a process.
     pub is_command: bool,
-    /// Where the answer should tell the term; empty if it does not.
+    /// Where the answer should have the term; empty if it does not.
     pub term: String,
 }
 

@@ -37,10 +37,10 @@ pub enum MessageOrder {
 pub struct MessageRule {
     pub action: MessageAction,
     pub filter: MessageFilter,
-    /// So many matching messages pass first.
+    /// This many matching messages pass first.
     #[serde(default)]
     pub skip: u64,
-    /// After so many the rule is over, and stays in [`MessageState::rules`] until it is disarmed; it lasts if absent.
+    /// After this many matches the rule is over, but stays in [`MessageState::rules`] until it is disarmed. If absent, there is no limit.
     #[serde(default)]
     pub count: Option<u64>,
     /// Of those it concerns, the share that it is done to, in parts of a million; the others pass.
@@ -62,7 +62,7 @@ pub enum MessageAction {
     Drop,
     /// It arrives twice.
     Duplicate,
-    /// It arrives so many milliseconds later; others overtake it.
+    /// It arrives this many milliseconds later; others overtake it.
     Delay { ms: u32 },
     /// It passes, and a copy is kept for [`MessageOrder::Replay`].
     Record,
@@ -87,7 +87,7 @@ pub struct MessageFilter {
 #[serde(rename_all = "kebab-case", default)]
 pub struct MessagePick {
     pub filter: MessageFilter,
-    /// The first so many that match; all if absent.
+    /// How many matching messages, oldest first. All if absent.
     pub count: Option<u64>,
 }
 
@@ -134,7 +134,7 @@ kinds! {
     Probe = "probe",
     /// The answer to either.
     AppendReply = "append_reply",
-    /// A leader's sign of life, which also tells how far the log is committed and confirms reads.
+    /// A leader's sign of life, which also says how far the log is committed and confirms reads.
     Heartbeat = "heartbeat",
     /// The answer to that.
     HeartbeatReply = "heartbeat_reply",

@@ -9,7 +9,7 @@ use crate::logs::LogEvent;
 use crate::roles::RoleFacts;
 use crate::view::ViewField;
 
-/// Whether the nodes of a role tell enough for a check.
+/// Whether the nodes of a role report enough for a check.
 type Decides = fn(&RoleFacts) -> bool;
 
 const CHECKS: [(&str, Decides); 6] = [

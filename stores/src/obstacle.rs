@@ -1,4 +1,4 @@
-//! Why a store does not do what it is asked before any fault, what cures that, and whether waiting can.
+//! Why a store does not do what it is asked before any fault, how to fix that, and whether waiting can help.
 //!
 //! Invariant: an answer that speaks of the state of the cluster is never taken for a mistake in a file. A slow start must not look
 //! like one.
@@ -61,17 +61,17 @@ pub struct Obstacle {
 }
 
 impl Obstacle {
-    pub fn new(cause: impl Into<String>, (outlook, cure): (Outlook, impl Into<String>)) -> Self {
-        Self { cause: cause.into(), cure: cure.into(), outlook }
+    pub fn new(cause: impl Into<String>, (outlook, hint): (Outlook, impl Into<String>)) -> Self {
+        Self { cause: cause.into(), cure: hint.into(), outlook }
     }
 
     /// The obstacle of a Maelstrom program whose port for clients stays closed.
     pub(crate) fn without_init(node: NodeId) -> Self {
-        let cure = "make it answer `init` with `init_ok`, and `topology` with `topology_ok`, each with `in_reply_to`. It must \
+        let hint = "make it answer `init` with `init_ok`, and `topology` with `topology_ok`, each with `in_reply_to`. It must \
                     flush its output after each line";
         Self::new(
             format!("the program of {node} has not answered its first messages"),
-            (Outlook::MayPass, cure),
+            (Outlook::MayPass, hint),
         )
     }
 }
@@ -156,21 +156,21 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
     let begins = |starts: &[&str]| starts.iter().any(|start| words.starts_with(start));
     let refusal =
         |row: &str| format!("write `failed: {row}` under `client`. raftcheck then asks the next node");
-    let (outlook, cure) = match code {
+    let (outlook, hint) = match code {
         "301" | "302" | "303" | "307" | "308" => {
-            let cure = format!(
+            let hint = format!(
                 "if a node that redirects has done nothing, {}. With `follow: {code}` in its place, it asks the node that is named. If \
                  all nodes redirect, correct the path",
                 refusal(code)
             );
-            return Some((Outlook::MayPass, cure));
+            return Some((Outlook::MayPass, hint));
         }
         "MOVED" | "ASK" => {
-            let cure = format!(
+            let hint = format!(
                 "another node has this key, and this one has done nothing: {}. With `follow` in the place of `failed`, it asks that one",
                 refusal("[MOVED, ASK]")
             );
-            return Some((Outlook::MayPass, cure));
+            return Some((Outlook::MayPass, hint));
         }
         "READONLY" => {
             return Some((Outlook::MayPass, format!("a replica has refused the call: {}", refusal(code))));
@@ -209,7 +209,7 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
         ),
         _ => return None,
     };
-    Some((outlook, cure.to_owned()))
+    Some((outlook, hint.to_owned()))
 }
 
 /// The advice for an error that is the client program's own. `None` for any other error.
@@ -218,7 +218,7 @@ pub fn of_program(words: &str) -> Option<(Outlook, String)> {
     let lower = what.to_lowercase();
     let missed_the_store = is_about_state(what)
         || ["connection", "refused", "timeout", "timed out"].iter().any(|sign| lower.contains(sign));
-    let (outlook, cure) = if what.starts_with(NOT_STARTED) {
+    let (outlook, hint) = if what.starts_with(NOT_STARTED) {
         (Outlook::Lasting, "correct `program:`. A script needs `chmod +x` and a first line with `#!`")
     } else if what.starts_with(NOT_ANSWERED) {
         (
@@ -237,7 +237,7 @@ pub fn of_program(words: &str) -> Option<(Outlook, String)> {
             "make the program answer each call with one line of JSON, such as {\"ok\": 5}, and log to standard error",
         )
     };
-    Some((outlook, cure.to_owned()))
+    Some((outlook, hint.to_owned()))
 }
 
 #[cfg(test)]
@@ -266,8 +266,8 @@ mod tests {
     }
 
     #[test]
-    fn known_answers_have_their_cure_and_a_cluster_that_starts_has_none() {
-        for (words, cure) in [
+    fn known_answers_have_a_hint_and_a_cluster_that_starts_has_none() {
+        for (words, hint) in [
             ("401: who are you", "headers: {"),
             ("403", "headers: {"),
             ("307: {\"leader\": \"n2\"}", "`failed: 307`"),
@@ -275,7 +275,7 @@ mod tests {
             ("NOAUTH Authentication required.", "AUTH"),
             ("405", "method"),
         ] {
-            assert!(of_answer(words).is_some_and(|(_, told)| told.contains(cure)), "{words}");
+            assert!(of_answer(words).is_some_and(|(_, sent)| sent.contains(hint)), "{words}");
         }
         for words in ["403: not the leader", "404: still starting", "503", "500: oops", "no answer in time"] {
             assert_eq!(of_answer(words), None, "{words}");

@@ -119,7 +119,7 @@ pub struct Failpoint {
     /// The name of the point, as the system lists them.
     pub point: String,
     pub action: FailpointAction,
-    /// So many matching hits pass first.
+    /// This many matching hits pass first.
     #[serde(default)]
     pub skip: u64,
     /// Only hits that concern the entry with this index, or the part with this number.

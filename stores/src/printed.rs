@@ -24,7 +24,7 @@ struct ClientLog {
     /// `None`: the standard error of this process.
     file: Option<File>,
     written: usize,
-    /// The output of the last program that ended by itself.
+    /// The output of the last program that exited by itself.
     last_ended: Option<Printed>,
 }
 
@@ -55,8 +55,8 @@ pub fn log_clients_to(file: File) {
     log().file = Some(file);
 }
 
-/// The last lines of the last client program that ended by itself, each after a line feed and indented.
-pub fn last_words_of_client() -> String {
+/// The last lines of the last client program that exited by itself, each after a line feed and indented.
+pub fn last_output_of_client() -> String {
     log().last_ended.as_ref().map(|printed| printed.indented(12)).unwrap_or_default()
 }
 
@@ -86,7 +86,8 @@ impl Printed {
         let printed = Self::default();
         let shared = printed.clone();
         std::thread::Builder::new().name("output".to_owned()).spawn(move || {
-            let (mut output, mut line) = (BufReader::new(output), Vec::new());
+            let mut output = BufReader::new(output);
+            let mut line = Vec::new();
             while output.by_ref().take(LINE_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
                 each(&line);
                 shared.keep(String::from_utf8_lossy(&line).trim_end());
@@ -123,8 +124,8 @@ impl Printed {
         self.lines().is_complete
     }
 
-    /// Takes note that this is the output of a client program that has ended by itself.
-    pub(crate) fn remember_as_last_words(&self) {
+    /// Takes note that this is the output of a client program that has exited by itself.
+    pub(crate) fn remember_as_last_output(&self) {
         log().last_ended = Some(self.clone());
     }
 

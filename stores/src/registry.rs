@@ -93,7 +93,8 @@ mod tests {
 
     #[test]
     fn a_store_can_be_made_from_what_a_file_says() {
-        let (name, program) = (String::from("mine"), String::from("/bin/mine"));
+        let name = String::from("mine");
+        let program = String::from("/bin/mine");
         let build = move |_: &SystemOptions| -> Result<Arc<dyn System>, String> {
             Ok(Arc::new(raftkv::RaftKv::new(program.clone().into(), Vec::new())))
         };

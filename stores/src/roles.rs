@@ -19,7 +19,7 @@ pub struct RoleFacts {
     /// Whether clients leave its nodes alone.
     pub is_backstage: bool,
     pub tells_leader: bool,
-    /// Whether its nodes tell which shard they belong to.
+    /// Whether its nodes report which shard they belong to.
     pub has_shards: bool,
     pub logs: LogRules,
     /// The fields that its `status` names.
@@ -61,7 +61,8 @@ impl RoleFacts {
 
 /// The place of a node's role among roles of these sizes.
 pub(crate) fn place_of(sizes: impl Iterator<Item = u16>, node: NodeId) -> usize {
-    let (mut last, mut place) = (0_u16, 0);
+    let mut last = 0_u16;
+    let mut place = 0;
     for (at, size) in sizes.enumerate() {
         (last, place) = (last.saturating_add(size), at);
         if node.0 <= last {

@@ -107,7 +107,7 @@ pub struct Capabilities {
     pub trace: bool,
     /// Whether [`System::edit`] knows how to change the files of a stopped node.
     pub edits: bool,
-    /// Whether [`System::observe`] tells roles, so that `leader` can be aimed at.
+    /// Whether [`System::observe`] reports roles, so that `leader` can be aimed at.
     pub roles: bool,
     /// The orders that [`System::order`] takes.
     pub orders: &'static [OrderKind],
@@ -115,7 +115,7 @@ pub struct Capabilities {
     pub write_modes: bool,
     /// Whether a node can be started with rules and failpoints of its own, and without the announcement of its first start.
     pub starts: bool,
-    /// Whether its nodes tell who the members are, and one that was removed may come back with what it knows.
+    /// Whether its nodes report who the members are, and one that was removed may come back with what it knows.
     pub returns: bool,
 }
 
@@ -166,7 +166,7 @@ pub enum WriteMode {
     Plain,
     /// The written value, or the lock that was taken, expires by itself.
     Expiring {
-        /// After so many milliseconds.
+        /// After this many milliseconds.
         ttl_ms: u64,
     },
     /// It takes effect only while a lock is held under a token.
@@ -187,7 +187,7 @@ pub enum WriteMode {
 pub enum AfterRemoval {
     #[default]
     Stays,
-    /// It ends by itself, which is no fault.
+    /// It exits by itself, which is no fault.
     Ends,
 }
 
@@ -343,7 +343,7 @@ pub trait System: Send + Sync {
         None
     }
 
-    /// What to do about a node that has ended by itself with these last words, if they show it.
+    /// A hint for a node that exited by itself, if its crash message shows the cause.
     fn cure_for_exit(&self, said: &str) -> Option<String> {
         let _ = said;
         None

@@ -1,7 +1,7 @@
 //! A node's own report of its state.
 //!
-//! Invariant: a field is `None` where the system, or the node in its present state, does not tell; nothing here is guessed
-//! or carried over from an earlier look. What a node says is evidence for waiting and for aiming, never for a verdict.
+//! Invariant: a field is `None` where the system, or the node in its present state, does not report it; nothing here is
+//! guessed or carried over from an earlier look. What a node says is evidence for waiting and for aiming, never for a verdict.
 
 use serde::{Deserialize, Serialize};
 
@@ -61,7 +61,7 @@ pub struct View {
     pub boot: Option<u64>,
 }
 
-/// A field of [`View`]. A store lists those that its nodes ever tell.
+/// A field of [`View`]. A store lists those that its nodes ever report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ViewField {
     Role,
@@ -173,7 +173,7 @@ pub struct Membership {
 pub enum Lease {
     /// It has none, or it has run out.
     Absent,
-    /// It has one for so many microseconds more, by its own clock.
+    /// It has one for this many microseconds more, by its own clock.
     Lasts { us: u64 },
 }
 
@@ -193,7 +193,7 @@ pub struct HeldThread {
 }
 
 impl View {
-    /// Whether a thread stands at this failpoint; `None` if the system does not tell.
+    /// Whether a thread stands at this failpoint; `None` if the system does not report it.
     pub fn is_held_at(&self, point: &str) -> Option<bool> {
         self.held.as_ref().map(|held| held.iter().any(|thread| thread.point == point))
     }

@@ -30,7 +30,8 @@ fn an_answer_from_before_a_restart_is_no_violation() {
 
 #[test]
 fn try_waits_for_the_command() {
-    let (place, _slot) = (with_command("none").place(), slot());
+    let place = with_command("none").place();
+    let _slot = slot();
     let store = "name: mock\nnodes: 1\nstart: /usr/bin/python3 store.py {name} {address} - {data} {trace} none\n\
                  client: { port: 8000, echo: { post: \"/echo/{key}\", body: \"{value}\" } }\n";
     place.write("echo.yaml", format!("{store}{STATUS}\n"));

@@ -204,7 +204,8 @@ fn every_check_catches_one_store_and_passes_another() {
         }
     }
     // Two threads take the runs in order. More would only wait for a slot.
-    let (waiting, runs) = (std::sync::Mutex::new(stores.into_iter()), std::sync::Mutex::new(Vec::new()));
+    let waiting = std::sync::Mutex::new(stores.into_iter());
+    let runs = std::sync::Mutex::new(Vec::new());
     let next = || waiting.lock().unwrap().next();
     std::thread::scope(|scope| {
         for _ in 0..2 {

@@ -85,8 +85,8 @@ fn a_declared_leader_that_is_never_seen_is_no_pass() {
 #[test]
 fn a_leader_that_is_slow_to_say_so_is_seen() {
     let place = place_with(&STORE.replace("leader: { get: /status,", "leader: { get: /status?role,"));
-    let patient = suite(1, 1, "").replace("rate: 40/s", "rate: 40/s, op-timeout: 5s");
-    place.run(&patient, &["--set", "mode=sluggish"]).exits(0);
+    let long_timeout = suite(1, 1, "").replace("rate: 40/s", "rate: 40/s, op-timeout: 5s");
+    place.run(&long_timeout, &["--set", "mode=sluggish"]).exits(0);
 }
 
 #[test]

@@ -71,7 +71,8 @@ fn suite(name: &str, store: &str, fault: &str) -> String {
 #[test]
 #[ignore = "slow"]
 fn a_killed_hunt_has_saved_its_finding_and_only_one_run_of_it() {
-    let (project, _slot) = (Project::new("crash FATAL журнал повреждён"), slot());
+    let project = Project::new("crash FATAL журнал повреждён");
+    let _slot = slot();
     let hunt = "hunt files.yaml --keep-going --jobs 1 --speed 1x --without power-failure,disk-error,disk-slow,disk-full";
     project.write("raftcheck-found/files/mine.yaml", &suite("mine", "../../files.yaml", KILL));
     let has_repeats = |result: &Value| result["findings"][0]["cause"]["count"].as_u64() >= Some(3);
@@ -90,7 +91,8 @@ fn a_killed_hunt_has_saved_its_finding_and_only_one_run_of_it() {
 
 #[test]
 fn accepting_a_crash_hides_no_other_and_a_fix_clears_the_overview() {
-    let (project, _slot) = (Project::new("crash 致命：索引损坏"), slot());
+    let project = Project::new("crash 致命：索引损坏");
+    let _slot = slot();
     let first = project.run("hunt s.yaml --jobs 1 --format json").exits(1);
     let first: Value = serde_json::from_str(&first.stdout).unwrap();
     let id = first["findings"][0]["cause"]["id"].as_str().unwrap();
@@ -114,7 +116,8 @@ fn accepting_a_crash_hides_no_other_and_a_fix_clears_the_overview() {
 
 #[test]
 fn a_kept_suite_passes_with_a_note_when_its_crash_point_is_gone() {
-    let (project, _slot) = (Project::new("good"), slot());
+    let project = Project::new("good");
+    let _slot = slot();
     let gone = "crash-at: { target: all, point: truncate journal, how: kill, during: run }";
     project
         .write("raftcheck-found/files/torn+kill.yaml", &suite("nodes-stay-up-7", "../../files.yaml", gone));
@@ -129,7 +132,8 @@ fn a_kept_suite_passes_with_a_note_when_its_crash_point_is_gone() {
 
 #[test]
 fn a_violation_that_only_the_speed_causes_is_no_finding() {
-    let (project, _slot) = (Project::new("start-times"), slot());
+    let project = Project::new("start-times");
+    let _slot = slot();
     let has_slowed = |result: &Value| result["remarks"].to_string().contains("went on at 1x");
     // The store does not sync, so it really loses writes when its disk fails.
     let hunt = "hunt files.yaml --jobs 1 --without power-failure,disk-error,disk-full";
@@ -139,7 +143,8 @@ fn a_violation_that_only_the_speed_causes_is_no_finding() {
 
 #[test]
 fn a_store_that_cannot_start_is_an_error_of_its_file() {
-    let (project, _slot) = (Project::new("no-start no licence"), slot());
+    let project = Project::new("no-start no licence");
+    let _slot = slot();
     for subject in ["files.yaml", "s.yaml"] {
         project.run(&format!("hunt {subject} --jobs 1")).exits(64).complains("no licence");
         assert!(!project.file(RESULT).exists());
@@ -148,7 +153,8 @@ fn a_store_that_cannot_start_is_an_error_of_its_file() {
 
 #[test]
 fn the_calibration_keeps_to_the_time_of_the_hunt() {
-    let (project, _slot) = (Project::new("shared"), slot());
+    let project = Project::new("shared");
+    let _slot = slot();
     let store = format!("{STORE}leader: {{ get: /, has: 'true' }}\n");
     project.write("files.yaml", &store.replace("nodes: 1", "nodes: 3"));
     let begun = Instant::now();
@@ -159,7 +165,8 @@ fn the_calibration_keeps_to_the_time_of_the_hunt() {
 #[test]
 fn an_accepted_never_line_hides_no_other_one_of_the_same_run() {
     let line = format!("BUG: {}", "a very long report; ".repeat(30));
-    let (project, _slot) = (Project::new(&format!("logs {line}x > y\n{line}x < y\n")), slot());
+    let project = Project::new(&format!("logs {line}x > y\n{line}x < y\n"));
+    let _slot = slot();
     project.write("files.yaml", &format!("{STORE}logs: {{ never: [BUG] }}\n"));
     project.write("s.yaml", &suite("s", "./files.yaml", KILL).replace("[linearizable]", "[never]"));
     project.write(

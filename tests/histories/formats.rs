@@ -116,7 +116,8 @@ fn a_final_read_does_not_cancel_what_earlier_reads_saw() {
     let last = |value| calls(&[("7", "read", "nil", value)]).replace("}\n", ", :final? true}\n");
     let read = |value| calls(&[("1", "read", "nil", value)]);
     let add = |value, end| calls(&[("2", "add", value, value)]).replace(":type :ok", end);
-    let (done, failed) = (add("4", ":type :ok"), add("6", ":type :fail"));
+    let done = add("4", ":type :ok");
+    let failed = add("6", ":type :fail");
     let unknown = add("6", ":type :info").replace(":process 2", ":process 3");
     for (parts, exit, words) in [
         ([&done, &unknown, &read("#{6}"), &last("#{4 6}")], HOLDS, "no violation"),

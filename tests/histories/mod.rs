@@ -303,8 +303,8 @@ fn generated(arguments: &str, options: &[&str]) -> (Done, Done) {
     let place = Place::new();
     let file = place.path().join("generated");
     let mut command = raftcheck(&["generate", "history", "--seed", "11", "--out"]);
-    let told = finish(command.arg(&file).args(arguments.split_whitespace())).exits(0);
-    (told, check(&file, options))
+    let generator = finish(command.arg(&file).args(arguments.split_whitespace())).exits(0);
+    (generator, check(&file, options))
 }
 
 #[test]
@@ -319,13 +319,13 @@ fn a_generated_history_has_the_verdict_that_it_was_given() {
                 let keys: &[&str] = if rest.contains("--keys") { &["--independent"] } else { &[] };
                 let arguments =
                     format!("--model {model} --violation {violation} --operations 120 --clients 4 {rest}");
-                let (told, done) = generated(&arguments, keys);
+                let (generator, done) = generated(&arguments, keys);
                 let (code, truth) = match violation {
                     "none" => (HOLDS, "truth: linearizable"),
                     _ => (VIOLATED, "truth: not linearizable: key"),
                 };
-                assert!(told.stderr.contains(truth), "{arguments}: {told}");
-                assert_eq!(done.code(), code, "{arguments}: {told}{done}");
+                assert!(generator.stderr.contains(truth), "{arguments}: {generator}");
+                assert_eq!(done.code(), code, "{arguments}: {generator}{done}");
             }
         }
     }

@@ -27,8 +27,10 @@ fn store(workload: &str, files: &[(&str, &[u8])]) -> Place {
 #[test]
 fn lists_and_registers_have_the_same_levels() {
     for (update, nothing) in [(":append", "[]"), (":w", "nil")] {
-        let (write, read) = (format!("[{update} k 4]"), format!("[:r k {nothing}]"));
-        let (own, other) = (serial(&[(0, &write), (0, &read)]), serial(&[(0, &write), (1, &read)]));
+        let write = format!("[{update} k 4]");
+        let read = format!("[:r k {nothing}]");
+        let own = serial(&[(0, &write), (0, &read)]);
+        let other = serial(&[(0, &write), (1, &read)]);
         for (level, of_own, of_other) in [
             ("strong-read-committed", HOLDS, HOLDS),
             ("repeatable-read", HOLDS, HOLDS),

@@ -1,4 +1,4 @@
-//! Files that import one another in a circle must be read together, so circles stay small.
+//! Files that import one another in a cycle must be read together, so cycles stay small.
 //!
 //! An arrow is a path that begins with `crate::` or `super::`, or with the name of a submodule. An import from an enclosing module
 //! is no arrow: the files of a folder share the types of its `mod.rs`.
@@ -74,7 +74,9 @@ fn imports(modules: &BTreeMap<String, String>) -> Imports {
 fn paths(text: &str) -> Vec<String> {
     let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
     let code = code.lines().flat_map(|line| line.split("//").next().unwrap_or_default().chars().chain([' ']));
-    let (mut paths, mut groups, mut word) = (Vec::new(), Vec::<String>::new(), String::new());
+    let mut paths = Vec::new();
+    let mut groups = Vec::<String>::new();
+    let mut word = String::new();
     for character in code {
         if character.is_alphanumeric() || "_:".contains(character) {
             word.push(character);
@@ -110,7 +112,8 @@ fn resolve(from: &str, path: &str, modules: &BTreeMap<String, String>) -> Option
 /// The largest sets of modules that all reach one another.
 fn circles(imports: &Imports) -> BTreeSet<BTreeSet<String>> {
     let reach = |from: &String| {
-        let (mut reached, mut open) = (BTreeSet::new(), vec![from]);
+        let mut reached = BTreeSet::new();
+        let mut open = vec![from];
         while let Some(next) = open.pop() {
             open.extend(imports[next].iter().filter(|other| reached.insert((*other).clone())));
         }

@@ -1,7 +1,7 @@
 //! A node is a machine: every fault reaches every process of a node that runs as an ordinary user.
 //!
-//! Each process says in the node's log what it has felt (`witness.py`), so nothing here believes what raftcheck reports. The faults
-//! of one run strike different nodes at the same time.
+//! Each process logs what it has observed (`witness.py`), so nothing here believes what raftcheck reports. The faults of one run hit
+//! different nodes at the same time.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,7 +9,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use crate::support::{Done, Place, lacks_fuse};
 
-/// A fault, its settings, and what each process of the node must have felt.
+/// A fault, its settings, and what each process of the node must have observed.
 type Case = (&'static str, &'static str, &'static [&'static str]);
 
 const PROCESSES: &[Case] = &[
@@ -43,7 +43,7 @@ const DISKS: &[Case] = &[
 
 const DATA: &[Case] = &[
     ("data-damage", "how: wipe, for: 300ms, limit: none", &["wiped"]),
-    // It is felt on the spare host.
+    // It is observed on the spare host.
     ("twin", "data: empty, for: 3s", &["started"]),
 ];
 
@@ -76,24 +76,24 @@ fn each_fault_has_a_case_or_does_not_apply() {
 
 #[test]
 fn signals_reach_every_process() {
-    strike(PROCESSES);
+    inject(PROCESSES);
 }
 
 #[test]
 fn links_limits_and_clocks_reach_every_process() {
-    strike(SURROUNDINGS);
+    inject(SURROUNDINGS);
 }
 
 #[test]
 fn disks_fail_for_every_process() {
     if !lacks_fuse("faults of the disk") {
-        strike(DISKS);
+        inject(DISKS);
     }
 }
 
 #[test]
 fn every_process_is_started_on_other_data() {
-    strike(DATA);
+    inject(DATA);
 }
 
 #[test]
@@ -109,12 +109,13 @@ fn a_node_that_lost_a_server_to_a_disk_error_is_restarted() {
     assert_eq!((starts(1), starts(2)), (1, 2));
 }
 
-fn strike(cases: &[Case]) {
+fn inject(cases: &[Case]) {
     let place = Place::new();
     let done = run(&place, "python3", cases);
     for (at, (fault, _, signs)) in cases.iter().enumerate() {
         let host = 2 + if *fault == "twin" { cases.len() } else { at };
-        let (log, errors) = (log(&place, host, "stdout.log"), log(&place, host, "stderr.log"));
+        let errors = log(&place, host, "stderr.log");
+        let log = log(&place, host, "stdout.log");
         for role in ["first", "session", "daemon"] {
             let mut felt = log.lines().filter_map(|line| line.strip_prefix(role)).map(str::trim);
             assert!(felt.clone().all(|sign| sign != "root"), "{log}");
@@ -124,9 +125,10 @@ fn strike(cases: &[Case]) {
     }
 }
 
-/// Runs the witness with this interpreter. The first case strikes n2: n1 gets no fault, because all others talk to it.
+/// Runs the witness with this interpreter. The first case hits n2: n1 gets no fault, because all others talk to it.
 fn run(place: &Place, interpreter: &str, cases: &[Case]) -> Done {
-    let (nodes, system) = (cases.len() + 1, store(place, interpreter));
+    let nodes = cases.len() + 1;
+    let system = store(place, interpreter);
     let step = |(at, (fault, settings, _)): (usize, &Case)| {
         format!("{{ {fault}: {{ target: n{}, {settings} }} }}", at + 2)
     };

@@ -128,7 +128,8 @@ fn searches_the_logs(browser: &mut Browser) {
 
 #[test]
 fn the_page_of_a_question_opens_with_its_answer_and_shows_the_decisive_step() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     typed(&place, "ask amnesia-majority --cell forgetful-first --out runs").exits(0);
     let page = read(&place.out().join("amnesia-majority/forgetful-first/latest/report.html"));
     let part =
@@ -142,7 +143,8 @@ fn the_page_of_a_question_opens_with_its_answer_and_shows_the_decisive_step() {
 
 #[test]
 fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     place.write("stale.yaml", STALE);
     typed(&place, "run stale.yaml --cell follower --out runs --seed 1").exits(1);
     let cell = place.out().join("stale/follower");
@@ -150,7 +152,8 @@ fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
     let original = json(&first.join("env.json"));
     let unchanged = original["fingerprint"].as_str().expect("a fingerprint");
     let later = |name: &str, seed: u64, started: &str, fingerprint: &str| {
-        let (run, mut verdict) = (cell.join(name), json(&first.join("verdict.json")));
+        let run = cell.join(name);
+        let mut verdict = json(&first.join("verdict.json"));
         copy_run(&first, &run);
         verdict["reproduce"] = verdict["reproduce"]
             .as_str()

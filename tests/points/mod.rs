@@ -1,6 +1,6 @@
 //! Crash points in a program that knows nothing of them, and hunts that go on after a finding.
 //!
-//! The node says in its log what it has felt (`keeper.py`), so the strikes are not taken on trust.
+//! The node logs what it has observed (`keeper.py`), so the injections are not taken on trust.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -57,7 +57,7 @@ fn around_the_kill(place: &Place, node: u8) -> (u64, String) {
 }
 
 #[test]
-fn each_blow_strikes_exactly_at_its_point() {
+fn each_effect_is_injected_exactly_at_its_point() {
     let place = place();
     let at = |more| format!("crash-at: {{ point: rename snap.tmp, skip: 2, {more} }}");
     let steps = ["target: n1", "target: n2, side: after", "target: n3, how: error"].map(at).join(", ");
@@ -71,7 +71,7 @@ fn each_blow_strikes_exactly_at_its_point() {
 
 #[test]
 #[ignore = "slow"]
-fn all_nodes_are_struck_at_one_point_and_a_call_can_be_held() {
+fn all_nodes_are_hit_at_one_point_and_a_call_can_be_held() {
     let place = place();
     let all = "crash-at: { target: all, point: rename snap.tmp, side: after, together: 10s, for: 3s }";
     let hold = "crash-at: { target: n2, point: sync, how: hold, down: 600ms }";
@@ -80,8 +80,8 @@ fn all_nodes_are_struck_at_one_point_and_a_call_can_be_held() {
         let (number, found) = around_the_kill(&place, node);
         assert_eq!(found, format!("found tmp=None snap='{number}'"));
     }
-    let strikes = support::json(&place.only_run().join("run.json"))["strikes"].take();
-    assert_eq!(strikes[0]["nodes"].as_array().map(Vec::len), Some(3), "{strikes}");
+    let hits = support::json(&place.only_run().join("run.json"))["strikes"].take();
+    assert_eq!(hits[0]["nodes"].as_array().map(Vec::len), Some(3), "{hits}");
     assert!(log(&place, 2).contains(&"slow".to_owned()));
 }
 
@@ -105,7 +105,7 @@ fn a_power_failure_at_a_point_loses_the_write_before_it() {
 }
 
 #[test]
-fn a_node_that_cannot_start_after_a_strike_in_its_first_start_is_a_violation() {
+fn a_node_that_cannot_start_after_a_crash_in_its_first_start_is_a_violation() {
     let every_point = "crash-at: { target: all, point: any, strikes: 5, during: first-start }, wait: write";
     let sound = place();
     run(&sound, every_point, &[]).exits(0);
@@ -122,9 +122,9 @@ fn a_node_that_cannot_start_after_a_strike_in_its_first_start_is_a_violation() {
 #[test]
 #[ignore = "slow"]
 fn the_less_common_system_calls_are_points_too() {
-    let blows: &[&str] =
+    let effects: &[&str] =
         if lacks_fuse("O_TMPFILE on the FUSE disk") { &["kill"] } else { &["kill", "power-failure"] };
-    for how in blows {
+    for how in effects {
         let place = place();
         place.write("calls.py", include_str!("calls.py"));
         place.write(
@@ -155,7 +155,7 @@ fn the_less_common_system_calls_are_points_too() {
 }
 
 #[test]
-fn mistakes_in_a_point_are_told_with_their_place() {
+fn mistakes_in_a_point_are_reported_with_their_place() {
     for (settings, words) in [
         ("point: renmae snap.tmp", "such as `rename snap.tmp`"),
         ("point: sync, how: error, side: after", "a call that fails is not carried out"),
@@ -209,7 +209,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let accepted =
         format!("# Known.\r\n{}: soon\r\n{}: later\r\nwrong-value+kill: mended\r\n", both[0], both[1]);
     place.write(&format!("{folder}/accepted.txt"), accepted);
-    // A hunt that a busy host has starved gets more time, and must pass in the end.
+    // A hunt that tested too little on a busy host gets more time, and must pass in the end.
     let mut hunts =
         [15, 30, 60].into_iter().map(|seconds| command(&place, &format!("{hunt} --for {seconds}s")));
     let again = hunts.find(|done| done.code() != 4).expect("every hunt was starved");

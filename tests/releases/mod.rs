@@ -55,7 +55,8 @@ fn runs_of_earlier_releases_are_judged_as_they_were() {
 #[test]
 fn results_of_earlier_releases_make_a_book() {
     for (_, place) in left_behind() {
-        let (book, results) = (place.path().join("book"), place.path().join("results.json"));
+        let book = place.path().join("book");
+        let results = place.path().join("results.json");
         let evidence = &json(&results)["entries"]["ack-before-commit"]["cells"][0]["evidence"][0];
         finish(raftcheck(&["book", "--out"]).arg(&book).arg("--results").arg(&results)).exits(0);
         let pages =

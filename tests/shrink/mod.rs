@@ -55,10 +55,13 @@ fn failed_run(place: &Place, marks: &str, steps: &str) -> PathBuf {
 #[test]
 #[ignore = "slow"]
 fn a_run_replays_and_shrinks_on_another_machine() {
-    let (first, second, third) = (Place::new(), Place::new(), Place::new());
-    let trap = "crash-at: { target: all, point: [write state, mkdir never], strikes: 2 }, wait: 50s, pause";
+    let first = Place::new();
+    let second = Place::new();
+    let third = Place::new();
+    let crash_point =
+        "crash-at: { target: all, point: [write state, mkdir never], strikes: 2 }, wait: 50s, pause";
     let run = second.path().join("run");
-    support::copy_run(&failed_run(&first, "/nowhere", trap), &run);
+    support::copy_run(&failed_run(&first, "/nowhere", crash_point), &run);
     let mut plan = support::json(&run.join("plan.json"));
     plan["copy"] = json!({ "use": first.path().join("start-copy") });
     fs::write(run.join("plan.json"), plan.to_string()).unwrap();
@@ -95,14 +98,15 @@ fn a_run_replays_and_shrinks_on_another_machine() {
 #[test]
 fn a_kill_by_the_clock_becomes_the_crash_point_that_it_hit() {
     let place = Place::new();
-    // The trap strikes nothing, but lets the run watch the points.
+    // The armed crash point is never hit, but lets the run watch the points.
     let steps = "crash-at: { point: mkdir never }, wait: write, kill: { target: all, limit: none, for: 10ms }, wait: 1s";
     let run = failed_run(&place, place.path().to_str().unwrap(), steps);
-    let has_trap = |result: &Value| {
+    let has_crash_point = |result: &Value| {
         result["without"][0]["fault"].as_str().is_some_and(|fault| fault.starts_with("crash-at"))
     };
-    let result =
-        shrink_until(&place, run.to_str().unwrap(), |result| has_trap(result) && result["failed"] == 2);
+    let result = shrink_until(&place, run.to_str().unwrap(), |result| {
+        has_crash_point(result) && result["failed"] == 2
+    });
     assert_eq!(result["faults"], 1);
     assert!(
         text(run.join("shrunk.yaml"))
@@ -133,7 +137,7 @@ fn a_replay_of_a_run_that_was_stopped_early_is_as_short() {
 
 #[test]
 #[ignore = "slow"]
-fn a_cell_of_a_choreography_is_shrunk_to_the_fault_that_it_needs() {
+fn a_cell_of_a_scenario_is_shrunk_to_the_fault_that_it_needs() {
     let place = Place::new();
     let suite = "version: 1
 name: s

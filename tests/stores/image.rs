@@ -50,8 +50,8 @@ fn put(root: &Path, path: &str, bytes: impl AsRef<[u8]>) {
 
 /// Moves a file to the blobs of the layout, and returns its descriptor.
 fn blob(place: &Place, kind: &str, file: &Path) -> Value {
-    let (hex, size) =
-        (output(Command::new("sha256sum").arg(file))[..64].to_owned(), file.metadata().unwrap().len());
+    let hex = output(Command::new("sha256sum").arg(file))[..64].to_owned();
+    let size = file.metadata().unwrap().len();
     let blobs = place.path().join("layout/blobs/sha256");
     fs::create_dir_all(&blobs).and_then(|()| fs::rename(file, blobs.join(&hex))).unwrap();
     json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": format!("sha256:{hex}"), "size": size })
@@ -61,7 +61,8 @@ fn blob(place: &Place, kind: &str, file: &Path) -> Value {
 fn place() -> Place {
     let place = Place::new();
     let folder = place.path().canonicalize().unwrap();
-    let (lower, upper) = (folder.join("lower"), folder.join("upper"));
+    let lower = folder.join("lower");
+    let upper = folder.join("upper");
     for (program, path) in [(env!("CARGO_BIN_EXE_raftcheck"), "bin/node"), ("/bin/sh", "bin/sh")] {
         let libraries = output(Command::new("ldd").arg(program));
         let libraries = libraries.split_whitespace().filter(|word| word.starts_with('/'));

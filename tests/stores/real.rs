@@ -3,7 +3,8 @@
 use crate::support::{Done, Place, finish, lacks_fuse, lacks_program, raftcheck, slot};
 
 fn tried(store: &str) -> Done {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     place.write("store.yaml", store);
     finish(raftcheck(&["try", "store.yaml"]).current_dir(place.path())).exits(0)
 }

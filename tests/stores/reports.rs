@@ -138,7 +138,8 @@ fn faults_and_actions_stay_within_a_role() {
 #[test]
 fn try_shows_status_and_logs_and_names_what_does_not_fit() {
     let tried = |store: &str, code| {
-        let (place, _slot) = (place(&store.replace("  crash: { post: /crash }\n", "")), slot());
+        let place = place(&store.replace("  crash: { post: /crash }\n", ""));
+        let _slot = slot();
         finish(raftcheck(&["try", "teller.yaml"]).current_dir(place.path())).exits(code)
     };
     tried(STORE, 0).prints("n2: term 2, commit").prints("4 vote").prints("mark of n");

@@ -82,7 +82,7 @@ pub(crate) struct Done {
 }
 
 impl Done {
-    /// The exit code. A program that was ended by a signal has none, and that is never what a test wants here.
+    /// The exit code. A program that was killed by a signal has none, and that is never what a test wants here.
     pub(crate) fn code(&self) -> i32 {
         self.status.code().unwrap_or_else(|| panic!("ended by a signal: {self}"))
     }
@@ -135,7 +135,7 @@ fn drain(mut pipe: impl Read + Send + 'static) -> JoinHandle<String> {
     })
 }
 
-/// Waits for the end of a child; one that never ends is killed and fails the test.
+/// Waits for a child to exit. One that never does is killed, and fails the test.
 pub(crate) fn ended(child: &mut Child) -> ExitStatus {
     let status = until(DEADLINE, || child.try_wait().expect("wait"));
     status.unwrap_or_else(|| {
@@ -264,7 +264,7 @@ pub(crate) fn install(from: &Path, to: &Path) {
     finish(Command::new("install").args(["-m", "755"]).arg(from).arg(to)).exits(0);
 }
 
-/// A run in progress, heard event by event.
+/// A run in progress, followed event by event.
 pub(crate) struct Live {
     pub(crate) child: Child,
     events: Receiver<Value>,

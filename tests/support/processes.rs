@@ -1,4 +1,4 @@
-//! Which processes belong to a run, and whether anything of it is left, as the kernel tells in `/proc`.
+//! Which processes belong to a run, and whether anything of it is left, according to `/proc`.
 //!
 //! A process is ours if it descends from one of ours, runs our copy of the program, or has our marker in its arguments
 //! or its environment. Names are never used: other runs of raftcheck may go on on the same machine.
@@ -31,7 +31,8 @@ fn read(pid: i32) -> Option<(Process, i32)> {
     if matches!(*fields.first()?, "Z" | "X") {
         return None;
     }
-    let (parent, started) = (fields.get(1)?.parse().ok()?, fields.get(19)?.parse().ok()?);
+    let parent = fields.get(1)?.parse().ok()?;
+    let started = fields.get(19)?.parse().ok()?;
     let arguments = fs::read(format!("/proc/{pid}/cmdline")).ok()?;
     let arguments = String::from_utf8_lossy(&arguments).replace('\0', " ");
     Some((Process { pid, started, arguments }, parent))

@@ -29,7 +29,8 @@ fn typed(place: &Place, lines: &str, arguments: &[&str]) -> Done {
 
 #[test]
 fn a_session_finds_a_stale_read_and_its_suite_finds_it_again() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let lines = "kil n1\npower-loss n1\nassert role(n1) = down\nlet old = leader\nput x 1\nisolate old\n\
                  wait leader() != old\nput x 2 at=leader\nget x at=old\n";
     let sets = ["--set", "read_mode=local", "--set", "check_quorum=off", "--save", "stale.yaml"];
@@ -44,7 +45,8 @@ fn a_session_finds_a_stale_read_and_its_suite_finds_it_again() {
 
 #[test]
 fn a_session_without_a_call_is_no_pass() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     typed(&place, "status\n!echo at $RAFTCHECK_NODES\n", &["--nodes", "1"])
         .exits(4)
         .prints("at 10.77.0.1:7001");
@@ -85,7 +87,8 @@ fn the_exit_code_of_a_command_is_a_check() {
 
 #[test]
 fn recorded_calls_are_judged_and_those_of_a_lost_connection_are_unknown() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     finish(&mut up(&place, &["--do", "status"])).exits(64).complains("no cluster of yours is up");
     let mut live = Live::start(&mut up(&place, &["--no-prompt", "--nodes", "1", "--out", "runs"]));
     live.wait_for("the steps", |event| event["event"] == "step");
@@ -127,7 +130,8 @@ fn recorded_calls_are_judged_and_those_of_a_lost_connection_are_unknown() {
 
 #[test]
 fn a_write_that_a_program_has_not_recorded_is_no_violation() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let write = r#"exec 3<>/dev/tcp/10.77.0.1/7001; printf "PUT /kv/x HTTP/1.0\r\nContent-Length: 1\r\n\r\n2" >&3; head -1 <&3"#;
     let done = typed(&place, &format!("put x 1\n!bash -c '{write}'\nget x\n"), &["--nodes", "1"]);
     done.exits(2).prints("recorded call");
@@ -160,13 +164,14 @@ fn reply(mut stream: BufReader<UnixStream>) -> String {
 #[test]
 fn a_long_wait_blocks_nobody_once_its_client_is_gone_and_never_blocks_the_end() {
     const WAIT: &str = r#"{"op":"step","step":"wait 50m"}"#;
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let (mut child, socket) = session(&place);
     drop(send(&socket, WAIT));
     // A client that has only finished sending, as `nc` does, still gets its answer.
-    let patient = send(&socket, r#"{"op":"step","step":"wait 400ms"}"#);
-    patient.get_ref().shutdown(std::net::Shutdown::Write).expect("shutdown");
-    assert!(reply(patient).contains(r#""ok":true"#));
+    let slow_step = send(&socket, r#"{"op":"step","step":"wait 400ms"}"#);
+    slow_step.get_ref().shutdown(std::net::Shutdown::Write).expect("shutdown");
+    assert!(reply(slow_step).contains(r#""ok":true"#));
     let waiting = send(&socket, WAIT);
     assert!(reply(send(&socket, r#"{"op":"status"}"#)).contains(r#""ok":true"#));
     assert!(reply(send(&socket, r#"{"op":"leave"}"#)).contains(r#""ok":true"#));
@@ -176,7 +181,8 @@ fn a_long_wait_blocks_nobody_once_its_client_is_gone_and_never_blocks_the_end() 
 
 #[test]
 fn a_killed_session_leaves_no_socket() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let (mut child, socket) = session(&place);
     child.kill().expect("kill");
     child.wait().expect("wait");

@@ -1,9 +1,9 @@
 //! Durations and sizes as people write them: `1h30m`, `2GiB`.
 //!
-//! Suites, rules of the bundled store and the command line all read them here, so that what works in one place works in
-//! every other. A value is one or more numbers, each followed by its unit; blanks between them do not matter.
-//! Invariant: no text makes a function panic, and what [`duration_text`] and [`bytes_text`] write is read back as the same
-//! value. Deliberately absent: bounds, which differ from place to place, and units of the calendar.
+//! Suites, rules of the bundled store and the command line all read them here, so that what works in one place works in every
+//! other. A value is one or more numbers, each followed by its unit; spaces between them do not matter. Invariant: no text
+//! makes a function panic, and what [`duration_text`] and [`bytes_text`] write is read back as the same value. Deliberately
+//! absent: bounds, which differ from place to place, and units of the calendar.
 
 mod parts;
 

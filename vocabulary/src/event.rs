@@ -1,4 +1,4 @@
-//! The kinds of events at a node. A store tells which of them it has, and each check, moment and condition tells which it needs.
+//! The kinds of events at a node. A store declares which of them it has, and each check, moment and condition declares which it needs.
 
 use std::fmt;
 
@@ -98,8 +98,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_tells_what_it_lacks() {
-        let (has, needs) = (EventKinds::of(&[Role, Exit]), EventKinds::of(&[Role, Vote]));
+    fn a_set_reports_what_it_lacks() {
+        let has = EventKinds::of(&[Role, Exit]);
+        let needs = EventKinds::of(&[Role, Vote]);
         assert!(!has.has_all(needs) && has.and(needs).has_all(needs));
         assert_eq!(needs.without(has).names(), ["vote"]);
         assert_eq!(EventKinds::of(EventKind::ALL).without(EventKinds::TRACED), EventKinds::of(&[Exit, Log]));

@@ -44,7 +44,7 @@ pub enum Op {
     /// Read the whole set `key`. The reply is a [`Value::List`] in no particular order.
     Members { key: Key },
     /// Any other function, which a model knows by its name: `enqueue`, `acquire`, one of a model of your own. The reply is
-    /// [`Reply::Value`] where there is something to tell, and [`Reply::Done`] otherwise.
+    /// [`Reply::Value`] where there is a result, and [`Reply::Done`] otherwise.
     Other {
         /// Which queue, lock...
         key: Key,
@@ -61,7 +61,7 @@ pub enum Reply {
     Done,
     /// The value that a read saw.
     Value(Value),
-    /// A CAS found another value than the expected one; that value where the system tells it.
+    /// A CAS found another value than the expected one; that value if the system reports it.
     Mismatch(Option<Value>),
 }
 

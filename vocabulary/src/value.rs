@@ -60,8 +60,8 @@ impl Value {
             }
             Value::Text(text) => put_text(out, text),
             Value::Word(word) => out.push_str(word),
-            Value::List(items) => put_items(out, ("[", "]"), items),
-            Value::Set(items) => put_items(out, ("#{", "}"), items),
+            Value::List(items) => put_items(out, "[", "]", items),
+            Value::Set(items) => put_items(out, "#{", "}", items),
             Value::Map(entries) => {
                 out.push('{');
                 for (at, (key, value)) in entries.iter().enumerate() {
@@ -76,7 +76,7 @@ impl Value {
     }
 }
 
-fn put_items(out: &mut String, (open, close): (&str, &str), items: &[Value]) {
+fn put_items(out: &mut String, open: &str, close: &str, items: &[Value]) {
     out.push_str(open);
     for (at, item) in items.iter().enumerate() {
         out.push_str(if at > 0 { " " } else { "" });
@@ -133,20 +133,21 @@ fn joined(items: impl Iterator<Item = String>) -> String {
     items.collect::<Vec<_>>().join(", ")
 }
 
-/// The text itself if it has at most so many characters, or else its beginning and its end.
+/// The text itself if it has at most `most` characters, or else its beginning and its end.
 pub(crate) fn by_its_ends(text: &str, most: usize) -> std::borrow::Cow<'_, str> {
     let length = text.chars().count();
     if length <= most {
         return text.into();
     }
-    let (head, tail) = (most / 2, most / 4);
-    let (begin, end): (String, String) =
-        (text.chars().take(head).collect(), text.chars().skip(length - tail).collect());
+    let head = most / 2;
+    let tail = most / 4;
+    let begin: String = text.chars().take(head).collect();
+    let end: String = text.chars().skip(length - tail).collect();
     format!("{begin}...({} more characters)...{end}", length - head - tail).into()
 }
 
-/// A text from outside as one line that acts on no terminal: what is no letter, sign or blank is written as an escape, as
-/// it is within the quotes of a value.
+/// Makes a foreign text one line that cannot control a terminal. Anything but letters, signs and spaces is escaped, as within
+/// the quotes of a value.
 pub fn visible(text: &str) -> std::borrow::Cow<'_, str> {
     if text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return text.into();

@@ -36,7 +36,7 @@ pub(crate) struct Draws {
 }
 
 impl Draws {
-    /// Streams for so many clients that choose among `slots` keys.
+    /// Streams for `clients` clients that choose among `slots` keys.
     pub(crate) fn new(seed: u64, clients: usize, slots: usize, mix: FunctionMix) -> Self {
         let streams = (0..clients as u64)
             .map(|client| {

@@ -27,7 +27,7 @@ struct Slot {
 }
 
 impl KeyPool {
-    /// So many keys at a time, whose names begin with `prefix`.
+    /// Keeps `slots` keys in use at a time. Their names begin with `prefix`.
     pub(crate) fn new(prefix: char, slots: usize, ops_per_key: u64) -> Self {
         let slot = Slot { key: None, generation: 0, used: 0 };
         Self { prefix, ops_per_key, slots: vec![slot; slots], touched: Vec::new() }

@@ -11,7 +11,7 @@ use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 pub struct Context {
     /// Which client, counted from 0. Stays the same for the whole run.
     pub client: usize,
-    /// The process id that the client goes by now. It changes after every unknown outcome.
+    /// The process id that the client uses now. It changes after every unknown outcome.
     pub process: ProcessId,
     /// Nanoseconds since the start of the run.
     pub now_ns: u64,
@@ -33,7 +33,7 @@ pub trait Workload: Send {
     /// The next step of the client `cx.client`.
     fn next(&mut self, cx: &Context) -> Step;
 
-    /// Tells how a call ended, under the process id that made it.
+    /// Reports the outcome of a call, under the process id that made it.
     fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome);
 
     /// The reads that look at everything which the workload ever touched, for after the faults are healed. A value

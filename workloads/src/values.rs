@@ -1,9 +1,9 @@
 //! Values that are written once in a run and never again.
 //!
 //! A read that returns a value then names the one call that wrote it, which is what makes histories cheap to judge and
-//! counterexamples short. The value tells its writer: 17003 is the 17th value of client 3. Invariant: no value is zero,
-//! so none can be taken for an initial one. Deliberately absent: a counter shared by the clients, which would make one
-//! client's values depend on how fast the others are.
+//! counterexamples short. The value identifies its writer: 17003 is the 17th value of client 3. Invariant: no value is
+//! zero, so none can be taken for an initial one. Deliberately absent: a counter shared by the clients, which would make
+//! one client's values depend on how fast the others are.
 
 use vocabulary::Value;
 
@@ -17,7 +17,7 @@ pub(crate) struct UniqueValues {
 }
 
 impl UniqueValues {
-    /// The values for so many clients.
+    /// The values for `clients` clients.
     pub(crate) fn new(clients: usize) -> Result<Self, String> {
         check_clients(clients)?;
         Ok(Self { drawn: vec![0; clients] })

@@ -135,7 +135,9 @@ fn few(model: Specification, operations: u64, clients: u32, unknown: f64) -> His
 }
 
 fn hard(unknown: f64, violation: Option<Violation>) -> History {
-    let (model, operations, clients) = (Specification::CasRegister, 100_000, 50);
+    let model = Specification::CasRegister;
+    let operations = 100_000;
+    let clients = 50;
     let values = Values::Few(5);
     made(&Settings { model, operations, clients, unknown, keys: 1, values, violation, seed: SEED })
 }
@@ -179,7 +181,9 @@ fn served(client_count: usize, keys: usize, ask: impl Fn(Key, &Value, usize, Bel
     const OPERATIONS: usize = 10_000;
     let mut random = Random::new(SEED);
     let mut below = |n: usize| random.below(n as u64) as usize;
-    let (mut events, mut invoked, mut next_process) = (Vec::new(), 0, client_count as u64);
+    let mut events = Vec::new();
+    let mut invoked = 0;
+    let mut next_process = client_count as u64;
     let mut state = vec![Value::Nil; keys];
     let mut clients: Vec<(u64, Option<Asked>)> = (0..client_count as u64).map(|id| (id, None)).collect();
     while invoked < OPERATIONS || clients.iter().any(|client| client.1.is_some()) {

@@ -27,7 +27,7 @@ pub struct EdnWriter {
 }
 
 impl EdnWriter {
-    /// A writer for a history of so many keys.
+    /// A writer for a history of `keys` keys.
     pub fn new(keys: u32) -> Self {
         let pairs = if keys > 1 { Pairs::Yes } else { Pairs::No };
         EdnWriter { pairs, open: FxHashMap::default(), index: 0 }

@@ -163,12 +163,12 @@ pub fn generate(settings: &Settings, sink: &mut dyn FnMut(&Event)) -> Result<Tru
     let mut simulation = Simulation::new(settings, sink);
     let plain = settings.operations - if settings.violation.is_some() { woven(settings.model) } else { 0 };
     let at = simulation.random.below(plain + 1);
-    let mut told = None;
+    let mut description = None;
     while simulation.invoked < at {
         simulation.step(settings.operations);
     }
     if let Some(violation) = settings.violation {
-        told = Some(simulation.weave(violation));
+        description = Some(simulation.weave(violation));
     }
     while simulation.invoked < settings.operations {
         simulation.step(settings.operations);
@@ -176,7 +176,7 @@ pub fn generate(settings: &Settings, sink: &mut dyn FnMut(&Event)) -> Result<Tru
     for client in 0..simulation.clients.len() {
         simulation.finish(client);
     }
-    Ok(Truth { violation: told, operations: simulation.invoked, unknown: simulation.unknown })
+    Ok(Truth { violation: description, operations: simulation.invoked, unknown: simulation.unknown })
 }
 
 /// The store, its clients, and what they have done so far.
@@ -286,7 +286,8 @@ impl<'s> Simulation<'s> {
             if ends_unknown && may_be {
                 open.ends_unknown = true;
                 // A lock that nobody ever gives back would be the end of the history.
-                let (never, at_once) = (open.op.name() == "acquire", open.op.name() == "release");
+                let never = open.op.name() == "acquire";
+                let at_once = open.op.name() == "release";
                 if never {
                     return;
                 }

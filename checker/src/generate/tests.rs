@@ -1,4 +1,4 @@
-//! The promised verdict against the dumb twin, that tries every order; and that a seed means one history.
+//! Tests that the promised verdict agrees with the brute-force oracle, and that a seed always gives the same history.
 
 use super::*;
 use crate::history::formats::{self, Format, Keys, NilReads, Reading, Specification};
@@ -87,8 +87,9 @@ fn combinations(seed: u64, operations: u64) -> impl Iterator<Item = Settings> {
 }
 
 #[test]
-fn the_promised_verdict_is_that_of_the_dumb_twin() {
-    let (mut holds, mut violated) = (0, 0);
+fn the_promised_verdict_is_that_of_the_oracle() {
+    let mut holds = 0;
+    let mut violated = 0;
     for seed in 0..150 {
         for settings in combinations(seed, 4 + seed % 4) {
             if settings.operations < woven(settings.model) {

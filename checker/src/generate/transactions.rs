@@ -15,9 +15,9 @@ use std::fmt::Write;
 
 use super::{Impossible, Random, Settings, Truth, Violation};
 
-/// A list is full with so many elements.
+/// A list is full at this many elements.
 const LIST_MAX: usize = 32;
-/// A transaction has at most so many steps.
+/// A transaction has at most this many steps.
 const STEPS_MAX: u64 = 4;
 /// The transactions that a violation adds, at most.
 const WOVEN: u64 = 3;
@@ -213,7 +213,8 @@ impl<'s> Simulation<'s> {
     fn weave(&mut self, violation: Violation) -> String {
         let list = self.next_list;
         self.next_list += 1;
-        let (first, second) = (self.next_element + 1, self.next_element + 2);
+        let first = self.next_element + 1;
+        let second = self.next_element + 2;
         self.next_element += 2;
         match violation {
             Violation::Stale => {

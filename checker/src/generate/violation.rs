@@ -113,8 +113,8 @@ impl Simulation<'_> {
         let mut token = Value::Nil;
         self.call(writer, acquire, |s, op| {
             let reply = s.store.apply(op);
-            if let Reply::Value(told) = &reply {
-                token = told.clone();
+            if let Reply::Value(returned) = &reply {
+                token = returned.clone();
             }
             reply
         });

@@ -6,11 +6,11 @@
 //! {"t":913500,"p":3,"type":"ok","f":"cas","key":"r3","value":[16,17],"mismatch":18,"node":"n2"}
 //! ```
 //!
-//! `t` is in nanoseconds; without it the number of the line is the time. `p` is a number or a name, `type` is `invoke`, `ok`,
-//! `fail` or `info` (unknown), `value` is what is written, the `[expected, new]` of a CAS, or what an ok read saw. `mismatch`
-//! marks a CAS that found another value: that value (`null` for an absent key), or `true` where the system does not tell. Of any
-//! other function (`enqueue`, `acquire`) the `value` is its argument in the invocation and its answer in the ok. A `key` is a
-//! text; where there is only one, it need not be named. `get` and `put` are `read` and `write`. Unknown fields are ignored.
+//! `t` is in nanoseconds; without it the number of the line is the time. `p` is a number or a name, `type` is `invoke`, `ok`, `fail`
+//! or `info` (unknown), `value` is what is written, the `[expected, new]` of a CAS, or what an ok read saw. `mismatch` marks a CAS
+//! that found another value: that value (`null` for an absent key), or `true` where the system does not report it. Of any other
+//! function (`enqueue`, `acquire`) the `value` is its argument in the invocation and its answer in the ok. A `key` is a text; where
+//! there is only one, it need not be named. `get` and `put` are `read` and `write`. Unknown fields are ignored.
 //!
 //! Invariant: what [`Writer`] writes, [`read`] gives back, event by event. A file that stops in the middle of its last
 //! line (the recorder was killed) is read up to there; any other damage is an error with line and column, also of a last line
@@ -115,13 +115,13 @@ fn put_outcome(line: &mut String, op: Option<&Op>, outcome: &Outcome) {
             put_value(line, value);
         }
         Outcome::Ok(reply) => {
-            // Of other functions a value in an answer is one that was told.
+            // For other functions, a value in an answer is the one that the system returned.
             let known = op.into_iter().filter(|op| !matches!(op, Op::Other { .. }));
             known.for_each(|op| put_argument(line, op));
             if let Reply::Mismatch(seen) = reply {
                 line.push_str(",\"mismatch\":");
                 match seen {
-                    // There `true` means that the value is not told.
+                    // There `true` means that the value was not reported.
                     Some(Value::Word(word)) if &**word == "true" => put_one(line, scalar::WORD, word),
                     Some(value) => put_value(line, value),
                     None => line.push_str("true"),

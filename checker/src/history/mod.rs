@@ -9,15 +9,23 @@ mod event;
 pub mod formats;
 pub mod jsonl;
 mod memory;
-mod moments;
 pub(crate) mod names;
+mod operation_events;
 pub mod operations;
 pub(crate) mod processes;
 mod recording;
 
 pub use counts::{Counts, Tally};
 pub use event::{Event, EventBody, History};
-pub use moments::{Moment, Moments};
+pub use operation_events::{OperationEvent, OperationEvents};
 pub use operations::{Malformed, Operation};
 pub use recording::{MOST_EVENTS, Recorder, Recording};
 pub use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value, visible};
+
+#[deprecated(note = "renamed to `OperationEvent`")]
+#[doc(hidden)]
+pub use self::OperationEvent as Moment;
+
+#[deprecated(note = "renamed to `OperationEvents`")]
+#[doc(hidden)]
+pub type Moments<'r> = OperationEvents<'r>;

@@ -143,7 +143,8 @@ impl Recording {
 
     /// The request and the outcome of each operation. A value that was read belongs to one operation only.
     pub(super) fn ends_mut(&mut self) -> impl Iterator<Item = (&Op, &mut Outcome)> {
-        let (ops, outcomes) = (&self.ops, &mut self.outcomes);
+        let ops = &self.ops;
+        let outcomes = &mut self.outcomes;
         let ended = self.rows.iter().filter(|row| row.outcome != NONE);
         let mut ended: Vec<(u32, u32)> = ended.map(|row| (row.outcome, row.op)).collect();
         ended.sort_unstable();
@@ -155,7 +156,7 @@ impl Recording {
         })
     }
 
-    /// Puts operations before all others, one after the other, each of which ended well.
+    /// Puts operations before all others, one after the other, all of them successful.
     pub fn begin_with(&mut self, process: ProcessId, ops: impl ExactSizeIterator<Item = Op>) {
         let added = ops.len() as u32 * 2;
         let time = self.rows.first().map_or(0, |row| row.invoked_at);
@@ -163,7 +164,8 @@ impl Recording {
             row.invoked += added;
             row.completed = if row.completed == NONE { NONE } else { row.completed + added };
         }
-        let (process_number, outcome) = (self.processes.len() as u32, self.outcomes.len() as u32);
+        let process_number = self.processes.len() as u32;
+        let outcome = self.outcomes.len() as u32;
         self.processes.push(process);
         self.outcomes.push(Outcome::Ok(Reply::Done));
         let first = self.ops.len() as u32;
@@ -285,7 +287,8 @@ impl Recorder {
             let since = self.recording.rows[open as usize].invoked as usize;
             return refuse(Problem::AlreadyOpen(process, since));
         }
-        let (op, node) = (self.op(op), self.node(node));
+        let op = self.op(op);
+        let node = self.node(node);
         self.begin(time, number, op, node);
         Ok(())
     }
@@ -429,7 +432,7 @@ impl Recorder {
     #[inline]
     fn outcome(&mut self, outcome: Outcome) -> u32 {
         let is_done = matches!(outcome, Outcome::Ok(Reply::Done));
-        if let Some(done) = self.done.filter(|_| is_done) {
+        if is_done && let Some(done) = self.done {
             return done;
         }
         let next = self.recording.outcomes.len() as u32;

@@ -17,7 +17,7 @@ use super::search::{self, SearchResult};
 use super::{Call, Contradiction, KeyResult, register, shrink, unique, witness};
 use crate::model::List;
 use crate::verdict::Budget;
-use spelling::{Spelling, ToldStates, Unclear};
+use spelling::{IncludedStates, Spelling, Unclear};
 
 /// Judges the calls of one key by the exact rule.
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
@@ -26,13 +26,13 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         Err(Unclear::Contradiction(found)) => return KeyResult::Violated(found),
         Err(Unclear::NotCovered) => return KeyResult::NotCovered,
     };
-    for told in [ToldStates::Guesses, ToldStates::Certain] {
-        let translated = spelling.translated(calls, told);
+    for included in [IncludedStates::Guesses, IncludedStates::Certain] {
+        let translated = spelling.translated(calls, included);
         match unique::judge(&translated.calls(calls), budget) {
             KeyResult::Holds(order) if witness::replay(calls, &List, &order) => {
                 return KeyResult::Holds(order);
             }
-            KeyResult::Violated(found) if told == ToldStates::Certain || !translated.guesses => {
+            KeyResult::Violated(found) if included == IncludedStates::Certain || !translated.guesses => {
                 return KeyResult::Violated(translated.of_the_key(calls, found));
             }
             _ if !translated.guesses => break,
@@ -49,13 +49,13 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
         Err(Unclear::Contradiction(_)) => return SearchResult::Violated,
         Err(Unclear::NotCovered) => return search::search(calls, &List, budget),
     };
-    for told in [ToldStates::Guesses, ToldStates::Certain] {
-        let translated = spelling.translated(calls, told);
+    for included in [IncludedStates::Guesses, IncludedStates::Certain] {
+        let translated = spelling.translated(calls, included);
         match register::decide(&translated.calls(calls), budget) {
             SearchResult::Holds(order) if witness::replay(calls, &List, &order) => {
                 return SearchResult::Holds(order);
             }
-            SearchResult::Violated if told == ToldStates::Certain || !translated.guesses => {
+            SearchResult::Violated if included == IncludedStates::Certain || !translated.guesses => {
                 return SearchResult::Violated;
             }
             undecided @ SearchResult::Undecided(_) if (budget.expired)() => return undecided,
@@ -68,7 +68,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
 
 /// The few calls of a violation that contradict each other.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
-    let translated = Spelling::of(calls).ok()?.translated(calls, ToldStates::Certain);
+    let translated = Spelling::of(calls).ok()?.translated(calls, IncludedStates::Certain);
     let found = register::explain(&translated.calls(calls), budget)?;
     // The remaining calls of the register may depend on states of the key that other calls saw.
     Some(shrink::sharpen(calls, translated.of_the_key(calls, found), &Kind::List, budget))

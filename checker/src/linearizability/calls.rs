@@ -27,8 +27,8 @@ impl<'h> Call<'h> {
         match (self.op, self.reply) {
             (Op::Read { .. } | Op::Members { .. }, Some(Reply::Value(seen))) => Some(seen),
             // One that says it found what it expected contradicts itself, and proves nothing of the key.
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(told))) => {
-                told.as_ref().filter(|told| *told != expected)
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(reported))) => {
+                reported.as_ref().filter(|reported| *reported != expected)
             }
             (Op::Cas { expected, .. }, _) => Some(expected),
             _ => None,
@@ -101,17 +101,17 @@ pub fn describe(op: &Op, reply: Option<&Reply>) -> String {
         (Op::Other { function, argument, .. }, reply) => {
             let argument = match argument {
                 Value::Nil => String::new(),
-                told => format!(" {}", short(told)),
+                reported => format!(" {}", short(reported)),
             };
             match reply {
-                Some(Reply::Value(told)) => format!("{function} {key}{argument} -> {}", short(told)),
+                Some(Reply::Value(reported)) => format!("{function} {key}{argument} -> {}", short(reported)),
                 _ => format!("{function} {key}{argument}"),
             }
         }
         (Op::Cas { expected, new, .. }, reply) => {
             let call = format!("cas {key} {} -> {}", short(expected), short(new));
             match reply {
-                Some(Reply::Mismatch(Some(told))) => format!("{call} refused, found {}", short(told)),
+                Some(Reply::Mismatch(Some(reported))) => format!("{call} refused, found {}", short(reported)),
                 Some(Reply::Mismatch(None)) => format!("{call} refused"),
                 _ => call,
             }
@@ -125,7 +125,8 @@ fn short(value: &Value) -> String {
     match value {
         Value::List(items) if items.len() > SHOWN => {
             let part = |items: &[Value]| items.iter().map(Value::to_string).collect::<Vec<_>>().join(", ");
-            let (head, tail) = (&items[..SHOWN / 2], &items[items.len() - SHOWN / 2..]);
+            let head = &items[..SHOWN / 2];
+            let tail = &items[items.len() - SHOWN / 2..];
             format!("[{}, ... {} items ..., {}]", part(head), items.len(), part(tail))
         }
         other => other.to_string(),

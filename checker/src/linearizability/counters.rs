@@ -61,12 +61,14 @@ impl<'c, 'h> Counter<'c, 'h> {
         let changes = |instant: &dyn Fn(&Call<'_>) -> u32| {
             self.adds.iter().map(|&(at, by)| (instant(&self.calls[at]), by)).collect()
         };
-        let (ended, begun) = (Sums::new(changes(&|call| call.ret)), Sums::new(changes(&|call| call.call)));
+        let ended = Sums::new(changes(&|call| call.ret));
+        let begun = Sums::new(changes(&|call| call.call));
         self.reads.iter().find_map(|&(at, seen)| {
             let call = &self.calls[at];
             let (up, down) = ended.before(call.call);
             let (most_up, most_down) = begun.before(call.ret.saturating_add(1));
-            let (least, most) = (up + most_down, most_up + down);
+            let least = up + most_down;
+            let most = most_up + down;
             match seen {
                 seen if seen < least => Some(self.too_little(at, seen, least)),
                 seen if seen > most => Some(self.too_much(at, most)),

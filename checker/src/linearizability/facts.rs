@@ -1,8 +1,8 @@
 //! The facts that follow from the values of a register: who put one, who saw it, and by when a call must have taken effect.
 //!
-//! A value that only one call of the history puts, and that somebody saw, was put by that call, before the first one that saw
-//! it returned. So a call of unknown outcome whose value was seen did happen, and has an end like any other. What it saw itself
-//! tells the same of the call before it, and so on.
+//! A value that only one call of the history puts, and that somebody saw, was put by that call, before the first one that saw it
+//! returned. So a call of unknown outcome whose value was seen did happen, and has an end like any other. What it saw itself proves
+//! the same for the call before it, and so on.
 //!
 //! Invariant: a history has an order if and only if the [`tightened`](Facts::tightened) one has it, and each order of that one
 //! is an order of the history. Lacks conclusions from values that several calls put, and from the initial ones.
@@ -85,7 +85,7 @@ impl<'h> ShortestCalls<'h> {
 }
 
 impl Facts {
-    /// `None` where values do not tell: for other models than registers, and where a call contradicts itself.
+    /// `None` where values prove nothing: for other models than registers, and where a call contradicts itself.
     pub(super) fn of(calls: &[Call<'_>], specification: Option<Specification>) -> Option<Facts> {
         match specification? {
             Specification::Register => Some(Self::of_one(calls)),
@@ -97,7 +97,8 @@ impl Facts {
     pub(super) fn of_one(calls: &[Call<'_>]) -> Facts {
         let mut numbers = Numbers::new(calls.len());
         let nil = numbers.of(&Value::Nil);
-        let (mut saw, mut put) = (Lists::default(), Lists::default());
+        let mut saw = Lists::default();
+        let mut put = Lists::default();
         for call in calls {
             saw.all.extend(call.observes().map(|value| numbers.of(value)));
             put.all.extend(call.puts().map(|value| numbers.of(value)));
@@ -110,9 +111,11 @@ impl Facts {
     /// The facts of registers that are read together.
     fn of_many(calls: &[Call<'_>]) -> Option<Facts> {
         let mut registers: FxHashMap<Value, u32> = FxHashMap::default();
-        let (mut of_version, mut initial) = (Vec::new(), Vec::new());
+        let mut of_version = Vec::new();
+        let mut initial = Vec::new();
         let mut versions: FxHashMap<(u32, &Value), Version> = FxHashMap::default();
-        let (mut saw, mut put) = (Lists::default(), Lists::default());
+        let mut saw = Lists::default();
+        let mut put = Lists::default();
         for call in calls {
             for (register, effect) in effects(call).ok()? {
                 let fresh = registers.len() as u32;

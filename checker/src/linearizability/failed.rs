@@ -15,12 +15,12 @@ use crate::history::{Key, Operation, Outcome, Value};
 use crate::sort;
 use crate::verdict::{Budget, PERHAPS_UNKNOWN};
 
-/// Of more failed calls than these nobody could tell which ones matter.
+/// With more failed calls than this, a reader could not tell which ones matter.
 const TRIED: usize = 4096;
 /// The most failed calls that an explanation names.
 const NAMED: usize = 3;
-/// How often one trial may look at the budget.
-const LOOKS: u64 = 64;
+/// How often one trial may check the budget.
+const BUDGET_CHECKS: u64 = 64;
 
 /// The role of failed calls in a contradiction.
 pub(super) struct Suspects {
@@ -32,7 +32,8 @@ pub(super) struct Suspects {
 
 /// The failed calls that explain a contradiction of the calls on this key, if there are any.
 pub(super) fn suspects<'h>(
-    (key, calls): (&Key, &[Call<'h>]),
+    key: &Key,
+    calls: &[Call<'h>],
     found: &Contradiction,
     operations: impl Iterator<Item = Operation<'h>>,
     against: JudgedAgainst<'_>,
@@ -116,7 +117,9 @@ fn needed<'h>(
         let mut all = core.clone();
         all.extend(failed.iter().map(|one| one.call));
         sort::by_number(&mut all, |call| call.call);
-        with_sub_budget(budget, LOOKS, |budget| matches!(decide(&all, against, budget), Decision::Holds(_)))
+        with_sub_budget(budget, BUDGET_CHECKS, |budget| {
+            matches!(decide(&all, against, budget), Decision::Holds(_))
+        })
     };
     if failed.len() > TRIED || explain(&[]) || !explain(&failed) {
         return None;
@@ -137,13 +140,13 @@ fn needed<'h>(
     if failed.len() > NAMED {
         return None;
     }
-    let told: Vec<String> = failed.iter().map(|one| one.call.to_string()).collect();
+    let descriptions: Vec<String> = failed.iter().map(|one| one.call.to_string()).collect();
     let they_were = if failed.len() == 1 { "it was" } else { "they were" };
     Some(Suspects {
         why: format!(
             "{}. {} would explain that, but {they_were} reported as failed{}. {PERHAPS_UNKNOWN}",
             found.why,
-            told.join(" and "),
+            descriptions.join(" and "),
             failed[0].because(),
         ),
         origins: core

@@ -20,7 +20,7 @@ use crate::verdict::{Budget, Cause, Power};
 /// Fewer calls than this are judged before a second thread would have started.
 const WORTH_A_THREAD: usize = 20_000;
 
-/// How often the judgement of one key may look at the budget, round after round; after these, as often as it wants.
+/// How often the check of one key may poll the budget, for each round. After these rounds there is no limit.
 const ROUNDS: [u64; 3] = [64, 64 * 16, 64 * 256];
 
 /// The keys to judge, with their model and budget.
@@ -83,7 +83,9 @@ impl<'w, 'h> KeyWork<'w, 'h> {
             false => 1,
         };
         let budget = Budget { memory_bytes: self.budget.memory_bytes / threads, ..*self.budget };
-        let (next, found, in_vain) = (AtomicUsize::new(0), AtomicBool::new(false), AtomicBool::new(false));
+        let next = AtomicUsize::new(0);
+        let found = AtomicBool::new(false);
+        let in_vain = AtomicBool::new(false);
         let work = || {
             let mut decisions = Vec::new();
             while !found.load(Ordering::Relaxed) {

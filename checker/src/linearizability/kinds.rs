@@ -1,7 +1,7 @@
 //! Which rule and which search decide the calls of one key.
 //!
-//! Invariant: every judge answers for one sequential specification only, and its model alone replays an order.
-//! Of a key-value store the operations tell what a key is; of everything else the model was named.
+//! Invariant: every judge answers for one sequential specification only, and its model alone replays an order. In a
+//! key-value store the operations show the type of a key. For everything else the caller names the model.
 
 use super::dyn_model::DynModel;
 use super::search::{self, SearchResult};
@@ -25,7 +25,7 @@ pub(super) trait Judge: Sync {
 
     fn model(&self) -> &dyn DynModel;
 
-    /// Why calls that the search found violated are, where there is a better way to tell than to leave out what one can.
+    /// Explains a violation that the search found, where there is a better way than to shrink the calls.
     fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction>;
 
     /// The ties between calls. They decide which calls may be left out of a violation.
@@ -214,7 +214,9 @@ impl<'m> JudgedAgainst<'m> {
 }
 
 fn kind_of(calls: &[Call<'_>]) -> Result<Kind, String> {
-    let (mut list, mut set, mut other) = (None, None, None);
+    let mut list = None;
+    let mut set = None;
+    let mut other = None;
     for call in calls {
         match call.op {
             Op::Append { .. } => list = list.or(Some(call)),
@@ -231,8 +233,8 @@ fn kind_of(calls: &[Call<'_>]) -> Result<Kind, String> {
         }
         (Some(_), None, _) => Ok(Kind::List),
         (None, Some(_), None) => Ok(Kind::Set),
-        // Of a key to which nothing was written, the reads alone tell: an empty list is what a list holds at first. A list that
-        // was written is a value like any other.
+        // If nothing was written to a key, the reads alone show its type: a list begins empty. A list that was written is a value
+        // like any other.
         (None, None, _)
             if calls.iter().all(|call| call.puts().is_none_or(|put| *put == Value::Nil))
                 && calls.iter().any(|call| matches!(call.observes(), Some(Value::List(_)))) =>

@@ -42,7 +42,8 @@ fn contradiction(
     reads: &[(usize, &[Value])],
 ) -> Option<Contradiction> {
     for pair in reads.windows(2) {
-        let ((a, shorter), (b, longer)) = (pair[0], pair[1]);
+        let (a, shorter) = pair[0];
+        let (b, longer) = pair[1];
         if let Some(place) = shorter.iter().zip(longer).position(|(x, y)| x != y) {
             let why = format!(
                 "{} and {} saw different orders: element {} is {} in one and {} in the other",
@@ -114,7 +115,8 @@ fn inverted(
     early: usize,
     late: usize,
 ) -> Contradiction {
-    let (e, l) = (&calls[early], &calls[late]);
+    let e = &calls[early];
+    let l = &calls[late];
     let mut picked = vec![early, late];
     // The last element that a call's place in the order rests on, and the read that shows it.
     let witness = |item: &Value| {

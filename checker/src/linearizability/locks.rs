@@ -1,10 +1,10 @@
 //! Locks that know their holder, fenced or not: exact, in O(n log n), with any number of unknown operations.
 //!
-//! One owner calls one thing after the other, so its acquires and releases alternate, and each acquire with the release
-//! after it is a block that nothing of another owner can interrupt. A lock that is never released is a block that ends
-//! after everything. The zone theorem arranges the blocks; where every acquire told a token, the tokens are the order.
-//! The last operation of an owner may be unknown: an acquire of which nothing more is known helps nobody and is left out; a
-//! release may happen as late as it likes.
+//! One owner calls one thing after the other, so its acquires and releases alternate, and each acquire with the release after
+//! it is a block that nothing of another owner can interrupt. A lock that is never released is a block that ends after
+//! everything. The zone theorem arranges the blocks; where every acquire returned a token, the tokens are the order. The last
+//! operation of an owner may be unknown: an acquire of which nothing more is known helps nobody and is left out; a release may
+//! happen as late as it likes.
 //!
 //! Not covered: an owner with two calls open at once, and one that goes on after an unknown one.
 
@@ -65,20 +65,21 @@ pub(super) fn fenced(calls: &[Call<'_>]) -> KeyResult {
         Ok(holds) => holds,
         Err(result) => return result,
     };
-    let told = |hold: &Hold| token(calls[hold.acquire].reply);
-    if holds.iter().all(|hold| told(hold).is_none()) {
+    let token_of = |hold: &Hold| token(calls[hold.acquire].reply);
+    if holds.iter().all(|hold| token_of(hold).is_none()) {
         return owned(calls);
     }
-    if holds.iter().any(|hold| told(hold).is_none()) {
+    if holds.iter().any(|hold| token_of(hold).is_none()) {
         // Without some of the tokens the blocks still exclude each other.
         return match owned(calls) {
             KeyResult::Holds(_) => KeyResult::NotCovered,
             other => other,
         };
     }
-    sort::by_key(&mut holds, told);
-    if let Some(pair) = holds.windows(2).find(|pair| told(&pair[0]) == told(&pair[1])) {
-        let (a, b) = (pair[0].acquire, pair[1].acquire);
+    sort::by_key(&mut holds, token_of);
+    if let Some(pair) = holds.windows(2).find(|pair| token_of(&pair[0]) == token_of(&pair[1])) {
+        let a = pair[0].acquire;
+        let b = pair[1].acquire;
         let why = format!("{} and {} got the same token", calls[a], calls[b]);
         return KeyResult::Violated(Contradiction { calls: vec![a, b], why });
     }
@@ -96,7 +97,8 @@ fn in_order(calls: &[Call<'_>], holds: &[Hold]) -> KeyResult {
             }
         }
         if let (None, Some(next)) = (hold.release, holds.get(at + 1)) {
-            let (kept, larger) = (&calls[hold.acquire], &calls[next.acquire]);
+            let kept = &calls[hold.acquire];
+            let larger = &calls[next.acquire];
             let why = format!("{larger} got the lock after {kept}, but that was never released");
             return KeyResult::Violated(Contradiction { calls: vec![hold.acquire, next.acquire], why });
         }
@@ -108,7 +110,8 @@ fn in_order(calls: &[Call<'_>], holds: &[Hold]) -> KeyResult {
 fn backward(calls: &[Call<'_>], holds: &[Hold], early: usize, late: usize) -> Contradiction {
     let of = |call: usize| holds.iter().filter(move |hold| hold.calls().any(|at| at == call));
     let picked: Vec<usize> = of(early).chain(of(late)).flat_map(|hold| hold.calls()).collect();
-    let (e, l) = (&calls[early], &calls[late]);
+    let e = &calls[early];
+    let l = &calls[late];
     let why = match Turn::of(l.op) {
         Some(Turn::Acquire) => {
             format!("{e} ended before {l} began, but the later one has the smaller token")

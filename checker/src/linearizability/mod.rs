@@ -26,6 +26,9 @@ mod locks;
 mod multi_register;
 mod mutex;
 mod numbers;
+#[cfg(feature = "oracles")]
+#[doc(hidden)]
+pub mod oracle;
 mod orders;
 mod placement;
 mod power;
@@ -40,9 +43,6 @@ mod shrink;
 mod sources;
 mod states;
 mod sub_budget;
-#[cfg(feature = "oracles")]
-#[doc(hidden)]
-pub mod twin;
 mod unique;
 mod witness;
 mod zones;
@@ -70,7 +70,7 @@ use crate::verdict::{Budget, Caller, Cause, Counterexample, Coverage, Evidence, 
 /// The meaning of a CAS that found another value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FailedCas {
-    /// At one point during the call the key did not hold the expected value, and held the told one if one was told.
+    /// At one point during the call the key did not hold the expected value, and held the reported value if there is one.
     #[default]
     Observe,
     /// Nothing, as in Knossos.
@@ -96,7 +96,7 @@ pub(crate) struct Contradiction {
     pub(crate) why: String,
 }
 
-/// Judges a whole history of a key-value store: what each key is (a register, a list, a set) is told by its operations.
+/// Judges a whole history of a key-value store: the operations show whether a key is a register, a list or a set.
 pub fn check(history: &History, failed_cas: FailedCas, budget: &Budget<'_>) -> Verdict {
     judge_history(history, JudgedAgainst::Store, failed_cas, budget)
 }
@@ -139,7 +139,7 @@ pub fn check_operations(operations: &[Operation<'_>], failed_cas: FailedCas, bud
     check_with_witness(operations, failed_cas, budget).0
 }
 
-/// Judges a recording of a key-value store: what each key is (a register, a list, a set) is told by its operations.
+/// Judges a recording of a key-value store: the operations show whether a key is a register, a list or a set.
 pub fn check_store(recording: &Recording, failed_cas: FailedCas, budget: &Budget<'_>) -> Verdict {
     check_recording(recording, specification_of_run(recording), failed_cas, budget)
 }
@@ -170,7 +170,7 @@ pub fn check_recording(
 ) -> Verdict {
     let against = JudgedAgainst::of(specification);
     let keys = split_all(recording.operations(), failed_cas);
-    check_keys(keys, &|at| recording.operation(at), (recording.len(), against), budget).0
+    check_keys(keys, &|at| recording.operation(at), recording.len(), against, budget).0
 }
 
 /// An order that explains a history: for every key the positions of its operations, in the order in which they took
@@ -198,19 +198,21 @@ fn judge_operations<'h>(
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
     let keys = split(operations, failed_cas);
-    check_keys(keys, &|at| operations[at], (operations.len(), against), budget)
+    check_keys(keys, &|at| operations[at], operations.len(), against, budget)
 }
 
 /// Judges the calls on each key, which come from the operations at their origins. `operations` is how many there are.
 fn check_keys<'h>(
     mut keys: Vec<(&'h Key, Vec<Call<'h>>)>,
     operation: &dyn Fn(usize) -> Operation<'h>,
-    (operations, against): (usize, JudgedAgainst<'_>),
+    operations: usize,
+    against: JudgedAgainst<'_>,
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
     // The largest first: it is the one that a budget would hit.
     sort::by_key(&mut keys, |(key, calls)| (std::cmp::Reverse(calls.len()), *key));
-    let (mut undecided, mut witness) = (None, Witness::default());
+    let mut undecided = None;
+    let mut witness = Witness::default();
     let work = KeyWork::new(&keys, against, budget);
     for ((key, calls), result) in keys.iter().zip(work.results()) {
         match result {
@@ -220,7 +222,7 @@ fn check_keys<'h>(
             }
             KeyResult::Violated(contradiction) => {
                 let all = (0..operations).map(operation);
-                let found = match failed::suspects((key, calls), &contradiction, all, against, budget) {
+                let found = match failed::suspects(key, calls, &contradiction, all, against, budget) {
                     Some(suspects) => from_origins(operation, suspects.origins, suspects.why),
                     None => counterexample(operation, calls, &contradiction),
                 };
@@ -337,7 +339,8 @@ pub(crate) fn split_all<'h>(
     let mut texts: FxHashMap<*const u8, usize> = FxHashMap::default();
     let mut keys: Vec<(&'h Key, Vec<Call<'h>>)> = Vec::new();
     // The key of the last call.
-    let (mut text, mut slot) = (std::ptr::null(), 0);
+    let mut text = std::ptr::null();
+    let mut slot = 0;
     for (origin, operation) in operations.enumerate() {
         let reply = operation.reply();
         let silent = operation.op.is_read() && reply.is_none();
@@ -415,3 +418,8 @@ fn at_key(key: &Key, cause: Cause) -> Cause {
 #[deprecated(note = "renamed to `KeyOrder`")]
 #[doc(hidden)]
 pub type Order = KeyOrder;
+
+#[deprecated(note = "renamed to `oracle`")]
+#[doc(hidden)]
+#[cfg(feature = "oracles")]
+pub use self::oracle as twin;

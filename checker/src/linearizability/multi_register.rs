@@ -18,7 +18,7 @@ use crate::verdict::{Budget, Cause};
 
 /// How many wrong choices the first search may make, beside as many as there are calls.
 const WRONG: u64 = 1024;
-/// Of so many transactions the rule looks for a circle itself, so that it can say why a small proof is one.
+/// Up to this many transactions, the rule looks for a cycle itself, so that it can explain a small proof.
 const SMALL: usize = 64;
 
 /// Judges transactions on registers by the exact rule.

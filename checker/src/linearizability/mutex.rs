@@ -85,7 +85,8 @@ fn contradiction(calls: &[Call<'_>], turns: &[Turn], failing: usize) -> Contradi
         .collect();
     steps.sort_unstable();
     steps.reverse();
-    let (mut must, mut may) = (Vec::new(), Vec::new());
+    let mut must = Vec::new();
+    let mut may = Vec::new();
     for (_, other, at) in steps {
         match other {
             true => may.push(at),

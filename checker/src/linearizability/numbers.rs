@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 
 use crate::history::Value;
 
-/// For so many integers per call is there room in the table.
+/// The table has room for this many integers per call.
 const WIDE: usize = 4;
 
 const NONE: u32 = u32::MAX;
@@ -22,7 +22,7 @@ pub(super) struct Numbers<'h> {
 }
 
 impl<'h> Numbers<'h> {
-    /// An empty table for the values of so many calls.
+    /// An empty table for the values of `calls` calls.
     pub(super) fn new(calls: usize) -> Self {
         Numbers {
             small: Vec::new(),

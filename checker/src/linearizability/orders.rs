@@ -78,7 +78,8 @@ fn longest(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) 
     let mut returns: Vec<(u32, usize)> =
         (0..calls.len()).map(|at| (calls[at].ret, at)).filter(|&(ret, _)| ret != OPEN).collect();
     sort::by_number(&mut returns, |&(ret, _)| ret);
-    let (mut good, mut bad) = (0, returns.len());
+    let mut good = 0;
+    let mut bad = returns.len();
     let mut best = Vec::new();
     // Invariant: with `good` returns there is an order, with `bad` there is none.
     while bad - good > 1 {

@@ -1,10 +1,10 @@
 //! Chains in an order, and refused CAS that do not say what they found placed into it.
 //!
-//! Every chain gets a point in time: any point between its last call and its first return will do, if the two are in
-//! that order. For a given order each refused CAS is put at the earliest place that its interval, the others and the state
-//! allow. Where one finds no place, the points of the chains around it are drawn anew, and unknown writes that
-//! nobody saw are put beside it, as long as that helps. This is a local search: success is an order, which is replayed
-//! elsewhere; failure decides nothing. The drawing starts from a fixed seed, so that the same calls get the same answer.
+//! Every chain gets a point in time: any point between its last call and its first return will do, if the two are in that
+//! order. For a given order each refused CAS is put at the earliest place that its interval, the others and the state allow.
+//! Where one finds no place, the points of the chains around it are drawn again, and unknown writes that nobody saw are put
+//! beside it, as long as that helps. This is a local search: success is an order, which is replayed elsewhere; failure decides
+//! nothing. The drawing starts from a fixed seed, so that the same calls get the same answer.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -33,7 +33,7 @@ struct Block {
 }
 
 impl CallBlocks {
-    /// No blocks, with room for so many calls.
+    /// No blocks, with room for `calls` calls.
     pub(super) fn with_capacity(calls: usize) -> Self {
         CallBlocks { calls: Vec::with_capacity(calls), items: Vec::new() }
     }
@@ -74,7 +74,7 @@ impl CallBlocks {
         order
     }
 
-    /// Forgets all but so many blocks.
+    /// Keeps only the first `len` blocks.
     fn truncate(&mut self, len: usize) {
         self.items.truncate(len);
         self.calls.truncate(self.items.last().map_or(0, |block| block.range.1 as usize));
@@ -84,12 +84,12 @@ impl CallBlocks {
 /// How much work the local search may be, in calls looked at, before the search proper is the better way.
 const EFFORT: usize = 600_000;
 
-/// How often the points may be drawn anew. Few calls are searched sooner than that.
+/// How often the points may be drawn again. Few calls are searched sooner than that.
 fn rounds(calls: usize) -> usize {
     (EFFORT / calls.max(1)).clamp(20, 5_000).min(calls * calls)
 }
 
-/// How many calls the local search looks at between two looks at the budget.
+/// How many calls the local search visits between two checks of the budget.
 const STRIDE: usize = 50_000;
 
 /// An order of the blocks with the `differs` put in, and some of the `spare` writes where they help. None is found
@@ -115,7 +115,8 @@ pub(super) fn place(
             return None;
         }
         let kept: Vec<(u32, bool)> = blocks.items.iter().map(|block| block.point).collect();
-        let (from, until) = (calls[stuck].call, calls[stuck].ret);
+        let from = calls[stuck].call;
+        let until = calls[stuck].ret;
         let near: Vec<usize> = (0..blocks.items.len())
             .filter(|&at| {
                 let zone = &blocks.items[at].zone;
@@ -133,7 +134,10 @@ pub(super) fn place(
             blocks.items[at].point = (clear(&forward, &zone, draw.between(low, high.max(low))), false);
         }
         let begun: Vec<usize> = unused.iter().copied().filter(|&at| calls[at].call <= until).collect();
-        let helper = draw.of(&begun).copied().filter(|_| draw.below(2) == 0);
+        let helper = match draw.of(&begun).copied() {
+            Some(helper) if draw.below(2) == 0 => Some(helper),
+            _ => None,
+        };
         if let Some(at) = helper {
             let zone = Zone { first_return: (OPEN, at), last_call: (calls[at].call, at) };
             let point = clear(&forward, &zone, draw.between(from.max(zone.s()), until));

@@ -38,7 +38,8 @@ pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
     let mut changes: Vec<(u32, u32, u32)> = Vec::with_capacity(steps.len());
     changes.extend(steps.iter().filter_map(left));
     sort::by_counting(&mut changes, |&(ret, ..)| ret);
-    let (mut latest, mut next) = (LatestCall::default(), 0);
+    let mut latest = LatestCall::default();
+    let mut next = 0;
     let mut recent = Recent::new();
     for step in &steps {
         if in_vain.load(Ordering::Relaxed) {
@@ -192,10 +193,12 @@ mod tests {
     fn by_definition(calls: &[Call<'_>]) -> Power {
         let mut by_call = calls.to_vec();
         by_call.sort_by_key(|call| call.call);
-        let (mut power, mut put) = (Power::default(), vec![&Value::Nil]);
+        let mut power = Power::default();
+        let mut put = vec![&Value::Nil];
         for call in by_call {
             let others = put.iter().rev().take(TRIED + 1).filter(|&&value| Some(value) != call.observes());
-            for &value in others.take(TRIED).filter(|_| call.observes().is_some() && call.ret != OPEN) {
+            let tries = if call.observes().is_some() && call.ret != OPEN { TRIED } else { 0 };
+            for &value in others.take(tries) {
                 let writers =
                     calls.iter().filter(|other| other.puts() == Some(value) && other.call <= call.ret);
                 let returned = writers.map(|writer| writer.ret).max().unwrap_or(0);
@@ -219,7 +222,8 @@ mod tests {
             let mut random = Random::new(seed);
             let values = 1 + random.below(12);
             let draw = |_| {
-                let (value, call) = (random.below(values) as i64, 1 + random.below(100) as u32);
+                let value = random.below(values) as i64;
+                let call = 1 + random.below(100) as u32;
                 let ret = call + 1 + random.below(12) as u32;
                 match random.below(10) {
                     0 => write(value, call, OPEN),

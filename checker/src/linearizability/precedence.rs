@@ -18,13 +18,13 @@ const STRETCH: usize = 256;
 const STRIDE: usize = 128;
 
 /// Transactions that cannot all be, and two of them that must each come before the other, if that is known.
-pub(super) struct Circle {
+pub(super) struct Cycle {
     pub(super) members: Vec<usize>,
     pub(super) pair: Option<(usize, usize)>,
 }
 
 /// The first stretch of a history that contradicts itself. The intervals are the tightened ones of the facts.
-pub(super) fn find(calls: &[Call<'_>], facts: &Facts, expired: &dyn Fn() -> bool) -> Option<Circle> {
+pub(super) fn find(calls: &[Call<'_>], facts: &Facts, expired: &dyn Fn() -> bool) -> Option<Cycle> {
     let certain: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();
     let mut from = 0;
     while from < certain.len() && !expired() {
@@ -35,7 +35,7 @@ pub(super) fn find(calls: &[Call<'_>], facts: &Facts, expired: &dyn Fn() -> bool
         members.sort_unstable();
         members.dedup();
         if let Some(pair) = Order::of(calls, facts, &members).circle() {
-            return Some(Circle { members, pair });
+            return Some(Cycle { members, pair });
         }
         from += STRIDE;
     }

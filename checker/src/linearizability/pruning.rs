@@ -26,7 +26,8 @@ impl<'f> Pruning<'f> {
     /// Nothing is placed.
     pub(super) fn new(calls: &[Call<'_>], facts: &'f Facts) -> Self {
         let versions = facts.registers().len();
-        let (mut wanted, mut to_come) = (vec![0; versions], vec![0; versions]);
+        let mut wanted = vec![0; versions];
+        let mut to_come = vec![0; versions];
         let ends: Vec<bool> = calls.iter().map(|call| call.ret != OPEN).collect();
         for (at, &ends) in ends.iter().enumerate() {
             facts.put(at).iter().for_each(|&version| to_come[version as usize] += 1);

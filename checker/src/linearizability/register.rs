@@ -26,7 +26,7 @@ use crate::verdict::{Budget, Cause};
 
 /// How many wrong choices the first search may make, beside one for every two calls.
 const WRONG: u64 = 64;
-/// How often the second opinion may look at the budget.
+/// How often the second opinion may check the budget.
 const SECOND_OPINION: u64 = 32;
 /// From how many initial values the second opinion starts.
 const SECOND_STARTS: usize = 8;

@@ -37,7 +37,7 @@ pub(super) fn search(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'
     search_with(calls, model, SearchLimit::Endless, budget)
 }
 
-/// Decides the calls of one key, but gives up undecided once so many choices turned out to be wrong.
+/// Decides the calls of one key, but gives up undecided once the wrong choices exceed a limit.
 pub(super) fn search_limited(
     calls: &[Call<'_>],
     model: &dyn DynModel,
@@ -67,7 +67,7 @@ fn search_with(
     }
     let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     if plan.can_relax(model) {
-        match explore(&plan, model, (Unknowns::Unlimited, limit), budget) {
+        match explore(&plan, model, Unknowns::Unlimited, limit, budget) {
             SearchResult::Holds(order) => {
                 if let Some(order) = within_limits(&plan, order)
                     && model.replays(calls, &order)
@@ -81,7 +81,7 @@ fn search_with(
             SearchResult::Undecided(_) => {}
         }
     }
-    explore(&plan, model, (Unknowns::Counted, limit), budget)
+    explore(&plan, model, Unknowns::Counted, limit, budget)
 }
 
 /// How often the members of a class of unknown calls may be used.
@@ -98,12 +98,12 @@ pub(super) enum Unknowns {
 pub(super) fn relaxed(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_>) -> SearchResult {
     let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     let unknowns = if plan.can_relax(model) { Unknowns::Unlimited } else { Unknowns::Counted };
-    explore(&plan, model, (unknowns, SearchLimit::Endless), budget)
+    explore(&plan, model, unknowns, SearchLimit::Endless, budget)
 }
 
 /// The exact search without a look at values: a second opinion on all that relies on them.
 pub(super) fn blind(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_>) -> SearchResult {
-    explore(&Plan::blind(calls, model), model, (Unknowns::Counted, SearchLimit::Endless), budget)
+    explore(&Plan::blind(calls, model), model, Unknowns::Counted, SearchLimit::Endless, budget)
 }
 
 /// Gives every use of a class a member of its own, if there are as many.
@@ -123,7 +123,8 @@ fn within_limits(plan: &Plan<'_>, mut order: Vec<usize>) -> Option<Vec<usize>> {
 fn explore(
     plan: &Plan<'_>,
     model: &dyn DynModel,
-    (unknowns, limit): (Unknowns, SearchLimit),
+    unknowns: Unknowns,
+    limit: SearchLimit,
     budget: &Budget<'_>,
 ) -> SearchResult {
     Search {
@@ -148,7 +149,7 @@ fn explore(
 
 /// The calls in the shape that the search wants.
 struct Plan<'h> {
-    /// Where values tell something, with the shortest intervals that follow from it.
+    /// The calls, with the shortest intervals that follow from their values.
     calls: Vec<Call<'h>>,
     /// By position: of several open calls the one with the smallest number is tried first.
     rank: Vec<u32>,
@@ -309,10 +310,10 @@ impl Configuration {
     }
 }
 
-/// So many choices are made between two looks at the budget.
-const STEPS_BETWEEN_LOOKS: u64 = 1024;
+/// The budget is checked once in this many choices.
+const STEPS_PER_BUDGET_CHECK: u64 = 1024;
 
-/// To read and write so many bytes of states takes about as long as a choice does beside that.
+/// Reading and writing this many bytes of states costs about as much as one choice.
 const MOVED_IN_A_STEP: usize = 64 << 10;
 
 /// A choice that can be made next.
@@ -393,7 +394,7 @@ impl Search<'_, '_, '_> {
         }
     }
 
-    /// Takes back all but so many calls.
+    /// Backtracks until only `placed` calls are left.
     fn go_back(&mut self, placed: usize) {
         for at in self.order.drain(placed..).rev() {
             if let Some(pruning) = &mut self.pruning {
@@ -454,7 +455,8 @@ impl Search<'_, '_, '_> {
 
     /// The completed calls that nothing else must precede, and the first return among those not placed.
     fn candidates(&self, at: &Configuration) -> (Vec<usize>, u32) {
-        let (calls, done) = (&self.plan.calls, &self.plan.done);
+        let calls = &self.plan.calls;
+        let done = &self.plan.done;
         let mut horizon = OPEN;
         let mut open = Vec::new();
         for call in at.base as usize..done.len() {
@@ -521,7 +523,7 @@ impl Search<'_, '_, '_> {
         // Of all choices those that stand are on the stack.
         let over_limit = self.steps.saturating_sub(depth as u64) > self.wrong;
         let work = self.steps + (self.states.moved() / MOVED_IN_A_STEP) as u64;
-        let due = work >= self.looked + STEPS_BETWEEN_LOOKS;
+        let due = work >= self.looked + STEPS_PER_BUDGET_CHECK;
         if due {
             self.looked = work;
         }

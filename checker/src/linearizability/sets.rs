@@ -110,13 +110,16 @@ fn grow<'h>(
 
 /// The read of this rank lacks an element of the one before.
 fn torn(calls: &[Call<'_>], reads: &[(usize, &[Value])], rank: usize) -> Contradiction {
-    let ((a, smaller), (b, larger)) = (reads[rank - 1], reads[rank]);
+    let (a, smaller) = reads[rank - 1];
+    let (b, larger) = reads[rank];
     // A member listed twice makes a list look larger than its set; counting those is the later read's own affair.
-    let (lacks, has) = (missing(larger, smaller), missing(smaller, larger));
+    let lacks = missing(larger, smaller);
+    let has = missing(smaller, larger);
     let mut picked = vec![a, b];
     let puts = |item: Option<&Value>| item.and_then(|item| calls.iter().position(|c| c.puts() == Some(item)));
     picked.extend(puts(lacks).into_iter().chain(puts(has)));
-    let (lacks, has) = (lacks.map(Value::to_string), has.map(Value::to_string));
+    let lacks = lacks.map(Value::to_string);
+    let has = has.map(Value::to_string);
     let why = format!(
         "{} contains {} without {}, and {} contains {} without {}. So neither can come first",
         calls[a],
@@ -143,7 +146,8 @@ fn returned_first(calls: &[Call<'_>], at: usize) -> usize {
 
 /// `early` belongs to a later layer than `late`, yet returned before `late` began.
 fn inverted(calls: &[Call<'_>], early: usize, late: usize) -> Contradiction {
-    let (e, l) = (&calls[early], &calls[late]);
+    let e = &calls[early];
+    let l = &calls[late];
     let mut picked = vec![early, late];
     let why = match (e.puts(), l.puts()) {
         (Some(lost), None) => format!("{l} does not contain {lost}, but {e} had ended before it began"),

@@ -31,9 +31,9 @@ pub(super) struct KeptCall<'h> {
     pub(super) position: usize,
 }
 
-/// How often one attempt to leave something out may look at the budget: a single hard one must not use up the time
-/// of all others.
-const LOOKS_PER_ATTEMPT: u64 = 128;
+/// How often one attempt to leave something out may check the budget: a single hard one must not use up the time of all
+/// others.
+const BUDGET_CHECKS_PER_ATTEMPT: u64 = 128;
 
 /// A read needs the writer of each element that it shows, and each would be tried in vain. With more elements than these, the few
 /// calls that a rule names are the better proof.
@@ -42,8 +42,9 @@ const ELEMENTS_MAX: usize = 500;
 /// Shrinks calls that this judge found violated.
 pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<'_>) -> Vec<KeptCall<'h>> {
     let violated = |kept: &[KeptCall<'h>], budget: &Budget<'_>| is_violated(kept, judge, budget);
-    let in_time =
-        |kept: &[KeptCall<'h>]| with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+    let in_time = |kept: &[KeptCall<'h>]| {
+        with_sub_budget(budget, BUDGET_CHECKS_PER_ATTEMPT, |budget| violated(kept, budget))
+    };
     let kept = shortest_prefix(keep_all(calls), judge, &in_time, budget);
     shrink_from(kept, calls, judge, &violated, budget)
 }
@@ -66,8 +67,9 @@ pub(super) fn shrink_from<'h>(
     violated: &dyn Fn(&[KeptCall<'h>], &Budget<'_>) -> bool,
     budget: &Budget<'_>,
 ) -> Vec<KeptCall<'h>> {
-    let violated =
-        |kept: &[KeptCall<'h>]| with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+    let violated = |kept: &[KeptCall<'h>]| {
+        with_sub_budget(budget, BUDGET_CHECKS_PER_ATTEMPT, |budget| violated(kept, budget))
+    };
     let core = reduce(kept, judge, &violated, &budget.expired);
     // A call that has returned allows less than one that is open, so this is a contradiction as well.
     let whole: Vec<KeptCall<'h>> =
@@ -89,7 +91,7 @@ pub(super) fn sharpen<'h>(
         return found;
     }
     let violated = |kept: &[KeptCall<'h>]| {
-        with_sub_budget(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
+        with_sub_budget(budget, BUDGET_CHECKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
     };
     let near: Vec<KeptCall<'h>> = match judge.ties() {
         CallTies::Values => closure(calls, &found.calls),
@@ -205,7 +207,8 @@ fn shortest_prefix<'h>(
 ) -> Vec<KeptCall<'h>> {
     let mut returns: Vec<u32> = all.iter().map(|k| k.call.ret).filter(|&ret| ret != OPEN).collect();
     returns.sort_unstable();
-    let (mut low, mut high) = (0, returns.len().saturating_sub(1));
+    let mut low = 0;
+    let mut high = returns.len().saturating_sub(1);
     while low < high && !(budget.expired)() {
         let middle = (low + high) / 2;
         match violated(&cut_off(&all, judge, returns[middle])) {

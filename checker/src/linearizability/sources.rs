@@ -24,8 +24,8 @@ struct ValueWriters {
     more: Vec<(u32, usize)>,
 }
 
-/// The latest instant at which a call was made that left a value, and the latest among those that left another one. Values
-/// are told from each other by `V`.
+/// The latest instant at which a call was made that left a value, and the latest among those that left another one. Values are
+/// compared by `V`.
 #[derive(Clone, Copy)]
 pub(super) struct LatestCall<V> {
     first: Option<(u32, usize, V)>,
@@ -82,7 +82,8 @@ pub(super) fn find(calls: &[Call<'_>]) -> Option<Stale> {
     let mut observers: Vec<usize> =
         (0..calls.len()).filter(|&at| calls[at].ret != OPEN && calls[at].observes().is_some()).collect();
     sort_by_call(&mut observers, calls);
-    let (mut latest, mut next) = (LatestCall::default(), 0);
+    let mut latest = LatestCall::default();
+    let mut next = 0;
     for reader in observers {
         while let Some(&at) = changes.get(next).filter(|&&at| calls[at].ret < calls[reader].call) {
             if let Some(value) = leaves(&calls[at]) {
@@ -200,7 +201,8 @@ fn nobody(calls: &[Call<'_>], reader: usize) -> String {
 }
 
 fn overwritten(calls: &[Call<'_>], reader: usize, change: usize, maker: Option<usize>) -> String {
-    let (reader, change) = (&calls[reader], &calls[change]);
+    let reader = &calls[reader];
+    let change = &calls[change];
     let value = reader.observes().unwrap_or(&Value::Nil);
     let count = calls.iter().filter(|call| call.puts() == Some(value) && call.ret < change.call).count();
     match (maker, count) {
@@ -225,7 +227,8 @@ pub(super) fn unwritten(reader: &Call<'_>) -> String {
 
 /// Somebody saw a value that was gone, as `change` proves, which had ended by then.
 pub(super) fn old_value(reader: &Call<'_>, change: &Call<'_>) -> String {
-    let (value, name) = (reader.observes().unwrap_or(&Value::Nil), reader.op.name());
+    let value = reader.observes().unwrap_or(&Value::Nil);
+    let name = reader.op.name();
     let replaced = match change.op {
         Op::Write { .. } | Op::Delete { .. } => true,
         Op::Cas { expected, .. } => !change.is_read_only() && expected == value,

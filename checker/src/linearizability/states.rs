@@ -1,7 +1,7 @@
 //! The states of a model that a search has met, and what they cost.
 //!
-//! Invariant: each is held once. A state may be a whole list or set, so that many of them take more memory than all else, and
-//! a step takes as long as its state is large. How large is told by its hash, which reads all of it; so no model has to say.
+//! Invariant: each is held once. A state may be a whole list or set, so that many of them take more memory than all else, and a
+//! step takes as long as its state is large. Its size is measured while it is hashed, so no model has to report it.
 
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;

@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::verdict::Budget;
 
-/// Does some work that may look at its budget this often. Looks are counted, not time, so that what is decided within
-/// a ration does not depend on the machine.
+/// Does some work that may check its budget this often. Looks are counted, not time, so that what is decided within a
+/// ration does not depend on the machine.
 pub(super) fn with_sub_budget<R>(budget: &Budget<'_>, looks: u64, work: impl FnOnce(&Budget<'_>) -> R) -> R {
     let left = AtomicU64::new(looks);
     let expired = || {

@@ -1,4 +1,4 @@
-//! Each rule and the whole against the dumb twin, on random small histories.
+//! Compares each rule, and the whole, with the brute-force oracle on small random histories.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -13,7 +13,7 @@ use crate::history::{Event, EventBody, Op, Outcome, ProcessId, Value};
 use crate::model::{GrowSet, List, Model, Register};
 
 pub(super) const KEY: &str = "k";
-const HISTORIES: usize = 120_000;
+const HISTORIES: u32 = 120_000;
 
 /// A generated call that owns what [`Call`] borrows.
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub(super) fn generate(rng: &mut ChaCha8Rng, flavour: Flavour) -> Vec<Owned> {
     let processes = rng.random_range(1..=4usize);
     let unknown = rng.random_range(0..3);
     let refused = rng.random_range(0..3) == 0;
-    let told = rng.random_bool(0.5);
+    let reports_value = rng.random_bool(0.5);
     let mut free = vec![1u32; processes];
     let mut owned: Vec<Owned> = Vec::new();
     let mut truth: Vec<i64> = Vec::new();
@@ -89,7 +89,7 @@ pub(super) fn generate(rng: &mut ChaCha8Rng, flavour: Flavour) -> Vec<Owned> {
                 }
                 5..=6 => (Op::Cas { key, expected: seen(rng), new: Value::Int(new) }, Reply::Done),
                 _ if refused => {
-                    let found = told.then(|| seen(rng));
+                    let found = reports_value.then(|| seen(rng));
                     (Op::Cas { key, expected: seen(rng), new: Value::Int(new) }, Reply::Mismatch(found))
                 }
                 _ => (Op::Read { key }, Reply::Value(seen(rng))),
@@ -143,12 +143,14 @@ pub(super) fn seed() -> u64 {
 
 pub(super) fn histories() -> usize {
     std::env::var("CHECKER_HISTORIES")
-        .map_or(HISTORIES, |n| n.parse().expect("CHECKER_HISTORIES is a number"))
+        .map_or(testkit::rounds(HISTORIES) as usize, |n| n.parse().expect("CHECKER_HISTORIES is a number"))
 }
 
 fn compare<M: Model>(flavour: Flavour, model: &M, kind: Kind) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed());
-    let (mut held, mut violated, mut covered) = (0, 0, 0);
+    let mut held = 0;
+    let mut violated = 0;
+    let mut covered = 0;
     for round in 0..histories() {
         let owned = generate(&mut rng, flavour);
         let calls = view(&owned);
@@ -232,32 +234,32 @@ fn assert_proof<M: Model>(
 }
 
 #[test]
-fn unique_registers_agree_with_the_dumb_twin() {
+fn unique_registers_agree_with_the_oracle() {
     compare(Flavour::UniqueRegister, &Register, Kind::Register);
 }
 
 #[test]
-fn registers_agree_with_the_dumb_twin() {
+fn registers_agree_with_the_oracle() {
     compare(Flavour::Register, &Register, Kind::Register);
 }
 
 #[test]
-fn unique_lists_agree_with_the_dumb_twin() {
+fn unique_lists_agree_with_the_oracle() {
     compare(Flavour::UniqueList, &List, Kind::List);
 }
 
 #[test]
-fn lists_agree_with_the_dumb_twin() {
+fn lists_agree_with_the_oracle() {
     compare(Flavour::List, &List, Kind::List);
 }
 
 #[test]
-fn unique_sets_agree_with_the_dumb_twin() {
+fn unique_sets_agree_with_the_oracle() {
     compare(Flavour::UniqueSet, &GrowSet, Kind::Set);
 }
 
 #[test]
-fn sets_agree_with_the_dumb_twin() {
+fn sets_agree_with_the_oracle() {
     compare(Flavour::Set, &GrowSet, Kind::Set);
 }
 
@@ -265,7 +267,9 @@ fn sets_agree_with_the_dumb_twin() {
 /// that do not say what they found.
 fn honest_run(seed: u64, n: usize) -> Vec<Owned> {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
-    let (mut owned, mut state, mut now) = (Vec::<Owned>::new(), Value::Nil, 0);
+    let mut owned = Vec::<Owned>::new();
+    let mut state = Value::Nil;
+    let mut now = 0;
     // Per client: its open call, and whether it took effect already.
     let mut open: Vec<Option<(usize, bool)>> = vec![None; 10];
     while owned.len() < n || open.iter().any(Option::is_some) {
@@ -273,7 +277,8 @@ fn honest_run(seed: u64, n: usize) -> Vec<Owned> {
         let client = rng.random_range(0..open.len());
         match open[client] {
             None if owned.len() < n => {
-                let (key, fresh) = (Key::new(KEY), Value::Int(owned.len() as i64 + 1));
+                let key = Key::new(KEY);
+                let fresh = Value::Int(owned.len() as i64 + 1);
                 let op = match rng.random_range(0..10) {
                     0..5 => Op::Read { key },
                     5..8 => Op::Write { key, value: fresh },
@@ -339,7 +344,8 @@ fn hard_key(events: &mut Vec<Event>) {
     let pairs = (0..6).flat_map(|from| (0..6).filter(move |to| *to != from).map(move |to| (from, to)));
     let swaps: Vec<(i64, i64)> = pairs.chain([(0, 1), (0, 1)]).collect();
     for (process, &(from, to)) in (1..).zip(&swaps) {
-        let (expected, new) = (Value::Int(from), Value::Int(to));
+        let expected = Value::Int(from);
+        let new = Value::Int(to);
         event(process, EventBody::Invoke(Op::Cas { key: key(), expected, new }));
     }
     for process in 1..=swaps.len() as u64 {

@@ -113,13 +113,13 @@ impl<'c, 'h> Values<'c, 'h> {
         for (at, call) in calls.iter().enumerate() {
             match (call.op, call.reply) {
                 (Op::Read { .. }, Some(Reply::Value(seen))) => reads.push(values.observed(seen, at)),
-                (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(told)))) => {
-                    if told == expected {
+                (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(reported)))) => {
+                    if reported == expected {
                         let why =
                             format!("{call} contradicts itself: it found what it expected, and was refused");
                         return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
                     }
-                    reads.push(values.observed(told, at));
+                    reads.push(values.observed(reported, at));
                 }
                 (Op::Cas { .. }, Some(Reply::Mismatch(None))) => values.differs.push(at),
                 (Op::Write { value, .. } | Op::Cas { new: value, .. }, None | Some(Reply::Done)) => {
@@ -218,7 +218,8 @@ impl<'c, 'h> Values<'c, 'h> {
         let id = self.id(expected);
         let known = &mut self.known[id];
         if known.consumer.get() != NONE && known.consumer.get() != at {
-            let (a, b) = (known.consumer.get(), at);
+            let a = known.consumer.get();
+            let b = at;
             let why = format!(
                 "{} and {} both replaced {expected}, but {expected} was there only once",
                 self.calls[a], self.calls[b]
@@ -339,7 +340,8 @@ impl<'c, 'h> Values<'c, 'h> {
 
     /// `early` depends on `late` having happened, yet returned before it began.
     fn inverted(&self, early: usize, late: usize) -> Contradiction {
-        let (e, l) = (&self.calls[early], &self.calls[late]);
+        let e = &self.calls[early];
+        let l = &self.calls[late];
         let why = match l.puts() {
             Some(put) if e.observes() == Some(put) => format!("{e} saw {put}, but it ended before {l} began"),
             Some(_) => format!("{e} depends on the value that {l} wrote, but it ended before {l} began"),
@@ -352,8 +354,10 @@ impl<'c, 'h> Values<'c, 'h> {
     fn crossed(&self, a: &Zone, b: &Zone) -> Contradiction {
         // The chain of the initial value returned before everything; let it be `a`.
         let (a, b) = if b.first_return.1 == NONE { (b, a) } else { (a, b) };
-        let (a_end, b_start) = (a.first_return.1, b.last_call.1);
-        let (b_end, a_start) = (b.first_return.1, a.last_call.1);
+        let a_end = a.first_return.1;
+        let b_start = b.last_call.1;
+        let b_end = b.first_return.1;
+        let a_start = a.last_call.1;
         let mut calls = vec![b_start, b_end, a_start];
         let late = &self.calls[a_start];
         let shown = &self.calls[b_end];
@@ -370,7 +374,8 @@ impl<'c, 'h> Values<'c, 'h> {
             }
         } else {
             calls.push(a_end);
-            let (first, second) = (&self.calls[a_end], &self.calls[b_start]);
+            let first = &self.calls[a_end];
+            let second = &self.calls[b_start];
             match b_start == b_end {
                 true => old_value(late, shown),
                 false => format!(

@@ -61,7 +61,8 @@ pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Opt
 /// Finds the result of [`slice::partition_point`]. It is faster if the result is close to `guess`.
 fn partition_near<T>(items: &[T], guess: usize, is_before: impl Fn(&T) -> bool) -> usize {
     const CLOSE: usize = 16;
-    let (from, to) = (guess.saturating_sub(CLOSE).min(items.len()), (guess + CLOSE).min(items.len()));
+    let from = guess.saturating_sub(CLOSE).min(items.len());
+    let to = (guess + CLOSE).min(items.len());
     if items[..from].last().is_none_or(&is_before) && !items.get(to).is_some_and(&is_before) {
         return from + items[from..to].partition_point(is_before);
     }

@@ -7,9 +7,9 @@
 //! | `release` by `p` | while `p` holds it | it is free |
 //!
 //! The owner is the argument, in recorded histories the process; the token is the answer, an integer or the `:fence` of a
-//! map. An acquire of unknown outcome, or one that tells no token, takes the lock and leaves the last token as it was:
-//! tokens need not be consecutive. A `:fail` had no effect and says nothing. It is not reentrant.
-//! Reference: the fenced mutex of Jepsen's Hazelcast CP tests; Kleppmann, *How to do distributed locking*, 2016.
+//! map. An acquire of unknown outcome, or one that returns no token, takes the lock and leaves the last token as it was:
+//! tokens need not be consecutive. A `:fail` had no effect and says nothing. It is not reentrant. Reference: the fenced mutex
+//! of Jepsen's Hazelcast CP tests; Kleppmann, *How to do distributed locking*, 2016.
 
 use super::mutex::Turn;
 use super::owner_mutex::owner;

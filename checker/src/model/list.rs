@@ -42,7 +42,7 @@ fn is_text_of(pieces: &[Value], text: &str) -> bool {
     rest == Some("")
 }
 
-/// Whether a CAS that expects this may be refused by a key that holds that. A store may tell an absent key from an empty text.
+/// Whether a CAS that expects this may be refused by a key that holds that. A store may distinguish an absent key from an empty text.
 fn may_refuse(held: &Value, expected: &Value) -> bool {
     !reads_as(held, expected) || (pieces(held).is_empty() && *expected == Value::Text("".into()))
 }
@@ -70,8 +70,8 @@ impl Model for List {
             (Op::Cas { expected, new, .. }, None | Some(Reply::Done)) => {
                 reads_as(state, expected).then(|| new.clone())
             }
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(told))) => {
-                let fits = told.as_ref().is_none_or(|told| reads_as(state, told));
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(reported))) => {
+                let fits = reported.as_ref().is_none_or(|reported| reads_as(state, reported));
                 (fits && may_refuse(state, expected)).then(|| state.clone())
             }
             _ => Register.step(state, op, reply),

@@ -5,7 +5,7 @@
 //! of several keys does is what its keys do, one by one, because linearizability is local (Herlihy & Wing 1990); keys
 //! that must be looked at together, such as the accounts of one bank, are one key with a larger state.
 //!
-//! Deliberately lacking: a model that answers at random, and one that looks at the clock.
+//! Deliberately lacking: a model that answers at random, and one that reads the clock.
 
 mod counter;
 mod fenced_lock;

@@ -38,12 +38,12 @@ pub(crate) fn steps<'o>(op: &'o Op, reply: Option<&'o Reply>) -> Option<Vec<Regi
     if &**function != "txn" {
         return None;
     }
-    let (told, answered) = match reply {
-        Some(Reply::Value(told @ Value::List(_))) => (told, true),
+    let (returned, answered) = match reply {
+        Some(Reply::Value(returned @ Value::List(_))) => (returned, true),
         None | Some(Reply::Done) => (argument, false),
         Some(_) => return None,
     };
-    let Value::List(steps) = told else { return None };
+    let Value::List(steps) = returned else { return None };
     steps.iter().map(|step| self::step(step, answered)).collect()
 }
 

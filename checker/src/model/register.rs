@@ -45,9 +45,9 @@ impl Model for Register {
             (Op::Cas { expected, new, .. }, None | Some(Reply::Done)) => {
                 (state == expected).then(|| new.clone())
             }
-            // The swap did not happen: the state was another one, and the told one if one was told.
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(told))) => {
-                let fits = told.as_ref().is_none_or(|told| told == state);
+            // The swap did not happen: the state was another one, and the reported one if there is one.
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(reported))) => {
+                let fits = reported.as_ref().is_none_or(|reported| reported == state);
                 (fits && state != expected).then(|| state.clone())
             }
             _ => None,

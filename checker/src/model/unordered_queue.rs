@@ -99,7 +99,9 @@ fn settle(mut batches: Vec<Batch>) -> Option<Vec<Batch>> {
     if batches.iter().all(|batch| batch.unseen == 0 && !batch.values.is_empty()) {
         return Some(batches);
     }
-    let (mut held, mut unseen, mut gone) = (0, 0, 0);
+    let mut held = 0;
+    let mut unseen = 0;
+    let mut gone = 0;
     for (at, batch) in batches.iter().enumerate() {
         held += batch.values.values().sum::<u32>();
         unseen += batch.unseen;

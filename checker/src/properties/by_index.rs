@@ -12,7 +12,7 @@ pub(super) struct ByIndex<T> {
     far: BTreeMap<u64, T>,
 }
 
-/// The list grows by at most its own length, or by so many.
+/// The list grows by at most its own length, or by this many slots.
 const STEP: usize = 1 << 16;
 
 impl<T> Default for ByIndex<T> {

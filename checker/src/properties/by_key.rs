@@ -22,7 +22,8 @@ pub(super) fn judge_keys(
     for (at, operation) in run.history.operations().enumerate() {
         keys.entry(operation.op.key()).or_default().push(at);
     }
-    let (mut examined, mut open) = (0, None);
+    let mut examined = 0;
+    let mut open = None;
     for (key, positions) in keys {
         if (budget.expired)() {
             return Verdict::Inconclusive(Cause::Time { reached: format!("key {key}") });

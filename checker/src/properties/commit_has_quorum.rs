@@ -4,13 +4,12 @@
 //! checks: [commit-has-quorum]
 //! ```
 //!
-//! Derived anew from the acknowledgements that the followers wrote down themselves; what the leader says that it counted
-//! plays no part. The leader counts itself. As the times of two nodes order nothing, an acknowledgement counts wherever it stands
-//! in the follower's trace. Majorities are those of the latest configuration in the leader's log, or of the latest that it
-//! knows to be committed, so that both ways of changing members are allowed; a store with smaller quorums on purpose
-//! violates this. Where lines that were lost may have told of the missing acknowledgement, it is inconclusive. The reader of a
-//! violation sees the commit and the furthest acknowledgement of each follower that falls short.
-//! Reference: Ongaro & Ousterhout, section 5.3.
+//! Derived independently from the acknowledgements that the followers wrote down themselves; what the leader says that it counted plays
+//! no part. The leader counts itself. As the times of two nodes order nothing, an acknowledgement counts wherever it stands in the
+//! follower's trace. Majorities are those of the latest configuration in the leader's log, or of the latest that it knows to be
+//! committed, so that both ways of changing members are allowed; a store with smaller quorums on purpose violates this. It is
+//! inconclusive if lost lines may have held the missing acknowledgement. The reader of a violation sees the commit and the furthest
+//! acknowledgement of each follower that falls short. Reference: Ongaro & Ousterhout, section 5.3.
 
 use rustc_hash::FxHashMap;
 
@@ -35,8 +34,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 struct Acks {
     /// The furthest of a follower to a leader in a term, with its event.
     furthest: FxHashMap<(TracedNode, u64, TracedNode), (u64, usize)>,
-    /// Whether each node told anything at all.
-    told: Vec<bool>,
+    /// Whether each node traced anything at all.
+    has_events: Vec<bool>,
 }
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
@@ -59,7 +58,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             TraceEventKind::Role(role, _) => leads[node] = (role == TracedRole::Leader).then_some(event.term),
             TraceEventKind::Commit(commit) if leads[node] == Some(event.term) => {
                 examined += 1;
-                match missing(trace, &acks, &configurations[node], (position, &event), commit) {
+                match missing(trace, &acks, &configurations[node], position, &event, commit) {
                     Some(Verdict::Violated(found)) => return Verdict::Violated(found),
                     other => undecided = undecided.or(other),
                 }
@@ -71,10 +70,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 fn acks(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Acks, Cause> {
-    let mut acks = Acks { furthest: FxHashMap::default(), told: vec![false; trace.nodes.len()] };
+    let mut acks = Acks { furthest: FxHashMap::default(), has_events: vec![false; trace.nodes.len()] };
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
-        acks.told[event.node.0 as usize] = true;
+        acks.has_events[event.node.0 as usize] = true;
         if let TraceEventKind::Ack(to, index) = event.what {
             let furthest = acks.furthest.entry((to, event.term, event.node)).or_insert((index, position));
             if index > furthest.0 {
@@ -90,7 +89,8 @@ fn missing(
     trace: &PackedTrace,
     acks: &Acks,
     configurations: &TracedConfigurations,
-    (position, event): (usize, &TraceEvent),
+    position: usize,
+    event: &TraceEvent,
     commit: Commit,
 ) -> Option<Verdict> {
     let (latest, _) = configurations.latest.as_ref()?;
@@ -107,7 +107,7 @@ fn missing(
     let everybody = latest.everybody();
     let who = trace.name(event.node);
     // If the trace of a node is incomplete, its acknowledgements are unknown.
-    if trace.lacks_lines() || everybody.iter().any(|node| !acks.told[node.0 as usize]) {
+    if trace.lacks_lines() || everybody.iter().any(|node| !acks.has_events[node.0 as usize]) {
         let reason = format!(
             "{who} committed index {} in term {}, and the lines that show whether a majority had it are lost",
             commit.index, event.term

@@ -5,9 +5,9 @@
 //! checks: [commit-monotonic]
 //! ```
 //!
-//! The commit index is volatile, so it starts anew at every start of the node; what was applied stays applied. An
-//! installed snapshot that ends below the commit index takes it back. The
-//! reader of a violation sees the two events of the node.
+//! The commit index is volatile, so it starts again at every start of the node; what was applied stays applied. An
+//! installed snapshot that ends below the commit index takes it back. The reader of a violation sees the two events of
+//! the node.
 
 use rustc_hash::FxHashMap;
 

@@ -49,7 +49,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             (TraceEventKind::Truncate(from), Some(known)) if from <= known.index => {
                 *latest = Some(Latest { removed_at: Some(position), ..known });
             }
-            // The log goes on, and no line has told of another configuration.
+            // The log goes on, and no line has shown another configuration.
             (
                 TraceEventKind::Append(_) | TraceEventKind::Snapshot(SnapshotState::Installed, ..),
                 Some(Latest { index, appended_at, removed_at: Some(removed_at) }),

@@ -70,7 +70,7 @@ pub(super) struct TracedConfigurations {
     pub(super) latest: Option<(VoterSets, usize)>,
     /// The latest that it knows to be committed.
     pub(super) committed: Option<VoterSets>,
-    /// The position of its last event, if that told of a committed configuration.
+    /// The position of its last event, if that showed a committed configuration.
     just_committed: Option<usize>,
 }
 
@@ -91,7 +91,7 @@ impl TracedConfigurations {
                     self.committed = None;
                 }
             }
-            // The line before told the configuration that the node has from now on. Its index may be lower than the last one.
+            // The line before gave the configuration that the node has from now on. Its index may be lower than the last one.
             TraceEventKind::Snapshot(SnapshotState::Installed, ..) if just_committed.is_some() => {
                 self.latest = self.committed.clone().zip(just_committed)
             }

@@ -165,7 +165,8 @@ fn every_replica_answered(
     if calls.updates.is_empty() {
         return Ok(0);
     }
-    let (key, examined) = (operations[0].op.key(), calls.finals.len() as u64);
+    let key = operations[0].op.key();
+    let examined = calls.finals.len() as u64;
     if calls.updates.iter().all(|update| update.failed()) {
         return Ok(examined);
     }

@@ -51,7 +51,9 @@ fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Re
     if put.len() < enqueues().count() {
         return Err(undecided(format!("an element was put into {key} twice")));
     }
-    let (mut taken, mut unknown, mut empty) = (FxHashMap::default(), 0, None);
+    let mut taken = FxHashMap::default();
+    let mut unknown = 0;
+    let mut empty = None;
     for dequeue in operations.iter().filter(|call| call.op.name() == "dequeue" && !call.failed()) {
         match answer(dequeue) {
             None => unknown += 1,

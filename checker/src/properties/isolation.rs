@@ -42,11 +42,11 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Ok(read) => read,
         Err(reason) => return undecided(reason),
     };
-    let commits = match lost::judge(run, (&all, objects), level) {
+    let commits = match lost::judge(run, &all, objects, level) {
         Ok(commits) => commits,
         Err(lost) => return lost,
     };
-    match anomalies(run, (&all, objects), level, budget) {
+    match anomalies(run, &all, objects, level, budget) {
         Verdict::Holds(coverage) => {
             Verdict::Holds(Coverage { unit: commits.qualify(&coverage.unit), ..coverage })
         }
@@ -62,7 +62,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
 /// The check `lost-commits` on transactions. It knows no level, so it assumes a weak one.
 pub(super) fn lost_commits(run: &PackedRun<'_>) -> Verdict {
     match Transactions::of(run.history) {
-        Ok((all, objects)) => match lost::judge(run, (&all, objects), Consistency::ReadCommitted.into()) {
+        Ok((all, objects)) => match lost::judge(run, &all, objects, Consistency::ReadCommitted.into()) {
             Ok(commits) => commits.verdict(),
             Err(lost) => lost,
         },
@@ -72,7 +72,8 @@ pub(super) fn lost_commits(run: &PackedRun<'_>) -> Verdict {
 
 fn anomalies(
     run: &PackedRun<'_>,
-    (all, objects): (&Transactions, Objects),
+    all: &Transactions,
+    objects: Objects,
     level: Isolation,
     budget: &Budget<'_>,
 ) -> Verdict {

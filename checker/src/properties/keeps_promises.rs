@@ -53,7 +53,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         examined += u64::from(matches!(event.what, TraceEventKind::Vote(_) | TraceEventKind::Ack(..)));
         let broken = match event.what {
             TraceEventKind::Ack(to, _) if is_stale(to, event.term) => {
-                let (term, leader) = (event.term, trace.name(to));
+                let term = event.term;
+                let leader = trace.name(to);
                 Some((
                     position,
                     format!("took entries from {leader} in term {term}, which {leader} never led"),
@@ -100,7 +101,8 @@ impl Promises {
         position: usize,
         event: &TraceEvent,
     ) -> Option<(usize, String)> {
-        let (term, known) = (event.term, self.acknowledged);
+        let term = event.term;
+        let known = self.acknowledged;
         match event.what {
             TraceEventKind::Vote(to) => self.vote = Some((term, to, position)),
             TraceEventKind::Ack(_, index)
@@ -136,7 +138,7 @@ impl Promises {
         let Acknowledged { index, position, .. } = self.acknowledged;
         let last = boot.last_index.max(boot.snapshot_index);
         self.acknowledged.index = index.min(last);
-        // A snapshot of a later leader is on the disk before the trace tells that it replaced the log.
+        // A snapshot of a later leader is on the disk before the trace shows that it replaced the log.
         let may_be_replaced = boot.snapshot_index == last && last > 0;
         (last < index && !may_be_replaced).then(|| {
             (

@@ -4,12 +4,11 @@
 //! checks: [leader-completeness]
 //! ```
 //!
-//! Committed is what a leader says it committed, in its own term: the rise of its commit index, and all entries of its
-//! log up to there. Each node's log is rebuilt from its trace up to the event at which it became leader. Terms, not
-//! times, say which leader is later; so a commit that an old leader noted late counts too, as it must. A place of a log
-//! of which the trace does not tell the content is not judged: what an installed snapshot covers, except for the term of its
-//! last entry. The reader of a violation sees the commit and the
-//! election. Reference: Ongaro & Ousterhout, section 5.4.
+//! Committed is what a leader says it committed, in its own term: the rise of its commit index, and all entries of its log up to
+//! there. Each node's log is rebuilt from its trace up to the event at which it became leader. Terms, not times, say which
+//! leader is later; so a commit that an old leader noted late counts too, as it must. A position of a log whose content the
+//! trace does not show is not judged. That is everything an installed snapshot covers, except for the term of its last entry.
+//! The reader of a violation sees the commit and the election. Reference: Ongaro & Ousterhout, section 5.4.
 
 use std::collections::BTreeMap;
 
@@ -44,8 +43,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let log = &mut logs[event.node.0 as usize];
         if matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)) {
             elections += 1;
-            if let Some(lack) = committed.lacking(trace, log, event.term) {
-                return violated(trace, &log.log, (position, &event), lack);
+            if let Some((commit, found)) = committed.lacking(trace, log, event.term) {
+                return violated(trace, &log.log, position, &event, commit, found);
             }
         }
         log.log.observe(trace, &event);
@@ -100,7 +99,8 @@ impl Committed {
         let mut leads: Vec<(Option<u64>, u64)> = vec![(None, 0); trace.nodes.len()];
         let mut walk = Walk::new(trace, budget);
         while let Some((position, event)) = walk.step() {
-            let (log, leads) = (&mut logs[event.node.0 as usize], &mut leads[event.node.0 as usize]);
+            let log = &mut logs[event.node.0 as usize];
+            let leads = &mut leads[event.node.0 as usize];
             log.log.observe(trace, &event);
             match event.what {
                 TraceEventKind::Boot(_) => leads.0 = None,
@@ -112,7 +112,7 @@ impl Committed {
                 }
                 TraceEventKind::Role(..) => leads.0 = None,
                 TraceEventKind::Commit(commit) if leads.0 == Some(event.term) => {
-                    committed.note(log, commit.index, (position, event.term));
+                    committed.note(log, commit.index, position, event.term);
                 }
                 _ => {}
             }
@@ -129,7 +129,7 @@ impl Committed {
     }
 
     /// A leader of this term says at this event that its log is committed up to an index.
-    fn note(&mut self, log: &mut Followed, index: u64, (position, term): (usize, u64)) {
+    fn note(&mut self, log: &mut Followed, index: u64, position: usize, term: u64) {
         let end = index.min(log.log.last_index());
         for index in log.done() + 1..=end {
             let PackedSlot::Holds(row) = log.log.at(index) else { continue };
@@ -183,10 +183,13 @@ fn contradicts(trace: &PackedTrace, found: PackedSlot<Row>, committed: Row) -> b
 fn violated(
     trace: &PackedTrace,
     log: &PackedLog,
-    (position, event): (usize, &TraceEvent),
-    (commit, found): (Commit, PackedSlot<Row>),
+    position: usize,
+    event: &TraceEvent,
+    commit: Commit,
+    found: PackedSlot<Row>,
 ) -> Verdict {
-    let (who, term) = (trace.name(event.node), event.term);
+    let who = trace.name(event.node);
+    let term = event.term;
     let entry = trace.entry(commit.row);
     let index = entry.index;
     let what = format!("as leader of term {} commits {}", commit.term, evidence::name(entry));
@@ -194,7 +197,7 @@ fn violated(
     let summary = match found {
         PackedSlot::Holds(row) => {
             let entry = trace.entry(row);
-            let appended = appends(trace, (event.node, position), entry);
+            let appended = appends(trace, event.node, position, entry);
             items.extend(appended.map(|at| evidence::entry(trace, at, "appends", entry)));
             format!(
                 "{who} leads term {term} with another entry at index {index} than the one committed in term {}",
@@ -215,7 +218,7 @@ fn violated(
 }
 
 /// The last event before this position at which the node appended an entry.
-fn appends(trace: &PackedTrace, (node, before): (TracedNode, usize), entry: TracedEntry) -> Option<usize> {
+fn appends(trace: &PackedTrace, node: TracedNode, before: usize, entry: TracedEntry) -> Option<usize> {
     let appends = |what| matches!(what, TraceEventKind::Append(span) if trace.entries(span).contains(&entry));
     let events = trace.events().take(before);
     events.filter(|(_, event)| event.node == node && appends(event.what)).last().map(|(position, _)| position)

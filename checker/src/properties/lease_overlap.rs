@@ -5,11 +5,10 @@
 //! checks: [{ lease-overlap: { slack: 500ms } }]
 //! ```
 //!
-//! The times of the traces are those of one clock of the host. A line may be written later than what it tells was decided,
-//! because its process stood still in between; so one late line proves nothing. A violation are two answers by lease of one term,
-//! both after the election of another node in a later term, and further apart than the slack: what the second one
-//! tells was decided after the first. The reader of a violation sees the election and the two answers. Reference: Ongaro's thesis,
-//! section 6.4.1.
+//! The times of the traces are those of one clock of the host. A line may be written later than its event was decided, because its
+//! process stood still in between; so one late line proves nothing. A violation is two answers under a lease of one term, both after the
+//! election of another node in a later term, and further apart than the slack. The second was then decided after the first. The reader of
+//! a violation sees the election and the two answers. Reference: Ongaro's thesis, section 6.4.1.
 
 use rustc_hash::FxHashMap;
 
@@ -74,7 +73,8 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
                     continue;
                 }
                 let later = trace.event(election);
-                let (who, other) = (trace.name(event.node), trace.name(later.node));
+                let who = trace.name(event.node);
+                let other = trace.name(later.node);
                 let summary = format!(
                     "{who} answers reads by its lease of term {} while {other} leads term {}",
                     event.term, later.term

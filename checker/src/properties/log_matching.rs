@@ -4,10 +4,10 @@
 //! checks: [log-matching]
 //! ```
 //!
-//! Judged from every append of every node, whenever it happened: index and term must determine the entry, and the term
-//! of the entry before it; by induction that is the whole prefix. Where the trace does not tell what stood before (the
-//! log of a node that lost part of its files), the second half is not judged. The reader of a violation sees the two
-//! appends. Reference: Ongaro & Ousterhout, figure 3.
+//! Judged from every append of every node, whenever it happened: index and term must determine the entry, and the term of
+//! the entry before it; by induction that is the whole prefix. Where the trace does not show what stood before (the log of
+//! a node that lost part of its files), the second half is not judged. The reader of a violation sees the two appends.
+//! Reference: Ongaro & Ousterhout, figure 3.
 
 use rustc_hash::FxHashMap;
 

@@ -43,7 +43,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
-/// What a history tells about the start of each send.
+/// What a history shows about the start of each send.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SendStart {
     Recorded,
@@ -65,7 +65,8 @@ pub(super) fn judge_logs(
         Ok(logs) => logs,
         Err(verdict) => return verdict,
     };
-    let (mut examined, mut open) = (0, None);
+    let mut examined = 0;
+    let mut open = None;
     for (name, calls) in &logs {
         if (budget.expired)() {
             return Verdict::Inconclusive(Cause::Time { reached: format!("key {}", visible(name)) });
@@ -98,7 +99,7 @@ fn of_log(
             log.starts_in_time(poll)?;
         }
     }
-    calls.listed.iter().try_for_each(|listed| log.was_committed(listed, &calls.commits))?;
+    calls.listed.iter().try_for_each(|(listed, list)| log.was_committed(listed, list, &calls.commits))?;
     Tail::of(params).judge(run, calls, &log)?;
     Ok(log.messages.len() as u64)
 }
@@ -107,7 +108,10 @@ fn of_log(
 fn never_answered(run: &PackedRun<'_>) -> Option<Verdict> {
     ["poll-keys", "commit-offsets", "list-offsets"].into_iter().find_map(|function| {
         let calls = || run.history.operations().filter(|call| call.op.name() == function);
-        let first = calls().next().filter(|_| calls().all(|call| call.reply().is_none()))?;
+        if calls().any(|call| call.reply().is_some()) {
+            return None;
+        }
+        let first = calls().next()?;
         let why = match first.outcome {
             Some(Outcome::Failed(why) | Outcome::Unknown(why)) => why,
             _ => "no answer",
@@ -141,7 +145,8 @@ impl<'h> Log<'h> {
             .polls
             .iter()
             .flat_map(|poll| poll.messages.iter().map(|&(offset, message)| (offset, message, &poll.call)));
-        let (mut messages, mut places) = (BTreeMap::new(), FxHashMap::default());
+        let mut messages = BTreeMap::new();
+        let mut places = FxHashMap::default();
         for (offset, message, call) in acknowledged(calls)?.into_iter().chain(polled) {
             let Some(send) = sends.get(message) else {
                 return Err(violated(format!("{key} holds {message}, which nobody sent there"), &[call]));
@@ -198,7 +203,8 @@ impl<'h> Log<'h> {
     /// A new consumer begins at the listed offset, so all messages before it must have been committed.
     fn was_committed(
         &self,
-        (listed, list): &(i64, Operation<'_>),
+        listed: &i64,
+        list: &Operation<'_>,
         commits: &[(i64, Operation<'_>)],
     ) -> Result<(), Verdict> {
         let Some((offset, Shown { message, call })) = self.messages.range(..listed).next_back() else {
@@ -223,7 +229,8 @@ impl<'h> Log<'h> {
 fn acknowledged<'c, 'h>(
     calls: &'c LogCalls<'h>,
 ) -> Result<Vec<(i64, &'h Value, &'c Operation<'h>)>, Verdict> {
-    let (mut latest, mut all) = (FxHashMap::default(), Vec::new());
+    let mut latest = FxHashMap::default();
+    let mut all = Vec::new();
     for (message, send) in &calls.sends {
         let Some(&Value::Int(offset)) = answer(send) else { continue };
         if let Some((before, earlier)) = latest.insert(send.process, (offset, send))

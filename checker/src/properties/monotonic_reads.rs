@@ -54,7 +54,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 .map(|writer| vec![writer]),
         };
         if let Some(mut shown) = updates {
-            let (first, second) = (sessions.operation(before), operation);
+            let first = sessions.operation(before);
+            let second = operation;
             let summary = format!(
                 "process {} saw {} and later {}, which is older",
                 operation.process.0,

@@ -56,9 +56,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };
-    let untold = sessions.operations().find(|(_, operation)| acquired(operation) == Some(None));
-    if let Some((_, untold)) = untold {
-        let shown = describe(untold.op, untold.reply());
+    let without_token = sessions.operations().find(|(_, operation)| acquired(operation) == Some(None));
+    if let Some((_, without_token)) = without_token {
+        let shown = describe(without_token.op, without_token.reply());
         let reason = format!("{shown} was answered without a token, so the order of the holders is unknown");
         return Verdict::Inconclusive(Cause::Evidence { reason });
     }
@@ -77,9 +77,12 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     Verdict::Holds(Coverage { examined, unit: "updates by holders of locks".to_owned(), power: None })
 }
 
-/// The token of an acknowledged acquire, the inner `None` if it told none; `None` if it is no such operation.
+/// The token of an acknowledged acquire, the inner `None` if it returned none; `None` if it is no such operation.
 fn acquired(operation: &Operation<'_>) -> Option<Option<i64>> {
-    operation.acknowledged().filter(|_| Turn::of(operation.op) == Some(Turn::Acquire))?;
+    if Turn::of(operation.op) != Some(Turn::Acquire) {
+        return None;
+    }
+    operation.acknowledged()?;
     Some(token(operation.reply()))
 }
 
@@ -114,15 +117,16 @@ fn tokens(sessions: &SessionIndex<'_>) -> Option<Verdict> {
     })
 }
 
-/// Whether two acquires are by the same owner, which may be told its token again. After an unknown outcome an owner
-/// goes on as another process, and under the same name if the lock knows names.
+/// Whether two acquires are by the same owner, which may get its token again. After an unknown outcome an owner goes on
+/// as another process, and under the same name if the lock knows names.
 fn same_owner(a: &Operation<'_>, b: &Operation<'_>) -> bool {
     a.process == b.process
         || (owner(a.op) == owner(b.op) && owner(a.op).is_some_and(|name| *name != Value::Nil))
 }
 
 fn not_grown(sessions: &SessionIndex<'_>, before: Grant, grant: Grant) -> Verdict {
-    let (first, second) = (sessions.operation(before.at), sessions.operation(grant.at));
+    let first = sessions.operation(before.at);
+    let second = sessions.operation(grant.at);
     let summary = format!(
         "process {} got {} and process {} got {}, and the token has not grown",
         first.process.0,
@@ -160,7 +164,8 @@ fn late(sessions: &SessionIndex<'_>, calls: &[HolderCall]) -> Option<Verdict> {
         let Some(later) = before.largest(call.at).filter(|later| later.grant.token > call.grant.token) else {
             continue;
         };
-        let (update, seen) = (sessions.operation(call.at), sessions.operation(later.at));
+        let update = sessions.operation(call.at);
+        let seen = sessions.operation(later.at);
         if !updates(&update) {
             continue;
         }

@@ -50,7 +50,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         examined += 1;
         match apart(&old, new) {
             Ok(None) => {}
-            Ok(Some(sets)) => return violated(trace, (&old, at), (new, position), &sets),
+            Ok(Some(sets)) => return violated(trace, &old, at, new, position, &sets),
             Err(reason) => return Verdict::Inconclusive(Cause::Evidence { reason }),
         }
     }
@@ -79,8 +79,10 @@ fn apart(old: &VoterSets, new: &VoterSets) -> Result<Option<[Vec<TracedNode>; 2]
 
 fn violated(
     trace: &PackedTrace,
-    (old, at): (&VoterSets, usize),
-    (new, position): (&VoterSets, usize),
+    old: &VoterSets,
+    at: usize,
+    new: &VoterSets,
+    position: usize,
     [one, other]: &[Vec<TracedNode>; 2],
 ) -> Verdict {
     let names =

@@ -4,9 +4,9 @@
 //! checks: [role-transitions]
 //! ```
 //!
-//! A node starts as a follower; only a candidate becomes leader, in the term in which it stood; a leader becomes nothing
-//! but a follower. Where lines may be missing (before the first start that the trace tells) nothing is judged. The reader
-//! of a violation sees the two events. Reference: Ongaro & Ousterhout, figure 4; thesis, section 9.6 for pre-candidates.
+//! A node starts as a follower; only a candidate becomes leader, in the term in which it stood; a leader becomes nothing but
+//! a follower. Where lines may be missing (before the first start in the trace) nothing is judged. The reader of a violation
+//! sees the two events. Reference: Ongaro & Ousterhout, figure 4; thesis, section 9.6 for pre-candidates.
 
 use rustc_hash::FxHashMap;
 
@@ -38,7 +38,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 roles.insert(event.node, (TracedRole::Follower, event.term, position));
                 continue;
             }
-            // A candidate that stands again keeps its role, so the trace tells the new term only.
+            // A candidate that stands again keeps its role, so the trace shows only the new term.
             TraceEventKind::Term => {
                 if let Some(known @ (TracedRole::Candidate, ..)) = roles.get_mut(&event.node) {
                     *known = (TracedRole::Candidate, event.term, position);

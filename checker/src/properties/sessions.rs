@@ -45,7 +45,7 @@ impl Updates<'_> {
         self.collects && !self.replaces
     }
 
-    /// Whether it is neither a register nor something that grows: of what it holds nothing tells the age.
+    /// Whether it is neither a register nor a growing collection, so that its content does not show its age.
     fn is_mixed(&self) -> bool {
         self.collects && self.replaces
     }
@@ -54,7 +54,7 @@ impl Updates<'_> {
 /// The memory for one update: its value in a half-empty table, and its entry in the list.
 const UPDATE: usize = 2 * size_of::<(&Value, u32)>() + size_of::<(u32, u32)>();
 
-/// Operations between two looks at the budget.
+/// Operations between two checks of the budget.
 const LOOK: usize = 1024;
 
 impl<'h> SessionIndex<'h> {

@@ -41,7 +41,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             let shown = |at, hash| {
                 evidence::instant(trace, at, format!("has a state of hash {hash:016x} behind entry {index}"))
             };
-            let (one, two) = (trace.name(trace.event(at).node), trace.name(event.node));
+            let one = trace.name(trace.event(at).node);
+            let two = trace.name(event.node);
             let summary = format!("the states of {one} and {two} behind entry {index} differ");
             return evidence::violated(summary, vec![shown(at, first), shown(position, hash)]);
         }

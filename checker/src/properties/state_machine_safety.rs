@@ -31,7 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 #[derive(Clone, Copy)]
 struct Applied {
     term: u64,
-    /// None where only a snapshot tells.
+    /// `None` if the entry is only known from a snapshot.
     hash: Option<u64>,
     position: usize,
 }

@@ -4,11 +4,11 @@
 //! checks: [term-monotonic]
 //! ```
 //!
-//! While a node runs, every line counts that is written at once; those of what became durable (votes, acknowledgements,
-//! syncs) may come late. A term that a node had only in memory when it ended may be lost, because
-//! nobody can have heard of it; one in which it voted, answered a leader, led, or that it made durable may not. The reader of a
-//! violation sees the event with the higher term, the start in between, and the event with the lower one. Reference:
-//! Ongaro & Ousterhout, figure 2 (currentTerm is persistent and increases monotonically).
+//! While a node runs, every line counts that is written at once; those of what became durable (votes, acknowledgements, syncs) may
+//! come late. A term that a node had only in memory when it crashed may be lost, because nobody can have heard of it; one in which
+//! it voted, answered a leader, led, or that it made durable may not. The reader of a violation sees the event with the higher
+//! term, the start in between, and the event with the lower one. Reference: Ongaro & Ousterhout, figure 2 (currentTerm is
+//! persistent and increases monotonically).
 
 use rustc_hash::FxHashMap;
 
@@ -34,7 +34,7 @@ struct Seen {
     /// Since its start.
     running: Option<(u64, usize)>,
     /// Of all that others may know, or that was made durable.
-    told: Option<(u64, usize)>,
+    promised: Option<(u64, usize)>,
     boot: Option<usize>,
 }
 
@@ -53,7 +53,13 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             event.what,
             TraceEventKind::Vote(_) | TraceEventKind::Ack(..) | TraceEventKind::Fsync(..)
         );
-        let bound = if booted { seen.told } else { seen.running.filter(|_| !late) };
+        let bound = if booted {
+            seen.promised
+        } else if late {
+            None
+        } else {
+            seen.running
+        };
         if let Some((term, at)) = bound.filter(|(term, _)| event.term < *term) {
             let who = trace.name(event.node);
             let summary = format!("the term of {who} fell from {term} to {}", event.term);
@@ -77,7 +83,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             return evidence::violated(summary, items.collect());
         }
         raise(&mut seen.running, event.term, position);
-        let told = match event.what {
+        let promised = match event.what {
             TraceEventKind::Vote(_)
             | TraceEventKind::Ack(..)
             | TraceEventKind::Role(TracedRole::Leader, _) => true,
@@ -85,8 +91,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             TraceEventKind::Boot(_) => true,
             _ => false,
         };
-        if told {
-            raise(&mut seen.told, event.term, position);
+        if promised {
+            raise(&mut seen.promised, event.term, position);
         }
     }
     walk.holds(trace.len() as u64, "events")

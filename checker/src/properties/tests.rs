@@ -5,8 +5,8 @@ mod locks;
 mod logs;
 mod losses;
 mod node_rules;
+mod oracle;
 mod sessions;
-mod twin;
 mod workloads;
 
 use super::*;
@@ -31,7 +31,9 @@ fn trace(lines: &str) -> Trace {
         .enumerate()
         .map(|(at, line)| {
             let mut words = line.split_whitespace();
-            let (n, term, ev) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap());
+            let n = words.next().unwrap();
+            let term = words.next().unwrap();
+            let ev = words.next().unwrap();
             let fields: String = words.map(field).collect();
             format!(r#"{{"t":{},"n":"{n}","term":{term},"ev":"{ev}"{fields}}}"#, (at + 1) * 1_000_000)
         })
@@ -83,7 +85,9 @@ type Turn = (Option<String>, Op, Outcome);
 /// Judges calls that follow one another, with `;` between them. They are a second apart, unless one begins with `+`. `final`
 /// begins the final reads. Settings follow the name of the check: `isolation level serializable`.
 fn in_turn(check: &str, calls: &str, read: &dyn Fn(&str) -> Turn) -> Verdict {
-    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
+    let mut history = History::default();
+    let mut final_reads_from = None;
+    let mut time = 0;
     for (process, call) in (0..).map(ProcessId).zip(calls.split(';').map(str::trim)) {
         time += if call.starts_with('+') { 1 } else { 1_000_000_000 };
         let call = call.trim_start_matches('+').trim_start();
@@ -322,7 +326,7 @@ fn an_installed_snapshot_proves_its_last_entry_only() {
     let other =
         format!("{committed}\nn2 2 snapshot index=3 entry_term=1 state=installed\nn2 3 role role=leader");
     assert_violated(&on_trace("leader-completeness", &other), "snapshot that ends in entry 3 of term 1");
-    // One without its term tells nothing, and the log before a snapshot is no part of the node any more.
+    // One without its term proves nothing, and the log before a snapshot is no part of the node any more.
     let nameless = other.replace("entry_term=1", "entry_term=0");
     assert_holds(&on_trace("leader-completeness", &nameless));
     let replaced = format!("n2 1 append entries=1/1/d,2/1/e\n{fine}");
@@ -432,7 +436,8 @@ fn states_behind_one_index_must_agree() {
 
 /// A history from short lines: "3 invoke write r1 5", "3 ok", "3 ok 5", "3 info", "3 fail"; "final" marks the reads.
 fn history(lines: &str) -> (History, Option<usize>) {
-    let (mut events, mut from) = (Vec::new(), None);
+    let mut events = Vec::new();
+    let mut from = None;
     for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
         if line == "final" {
             from = Some(events.len());

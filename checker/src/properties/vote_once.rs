@@ -41,7 +41,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         };
         let (first, at) = *votes.entry((event.node, event.term)).or_insert((to, position));
         if first != to {
-            let (voter, one, two) = (trace.name(event.node), trace.name(first), trace.name(to));
+            let voter = trace.name(event.node);
+            let one = trace.name(first);
+            let two = trace.name(to);
             let summary = format!("{voter} voted for {one} and for {two} in term {}", event.term);
             let restart = boots.get(&event.node).filter(|&&boot| boot > at);
             let shown = [Some(&at), restart, Some(&position)];

@@ -6,8 +6,8 @@
 use crate::trace::{Events, PackedTrace, TraceEvent};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
-/// Events between two looks at the budget.
-const LOOK: usize = 4096;
+/// Events between two checks of the budget.
+const BUDGET_CHECK_INTERVAL: usize = 4096;
 
 /// The events of a trace, one after the other.
 pub(super) struct Walk<'t> {
@@ -27,7 +27,7 @@ impl<'t> Walk<'t> {
     /// The next event with its position; `None` after the last, and when the budget is over.
     pub(super) fn step(&mut self) -> Option<(usize, TraceEvent)> {
         let next = self.events.next()?;
-        if next.0.is_multiple_of(LOOK) {
+        if next.0.is_multiple_of(BUDGET_CHECK_INTERVAL) {
             self.spent = self.look(next.0);
         }
         self.spent.is_none().then_some(next)
@@ -51,7 +51,7 @@ impl<'t> Walk<'t> {
         self.spent
     }
 
-    /// No violation among so many of these, if all events were seen and there were any.
+    /// The verdict when no violation was found among `examined` items. It holds only if there were any, and all events were seen.
     pub(super) fn holds(self, examined: u64, unit: &str) -> Verdict {
         match self.spent {
             Some(cause) => Verdict::Inconclusive(cause),

@@ -70,7 +70,8 @@ impl<'o, 'h> Changes<'o, 'h> {
 }
 
 fn judge_key(operations: &[Operation<'_>]) -> Examined {
-    let (mut changes, mut watches) = (Changes::default(), Vec::new());
+    let mut changes = Changes::default();
+    let mut watches = Vec::new();
     // The first call that may have written each value.
     let mut writers: BTreeMap<&Value, &Operation<'_>> = BTreeMap::new();
     for call in operations.iter().filter(|call| !call.failed()) {

@@ -1,7 +1,7 @@
-//! The few events of a long trace that tell who led, when, and what became of the nodes.
+//! The few events of a long trace that show who led, when, and what became of the nodes.
 //!
 //! Invariant: roles, terms, votes, starts, removals, snapshots and configurations are all there, and so are the first and the
-//! last that each process told. What is left out moves entries: appends, syncs, acknowledgements, applications, reads, and
+//! last that each process wrote. What is left out moves entries: appends, syncs, acknowledgements, applications, reads, and
 //! commits that say nothing about terms.
 
 use super::{Boot, Commit, PackedTrace, Span, Trace, TraceEvent, TraceEventKind, TracedConfig};
@@ -16,7 +16,7 @@ struct Last {
 }
 
 impl PackedTrace {
-    /// The few events that tell who led and what became of the nodes, with the names of all nodes.
+    /// The few events that show who led and what became of the nodes, with the names of all nodes.
     pub fn landmarks(&self) -> Trace {
         let mut last: Vec<Option<Last>> = vec![None; self.nodes.len()];
         let mut kept: Vec<(usize, TraceEvent)> = Vec::new();

@@ -16,7 +16,7 @@ pub enum LogSlot {
     Holds(TracedEntry, usize),
     /// The last entry that a snapshot covers. The log begins after it. Only its term is known.
     Covered(u64),
-    /// Something may be there; the trace does not tell what.
+    /// Something may be there; the trace does not show what.
     Unknown,
     /// The log ends before.
     Beyond,

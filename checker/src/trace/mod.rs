@@ -102,7 +102,7 @@ pub enum TraceEventKind {
     Other,
 }
 
-/// How a read came about.
+/// How a read was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TracedReadMode {
     /// By the leader's lease alone.

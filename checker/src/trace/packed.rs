@@ -320,7 +320,8 @@ impl Cursor {
                 (kind::ACK, [difference(index, self.index), to, 0, 0])
             }
             TraceEventKind::Commit(Commit { index, entry_term, acks }) => {
-                let (index, term) = (difference(index, self.committed), difference(entry_term, event.term));
+                let index = difference(index, self.committed);
+                let term = difference(entry_term, event.term);
                 (kind::COMMIT, [index, term, acks.start.into(), acks.length()])
             }
             TraceEventKind::Read(TracedReadMode::Other, index) => {
@@ -430,7 +431,8 @@ fn put(bytes: &mut Vec<u8>, mut number: u64) {
 }
 
 fn take(bytes: &mut &[u8]) -> u64 {
-    let (mut number, mut shift) = (0, 0);
+    let mut number = 0;
+    let mut shift = 0;
     while let Some((&byte, rest)) = bytes.split_first() {
         *bytes = rest;
         number |= u64::from(byte & 0x7f) << shift;
@@ -558,17 +560,17 @@ mod tests {
     fn an_entry_is_held_once_whoever_appends_and_applies_it() {
         let mut trace = Trace { nodes: vec!["n1".to_owned(), "n2".to_owned()], ..Trace::default() };
         trace.entries = (1..=1000).map(|index| TracedEntry { index, term: 1, hash: index }).collect();
-        let mut tell =
+        let mut emit =
             |node, what| trace.events.push(TraceEvent { time: 0, node: TracedNode(node), term: 1, what });
         for start in 0..1000 {
             let one = Span { start, end: start + 1 };
-            tell(0, TraceEventKind::Append(one));
+            emit(0, TraceEventKind::Append(one));
             // The follower is behind, and gets ten at a time.
             if start % 10 == 9 {
                 let ten = Span { start: start - 9, end: start + 1 };
-                tell(1, TraceEventKind::Append(ten));
-                tell(0, TraceEventKind::Apply(ten));
-                tell(1, TraceEventKind::Apply(ten));
+                emit(1, TraceEventKind::Append(ten));
+                emit(0, TraceEventKind::Apply(ten));
+                emit(1, TraceEventKind::Apply(ten));
             }
         }
         let packed = PackedTrace::of(&trace);

@@ -62,7 +62,7 @@ pub struct TraceBuilder {
 }
 
 impl TraceBuilder {
-    /// Says that the clock of the run goes so many times as fast as that of the traces.
+    /// Says that the clock of the run goes `speed` times as fast as that of the traces.
     pub(super) fn at_speed(self, speed: u64) -> Self {
         TraceBuilder { speed: NonZeroU64::new(speed), ..self }
     }
@@ -81,8 +81,8 @@ impl TraceBuilder {
         self.read_lines(source, None, lines)
     }
 
-    /// Reads the file of a host on which other nodes may run a second time. What such a twin tells is not of the node whose
-    /// name it bears: two processes that share a name do not share a memory. It is told of as "n2 on n4".
+    /// Reads the file of a host on which other nodes may run a second time. The events of such a twin do not belong to the node
+    /// whose name it bears, because the two processes share no memory. It is shown as "n2 on n4".
     pub fn read_of_host<L: AsRef<[u8]>>(
         &mut self,
         source: &str,
@@ -234,7 +234,8 @@ impl TraceBuilder {
             Some("rollback") => ConfigState::Rollback,
             _ => return TraceEventKind::Other,
         };
-        let (members, outgoing) = (self.list(&line.members), self.list(&line.outgoing));
+        let members = self.list(&line.members);
+        let outgoing = self.list(&line.outgoing);
         TraceEventKind::Config(TracedConfig { index: line.index, state, members, outgoing })
     }
 
@@ -405,7 +406,7 @@ mod tests {
 
     /// Two processes under one name: what one of them does must not be held against the other.
     #[test]
-    fn what_a_twin_tells_is_its_own() {
+    fn the_events_of_a_twin_are_its_own() {
         let mut builder = TraceBuilder::new(0);
         let vote = |n: &str| format!(r#"{{"t":10,"n":"{n}","term":4,"ev":"vote","to":"n2"}}"#);
         builder.read_of_host("the trace of n2", "n2", [vote("n2")]).unwrap();

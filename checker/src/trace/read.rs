@@ -191,7 +191,8 @@ impl<'s> Side<'s> {
 }
 
 fn merge(feeds: Vec<Feed<'_>>, budget: &Budget<'_>) -> ReadTraces {
-    let (mut trace, mut spent) = (PackedTrace::default(), None);
+    let mut trace = PackedTrace::default();
+    let mut spent = None;
     let mut sides: Vec<Side<'_>> = feeds.into_iter().map(Side::new).collect();
     let mut times: Vec<Option<u64>> = sides.iter_mut().map(|side| side.time(&mut trace)).collect();
     while let Some((at, time)) = earliest(&times) {
@@ -262,7 +263,7 @@ mod tests {
     }
 
     /// The events, with node names instead of numbers.
-    fn told(trace: &PackedTrace) -> Vec<(u64, String, String)> {
+    fn events_of(trace: &PackedTrace) -> Vec<(u64, String, String)> {
         let to = |event: TraceEvent| match event.what {
             TraceEventKind::Vote(to) => trace.name(to).to_owned(),
             other => format!("{other:?}"),
@@ -277,7 +278,7 @@ mod tests {
         texts.iter().for_each(|(name, text)| builder.read(name, text.lines()).unwrap());
         let found = read_texts(&texts, 1 << 20);
         assert!(found.failed.is_empty() && found.spent.is_none() && !found.trace.lacks_lines());
-        assert_eq!(told(&found.trace), told(&PackedTrace::of(&builder.finish())));
+        assert_eq!(events_of(&found.trace), events_of(&PackedTrace::of(&builder.finish())));
     }
 
     #[test]
@@ -287,7 +288,7 @@ mod tests {
         let found = read_texts(&texts, 1 << 20);
         let [failed] = found.failed.as_slice() else { panic!("{:?}", found.failed) };
         assert!(failed.to_string().starts_with("n2, line 2, column 1: "), "{failed}");
-        let of = |name: &str| told(&found.trace).iter().filter(|(_, node, _)| node == name).count();
+        let of = |name: &str| events_of(&found.trace).iter().filter(|(_, node, _)| node == name).count();
         assert_eq!((of("n1"), of("n2"), of("n4")), (2 * PIECE + 7, 1, 900));
         assert!(found.trace.lacks_lines());
     }
@@ -295,11 +296,11 @@ mod tests {
     #[test]
     fn what_there_is_no_memory_for_is_left_out_of_all_traces() {
         let texts = texts();
-        let whole = told(&read_texts(&texts, 1 << 20).trace);
+        let whole = events_of(&read_texts(&texts, 1 << 20).trace);
         let found = read_texts(&texts, 1000);
         let Some(Cause::Memory { reached }) = found.spent else { panic!("{:?}", found.spent) };
         assert_eq!(reached, "the traces were read up to 0.0 s");
-        assert_eq!(told(&found.trace), whole[..PIECE]);
+        assert_eq!(events_of(&found.trace), whole[..PIECE]);
         assert!(found.trace.lacks_lines());
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// The kind of an anomaly. The order is that in which they are told: what needs fewer assumptions comes first.
+/// The kind of an anomaly. The order is that in which they are reported: what needs fewer assumptions comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Anomaly {
     /// A read shows an element that nobody appended.

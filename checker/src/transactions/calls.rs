@@ -103,8 +103,11 @@ fn items(value: &Value) -> Option<&[Value]> {
 /// The steps as they were answered, or as they were asked if there is no answer.
 fn steps<'h>(call: &Operation<'h>) -> Option<Vec<Step<'h>>> {
     let Op::Other { argument, .. } = call.op else { return None };
-    let asked = items(argument).filter(|_| call.op.name() == "txn")?;
-    let told = match call.reply() {
+    if call.op.name() != "txn" {
+        return None;
+    }
+    let asked = items(argument)?;
+    let returned = match call.reply() {
         None => asked,
         Some(Reply::Value(answer)) => items(answer)?,
         Some(Reply::Done | Reply::Mismatch(_)) => &[],
@@ -116,5 +119,5 @@ fn steps<'h>(call: &Operation<'h>) -> Option<Vec<Step<'h>>> {
         }
         _ => None,
     };
-    (told.len() == asked.len()).then(|| told.iter().map(step).collect())?
+    (returned.len() == asked.len()).then(|| returned.iter().map(step).collect())?
 }

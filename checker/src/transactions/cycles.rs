@@ -1,8 +1,7 @@
 //! The search for cycles, the plainest first.
 //!
-//! Whether there is a cycle of some kind is told by the [components] of the dependencies that it may use, in time
-//! linear in the history. Which one is shown is a matter of its length: [`shortest`] looks for it.
-//! Reference: Elle, section 6.
+//! The [components] of the dependencies that a kind of cycle may use show whether one exists, in time linear in the
+//! history. Which one is shown is a matter of its length: [`shortest`] looks for it. Reference: Elle, section 6.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -75,7 +74,8 @@ impl Goal {
 /// by then is in `all` with what was there.
 pub(super) fn search(
     transactions: &Transactions,
-    (graph, versions): (&Graph, &Versions),
+    graph: &Graph,
+    versions: &Versions,
     level: Isolation,
     watch: &mut BudgetWatch<'_>,
     all: &mut Vec<FoundAnomaly>,
@@ -102,8 +102,9 @@ pub(super) fn search(
                 Reads::Anywhere => begun::<false>(graph, &shape, watch)?,
                 Reads::Apart => begun::<true>(graph, &shape, watch)?,
             };
-            let (any, mut best) = (!begun.is_empty(), None);
-            let looked = shortest((transactions, versions), &shape, begun, limit, (watch, &mut best));
+            let any = !begun.is_empty();
+            let mut best = None;
+            let looked = shortest(transactions, versions, &shape, begun, limit, watch, &mut best);
             // A cycle that was found counts, even if the budget ended before a shorter one was found.
             if let Some(cycle) = best {
                 lengths.insert(goal, cycle.len());
@@ -166,18 +167,20 @@ fn begun<const APART: bool>(
 const SHORTEST: usize = 2;
 /// Components up to this size are all alike to the search.
 const SMALL: usize = 1000;
-/// So much is looked at in the hope of a shorter cycle, once there is one: some of the largest components, all of the
-/// others.
+/// Once a cycle is found, this much work goes into finding a shorter one. It covers part of the largest components and
+/// all of the others.
 const VISITS: usize = 20_000_000;
 
 /// Looks in these components for the shortest cycle of this shape with fewer than `limit` transactions. Fails where the
 /// budget ends.
 fn shortest(
-    (transactions, versions): (&Transactions, &Versions),
+    transactions: &Transactions,
+    versions: &Versions,
     shape: &Shape,
     begun: Vec<CyclicComponent>,
     mut limit: usize,
-    (watch, best): (&mut BudgetWatch<'_>, &mut Option<Vec<Link>>),
+    watch: &mut BudgetWatch<'_>,
+    best: &mut Option<Vec<Link>>,
 ) -> Result<(), Cause> {
     let mut visited = 0;
     for CyclicComponent { members, first } in begun {

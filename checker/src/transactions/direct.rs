@@ -14,7 +14,8 @@ use crate::verdict::{Cause, PERHAPS_UNKNOWN};
 /// each other or themselves, so that nobody knows the order of their elements.
 pub(super) fn anomalies(
     transactions: &Transactions,
-    (writers, versions): (&Writers, &Versions),
+    writers: &Writers,
+    versions: &Versions,
     watch: &mut BudgetWatch<'_>,
     found: &mut Vec<FoundAnomaly>,
 ) -> Result<FxHashSet<u32>, Cause> {
@@ -29,8 +30,8 @@ pub(super) fn anomalies(
     watch.begin("the look at what was read")?;
     let mut marks = Marks::new(transactions);
     let mut disputed = FxHashSet::default();
-    // Of the longest read of each list, so many elements from the first on are different from each other and were
-    // looked at: a read that shows no others has nothing new.
+    // For each list, the length of the prefix of its longest read that was checked and has no duplicates. A read within
+    // that prefix shows nothing new.
     let mut plain = vec![0; versions.longest.len()];
     for (reader, key, seen) in reads(transactions) {
         watch.visit(1 + seen.len())?;
@@ -39,7 +40,7 @@ pub(super) fn anomalies(
         let mut fresh = seen;
         if agrees && seen.len() <= *plain {
             fresh = &[];
-        } else if let Some(found) = duplicate(transactions, (reader, key, seen), &mut marks) {
+        } else if let Some(found) = duplicate(transactions, reader, key, seen, &mut marks) {
             disputed.insert(key);
             note(Some(found));
         } else if agrees {
@@ -48,23 +49,23 @@ pub(super) fn anomalies(
         }
         if !agrees {
             disputed.insert(key);
-            note(incompatible(transactions, versions, (reader, key, seen)));
+            note(incompatible(transactions, versions, reader, key, seen));
         }
         for &one in fresh {
             // Its writer is the same for every later read of it.
             if marks.is_new(one) {
-                note(wrong_writer(transactions, writers, (reader, key), one));
+                note(wrong_writer(transactions, writers, reader, key, one));
             }
         }
         if let Some(&last) = seen.last() {
-            note(intermediate(transactions, writers, (reader, key), last));
+            note(intermediate(transactions, writers, reader, key, last));
         }
     }
     watch.begin("the look at single transactions")?;
     let mut known = FxHashMap::default();
     for number in 0..transactions.list.len() as u32 {
         watch.visit(1 + transactions.list[number as usize].steps.len())?;
-        own::anomalies(transactions, versions, number, &mut known, (&mut note, &mut disputed));
+        own::anomalies(transactions, versions, number, &mut known, &mut note, &mut disputed);
     }
     watch.begin("the look for lost updates")?;
     note(lost_update(transactions, watch)?);
@@ -107,7 +108,9 @@ pub(super) fn found_anomaly(anomaly: Anomaly, transactions: Vec<u32>, text: Stri
 
 fn duplicate(
     transactions: &Transactions,
-    (reader, key, seen): (u32, u32, &[Element]),
+    reader: u32,
+    key: u32,
+    seen: &[Element],
     marks: &mut Marks,
 ) -> Option<FoundAnomaly> {
     let twice = element(transactions, marks.twice(seen)?);
@@ -121,11 +124,14 @@ fn duplicate(
 fn incompatible(
     transactions: &Transactions,
     versions: &Versions,
-    (reader, key, seen): (u32, u32, &[Element]),
+    reader: u32,
+    key: u32,
+    seen: &[Element],
 ) -> Option<FoundAnomaly> {
     let (longest, other) = &versions.longest[key as usize];
     let place = seen.iter().zip(longest).position(|(one, other)| one != other)?;
-    let (one, two) = (element(transactions, seen[place]), element(transactions, longest[place]));
+    let one = element(transactions, seen[place]);
+    let two = element(transactions, longest[place]);
     let (who, readers) = match *other == reader {
         true => ("T1 read it twice and saw", vec![reader]),
         false => ("T1 and T2 saw", vec![reader, *other]),
@@ -142,10 +148,12 @@ fn incompatible(
 fn wrong_writer(
     transactions: &Transactions,
     writers: &Writers,
-    (reader, key): (u32, u32),
+    reader: u32,
+    key: u32,
     seen: Element,
 ) -> Option<FoundAnomaly> {
-    let (key, shown) = (called(transactions, key), element(transactions, seen));
+    let key = called(transactions, key);
+    let shown = element(transactions, seen);
     match writers.of_element(seen) {
         None => {
             let text = format!("T1 read {key} and saw {shown}, but no transaction appended {shown}");
@@ -165,7 +173,8 @@ fn wrong_writer(
 fn intermediate(
     transactions: &Transactions,
     writers: &Writers,
-    (reader, key): (u32, u32),
+    reader: u32,
+    key: u32,
     last: Element,
 ) -> Option<FoundAnomaly> {
     let writer = writers.of_element(last)?;

@@ -42,7 +42,8 @@ pub(super) fn list(transactions: &Transactions, elements: &[Element]) -> String 
     match elements.len() > SHOWN {
         false => format!("[{}]", all(elements)),
         true => {
-            let (head, tail) = (&elements[..SHOWN / 2], &elements[elements.len() - SHOWN / 2..]);
+            let head = &elements[..SHOWN / 2];
+            let tail = &elements[elements.len() - SHOWN / 2..];
             format!("[{} ... {}]", all(head), all(tail))
         }
     }
@@ -106,14 +107,15 @@ pub(super) fn cycle(transactions: &Transactions, versions: &Versions, cycle: &[L
     let mut text = String::new();
     for (at, link) in cycle.iter().enumerate() {
         let next = (at + 1) % cycle.len();
-        let pair = (format!("T{}", at + 1), format!("T{}", next + 1));
+        let from = format!("T{}", at + 1);
+        let to = format!("T{}", next + 1);
         // Writing to a String cannot fail.
-        let _ = write!(text, "{}. ", reason(transactions, versions, &pair, (link, cycle[next].from)));
+        let _ = write!(text, "{}. ", reason(transactions, versions, &from, &to, link, cycle[next].from));
     }
     text + conclusion(cycle.len())
 }
 
-/// The last sentence about a cycle of so many transactions.
+/// The last sentence about a cycle of `length` transactions.
 pub(super) fn conclusion(length: usize) -> &'static str {
     if length == 2 { NEITHER } else { NONE }
 }
@@ -124,8 +126,10 @@ const NONE: &str = "So none of them can be the first";
 fn reason(
     transactions: &Transactions,
     versions: &Versions,
-    (from, to): &(String, String),
-    (link, later): (&Link, u32),
+    from: &str,
+    to: &str,
+    link: &Link,
+    later: u32,
 ) -> String {
     let key = || called(transactions, link.key);
     let appends = |number: u32| {
@@ -171,7 +175,8 @@ pub fn dependencies(counterexample: &Counterexample) -> Vec<Dependency> {
     let Some((_, mut rest)) = counterexample.summary.split_once(": ") else { return Vec::new() };
     let mut found = Vec::new();
     for at in 0..count {
-        let (from, to) = (format!("T{}", at + 1), format!("T{}", (at + 1) % count + 1));
+        let from = format!("T{}", at + 1);
+        let to = format!("T{}", (at + 1) % count + 1);
         let end = match at + 1 == count {
             true => [NEITHER, NONE].iter().find_map(|end| rest.rfind(&format!(". {end}"))),
             false => rest.find(&format!(". {to} ")),

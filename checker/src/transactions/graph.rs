@@ -69,15 +69,16 @@ impl Graph {
     /// Fails where the budget ends.
     pub(super) fn of(
         transactions: &Transactions,
-        (writers, versions): (&Writers, &Versions),
+        writers: &Writers,
+        versions: &Versions,
         watch: &mut BudgetWatch<'_>,
     ) -> Result<Self, Cause> {
         watch.begin("the collection of the dependencies")?;
         let count = transactions.list.len() as u32;
         let mut list = Vec::new();
         let mut unread = Unread::of(transactions, versions, &mut list);
-        append_order(transactions, (writers, versions), &mut unread, &mut list);
-        read_order(transactions, (writers, versions), &mut unread, &mut list, watch)?;
+        append_order(transactions, writers, versions, &mut unread, &mut list);
+        read_order(transactions, writers, versions, &mut unread, &mut list, watch)?;
         process_order(transactions, versions, &mut list);
         watch.visit(list.len())?;
         time_order(transactions, versions, &mut list, watch)?;
@@ -197,7 +198,8 @@ fn writer(transactions: &Transactions, writers: &Writers, element: Element) -> O
 
 fn append_order(
     transactions: &Transactions,
-    (writers, versions): (&Writers, &Versions),
+    writers: &Writers,
+    versions: &Versions,
     unread: &mut Unread,
     edges: &mut Edges,
 ) {
@@ -216,7 +218,8 @@ fn append_order(
 
 fn read_order(
     transactions: &Transactions,
-    (writers, versions): (&Writers, &Versions),
+    writers: &Writers,
+    versions: &Versions,
     unread: &mut Unread,
     edges: &mut Edges,
     watch: &mut BudgetWatch<'_>,

@@ -94,7 +94,8 @@ impl Isolation {
 
     /// The words that [`Isolation::named`] knows: the names of all levels, then their other names.
     pub const WORDS: [&str; Self::ALL.len() + Self::ALIASES.len()] = {
-        let (mut words, mut at) = ([""; _], 0);
+        let mut words = [""; _];
+        let mut at = 0;
         while at < words.len() {
             words[at] = match at.checked_sub(Self::ALL.len()) {
                 None => Self::ALL[at].name,

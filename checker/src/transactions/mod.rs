@@ -202,10 +202,10 @@ fn look(
     watch.begin("the look at the order of the lists")?;
     let writers = versions::Writers::of(transactions, watch)?;
     let mut versions = versions::Versions::of(transactions, watch)?;
-    let disputed = direct::anomalies(transactions, (&writers, &versions), watch, found)?;
+    let disputed = direct::anomalies(transactions, &writers, &versions, watch, found)?;
     disputed.into_iter().for_each(|key| versions.forget(key));
-    let graph = graph::Graph::of(transactions, (&writers, &versions), watch)?;
-    cycles::search(transactions, (&graph, &versions), level, watch, found)
+    let graph = graph::Graph::of(transactions, &writers, &versions, watch)?;
+    cycles::search(transactions, &graph, &versions, level, watch, found)
 }
 
 #[deprecated(note = "renamed to `TransactionReader`")]

@@ -55,7 +55,8 @@ pub(super) fn anomalies<'t>(
     versions: &Versions,
     number: u32,
     known: &mut FxHashMap<u32, KnownList<'t>>,
-    (note, disputed): (&mut impl FnMut(Option<FoundAnomaly>), &mut FxHashSet<u32>),
+    note: &mut impl FnMut(Option<FoundAnomaly>),
+    disputed: &mut FxHashSet<u32>,
 ) {
     let transaction = &transactions.list[number as usize];
     if transaction.fate == Fate::Aborted {
@@ -81,7 +82,7 @@ pub(super) fn anomalies<'t>(
                     && (before.1.is_none() || place < before.1)
                 {
                     disputed.insert(key);
-                    note(disordered(transactions, versions, number, before, *appended));
+                    note(disordered(transactions, versions, number, before.0, before.1, *appended));
                 }
                 of_key.appended.push(*appended);
             }
@@ -110,7 +111,8 @@ fn disordered(
     transactions: &Transactions,
     versions: &Versions,
     number: u32,
-    (before, its_place): (Element, Option<u32>),
+    before: Element,
+    its_place: Option<u32>,
     appended: Element,
 ) -> Option<FoundAnomaly> {
     let key = transactions.key_of(appended);

@@ -153,9 +153,9 @@ impl Sink for Builder {
         let time = self.times.take(entry, side, position);
         match kind {
             "invoke" => self.invoke(time, process, entry),
-            "ok" => self.complete(time, (process, Fate::Committed), entry),
-            "fail" => self.complete(time, (process, Fate::Aborted), entry),
-            "info" => self.complete(time, (process, Fate::Unknown), entry),
+            "ok" => self.complete(time, process, Fate::Committed, entry),
+            "fail" => self.complete(time, process, Fate::Aborted, entry),
+            "info" => self.complete(time, process, Fate::Unknown, entry),
             other => Err(format!("there is no :type :{other}")),
         }
     }
@@ -203,7 +203,8 @@ impl Builder {
     fn complete(
         &mut self,
         time: u64,
-        (process, fate): (ProcessId, Fate),
+        process: ProcessId,
+        fate: Fate,
         entry: &HistoryEntry<'_>,
     ) -> Result<(), String> {
         self.uncalled |= self.transactions.list.is_empty();
@@ -291,7 +292,7 @@ impl Builder {
             }
             (Some("r"), Edn::List(items)) => {
                 let seen = self.elements(key, items)?;
-                Ok(MicroOp::Read { key, seen: Some(seen).filter(|_| fate == Fate::Committed) })
+                Ok(MicroOp::Read { key, seen: (fate == Fate::Committed).then_some(seen) })
             }
             (Some("r"), Edn::Set(_)) => {
                 Err("the answer of a read must be a list. A set does not show the order of the appends"

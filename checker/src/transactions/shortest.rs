@@ -184,7 +184,8 @@ impl<'t> Orders<'t> {
     pub(super) fn of(transactions: &'t Transactions, versions: &Versions, members: Vec<u32>) -> Self {
         let link = Link { from: 0, kind: DependencyKind::Ww, key: 0 };
         let arrivals = vec![Arrival { search: 0, depth: 0, before: 0, link }; 2 * members.len()];
-        let (mut starts, mut touches) = (vec![0], Vec::new());
+        let mut starts = vec![0];
+        let mut touches = Vec::new();
         let mut lists: FxHashMap<u32, List> = FxHashMap::default();
         let mut processes: FxHashMap<ProcessId, Line> = FxHashMap::default();
         let mut time = Line::default();

@@ -144,10 +144,10 @@ fn a_process_that_goes_on_does_not_wait_for_what_it_gave_up() {
 }
 
 #[test]
-fn a_cycle_is_told_dependency_by_dependency() {
+fn a_cycle_is_explained_dependency_by_dependency() {
     let skew = concurrent(&["[:r x []] [:append y 1]", "[:r y []] [:append x 1]"]);
-    let told = render("strict-serializable", &judge(&skew, Consistency::Serializable));
-    insta::assert_snapshot!(told, @r"
+    let message = render("strict-serializable", &judge(&skew, Consistency::Serializable));
+    insta::assert_snapshot!(message, @r"
     strict-serializable: VIOLATED
       G2: T1 read x before T2 appended 1 to it. T2 read y before T1 appended 1 to it. So neither can be the first
       0.000 .. 0.000 ms  T1 process 0  read x -> [], append y 1
@@ -244,8 +244,8 @@ fn what_is_no_history_is_refused_with_its_place() {
     ];
     for (text, expected) in cases {
         let error = read(text.as_bytes()).unwrap_err();
-        let told = format!("{}:{}: {}", error.line, error.column, error.problem);
-        assert!(told.contains(expected), "{text}: {told}");
+        let message = format!("{}:{}: {}", error.line, error.column, error.problem);
+        assert!(message.contains(expected), "{text}: {message}");
     }
     let twice = concurrent(&["[:append x 1]", "[:append x 1]"]);
     assert!(matches!(

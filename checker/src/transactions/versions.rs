@@ -25,8 +25,8 @@ pub(super) enum AppendPosition {
 pub(super) struct Writers(Vec<AppendSite>);
 
 impl Writers {
-    /// Fails where an element was appended twice, because then a list does not tell who wrote it, and where the
-    /// budget ends.
+    /// Fails where an element was appended twice, because then a list does not show who wrote it, and where the budget
+    /// runs out.
     pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let nobody = AppendSite { transaction: NONE, place: AppendPosition::Last };
         let mut writers = vec![nobody; transactions.elements.len()];

@@ -1,14 +1,14 @@
 //! The budget of a judgement, looked at within its steps.
 //!
-//! Invariant: not many more than [`STRIDE`] elements of lists, nodes or dependencies are visited between two looks
-//! at the clock, however the history is made. What was found before the budget ended counts anyway.
+//! Invariant: not many more than [`STRIDE`] elements of lists, nodes or dependencies are visited between two checks of
+//! the clock, however the history is made. What was found before the budget ended counts anyway.
 
 use crate::verdict::{Budget, Cause};
 
-/// So much is visited between two looks at the clock.
+/// The clock is checked once in this many visits.
 const STRIDE: usize = 1 << 14;
 
-/// Looks at the budget, and knows what is being done.
+/// Checks the budget, and knows what is being done.
 pub(super) struct BudgetWatch<'b> {
     budget: &'b Budget<'b>,
     step: String,
@@ -26,7 +26,7 @@ impl<'b> BudgetWatch<'b> {
         self.look()
     }
 
-    /// So much was visited.
+    /// Counts `count` more visits.
     pub(super) fn visit(&mut self, count: usize) -> Result<(), Cause> {
         self.visited += count;
         match self.visited < STRIDE {
@@ -35,7 +35,7 @@ impl<'b> BudgetWatch<'b> {
         }
     }
 
-    /// So many bytes are held for so many dependencies.
+    /// Accounts for `bytes` of memory that hold `dependencies` dependencies.
     pub(super) fn hold(&self, dependencies: usize, bytes: usize) -> Result<(), Cause> {
         match bytes > self.budget.memory_bytes {
             true => Err(Cause::Memory { reached: format!("{dependencies} dependencies do not fit") }),

@@ -83,7 +83,8 @@ fn until(evidence: &Evidence, at: impl Fn(u64) -> String) -> String {
 
 /// A time in milliseconds with three decimals, without its unit.
 pub fn milliseconds(nanoseconds: i64) -> String {
-    let (sign, size) = (if nanoseconds < 0 { "-" } else { "" }, nanoseconds.unsigned_abs());
+    let sign = if nanoseconds < 0 { "-" } else { "" };
+    let size = nanoseconds.unsigned_abs();
     format!("{sign}{}.{:03}", size / 1_000_000, size / 1_000 % 1_000)
 }
 
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn the_power_of_a_history_is_told_in_percent() {
+    fn the_power_of_a_history_is_shown_in_percent() {
         let power = Some(Power { tried: 7, refuted: 2 });
         let holds = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
         insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");

@@ -55,9 +55,9 @@ fn reading_ends_with_the_time() {
         let (cut, _) = within(looks, ENDLESS, |budget| read(&text, budget));
         let error = cut.expect_err("the time is over");
         assert!(matches!(error, ReadError::Spent(Cause::Time { .. })), "{error:?}");
-        let told = reached(&error);
-        assert!(told.ends_with("MB of the text were read"), "{told}");
-        assert_eq!(told.starts_with("0.0 MB"), looks == 0, "after {looks} looks: {told}");
+        let message = reached(&error);
+        assert!(message.ends_with("MB of the text were read"), "{message}");
+        assert_eq!(message.starts_with("0.0 MB"), looks == 0, "after {looks} looks: {message}");
     }
 }
 

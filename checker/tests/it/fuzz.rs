@@ -192,7 +192,8 @@ fn no_target_panics_over_its_corpus_and_mutations_of_it() {
 /// A generated history as text.
 fn generated(format: Format, settings: &Settings) -> Vec<u8> {
     let mut text = String::new();
-    let (mut own, mut edn) = (jsonl::Writer::new(), EdnWriter::new(settings.keys));
+    let mut own = jsonl::Writer::new();
+    let mut edn = EdnWriter::new(settings.keys);
     if format == Format::Raftcheck {
         own.header(&mut text);
     }
@@ -284,7 +285,7 @@ fn two_threads_read(model: Specification, keys: u32) {
         ("damaged", &damaged),
         ("twice", &twice),
     ] {
-        for seed in 0..3 {
+        for seed in 0..u64::from(testkit::rounds(3)) {
             let mut source = Trickle(text, ChaCha8Rng::seed_from_u64(seed));
             let together = formats::read_from(Format::JepsenEdn, &mut source, &reading, &UNLIMITED);
             let whole = formats::read(Format::JepsenEdn, text, &reading);

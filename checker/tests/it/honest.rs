@@ -1,7 +1,7 @@
 //! Histories of a store that is right by construction: no property may accuse it, whatever outcomes stay unknown.
 //!
 //! The store is one value per key, changed at one instant between call and return; a call whose outcome the client never
-//! learns may take effect at any later instant, also among the final reads, or never. The twin test takes an acknowledged
+//! learns may take effect at any later instant, also among the final reads, or never. The opposite test takes an acknowledged
 //! update away again, and that must be found wherever nothing else explains it.
 
 use std::collections::BTreeMap;
@@ -112,7 +112,7 @@ impl World {
         reply
     }
 
-    fn ghost(&mut self) {
+    fn pending(&mut self) {
         if !self.abandoned.is_empty() && self.below(3) == 0 {
             let at = self.below(self.abandoned.len());
             let op = self.abandoned.swap_remove(at);
@@ -121,10 +121,11 @@ impl World {
     }
 
     fn step(&mut self) {
-        self.ghost();
+        self.pending();
         let client = self.below(self.open.len());
         let Some(mut open) = self.open[client].take() else {
-            let (process, op) = (self.processes[client], self.op());
+            let process = self.processes[client];
+            let op = self.op();
             self.event(process, EventBody::Invoke(op.clone()));
             self.open[client] = Some(Open { process, op, reply: None });
             return;
@@ -164,9 +165,9 @@ impl World {
             let process = 1_000_000;
             let op = if self.kind == Kind::Set { Op::Members { key } } else { Op::Read { key } };
             self.event(process, EventBody::Invoke(op.clone()));
-            self.ghost();
+            self.pending();
             let reply = self.apply(&op);
-            self.ghost();
+            self.pending();
             self.event(process, EventBody::Complete(Outcome::Ok(reply)));
         }
         (History { events: self.events }, from)
@@ -206,7 +207,8 @@ fn what_was_taken_away_is_missed() {
             let (history, from) = World::new(seed, kind).play(80, |world| {
                 let before = world.state.clone();
                 world.abandoned.clear();
-                let (key, value) = (Key::new("a"), Value::Int(-1));
+                let key = Key::new("a");
+                let value = Value::Int(-1);
                 let op = match kind {
                     Kind::Register => Op::Write { key, value },
                     Kind::List => Op::Append { key, value },

@@ -7,12 +7,12 @@ use checker::verdict::{Budget, Cause, Verdict};
 /// As much as a small search may hold, in bytes.
 const MEMORY: usize = 32 << 20;
 
-/// The looks at the budget after which a judgement takes too long.
-const LOOKS: usize = 10_000;
+/// The number of budget checks after which a judgement takes too long.
+const BUDGET_CHECKS: usize = 10_000;
 
 fn judge(text: &str, format: Format, specification: Specification, nil_reads: NilReads) -> Verdict {
     let looks = std::sync::atomic::AtomicUsize::new(0);
-    let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > LOOKS;
+    let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > BUDGET_CHECKS;
     let budget = Budget { expired: &expired, memory_bytes: MEMORY };
     let reading = Reading { nil_reads, ..Reading::default() };
     let mut recorded = formats::read(format, text.as_bytes(), &reading).unwrap();
@@ -20,7 +20,7 @@ fn judge(text: &str, format: Format, specification: Specification, nil_reads: Ni
     linearizability::check_recording(&recorded.recording, specification, FailedCas::Drop, &budget)
 }
 
-/// Judges lines of Jepsen's `history.txt`, with blanks for tabs.
+/// Judges lines of Jepsen's `history.txt`, with spaces instead of tabs.
 fn judge_lines(text: &str, specification: Specification) -> Verdict {
     let lines: Vec<String> = text.lines().map(|line| line.trim().replacen(' ', "\t", 3)).collect();
     judge(&lines.join("\n"), Format::JepsenText, specification, NilReads::Exact)

@@ -88,7 +88,7 @@ impl Call<'_> {
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
-        // If raftcheck does not hear this, the call stays open, and that means the same.
+        // If raftcheck does not receive this, the call stays open, and that means the same.
         let _ = self.complete(json!({ "type": "unknown", "error": "the call was dropped" }));
     }
 }

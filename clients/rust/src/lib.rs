@@ -1,6 +1,6 @@
 //! Drive the faults of `raftcheck up` from your own tests, and record their calls. `docs/own-tests.md` has an example.
 //!
-//! Invariant: a call is recorded before it is sent. Its outcome is unknown unless you tell another one.
+//! Invariant: a call is recorded before it is sent. Its outcome is unknown unless you report another one.
 
 mod call;
 mod launch;
@@ -17,7 +17,7 @@ pub use serde_json::{Value, json};
 
 const SOCKET: &str = "RAFTCHECK_SOCKET";
 
-/// raftcheck has refused a request, a step did not come about, the cluster is gone, or your call has failed.
+/// raftcheck has refused a request, a step was missed, the cluster is gone, or your call has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error(String);
 
@@ -131,7 +131,7 @@ impl Cluster {
         }
     }
 
-    /// Takes any step, as at the prompt: `partition n1 | n2 n3`. Returns what came of it.
+    /// Takes any step, as at the prompt: `partition n1 | n2 n3`. Returns its result.
     pub fn step(&self, step: impl AsRef<str>) -> Result<String> {
         let step = step.as_ref();
         let reply = self.request(&json!({ "op": "step", "step": step }));

@@ -148,7 +148,8 @@ fn wait_ready(route: &mut RouteSocket, ports: &[u32]) -> io::Result<()> {
 impl Ruleset {
     /// The numbers of a link's ports, if it exists.
     fn pair(&self, link: Link) -> Option<(usize, usize)> {
-        let (from, to) = (port_number(link.from), port_number(link.to));
+        let from = port_number(link.from);
+        let to = port_number(link.to);
         let ports = self.ports();
         (from < ports && to < ports && from != to).then_some((from, to))
     }

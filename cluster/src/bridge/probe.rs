@@ -46,7 +46,8 @@ pub fn trial() -> Result<BridgeTrial, String> {
         let timed = socket.and_then(|socket| socket.set_read_timeout(Some(TIMEOUT)).map(|()| socket));
         timed.map_err(|error| error.to_string())
     };
-    let (from, to) = (socket(NodeId(1))?, socket(NodeId(2))?);
+    let from = socket(NodeId(1))?;
+    let to = socket(NodeId(2))?;
     let link = Link { from: Endpoint::Node(NodeId(1)), to: Endpoint::Node(NodeId(2)) };
     let send = |byte: u8| from.send_to(&[byte], (node_address(NodeId(2)), PORT)).map_err(|e| e.to_string());
     let heard = || {

@@ -19,7 +19,7 @@
 //! }
 //! ```
 //!
-//! A link is told by the ports of the bridge and not by addresses, as in the switch: no host can pose as another.
+//! A link is identified by the ports of the bridge and not by addresses, as in the switch: no host can pose as another.
 
 use std::io;
 

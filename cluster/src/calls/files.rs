@@ -160,7 +160,8 @@ enum Target {
 impl FileCall {
     /// Empty if the call is about no file, or its process is gone. Only `io_submit` has several.
     pub(crate) fn all_of(call: &Call) -> Vec<Self> {
-        let (thread, arguments) = (call.thread(), call.arguments());
+        let thread = call.thread();
+        let arguments = call.arguments();
         match CALLS.iter().find(|(number, ..)| *number == call.number()) {
             Some((_, _, Names::Submitted)) => Self::submitted(thread, arguments[2], arguments[1]),
             Some((_, operation, names)) => Vec::from_iter(Self::of(thread, arguments, *operation, *names)),
@@ -229,7 +230,7 @@ impl FileCall {
         (0..count.min(SUBMITTED_MAX)).filter_map(one).collect()
     }
 
-    /// Its path with the links among its directories resolved. `None` if that tells nothing new.
+    /// Its path with the links among its directories resolved. `None` if that is the same path.
     pub(super) fn resolved(&self) -> Option<PathBuf> {
         match self.target {
             Target::Open if self.operation != Operation::Create => None,
@@ -311,7 +312,7 @@ fn mapped(line: &str, address: u64) -> Option<PathBuf> {
     let (first, end) = range.split_once('-')?;
     let number = |text| u64::from_str_radix(text, 16).ok();
     let inside = (number(first)?..number(end)?).contains(&address);
-    inside.then(|| rest.find('/').map(|at| rest[at..].into())).flatten()
+    if inside { rest.find('/').map(|at| rest[at..].into()) } else { None }
 }
 
 #[cfg(test)]

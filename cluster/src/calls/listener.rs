@@ -3,10 +3,9 @@
 //! The first process of a node installs the filter between fork and exec and sends its listener to the harness. Whatever the node
 //! starts has the same filter and the same listener.
 //!
-//! Invariants: a call is answered once, and a call that goes on is carried out by the kernel, for the very process that asked;
-//! the listener says that it has ended once nobody is left whose calls it could hear of. Where the kernel can (5.19 and later), a call
-//! that was heard of waits as for a disk: only a signal that kills gets it out.
-//! Reference: seccomp(2), seccomp_unotify(2).
+//! Invariants: a call is answered once, and a call that goes on is carried out by the kernel, for the very process that asked; the
+//! listener says that it has ended once nobody is left whose calls it could hear of. From Linux 5.19 on, a call that the listener has
+//! received waits as it would for a disk: only a fatal signal interrupts it. Reference: seccomp(2), seccomp_unotify(2).
 
 use std::io::{self, IoSliceMut};
 use std::os::fd::{AsFd, AsRawFd, FromRawFd, OwnedFd, RawFd};
@@ -129,7 +128,7 @@ impl FilterFd {
     }
 }
 
-/// Hears of the calls of a node's processes.
+/// Receives the calls of a node's processes.
 #[derive(Debug)]
 pub(crate) struct Listener(OwnedFd);
 

@@ -17,9 +17,9 @@ pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeou
 use listener::{CallFilter, ListenerEvent};
 pub(crate) use view::DataView;
 
-/// Somebody who hears of the calls of one start of a node.
-pub(crate) trait Hearer: Send {
-    /// Whether it wants to hear of every change of a file, and not only of syncs.
+/// A handler for the calls of one start of a node.
+pub(crate) trait CallHandler: Send {
+    /// Whether it wants to see every change of a file, and not only of syncs.
     fn wants_all(&self) -> bool {
         false
     }
@@ -34,37 +34,37 @@ pub(crate) trait Hearer: Send {
 }
 
 /// A thread that waits for a process to be started under the filter.
-pub(crate) struct Hearing {
+pub(crate) struct CallListening {
     filter: CallFilter,
     has_listener: mpsc::Receiver<io::Result<()>>,
 }
 
-/// Begins to listen, until the process and all that it starts are gone. The first hearer has the first say. `None` without any.
-pub(crate) fn listen(hearers: Vec<Box<dyn Hearer>>) -> io::Result<Option<Hearing>> {
-    if hearers.is_empty() {
+/// Begins to listen, until the process and all that it starts are gone. The first handler is asked first. `None` without any.
+pub(crate) fn listen(handlers: Vec<Box<dyn CallHandler>>) -> io::Result<Option<CallListening>> {
+    if handlers.is_empty() {
         return Ok(None);
     }
-    let wants_all = hearers.iter().any(|hearer| hearer.wants_all());
+    let wants_all = handlers.iter().any(|handler| handler.wants_all());
     let (filter, socket) = CallFilter::new(if wants_all { files::filter() } else { &listener::SYNCS })?;
-    let (tell, has_listener) = mpsc::channel();
+    let (notify, has_listener) = mpsc::channel();
     spawn::thread("calls", move || match Listener::receive(socket) {
         Ok(listener) => {
-            let _ = tell.send(Ok(()));
-            serve(hearers, &Arc::new(listener));
+            let _ = notify.send(Ok(()));
+            serve(handlers, &Arc::new(listener));
         }
-        Err(error) => drop(tell.send(Err(error))),
+        Err(error) => drop(notify.send(Err(error))),
     })?;
-    Ok(Some(Hearing { filter, has_listener }))
+    Ok(Some(CallListening { filter, has_listener }))
 }
 
-fn serve(mut hearers: Vec<Box<dyn Hearer>>, listener: &Arc<Listener>) {
+fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
     loop {
-        match listener.next_event(hearers.iter().filter_map(|hearer| hearer.answer_due()).min()) {
+        match listener.next_event(handlers.iter().filter_map(|handler| handler.answer_due()).min()) {
             ListenerEvent::Call(call) => {
                 let files = FileCall::all_of(&call);
-                let is_taken = hearers
+                let is_taken = handlers
                     .iter_mut()
-                    .any(|hearer| files.iter().any(|file| hearer.takes(listener, &call, file)));
+                    .any(|handler| files.iter().any(|file| handler.takes(listener, &call, file)));
                 if !is_taken {
                     listener.answer(call.id(), Reply::GoOn);
                 }
@@ -75,13 +75,13 @@ fn serve(mut hearers: Vec<Box<dyn Hearer>>, listener: &Arc<Listener>) {
     }
 }
 
-impl Hearing {
+impl CallListening {
     /// What the process enters between fork and exec.
     pub(crate) fn fd(&self) -> FilterFd {
         self.filter.fd()
     }
 
-    /// Whether the process that was started is heard.
+    /// Confirms that the listener of the started process is installed.
     pub(crate) fn confirm(self) -> io::Result<()> {
         drop(self.filter);
         self.has_listener.recv().map_err(io::Error::other)?

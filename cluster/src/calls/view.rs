@@ -60,8 +60,8 @@ impl DataView {
             return None;
         }
         if self.containers.iter().all(|(known, _)| *known != root) {
-            let (own, theirs) =
-                (fs::read("/proc/self/mountinfo").ok()?, fs::read(format!("/proc/{thread}/mountinfo")).ok()?);
+            let own = fs::read("/proc/self/mountinfo").ok()?;
+            let theirs = fs::read(format!("/proc/{thread}/mountinfo")).ok()?;
             if self.containers.len() == ROOTS_MAX {
                 self.containers.clear();
             }

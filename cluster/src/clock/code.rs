@@ -1,11 +1,10 @@
 //! The machine code that stands in for the clock functions of the vDSO in a node's process.
 //!
-//! Invariant: it is position independent, touches only its own page, the control page that is mapped right after it and
-//! what the caller hands in, and never makes a system call of its own: the true time comes from the kernel's own function,
-//! whose address is written into the first word of each copy. A reading is a function of the true time and of one version
-//! of the control page ([`super::page`]); where the version changed half-way it is taken again.
-//! Lacks: CPU-time clocks and `clock_getres`, which stay the kernel's.
-//! Reference: vdso(7), System V ABI for AMD64.
+//! Invariant: it is position independent, touches only its own page, the control page that is mapped right after it and what
+//! the caller hands in, and never makes a system call of its own: the true time comes from the kernel's own function, whose
+//! address is written into the first word of each copy. A reading is a function of the true time and of one version of the
+//! control page ([`super::page`]); where the version changed half-way it is taken again. Not covered: CPU-time clocks and
+//! `clock_getres`, which stay the kernel's. Reference: vdso(7), System V ABI for AMD64.
 
 use std::arch::global_asm;
 
@@ -34,7 +33,7 @@ global_asm!(
     "    push r15",
     "    mov r15d, edi",
     "    mov r12, rsi",
-    // The true time is read between two looks at the version: a thread that was off the processor for longer begins again.
+    // The true time is read between two reads of the version: a thread that was off the processor for longer begins again.
     "2:  lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
     "    mov r14, qword ptr [rdi]",
     "    mov edi, r15d",
@@ -169,7 +168,8 @@ unsafe extern "C" {
 
 /// The code, with zero in its first word.
 pub(super) fn bytes() -> &'static [u8] {
-    let (start, end) = (&raw const raftcheck_clock_code, &raw const raftcheck_clock_end);
+    let start = &raw const raftcheck_clock_code;
+    let end = &raw const raftcheck_clock_end;
     // SAFETY: both are labels of one section of this program that is never written, in this order.
     unsafe { std::slice::from_raw_parts(start, end as usize - start as usize) }
 }

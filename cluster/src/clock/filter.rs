@@ -1,6 +1,6 @@
 //! The seccomp filter that hands the tracer the system calls that have to do with time.
 //!
-//! Invariant: as far as its registers tell, a call that does not wait for a time and reads no clock of the node costs no stop.
+//! Invariant: as far as its registers show, a call that does not wait for a time and reads no clock of the node costs no stop.
 //! Reference: seccomp(2), "SECCOMP_RET_TRACE".
 
 use std::sync::LazyLock;
@@ -17,7 +17,7 @@ const HAND_OVER: libc::sock_filter = op(RETURN, libc::SECCOMP_RET_TRACE);
 enum Test {
     /// It points to something.
     Pointer(u32),
-    /// It is 1 or more. As milliseconds, 0 does not wait, and -1 waits for ever.
+    /// It is 1 or more. As milliseconds, 0 does not wait, and -1 waits forever.
     Positive(u32),
     /// Under this mask, it is one of these.
     OneOf(u32, u32, &'static [i32]),
@@ -139,7 +139,8 @@ mod tests {
 
     /// The filter's verdict on a call with these arguments, computed in the same way as in the kernel.
     fn verdict(call: libc::c_long, arguments: [u64; 4]) -> u32 {
-        let (mut at, mut loaded) = (0, 0);
+        let mut at = 0;
+        let mut loaded = 0;
         loop {
             let op = filter()[at];
             let jump = |holds: bool| usize::from(if holds { op.jt } else { op.jf });
@@ -162,9 +163,11 @@ mod tests {
 
     #[test]
     fn the_filter_hands_over_what_has_to_do_with_time_and_nothing_else() {
-        let (wait, wake) = (libc::FUTEX_WAIT as u64, libc::FUTEX_WAKE as u64);
+        let wait = libc::FUTEX_WAIT as u64;
+        let wake = libc::FUTEX_WAKE as u64;
         let until = (libc::FUTEX_WAIT_BITSET | libc::FUTEX_PRIVATE_FLAG) as u64;
-        let (for_ever, socket) = (u64::from(u32::MAX), libc::SOL_SOCKET as u64);
+        let for_ever = u64::from(u32::MAX);
+        let socket = libc::SOL_SOCKET as u64;
         for (call, arguments, waits) in [
             (libc::SYS_clock_nanosleep, [0, 0, 1, 0], true),
             (libc::SYS_timerfd_settime, [3, 0, 1, 0], true),

@@ -1,6 +1,6 @@
-//! The machine code in this very process: for comparing it with its twin in Rust, and for timing it.
+//! The machine code in this very process: for comparing it with the same computation in Rust, and for timing it.
 //!
-//! Invariant: nothing of this process goes by it; it is called through a pointer by nobody but this file.
+//! Invariant: nothing of this process uses it as a clock; it is called through a pointer by nobody but this file.
 
 use std::io;
 use std::sync::Arc;
@@ -20,8 +20,8 @@ struct Local {
 impl Local {
     /// `original` stands in for the kernel's own function.
     fn new(page: &Arc<ClockPage>, original: Gettime) -> io::Result<Self> {
-        let (writable, private) =
-            (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
+        let writable = libc::PROT_READ | libc::PROT_WRITE;
+        let private = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
         // SAFETY: the mappings are new, but for the control page, which replaces the second half of the first one; the
         // code fits a page (a test says so).
         unsafe {
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn the_code_shows_what_its_twin_computes() {
+    fn the_code_shows_what_the_reference_computes() {
         let page = Arc::new(ClockPage::new().unwrap());
         let local = Local::new(&page, scripted).unwrap();
         let hour = 3_600_000_000_000;

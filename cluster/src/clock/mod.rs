@@ -6,9 +6,9 @@
 //! Invariants: the host's clocks are never touched, nor those of another node; a monotonic clock never goes back; a node
 //! whose programs could not all be given clocks is never reported as having them.
 //!
-//! Lacks: the clocks of CPU time and the processor's own counter, which stay true;
-//! 32-bit programs; faults in the times of files; TCP's timers; other architectures than
-//! x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for what the kernel itself can and cannot do.
+//! Not covered: the clocks of CPU time and the processor's own counter, which stay true; 32-bit programs; faults in the
+//! times of files; TCP's timers; other architectures than x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for
+//! what the kernel itself can and cannot do.
 
 #[cfg(target_arch = "x86_64")]
 mod code;
@@ -90,7 +90,7 @@ pub struct ClockSetting {
 #[serde(rename_all = "kebab-case")]
 pub enum ClockShift {
     None,
-    /// By so many nanoseconds; a monotonic clock only forward.
+    /// By this many nanoseconds; a monotonic clock only forward.
     By(i64),
     /// To the true time. Not for a monotonic clock, which would have to go back.
     ToTrue,

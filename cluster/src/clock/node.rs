@@ -26,7 +26,7 @@ use crate::tracer::Tracer;
 /// How far ahead the instant of a change is chosen, and how much of that must be left when it is published.
 const LEAD: Duration = Duration::from_micros(300);
 const MARGIN: Duration = Duration::from_micros(60);
-/// How often a change is prepared anew because this process was not on the processor for so long.
+/// How often a change is prepared again because this process was descheduled for too long.
 const TRIES: usize = 50;
 
 /// The clocks of one node.
@@ -93,12 +93,12 @@ impl NodeClock {
         if let Some(objection) = setting.objection(family) {
             return Err(ControlError::Unsupported(objection.to_owned()));
         }
-        // Making a clock true again is right whatever program goes by it.
+        // Resetting a clock to the true time is correct for any program.
         if *setting != ClockSetting::healed(family) {
             self.all_patched()?;
         }
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        // A record knows one boundary, and the coarse clocks come to it late.
+        // A record knows one boundary, and the coarse clocks reach it late.
         if let Some(last) = current.instants[family as usize] {
             std::thread::sleep((last + COARSE_TICK).saturating_duration_since(Instant::now()));
         }
@@ -163,7 +163,7 @@ impl NodeClock {
         }
     }
 
-    /// What the node has done that did not go by these clocks, as the rest of a sentence about it, with the cure.
+    /// What the node has done that did not follow these clocks, as the rest of a sentence about it, with a hint.
     pub(crate) fn unscaled(&self) -> Option<String> {
         let timer = Unscaled::noted(&self.page).map(|unscaled| unscaled.in_words().to_owned());
         if !self.page.is_sped_up() {
@@ -226,7 +226,8 @@ impl NodeClock {
     fn failure(&self) -> Option<String> {
         let count = |counter| self.page.counter(counter).load(Ordering::Relaxed);
         let last = count(TracerCounter::LastError);
-        let (step, error) = (PatchStep::in_words(last >> 32), io::Error::from_raw_os_error(last as i32));
+        let step = PatchStep::in_words(last >> 32);
+        let error = io::Error::from_raw_os_error(last as i32);
         (count(TracerCounter::Failed) > 0).then(|| format!("{step}: {error}"))
     }
 

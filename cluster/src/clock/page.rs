@@ -1,10 +1,10 @@
 //! The control page of a node's clocks: one page of memory, shared by the harness and every process of the node.
 //!
 //! Invariants: a reader sees the whole of one version or takes its reading again (two slots and a version number); a change
-//! takes effect at a *boundary* that lies in the future when it is published, so that no reading mixes old and new speed and
-//! a monotonic clock never goes back; what a clock showed at its boundary is where it goes on.
-//! Lacks slewing: a change of the offset is a step.
-//! Reference: the piecewise-linear clocks of libfaketime and of NTP's kernel model; seqlock in the kernel's vDSO data page.
+//! takes effect at a *boundary* that lies in the future when it is published, so that no reading mixes old and new speed and a
+//! monotonic clock never goes back; what a clock showed at its boundary is where it goes on. There is no slewing: a change of
+//! the offset is a step. Reference: the piecewise-linear clocks of libfaketime and of NTP's kernel model; seqlock in the
+//! kernel's vDSO data page.
 
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -36,7 +36,7 @@ const RUN_SPEED: usize = 16;
 const RUN_ORIGIN: usize = 24;
 const SEEN: usize = 2048;
 const TRACER: usize = 2048 + 64;
-/// Tells the page from a segment with the same id in another IPC namespace.
+/// Distinguishes the page from a segment with the same id in another IPC namespace.
 pub(super) const SIGNATURE: [u8; 8] = *b"rcclocks";
 pub(super) const SIGNATURE_AT: usize = 8;
 /// The size of the page.
@@ -225,7 +225,8 @@ impl ClockPage {
         };
         loop {
             let version = self.word(0).load(Ordering::Acquire);
-            let (real, record) = (now(id), self.record(clock));
+            let real = now(id);
+            let record = self.record(clock);
             if self.word(0).load(Ordering::Acquire) == version {
                 if real >= record.boundary {
                     self.word(SEEN + 8 * clock).store(version, Ordering::Relaxed);

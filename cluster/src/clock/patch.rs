@@ -114,8 +114,8 @@ impl Stopped {
         let call = |program: &mut Self, step, number, arguments| {
             program.call(self_syscall(program.base, data), step, number, arguments)
         };
-        let (writable, private) =
-            (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
+        let writable = libc::PROT_READ | libc::PROT_WRITE;
+        let private = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
         let code = call(
             self,
             PatchStep::Map,

@@ -24,7 +24,8 @@ pub(super) fn answer(
         return None;
     }
     let shown = page.read(clock)?;
-    let (seconds, nanos) = (shown / SECOND, shown % SECOND);
+    let seconds = shown / SECOND;
+    let nanos = shown % SECOND;
     let put = |address: u64, words: &[[u8; 8]]| write(thread, address, words.as_flattened());
     let (is_written, result) = match number {
         libc::SYS_clock_gettime => (put(call.rsi, &[seconds, nanos].map(u64::to_le_bytes)), 0),

@@ -1,6 +1,6 @@
 //! Where each system call has the time for which it waits, and by which clock that time goes.
 //!
-//! A length on CLOCK_REALTIME goes by the monotonic clock, as the kernel has it: a wall clock that is moved does not touch it.
+//! A length on CLOCK_REALTIME follows the monotonic clock, as the kernel has it: a wall clock that is moved does not touch it.
 //!
 //! Invariants: a call whose time cannot be found is noted ([`super::unscaled`]); allocates nothing.
 //! Reference: the manual page of each call; proc_pid_timers(5).
@@ -53,7 +53,7 @@ pub(super) enum Until {
     Instant(usize),
 }
 
-/// The fraction of a second in a structure, as so many nanoseconds.
+/// The unit of the fraction of a second in a structure, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
     Nanos = 1,
@@ -170,7 +170,7 @@ fn descriptor_clock(thread: i32, fd: i32) -> Option<libc::clockid_t> {
     text.split(|byte| *byte == b'\n').find_map(|line| number_after(line, b"clockid:"))
 }
 
-/// Whether a timer that `timer_create` has made goes by a clock of the node, and not by CPU time.
+/// Whether a timer that `timer_create` has made follows a clock of the node, and not by CPU time.
 pub(super) fn is_real_time_timer(thread: i32, timer: i32, page: &ClockPage) -> bool {
     posix_timer_clock(thread, timer, page).and_then(record_of).is_some()
 }

@@ -76,11 +76,12 @@ pub(super) fn look_at_entry(thread: i32, call: &libc::user_regs_struct, page: &C
     if page.is_true() {
         return false;
     }
-    let (submits, flags) = (call.rsi as u32 > 0, call.r10);
+    let submits = call.rsi as u32 > 0;
+    let flags = call.r10;
     if submits {
         let mut text = [0; 64 << 10];
         let shown = read_file(format_args!("/proc/{thread}/fdinfo/{}", call.rdi as i32), &mut text);
-        let shown = shown.filter(|_| flags & ENTER_REGISTERED_RING == 0).and_then(timeouts);
+        let shown = if flags & ENTER_REGISTERED_RING == 0 { shown.and_then(timeouts) } else { None };
         match shown.map(|mut timeouts| timeouts.any(|flags| is_wrong(flags, page))) {
             Some(true) => Unscaled::RingTimeout.note(page),
             None if page.is_sped_up() => Unscaled::HiddenRing.note(page),

@@ -63,9 +63,11 @@ fn parse(image: &[u8]) -> Option<Vdso> {
             _ => {}
         }
     }
-    let (names, symbols) = (names? as usize, symbols? as usize);
-    // The names follow the symbols in every vDSO; the hash tables, which would tell the number, come and go.
-    let (mut found, mut clock_gettime) = (Vec::new(), None);
+    let names = names? as usize;
+    let symbols = symbols? as usize;
+    // The names follow the symbols in every vDSO; the hash tables, which would give the number, come and go.
+    let mut found = Vec::new();
+    let mut clock_gettime = None;
     for symbol in (symbols..names).step_by(24) {
         let start = names + u32_at(image, symbol)? as usize;
         let name = image.get(start..)?.split(|byte| *byte == 0).next()?;

@@ -44,10 +44,10 @@ struct Pending {
     speed: u64,
 }
 
-/// How a call tells the time left.
+/// How a call returns the remaining time.
 #[derive(Clone, Copy, Debug)]
 enum Left {
-    Untold,
+    NotReturned,
     /// In place of the changed time. The program expects it at this address.
     Countdown(u64, Unit),
     /// At this address, if it is interrupted.
@@ -62,7 +62,7 @@ impl Waits {
         Self { pending: Vec::with_capacity(PENDING_MAX) }
     }
 
-    /// The thread has ended or executes another program.
+    /// The thread has exited or executes another program.
     pub(super) fn forget(&mut self, thread: i32) {
         self.take(thread);
     }
@@ -87,20 +87,21 @@ impl Waits {
 
     /// A call has returned: the registers that the kernel leaves alone are as the program left them.
     pub(super) fn end(&mut self, thread: i32) -> Option<()> {
-        let (pending, now) = (self.take(thread)?, registers(thread).ok()?);
+        let pending = self.take(thread)?;
+        let now = registers(thread).ok()?;
         let Registers { rdi, rsi, rdx, r10, r8, rsp, .. } = pending.before;
         let mut restored = Registers { rdi, rsi, rdx, r10, r8, ..now };
         match pending.left {
-            Left::Countdown(address, unit) => pending.tell_left(scratch(rsp), address, unit),
+            Left::Countdown(address, unit) => pending.return_remaining(scratch(rsp), address, unit),
             Left::Sleep(address) if now.rax as i64 == -ERESTART_RESTARTBLOCK => {
-                pending.tell_left(address, address, Unit::Nanos);
+                pending.return_remaining(address, address, Unit::Nanos);
                 self.pending.push(pending);
             }
             Left::Alarm => {
                 let left = load(thread, scratch(rsp) + 48, Unit::Micros).unwrap_or(0);
                 restored.rax = unscaled(left, pending.speed).div_ceil(SECOND);
             }
-            Left::Untold | Left::Sleep(_) => {}
+            Left::NotReturned | Left::Sleep(_) => {}
         }
         set_registers(thread, &restored).ok()
     }
@@ -112,7 +113,7 @@ impl Waits {
 }
 
 impl Pending {
-    fn tell_left(&self, from: u64, to: u64, unit: Unit) {
+    fn return_remaining(&self, from: u64, to: u64, unit: Unit) {
         if let Some(left) = load(self.thread, from, unit) {
             write(self.thread, to, &encode(unscaled(left, self.speed), unit));
         }
@@ -124,7 +125,8 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
     let (time, argument) = time_of(thread, call, page)?;
     let speed = page.record(if let Time::Sleep(clock, _) = time { clock } else { MONOTONIC }).speed_after;
     let mut changed = *call;
-    let (value, place) = (*argument.of(&mut changed), scratch(call.rsp));
+    let value = *argument.of(&mut changed);
+    let place = scratch(call.rsp);
     let put = |parts: &[[u8; 16]]| write(thread, place, parts.as_flattened()).then_some(place);
     let one = |unit: Unit, change: &dyn Fn(u64) -> Option<u64>| {
         put(&[encode(change(load(thread, value, unit)?)?, unit)])
@@ -132,18 +134,20 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
     let is_short = |length| call.orig_rax as libc::c_long == libc::SYS_nanosleep && length < SHORT_PAUSE_NS;
     let (new, left) = match time {
         Time::Millis => {
-            (scaled(u64::try_from(value as i32).ok()?, speed)?.min(i32::MAX as u64), Left::Untold)
+            (scaled(u64::try_from(value as i32).ok()?, speed)?.min(i32::MAX as u64), Left::NotReturned)
         }
-        Time::Spec(until) => (one(Unit::Nanos, &|time| in_true_time(time, until, page))?, Left::Untold),
+        Time::Spec(until) => (one(Unit::Nanos, &|time| in_true_time(time, until, page))?, Left::NotReturned),
         Time::Countdown(unit) => (one(unit, &|length| scaled(length, speed))?, Left::Countdown(value, unit)),
         Time::Sleep(_, left) => {
-            let change = |length| scaled(length, speed).filter(|_| !is_short(length));
+            let change = |length| if is_short(length) { None } else { scaled(length, speed) };
             (one(Unit::Nanos, &change)?, Left::Sleep(left))
         }
-        Time::SocketTimeout => (one(Unit::Micros, &|length| scaled(length, page.run_speed()))?, Left::Untold),
-        Time::Timer(until, unit) => (put(&timer(thread, value, until, unit, page)?)?, Left::Untold),
-        Time::RingWait => (put(&ring_wait(thread, value, place, speed)?)?, Left::Untold),
-        Time::FileTimes => (put(&file_times(thread, value, page)?)?, Left::Untold),
+        Time::SocketTimeout => {
+            (one(Unit::Micros, &|length| scaled(length, page.run_speed()))?, Left::NotReturned)
+        }
+        Time::Timer(until, unit) => (put(&timer(thread, value, until, unit, page)?)?, Left::NotReturned),
+        Time::RingWait => (put(&ring_wait(thread, value, place, speed)?)?, Left::NotReturned),
+        Time::FileTimes => (put(&file_times(thread, value, page)?)?, Left::NotReturned),
         Time::Alarm => {
             // Only `setitimer` takes less than a second. It writes the old timer behind the new one.
             let length = scaled(u64::from(value as u32) * SECOND, speed)?;
@@ -234,13 +238,15 @@ pub(super) fn load(thread: i32, address: u64, unit: Unit) -> Option<u64> {
 
 pub(super) fn decode(pair: [u8; 16], unit: Unit) -> Option<u64> {
     let word = |bytes: &[u8; 8]| u64::try_from(i64::from_le_bytes(*bytes)).ok();
-    let (seconds, fraction) = (word(pair.first_chunk()?)?, word(pair.last_chunk()?)?);
+    let seconds = word(pair.first_chunk()?)?;
+    let fraction = word(pair.last_chunk()?)?;
     (fraction < SECOND / unit as u64)
         .then(|| seconds.saturating_mul(SECOND).saturating_add(fraction * unit as u64))
 }
 
 pub(super) fn encode(nanos: u64, unit: Unit) -> [u8; 16] {
-    let (units, per_second) = (nanos.min(i64::MAX as u64).div_ceil(unit as u64), SECOND / unit as u64);
+    let units = nanos.min(i64::MAX as u64).div_ceil(unit as u64);
+    let per_second = SECOND / unit as u64;
     (u128::from(units % per_second) << 64 | u128::from(units / per_second)).to_le_bytes()
 }
 

@@ -138,12 +138,12 @@ impl ClusterControl for Cluster {
         })
     }
 
-    fn arm_crash_point(&self, trap: &ArmedCrashPoint) -> Result<(), ControlError> {
-        self.arm_crash_point_now(trap)
+    fn arm_crash_point(&self, armed: &ArmedCrashPoint) -> Result<(), ControlError> {
+        self.arm_crash_point_now(armed)
     }
 
-    fn disarm_crash_point<'a>(&'a self, trap: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
-        Box::pin(self.disarm(trap))
+    fn disarm_crash_point<'a>(&'a self, armed: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
+        Box::pin(self.disarm(armed))
     }
 
     fn shard(&self, node: NodeId) -> Option<String> {
@@ -153,7 +153,9 @@ impl ClusterControl for Cluster {
     fn set_outside(&self, node: NodeId, is_outside: bool) {
         let Ok(host) = self.node(node) else { return };
         host.is_outside.store(is_outside, Ordering::SeqCst);
-        host.running().inspect(|process| process.set_may_end(is_outside));
+        if let Some(process) = host.running() {
+            process.set_may_exit(is_outside);
+        }
     }
 
     fn is_outside(&self, node: NodeId) -> bool {
@@ -189,7 +191,7 @@ impl ClusterControl for Cluster {
         let alive = |process: &Arc<NodeProcess>| process.state() != ProcessState::Down;
         let process = host.running().filter(alive).ok_or_else(down)?;
         match host.limited.set(&process, limits) {
-            // It may have ended of them by now, which is what they did.
+            // The limits may have crashed it by now, which counts as their effect.
             Ok(()) => Ok(Instant::now()),
             Err(LimitError::Nothing(why)) => Err(ControlError::WrongState(format!("{node}: {why}"))),
             Err(LimitError::Kernel(error)) => {
@@ -208,7 +210,7 @@ impl ClusterControl for Cluster {
 }
 
 impl Cluster {
-    /// Tells a node an order. One that is to crash does so because it was told to.
+    /// Sends an order to a node. If the order is to crash, the exit counts as requested.
     async fn order_and_note(&self, id: NodeId, order: Order) -> Result<String, ControlError> {
         let node = self.node(id)?;
         let down = || ControlError::WrongState(format!("{id} is down"));
@@ -216,14 +218,14 @@ impl Cluster {
         let crash =
             matches!(&order, Order::Failpoint(failpoint) if failpoint.action == FailpointAction::Crash);
         if crash {
-            // Before it is told: it may be dead before it has answered.
+            // Noted before the order is sent, because the node may die before it answers.
             process.may_crash();
         }
-        let told = self.system.order(&node.spec(&self.nodes), order, ORDER_LIMIT).await;
-        if crash && told.as_ref().is_err_and(ControlError::did_nothing) {
+        let result = self.system.order(&node.spec(&self.nodes), order, ORDER_LIMIT).await;
+        if crash && result.as_ref().is_err_and(ControlError::did_nothing) {
             process.may_not_crash();
         }
-        told
+        result
     }
 
     async fn signal_and_settle(&self, id: NodeId, signal: NodeSignal) -> Result<(), ControlError> {
@@ -235,7 +237,7 @@ impl Cluster {
             Err(error) => return Err(ControlError::Failed(format!("cannot signal {id}: {error}"))),
         }
         // A thread that waits for its disk could not die. It never sees the error: it has been killed.
-        let disk = self.node(id)?.disk.as_ref().filter(|_| signal == NodeSignal::Kill);
+        let disk = if signal == NodeSignal::Kill { self.node(id)?.disk.as_ref() } else { None };
         let _fail_pending_io = disk.and_then(FaultyStorage::fail_waiting);
         let settled = match signal {
             NodeSignal::Pause => process.settled(ProcessState::Paused, SETTLE_LIMIT).await,
@@ -245,7 +247,7 @@ impl Cluster {
         };
         match (settled, process.exit_status()) {
             (true, _) => Ok(()),
-            // It went on, and ended at once. That end is reported like any other.
+            // It went on, and ended at once. That exit is reported like any other.
             (false, Some(_)) if signal == NodeSignal::Resume => Ok(()),
             (false, Some(status)) => Err(ControlError::WrongState(format!("{id} has ended ({status})"))),
             (false, None) => {

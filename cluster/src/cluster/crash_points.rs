@@ -1,7 +1,7 @@
-//! Strikes the nodes that a trap has caught at a crash point, and starts them again.
+//! Injects a fault into the nodes that have reached an armed crash point, and restarts them.
 //!
-//! Invariant: a strike is noted only with what was really done. A trap starts only the processes that it has ended, and has done
-//! that when it is taken away.
+//! Invariant: a hit records only what was really done. An armed crash point restarts only the processes that it killed, and has done so
+//! by the time it is disarmed.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -23,20 +23,20 @@ use crate::process_state::NodeSignal;
 use crate::spawn;
 use crate::system::NodeId;
 
-/// Between two looks at the nodes that have got an error.
-const LOOK_INTERVAL: Duration = Duration::from_millis(20);
-/// How long the next strike of a running cluster waits for the victims of the last one.
+/// The interval for polling the nodes that got an error.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// How long the next injection into a running cluster waits for the victims of the last one.
 const RETURN_LIMIT: Duration = Duration::from_secs(10);
 
-/// A trap that is set, and the strikes that it will have made.
+/// An armed crash point, and the receiver of its hits.
 pub(super) type ArmedEntry = (ArmedCrashPoint, oneshot::Receiver<Vec<CrashPointHit>>);
 
-/// The task of one trap.
+/// The task that serves one armed crash point.
 struct Injector {
     cluster: Arc<Cluster>,
-    trap: ArmedCrashPoint,
+    armed: ArmedCrashPoint,
     arrivals: UnboundedReceiver<Arrival>,
-    /// The processes that have got an error, and may end of it.
+    /// The processes that got an error, and may exit because of it.
     erred: Vec<(NodeId, Arc<NodeProcess>)>,
 }
 
@@ -46,65 +46,69 @@ type Caught = (Arrival, Arc<NodeProcess>);
 impl Cluster {
     /// How often the nodes have passed each point. Empty unless points are watched.
     pub fn passes(&self) -> BTreeMap<(String, Stage), u64> {
-        self.points.as_ref().map(|book| book.passes()).unwrap_or_default()
+        self.points.as_ref().map(|registry| registry.passes()).unwrap_or_default()
     }
 
-    /// All strikes at points, oldest first.
-    pub fn strikes(&self) -> Vec<CrashPointHit> {
-        self.points.as_ref().map(|book| book.strikes()).unwrap_or_default()
+    /// All hits of crash points, oldest first.
+    pub fn crash_point_hits(&self) -> Vec<CrashPointHit> {
+        self.points.as_ref().map(|registry| registry.hits()).unwrap_or_default()
     }
 
     /// Says that the new cluster has answered its first calls.
     pub fn end_first_start(&self) {
-        self.points.iter().for_each(|book| book.end_first_start());
+        self.points.iter().for_each(|registry| registry.end_first_start());
     }
 
-    pub(super) fn arm_crash_point_now(&self, trap: &ArmedCrashPoint) -> Result<(), ControlError> {
+    pub(super) fn arm_crash_point_now(&self, armed: &ArmedCrashPoint) -> Result<(), ControlError> {
         let unwatched = || ControlError::Unsupported("the files of these nodes are not watched".to_owned());
-        let (book, cluster) = self.points.as_ref().zip(self.this.upgrade()).ok_or_else(unwatched)?;
-        let striker =
-            Injector { cluster, trap: trap.clone(), arrivals: book.set(trap.clone()), erred: Vec::new() };
-        let (tell, strikes) = oneshot::channel();
-        spawn::task(async move { drop(tell.send(striker.run().await)) });
-        self.traps.lock().unwrap_or_else(PoisonError::into_inner).push((trap.clone(), strikes));
+        let (registry, cluster) = self.points.as_ref().zip(self.this.upgrade()).ok_or_else(unwatched)?;
+        let injector = Injector {
+            cluster,
+            armed: armed.clone(),
+            arrivals: registry.set(armed.clone()),
+            erred: Vec::new(),
+        };
+        let (sender, hits) = oneshot::channel();
+        spawn::task(async move { drop(sender.send(injector.run().await)) });
+        self.armed_points.lock().unwrap_or_else(PoisonError::into_inner).push((armed.clone(), hits));
         Ok(())
     }
 
-    pub(super) async fn disarm(&self, trap: &ArmedCrashPoint) -> Vec<CrashPointHit> {
-        self.points.iter().for_each(|book| book.take_away(trap));
+    pub(super) async fn disarm(&self, armed: &ArmedCrashPoint) -> Vec<CrashPointHit> {
+        self.points.iter().for_each(|registry| registry.remove_armed(armed));
         let set = {
-            let mut traps = self.traps.lock().unwrap_or_else(PoisonError::into_inner);
-            traps.iter().position(|(set, _)| set == trap).map(|at| traps.remove(at))
+            let mut armed_points = self.armed_points.lock().unwrap_or_else(PoisonError::into_inner);
+            armed_points.iter().position(|(set, _)| set == armed).map(|at| armed_points.remove(at))
         };
         match set {
-            Some((_, strikes)) => strikes.await.unwrap_or_default(),
+            Some((_, hits)) => hits.await.unwrap_or_default(),
             None => Vec::new(),
         }
     }
 
     pub(super) fn disarm_all(&self) {
-        for (trap, _) in self.traps.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
-            self.points.iter().for_each(|book| book.take_away(&trap));
+        for (armed, _) in self.armed_points.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+            self.points.iter().for_each(|registry| registry.remove_armed(&armed));
         }
     }
 }
 
 impl Injector {
     async fn run(mut self) -> Vec<CrashPointHit> {
-        let mut strikes = Vec::new();
+        let mut hits = Vec::new();
         while let Some(first) = self.next_arrival().await {
             let caught = self.gather(first).await;
-            let strike = self.strike(caught).await;
-            let victims = strike.as_ref().map(|strike| strike.nodes.clone()).unwrap_or_default();
-            if let Some((strike, book)) = strike.zip(self.cluster.points.as_ref()) {
-                book.note(strike.clone());
-                strikes.push(strike);
+            let hit = self.inject(caught).await;
+            let victims = hit.as_ref().map(|hit| hit.nodes.clone()).unwrap_or_default();
+            if let Some((hit, registry)) = hit.zip(self.cluster.points.as_ref()) {
+                registry.note(hit.clone());
+                hits.push(hit);
             }
-            let has_more = (strikes.len() as u64) < self.trap.strikes;
-            // Clients need a cluster that works between two strikes. In other stages the next point may come at once.
-            let rests = self.trap.stage == Some(Stage::Run);
-            if matches!(self.trap.blow, CrashEffect::Kill | CrashEffect::PowerFailure) {
-                self.wait(Duration::from_millis(self.trap.down_ms)).await;
+            let has_more = (hits.len() as u64) < self.armed.strikes;
+            // Clients need a cluster that works between two injections. In other stages the next point may come at once.
+            let rests = self.armed.stage == Some(Stage::Run);
+            if matches!(self.armed.blow, CrashEffect::Kill | CrashEffect::PowerFailure) {
+                self.wait(Duration::from_millis(self.armed.down_ms)).await;
                 self.set_open(has_more && !rests);
                 for node in &victims {
                     self.start(*node).await;
@@ -119,24 +123,24 @@ impl Injector {
         }
         self.start_those_that_gave_up().await;
         self.erred.iter().for_each(|(_, process)| process.note_errors_over());
-        strikes
+        hits
     }
 
     fn set_open(&self, is_open: bool) {
-        self.cluster.points.iter().for_each(|book| book.set_open(&self.trap, is_open));
+        self.cluster.points.iter().for_each(|registry| registry.set_open(&self.armed, is_open));
     }
 
-    /// `None` when the trap is taken away.
+    /// `None` once the crash point is disarmed.
     async fn next_arrival(&mut self) -> Option<Arrival> {
         loop {
-            match tokio::time::timeout(LOOK_INTERVAL, self.arrivals.recv()).await {
+            match tokio::time::timeout(POLL_INTERVAL, self.arrivals.recv()).await {
                 Ok(arrival) => return arrival,
                 Err(_) => self.start_those_that_gave_up().await,
             }
         }
     }
 
-    /// Waits while the trap is shut, unless it is taken away.
+    /// Waits without catching calls. Returns early if the crash point is disarmed.
     async fn wait(&mut self, time: Duration) {
         let _ = tokio::time::timeout(time, self.arrivals.recv()).await;
     }
@@ -153,14 +157,14 @@ impl Injector {
             _ = tokio::time::timeout(RETURN_LIMIT, ready) => {}
             _ = self.next_arrival() => {}
         }
-        self.wait(Duration::from_millis(self.trap.down_ms)).await;
+        self.wait(Duration::from_millis(self.armed.down_ms)).await;
     }
 
-    /// The first call, and those of the other nodes that come to the same point in time.
+    /// The first call, and those of the other nodes that reach the same point in time.
     async fn gather(&mut self, first: Arrival) -> Vec<Caught> {
-        let deadline = tokio::time::Instant::now() + Duration::from_millis(self.trap.together_ms);
+        let deadline = tokio::time::Instant::now() + Duration::from_millis(self.armed.together_ms);
         let mut arrived = vec![first];
-        while arrived.len() < self.trap.nodes.len()
+        while arrived.len() < self.armed.nodes.len()
             && let Ok(Some(next)) = tokio::time::timeout_at(deadline, self.arrivals.recv()).await
         {
             arrived.push(next);
@@ -175,10 +179,10 @@ impl Injector {
         arrived.into_iter().filter_map(with_process).collect()
     }
 
-    /// `None` if no process was there to be struck.
-    async fn strike(&mut self, caught: Vec<Caught>) -> Option<CrashPointHit> {
+    /// `None` if there was no process to inject the fault into.
+    async fn inject(&mut self, caught: Vec<Caught>) -> Option<CrashPointHit> {
         let (point, stage) = caught.first().map(|(first, _)| (first.point.clone(), first.stage))?;
-        let ArmedCrashPoint { blow, side, .. } = self.trap;
+        let ArmedCrashPoint { blow: effect, side, .. } = self.armed;
         let mut ready = Vec::new();
         for (arrival, process) in caught {
             if side == Side::Before || arrival.call.finish_and_stop().await {
@@ -187,16 +191,16 @@ impl Injector {
                 let _ = process.hold(ThrottleState::Going);
             }
         }
-        let mut strike = CrashPointHit {
+        let mut hit = CrashPointHit {
             at: Instant::now(),
             point,
             stage,
             nodes: Vec::new(),
-            blow,
+            effect,
             side,
             losses: Vec::new(),
         };
-        match blow {
+        match effect {
             // All get their signal before any is waited for.
             CrashEffect::Kill | CrashEffect::PowerFailure => {
                 ready.retain(|(_, process)| process.signal(NodeSignal::Kill).unwrap_or(false))
@@ -206,38 +210,38 @@ impl Injector {
                 ready.retain(|(arrival, _)| arrival.call.fail());
                 self.erred.extend(ready.iter().map(|(arrival, process)| (arrival.node, Arc::clone(process))));
             }
-            CrashEffect::Hold => self.wait(Duration::from_millis(self.trap.down_ms)).await,
+            CrashEffect::Hold => self.wait(Duration::from_millis(self.armed.down_ms)).await,
         }
         for (arrival, process) in &ready {
-            match blow {
+            match effect {
                 CrashEffect::Kill | CrashEffect::PowerFailure => {
-                    self.bury(arrival.node, process, &mut strike).await
+                    self.finish_kill(arrival.node, process, &mut hit).await
                 }
                 CrashEffect::Hold if side == Side::After => drop(process.hold(ThrottleState::Going)),
                 CrashEffect::Error | CrashEffect::Hold => {}
             }
-            strike.nodes.push(arrival.node);
+            hit.nodes.push(arrival.node);
         }
-        strike.nodes.sort_unstable();
-        if blow == CrashEffect::PowerFailure && strike.losses.is_empty() {
-            strike.blow = CrashEffect::Kill;
+        hit.nodes.sort_unstable();
+        if effect == CrashEffect::PowerFailure && hit.losses.is_empty() {
+            hit.effect = CrashEffect::Kill;
         }
-        (!strike.nodes.is_empty()).then_some(strike)
+        (!hit.nodes.is_empty()).then_some(hit)
     }
 
     /// Waits until a killed process is gone, and takes its unsynced data if the power fails.
-    async fn bury(&self, node: NodeId, process: &NodeProcess, strike: &mut CrashPointHit) {
+    async fn finish_kill(&self, node: NodeId, process: &NodeProcess, hit: &mut CrashPointHit) {
         let disk = self.cluster.node(node).ok().and_then(|host| host.disk.as_ref());
         let failing = disk.and_then(|disk| disk.fail_waiting());
         let _ = tokio::time::timeout(super::SETTLE_LIMIT, process.exited()).await;
         drop(failing);
-        if strike.blow == CrashEffect::PowerFailure {
+        if hit.effect == CrashEffect::PowerFailure {
             match self
                 .cluster
                 .edit_disk(node, DiskEdit::PowerFailure { survival: Survival::Nothing }, 0)
                 .await
             {
-                Ok(lost) => strike.losses.push(format!("{node}: {lost}")),
+                Ok(lost) => hit.losses.push(format!("{node}: {lost}")),
                 Err(error) => tracing::warn!("{node} was killed at a point, and kept its power: {error}"),
             }
         }

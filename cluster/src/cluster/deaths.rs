@@ -1,6 +1,6 @@
 //! Processes of a node that die while its first process goes on.
 //!
-//! Invariant: no signal of ours is among the deaths, and no first process: its end is the end of the node.
+//! Invariant: the deaths include no signal of ours, and no first process, whose exit is the exit of the node.
 
 use std::os::unix::process::ExitStatusExt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use super::node::NodeHost;
 use crate::process::NodeProcess;
 use crate::system::NodeId;
-use crate::tracer::ProcessEnd;
+use crate::tracer::ProcessExit;
 
 /// The signals of a program that has gone wrong. With the others, programs end their own children.
 const CRASHES: [i32; 7] =
@@ -32,7 +32,7 @@ pub struct ProcessDeath {
     pub signal: String,
     /// Whether the signal stands for a defect, unlike SIGTERM, SIGPIPE or SIGKILL.
     pub is_crash: bool,
-    /// Whether a fault may have caused it: a disk error, a limit, or the end of the node.
+    /// Whether a fault may have caused it: a disk error, a limit, or the exit of the node.
     pub excused: bool,
 }
 
@@ -72,28 +72,30 @@ impl Deaths {
 
 /// Notes the processes that fail during one start of a node. Its disk had given `errors_before` until that start.
 pub(super) async fn note_deaths(
-    (nodes, node): (Arc<[NodeHost]>, NodeId),
+    nodes: Arc<[NodeHost]>,
+    node: NodeId,
     errors_before: u64,
     process: Arc<NodeProcess>,
-    mut ends: mpsc::UnboundedReceiver<ProcessEnd>,
+    mut exits: mpsc::UnboundedReceiver<ProcessExit>,
 ) {
     let Some(host) = nodes.iter().find(|host| host.host() == node) else { return };
-    while let Some(end) = ends.recv().await {
-        let is_ending = process.was_ending(end.at);
+    while let Some(exit) = exits.recv().await {
+        let is_ending = process.was_ending(exit.at);
         let of_a_fault = host.disk_errors_to_blame(errors_before) + process.errors_to_blame() > 0
-            || process.may_end_of_limits();
-        if let Some(signal) = end.status.signal() {
+            || process.limits_excuse_exit();
+        if let Some(signal) = exit.status.signal() {
             let is_crash = CRASHES.contains(&signal);
             let signal = Signal::try_from(signal).map_or(format!("signal {signal}"), |name| name.to_string());
-            let (at, program) = (end.at, end.program.clone());
+            let at = exit.at;
+            let program = exit.program.clone();
             let excused = of_a_fault || is_ending || host.is_damaged();
             if is_crash || !is_ending {
                 host.deaths.add(ProcessDeath { node, at, program, signal, is_crash, excused });
             }
         }
         if of_a_fault && !is_ending {
-            process.note_victim(end);
+            process.note_victim(exit);
         }
     }
-    host.deaths.lock().has_gaps |= !process.sees_all_ends();
+    host.deaths.lock().has_gaps |= !process.sees_all_exits();
 }

@@ -21,8 +21,8 @@ use crate::timed_log::{ExitCause, LineKind, TIMED_LOG, TimedLog};
 /// The number of a log file is this plus its inode number.
 const FIRST_FILE: u64 = 2;
 
-/// A time in which no process of a node began anew: the number of its start, and how many of its processes had ended since. A node
-/// may restart its server by itself, and what the server had in memory is gone then.
+/// A period in which no process of a node was restarted: the number of its start, and how many of its processes had exited since. A
+/// node may restart its server by itself, and what the server had in memory is gone then.
 pub type Life = (u64, u64);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub(super) struct LogTail {
     pub(super) starts: u64,
     /// The life at the last reading.
     life: Option<Life>,
-    /// Whether the node has ended, and everything is read.
+    /// Whether the node has exited, and everything is read.
     is_closed: bool,
     is_end_marked: bool,
     streams: [StreamLines; 2],
@@ -87,7 +87,7 @@ impl NodeHost {
     }
 
     fn life(&self, starts: u64) -> Option<Life> {
-        Some((starts, self.lock().as_ref()?.ended_processes()?))
+        Some((starts, self.lock().as_ref()?.exited_processes()?))
     }
 
     fn data_directory(&self) -> DataDirectory<'_> {
@@ -99,7 +99,7 @@ impl NodeHost {
 
     fn excuse(&self) -> Excuse {
         let may_give_up = self.lock().as_ref().is_some_and(|process| {
-            process.may_end_of_limits() || process.errors_to_blame() > 0 || process.asked().is_some()
+            process.limits_excuse_exit() || process.errors_to_blame() > 0 || process.asked().is_some()
         });
         if may_give_up || self.disk_errors_to_blame(0) > 0 || self.is_damaged() {
             Excuse::Fault
@@ -152,7 +152,10 @@ impl NodeHost {
     /// Writes the last lines of a process that has ended into the timed log, and then its end. Only the first call does that.
     pub(super) fn mark_end(&self, process: &Arc<NodeProcess>, points: Option<&CrashPointRegistry>) {
         let is_latest = self.lock().as_ref().is_some_and(|latest| Arc::ptr_eq(latest, process));
-        let Some(status) = process.exit_status().filter(|_| is_latest) else { return };
+        if !is_latest {
+            return;
+        }
+        let Some(status) = process.exit_status() else { return };
         if std::mem::replace(&mut self.tail().is_end_marked, true) {
             return;
         }
@@ -223,7 +226,7 @@ impl LogTail {
 }
 
 impl Cluster {
-    /// Follows the logs of a host from their beginning on, with the log files of these patterns. Call it before any node has ended.
+    /// Follows the logs of a host from their beginning on, with the log files of these patterns. Call it before any node has exited.
     pub fn follow_logs(&self, node: NodeId, files: &[String]) {
         self.node(node).iter().for_each(|host| host.tail().patterns = Some(files.to_vec()));
     }
@@ -264,7 +267,7 @@ impl Cluster {
         }
     }
 
-    /// The present life of a node that runs, and has no reason to end. `None` if the ends of its processes cannot be seen.
+    /// The present life of a node that runs, and has no reason to end. `None` if the exits of its processes cannot be seen.
     pub fn life(&self, node: NodeId) -> Option<Life> {
         let host = self
             .node(node)

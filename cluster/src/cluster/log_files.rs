@@ -242,7 +242,8 @@ mod tests {
 
     #[test]
     fn a_line_is_read_once_across_rotations_and_copies() {
-        let (directory, mut files) = (tempfile::tempdir().unwrap(), LogFiles::default());
+        let directory = tempfile::tempdir().unwrap();
+        let mut files = LogFiles::default();
         let [log, renamed, copy] = ["a.log", "a.1.log", "a.2.log"].map(|name| directory.path().join(name));
         fs::write(&log, "one\ntw").unwrap();
         assert_eq!(take(&mut files, directory.path()), ["one"]);
@@ -257,7 +258,8 @@ mod tests {
 
     #[test]
     fn no_line_is_lost_when_a_file_is_rewritten_or_removed() {
-        let (directory, mut files) = (tempfile::tempdir().unwrap(), LogFiles::default());
+        let directory = tempfile::tempdir().unwrap();
+        let mut files = LogFiles::default();
         let log = directory.path().join("a.log");
         fs::write(&log, "banner\nopen").unwrap();
         assert_eq!(take(&mut files, directory.path()), ["banner"]);

@@ -10,7 +10,7 @@ use super::node::NodeHost;
 use crate::log_limit::LimitedLog;
 use crate::timed_log::TIMED_LOG;
 
-const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How exact the times of a timed log are, on a host that is not busy.
 const READ_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -35,7 +35,7 @@ impl LogKeeper {
     /// Shortens the logs again and again, until its task is aborted.
     pub(super) async fn keep(self) {
         loop {
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             self.shorten().await;
         }
     }

@@ -1,8 +1,8 @@
 //! A running cluster: hosts, network and node processes.
 //!
-//! Invariant: a host has at most one process, and every process that ends is reported once, with the signal that was
-//! asked to end it, if one was. Dropping a cluster removes all of it. Deliberately knows nothing of what its nodes do:
-//! every detail of a store is behind [`System`].
+//! Invariant: a host has at most one process, and every process that exits is reported once, with the signal that was sent
+//! to stop it, if any. Dropping a cluster removes all of it. Deliberately knows nothing of what its nodes do: every detail
+//! of a store is behind [`System`].
 
 mod control;
 mod copies;
@@ -136,10 +136,10 @@ pub enum DiskHistory {
     Remembered,
 }
 
-/// Which clocks the nodes go by.
+/// Which clocks the nodes use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClockSource {
-    /// All nodes go by the clocks of the host.
+    /// All nodes use the clocks of the host.
     #[default]
     Host,
     /// Each by clocks of its own, which [`crate::control::ClusterControl::set_clock`] changes. Its processes then run under a tracer.
@@ -161,7 +161,7 @@ pub struct ClusterOptions {
     pub run_dir: PathBuf,
     /// The medium under the data directories.
     pub medium: Medium,
-    /// Which clocks the nodes go by.
+    /// Which clocks the nodes use.
     pub clocks: ClockSource,
     /// The seed that the nodes' own seeds are derived from.
     pub seed: u64,
@@ -189,11 +189,11 @@ pub enum StartError {
     Unprepared(String),
 }
 
-/// A node's process has ended.
+/// A node's process has exited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeExited {
     pub node: NodeId,
-    /// How its leader ended.
+    /// How its leader exited.
     pub status: ExitStatus,
     /// The last `Kill` or `Terminate` that this process was asked for; `None` if it ended without being asked. A SIGKILL of
     /// a node at a failpoint at which it was told to crash is a `Kill`.
@@ -220,7 +220,7 @@ pub struct Cluster {
     exits: Reporter,
     /// `None` if crash points are not watched.
     points: Option<Arc<CrashPointRegistry>>,
-    traps: Mutex<Vec<crash_points::ArmedEntry>>,
+    armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
     this: Weak<Self>,
 }
 
@@ -231,7 +231,7 @@ pub enum CrashPoints {
     Watched,
 }
 
-/// Where ended processes are reported, until the run itself ends them.
+/// Where the exits of processes are reported, until the run itself stops them.
 #[derive(Clone)]
 struct Reporter {
     sender: mpsc::UnboundedSender<NodeExited>,
@@ -248,7 +248,7 @@ const ORDER_LIMIT: Duration = Duration::from_secs(2);
 impl Cluster {
     /// Starts a cluster and waits until every node answers. Called inside the sandbox, within a tokio runtime.
     ///
-    /// The receiver tells of every process that ends from then on, asked to or not, except through [`Self::stop_all`].
+    /// The receiver reports every later exit of a process, requested or not, except those through [`Self::stop_all`].
     pub async fn start(
         options: ClusterOptions,
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
@@ -263,7 +263,7 @@ impl Cluster {
         Self::start_watched(pace, options, None).await
     }
 
-    /// Starts a cluster, and tells the watcher why the start takes long. A hopeless start ends early. See [`Self::start`].
+    /// Starts a cluster, and reports to the watcher why the start takes long. A hopeless start ends early. See [`Self::start`].
     pub async fn start_watched(
         pace: Pace,
         options: ClusterOptions,
@@ -324,7 +324,7 @@ impl Cluster {
             }
             self.spawn(node, &StartAs::default())?;
         }
-        self.become_usable((deadline, timeout), files.is_none(), watcher).await
+        self.become_usable(deadline, timeout, files.is_none(), watcher).await
     }
 
     fn prepare(
@@ -347,9 +347,9 @@ impl Cluster {
         let known_hosts = KnownHosts { members: &members, hosts: &all, site: &site };
         let nodes = all
             .iter()
-            .map(|host| {
-                let node = NodeHost::prepare(*host, &known_hosts, &run_dir, options);
-                node.map_err(failed(&format!("the directory of {}", host.0)))
+            .map(|&(id, address)| {
+                let node = NodeHost::prepare(id, address, &known_hosts, &run_dir, options);
+                node.map_err(failed(&format!("the directory of {id}")))
             })
             .collect::<Result<Arc<[NodeHost]>, _>>()?;
         let machines = all
@@ -363,11 +363,27 @@ impl Cluster {
             vec![spawn::task(reap_orphans(Arc::clone(&nodes), children)), spawn::task(logs.clone().keep())];
         let remembers =
             matches!(options.medium, Medium::Failing(FailingDisk { past: DiskHistory::Remembered, .. }));
-        tasks.extend(remembers.then(|| spawn::task(remember_disks(Arc::clone(&nodes)))));
+        if remembers {
+            tasks.push(spawn::task(remember_disks(Arc::clone(&nodes))));
+        }
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
-        let (system, programs) = (Arc::clone(&options.system), options.programs.clone());
-        let (points, traps, this) = Default::default();
-        Ok(Self { system, tasks, logs, nodes, network, hosts, members, programs, exits, points, traps, this })
+        let system = Arc::clone(&options.system);
+        let programs = options.programs.clone();
+
+        Ok(Self {
+            system,
+            tasks,
+            logs,
+            nodes,
+            network,
+            hosts,
+            members,
+            programs,
+            exits,
+            points: Default::default(),
+            armed_points: Mutex::default(),
+            this: Default::default(),
+        })
     }
 
     /// All members of the initial cluster with their addresses.
@@ -384,7 +400,7 @@ impl Cluster {
         &self.system
     }
 
-    /// A client that turns to `home` first. It knows the spare hosts too: one of them may come to lead.
+    /// A client that turns to `home` first. It knows the spare hosts too: one of them may become the leader.
     pub fn connect(&self, home: NodeId, op_timeout: Duration) -> Arc<dyn Client> {
         self.system.connect(&self.hosts.members(), home, op_timeout)
     }
@@ -436,7 +452,7 @@ impl Cluster {
     /// False if [`Self::process_deaths`] may lack some, because a process could not be traced.
     pub fn sees_all_deaths(&self) -> bool {
         let sees_all = |node: &NodeHost| {
-            !node.deaths.has_gaps() && node.lock().as_ref().is_none_or(|process| process.sees_all_ends())
+            !node.deaths.has_gaps() && node.lock().as_ref().is_none_or(|process| process.sees_all_exits())
         };
         self.system.is_one_process() || self.nodes.iter().all(sees_all)
     }
@@ -470,16 +486,16 @@ impl Cluster {
         self.node(node).map(|node| node.last_output(None)).unwrap_or_default()
     }
 
-    /// The one line that says best why a node has ended.
-    pub fn last_words(&self, node: NodeId) -> Option<String> {
-        self.node(node).ok()?.last_words(None)
+    /// The one line that says best why a node has exited.
+    pub fn exit_message(&self, node: NodeId) -> Option<String> {
+        self.node(node).ok()?.exit_message(None)
     }
 
-    /// The last lines and the last words of the process of a node that has ended last. The node may be running again.
+    /// The last log lines and the crash message of the node's process that exited last. The node may be running again.
     pub fn ending(&self, node: NodeId) -> (String, Option<String>) {
         let Ok(node) = self.node(node) else { return Default::default() };
         let life = Some(node.ended_life.load(Ordering::SeqCst));
-        (node.last_output(life), node.last_words(life))
+        (node.last_output(life), node.exit_message(life))
     }
 
     /// Writes all frames between the hosts to this file from now on, but for those of the harness itself.
@@ -487,7 +503,7 @@ impl Cluster {
         self.network.capture(path)
     }
 
-    /// Ends all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
+    /// Stops all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
         self.disarm_all();
@@ -501,7 +517,7 @@ impl Cluster {
             let _ = disk.set_fault(DiskFault::default());
         }
         for node in self.nodes.iter() {
-            // One that stands still by turns would be late. What cannot be lifted ends with its process.
+            // A throttled node would be late. What cannot be lifted ends with its process.
             let _ = node.limited.lift();
         }
         for process in &running {

@@ -20,7 +20,7 @@ use crate::limits::HostLimits;
 use crate::logs;
 use crate::machine::{Machine, Site};
 use crate::output::NodeOutput;
-use crate::process::{LATE_END, NodeProcess, ProcessHome};
+use crate::process::{LATE_EXIT, NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
 use crate::start::{StartAs, Twin, TwinData};
@@ -39,7 +39,7 @@ pub(super) struct NodeHost {
     pub(super) mounted: bool,
     /// The storage of its data, if that storage can fail.
     pub(super) disk: Option<FaultyStorage>,
-    /// The errors of the disk that a process may end of.
+    /// The errors of the disk that may explain the exit of a process.
     disk_blame: Mutex<DiskBlame>,
     pub(super) machine: Arc<Machine>,
     pub(super) output: NodeOutput,
@@ -109,7 +109,8 @@ pub(super) struct KnownHosts<'a> {
 
 impl NodeHost {
     pub(super) fn prepare(
-        (id, address): (NodeId, IpAddr),
+        id: NodeId,
+        address: IpAddr,
         all: &KnownHosts<'_>,
         run_dir: &Path,
         options: &ClusterOptions,
@@ -157,8 +158,9 @@ impl NodeHost {
         let rules = rules.flat_map(|(_, rules)| rules.iter().cloned()).collect();
         let program = options.programs.first.get(&id).cloned().unwrap_or_else(|| OWN.to_owned());
         let identity = Mutex::new(StartIdentity { rules, program, ..StartIdentity::default() });
-        let (process, limited, changing) =
-            (Mutex::default(), HostLimits::default(), tokio::sync::Mutex::default());
+        let process = Mutex::default();
+        let limited = HostLimits::default();
+        let changing = tokio::sync::Mutex::default();
         let disk_blame = Mutex::default();
         Ok(Self {
             spec,
@@ -242,7 +244,7 @@ impl NodeHost {
             }
             None => true,
         };
-        // Whoever asks is about to change its files.
+        // The caller is about to change its files.
         if is_down {
             self.read_logs(true);
         }
@@ -254,7 +256,7 @@ impl NodeHost {
         self.disk.as_ref().map_or(0, |disk| disk.state().stats.errors())
     }
 
-    /// Notes that the disk has had this fault since then, and had given so many errors before.
+    /// Notes that the disk has had this fault from `since` on, with the number of errors that it had returned before.
     pub(super) fn note_disk(&self, fault: DiskFault, since: Instant, errors: u64) {
         let mut blame = self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
         match (fault.gives_errors(), blame.over) {
@@ -264,12 +266,12 @@ impl NodeHost {
         }
     }
 
-    /// How many errors of its disk a process may end of at this moment, which saw those after the first ones: a process that has lived on
-    /// with them for long ends of something else.
+    /// How many of its disk's errors, beyond those that it started with, may explain an exit of the process now. If it has survived them
+    /// for long, the exit has another cause.
     pub(super) fn disk_errors_to_blame(&self, first: u64) -> u64 {
         let blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
         match blame.over {
-            Some(since) if since.elapsed() > LATE_END => 0,
+            Some(since) if since.elapsed() > LATE_EXIT => 0,
             _ => self.disk_errors().saturating_sub(first.max(blame.before)),
         }
     }
@@ -295,8 +297,8 @@ impl NodeHost {
         self.streams(life).map(|(path, part)| logs::last_lines(path, part.end, logs::TAIL_LINES)).concat()
     }
 
-    /// The line of a life that says best why it ends.
-    pub(super) fn last_words(&self, life: Option<usize>) -> Option<String> {
+    /// The one line that best explains why this life of the node ended.
+    pub(super) fn exit_message(&self, life: Option<usize>) -> Option<String> {
         crate::crash_message::of(
             &self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)),
         )

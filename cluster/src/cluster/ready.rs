@@ -1,7 +1,7 @@
 //! The wait for a new cluster, and the reason if it does not come up.
 //!
-//! Invariant: without a watcher, the wait ends only with the end of a node or at the deadline. With one, it also ends at an
-//! obstacle that has lasted for its patience, unless the store says that it starts slowly or one of its nodes is ready.
+//! Invariant: without a watcher, the wait ends only with the exit of a node or at the deadline. With one, it also ends at an
+//! obstacle that has lasted for its grace period, unless the store says that it starts slowly or one of its nodes is ready.
 
 use std::process::ExitStatus;
 use std::sync::Arc;
@@ -20,35 +20,37 @@ const QUIET: Duration = Duration::from_secs(2);
 /// Between two searches for the reason.
 const EXPLAIN_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Somebody who is told why a start takes long, once for each cure.
+/// A callback that reports why a start takes long, once for each hint.
 pub type StartWatcher<'a> = &'a (dyn Fn(&Obstacle) + Sync);
 
 /// The obstacles of one wait.
 struct Delay<'a> {
     watcher: Option<StartWatcher<'a>>,
-    next_look: Instant,
-    /// The present obstacle, and since when it has had this cure.
+    next_poll: Instant,
+    /// The present obstacle, and since when it has had this hint.
     present: Option<(Obstacle, Instant)>,
-    /// The cures that the watcher was told.
-    told: Vec<String>,
+    /// The hints that were already reported to the watcher.
+    reported: Vec<String>,
 }
 
 impl<'a> Delay<'a> {
     fn new(watcher: Option<StartWatcher<'a>>) -> Self {
-        Self { watcher, next_look: Instant::now() + QUIET, present: None, told: Vec::new() }
+        Self { watcher, next_poll: Instant::now() + QUIET, present: None, reported: Vec::new() }
     }
 
     fn is_due(&self) -> bool {
-        self.watcher.is_some() && Instant::now() >= self.next_look
+        self.watcher.is_some() && Instant::now() >= self.next_poll
     }
 
-    /// Takes note of what a look has found. Returns the obstacle if it has lasted for its patience.
+    /// Records the result of a poll. Returns the obstacle if it has lasted for its grace period.
     fn note(&mut self, found: Option<Obstacle>) -> Option<&Obstacle> {
-        self.next_look = Instant::now() + EXPLAIN_INTERVAL;
+        self.next_poll = Instant::now() + EXPLAIN_INTERVAL;
         let before = self.present.take();
         let found = found?;
-        if let Some(watcher) = self.watcher.filter(|_| !self.told.contains(&found.cure)) {
-            self.told.push(found.cure.clone());
+        if let Some(watcher) = self.watcher
+            && !self.reported.contains(&found.cure)
+        {
+            self.reported.push(found.cure.clone());
             watcher(&found);
         }
         let before = before.filter(|(before, _)| before.cure == found.cure);
@@ -59,11 +61,12 @@ impl<'a> Delay<'a> {
 }
 
 impl Cluster {
-    /// Waits until every node has answered once, and the cluster is prepared. A node that ends meanwhile is the error, not one
+    /// Waits until every node has answered once, and the cluster is prepared. A node that exits meanwhile is the error, not one
     /// that waits for it.
     pub(super) async fn become_usable(
         &self,
-        (deadline, timeout): (Instant, Duration),
+        deadline: Instant,
+        timeout: Duration,
         prepares: bool,
         watcher: Option<StartWatcher<'_>>,
     ) -> Result<(), StartError> {
@@ -71,7 +74,7 @@ impl Cluster {
             self.all_ready(deadline, timeout, Delay::new(watcher)).await?;
             self.initial().iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
             if prepares {
-                self.prepared(self.after_strikes(deadline, timeout), Delay::new(watcher)).await
+                self.prepared(self.extended_by_hits(deadline, timeout), Delay::new(watcher)).await
             } else {
                 Ok(())
             }
@@ -83,12 +86,12 @@ impl Cluster {
         }
     }
 
-    /// The time for the start begins anew with each strike.
-    fn after_strikes(&self, deadline: Instant, timeout: Duration) -> Instant {
-        self.strikes().last().map_or(deadline, |last| deadline.max(last.at + timeout))
+    /// The start timeout begins again with each injected crash.
+    fn extended_by_hits(&self, deadline: Instant, timeout: Duration) -> Instant {
+        self.crash_point_hits().last().map_or(deadline, |last| deadline.max(last.at + timeout))
     }
 
-    /// How a node has ended, with its last words and what to do. `None` while it runs.
+    /// How a node exited, with its crash message and what to do. `None` while it runs.
     pub fn how_ended(&self, node: NodeId) -> Option<String> {
         let status = self.node(node).ok()?.lock().as_ref()?.exit_status()?;
         Some(format!("{node} ended ({status})\n{}", self.after_exit(node, status)).trim_end().to_owned())
@@ -109,7 +112,7 @@ impl Cluster {
             let ended = |node: &NodeHost| {
                 let process = node.lock().clone()?;
                 let status = process.exit_status()?;
-                // A trap starts its victims again.
+                // An armed crash point restarts its victims.
                 (process.asked().is_none() && process.errors_to_blame() == 0).then_some((node.host(), status))
             };
             if let Some(ended) = self.initial().iter().find_map(ended) {
@@ -119,13 +122,13 @@ impl Cluster {
         }
     }
 
-    /// The last words of a node that has ended, and the cure if there is a known one.
+    /// The crash message of a node that has exited, with a hint if one is known.
     fn after_exit(&self, node: NodeId, status: ExitStatus) -> String {
         const FOREGROUND: &str = "the server must stay in the foreground, because a node ends with its first process. \
                                   Switch its daemon mode off, and do not end `start` with `&`";
         let said = self.last_output(node);
         match self.system.cure_for_exit(&said).or_else(|| status.success().then(|| FOREGROUND.to_owned())) {
-            Some(cure) => format!("{said}  to fix it: {cure}\n"),
+            Some(hint) => format!("{said}  to fix it: {hint}\n"),
             None => said,
         }
     }
@@ -151,7 +154,7 @@ impl Cluster {
                 Ok(_) => tokio::time::sleep(READY_INTERVAL).await,
                 Err(_) => {}
             }
-            let left = self.after_strikes(deadline, timeout).saturating_duration_since(Instant::now());
+            let left = self.extended_by_hits(deadline, timeout).saturating_duration_since(Instant::now());
             if left.is_zero() {
                 let why = self.why_unready(node).await.map(|why| format!("  {why}\n")).unwrap_or_default();
                 return Err(StartError::Silent(node, timeout, why + &self.last_output(node)));
@@ -178,9 +181,11 @@ impl Cluster {
         let members: Vec<NodeSpec> = self.initial().iter().map(|node| node.spec(&self.nodes)).collect();
         let hopeless = async {
             loop {
-                tokio::time::sleep_until(delay.next_look.into()).await;
+                tokio::time::sleep_until(delay.next_poll.into()).await;
                 let may_give_up = delay.watcher.is_some() && self.system.startup().is_none();
-                if let Some(obstacle) = delay.note(self.system.why_unprepared()).filter(|_| may_give_up) {
+                if let Some(obstacle) = delay.note(self.system.why_unprepared())
+                    && may_give_up
+                {
                     return format!("the new cluster could not be prepared: {obstacle}\n  {SLOW_START}");
                 }
             }

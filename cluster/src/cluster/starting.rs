@@ -53,7 +53,7 @@ impl Cluster {
             .map(|book| LifeWatch::new(book, host, spec.data_dir.clone(), Arc::clone(&is_recovering)));
         let interposers = Interposers {
             points: points.as_ref(),
-            ends: (!self.system.is_one_process()).then_some(&ends),
+            exits: (!self.system.is_one_process()).then_some(&ends),
             machine: Some(&node.machine),
             output: Some(&node.output),
             clock: node.machine.clock(),
@@ -70,18 +70,20 @@ impl Cluster {
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
             process.may_crash();
         }
-        process.set_may_end(node.is_outside.load(Ordering::SeqCst));
+        process.set_may_exit(node.is_outside.load(Ordering::SeqCst));
         self.exits.started.fetch_add(1, Ordering::SeqCst);
         let errors = node.disk_errors();
-        let watched = (Arc::clone(&self.nodes), host);
+
         spawn::task(super::deaths::note_deaths(
-            watched.clone(),
+            Arc::clone(&self.nodes),
+            host,
             errors,
             Arc::clone(&process),
             failed_processes,
         ));
         spawn::task(report_exit(
-            watched,
+            Arc::clone(&self.nodes),
+            host,
             life,
             errors,
             Arc::clone(&process),
@@ -89,7 +91,8 @@ impl Cluster {
             self.points.clone(),
         ));
         if points.is_some() && is_recovering.load(Ordering::Relaxed) {
-            let (system, process) = (Arc::clone(&self.system), Arc::clone(&process));
+            let system = Arc::clone(&self.system);
+            let process = Arc::clone(&process);
             spawn::task(async move {
                 tokio::select! {
                     _ = first_answer(system, spec) => is_recovering.store(false, Ordering::Relaxed),
@@ -173,7 +176,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// How many processes of nodes have ended so far. Each is reported, but maybe a moment later.
+    /// How many processes of nodes have exited so far. Each is reported, but maybe a moment later.
     pub fn ended(&self) -> usize {
         let lives =
             |node: &&NodeHost| node.running().is_some_and(|process| process.state() != ProcessState::Down);
@@ -211,7 +214,8 @@ fn refused(status: ExitStatus, said: String) -> StartOutcome {
 }
 
 async fn report_exit(
-    (nodes, node): (Arc<[NodeHost]>, NodeId),
+    nodes: Arc<[NodeHost]>,
+    node: NodeId,
     life: usize,
     errors_before: u64,
     process: Arc<NodeProcess>,
@@ -228,7 +232,9 @@ async fn report_exit(
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
         // Nobody listens any more at the end of a run.
-        let (asked, answered, limits) = (process.asked(), process.answered(), process.limits());
+        let asked = process.asked();
+        let answered = process.answered();
+        let limits = process.limits();
         let _ = exits.sender.send(NodeExited { node, status, asked, answered, disk_errors, limits });
     }
 }

@@ -102,7 +102,8 @@ impl FileContent {
             .filter(|number| !is_shared(number))
             .collect();
         let mut places = numbers.into_iter().flat_map(|number| {
-            let (one, other) = (self.page(number), other.page(number));
+            let one = self.page(number);
+            let other = other.page(number);
             let differs = move |place: &u64| one[*place as usize] != other[*place as usize];
             (0..PAGE)
                 .filter(differs)

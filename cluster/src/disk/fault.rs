@@ -15,7 +15,7 @@ pub enum Wait {
     /// As long as it takes.
     #[default]
     None,
-    /// So many microseconds longer.
+    /// This many microseconds longer.
     For(u32),
     /// Until the fault ends.
     Held,
@@ -32,7 +32,7 @@ pub struct DiskFault {
     pub write_error_ppm: u32,
     /// The share of reads that fail with EIO, of those that the kernel does not answer from its cache.
     pub read_error_ppm: u32,
-    /// After so many errors of these three kinds there are no more; 0: any number.
+    /// The limit of errors of these three kinds. 0 means no limit.
     pub errors_max: u32,
     /// The share of writes of which one bit is stored wrong, unnoticed.
     pub flip_ppm: u32,

@@ -1,7 +1,7 @@
 //! Letting processes die that wait for their disk.
 //!
-//! Invariant: from the moment at which a process is killed until it is gone, nobody waits for its disk. A thread that does is
-//! beyond any signal, and one that was about to sync when it was killed comes to wait only then.
+//! Invariant: from the moment at which a process is killed until it is gone, nobody waits for its disk. A thread that does cannot
+//! be signalled, and one that was about to sync when it was killed begins to wait only then.
 
 use super::serve::ReleaseMode;
 use super::server::{Shared, lock};

@@ -29,7 +29,9 @@ pub(super) fn of_names(transaction: &[NameChange], paths: &Paths) -> Option<Stri
 
 /// How a file differs from what its program last saw. `None` if it does not.
 pub(super) fn of_file(path: &std::path::Path, seen: &FileContent, left: &FileContent) -> Option<String> {
-    let (path, had, has) = (path.display(), seen.size(), left.size());
+    let path = path.display();
+    let had = seen.size();
+    let has = left.size();
     if has == 0 && had > 0 {
         return Some(format!("all {had} bytes of {path}"));
     }

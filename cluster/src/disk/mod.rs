@@ -4,10 +4,10 @@
 //! A disk in memory knows what was written and what was made durable, so that the power can fail. It is served to the kernel by a
 //! thread of the harness through `/dev/fuse`, and mounted within the sandbox alone.
 //!
-//! Invariant: what a program was told is durable survives every power failure, and what it was not told may or may not;
-//! no other part of the harness ever writes to the disk of a running node.
-//! Deliberately lacks: the time that a real disk takes, the kernel's own crash (its page cache outlives a killed program,
-//! and goes only with [`DiskEdit::PowerFailure`]), and attributes that lag behind.
+//! Invariant: what a program was told is durable survives every power failure, and what it was not told may or may not; no
+//! other part of the harness ever writes to the disk of a running node. Deliberately not modelled: the time that a real disk
+//! takes, the kernel's own crash (its page cache outlives a killed program, and goes only with [`DiskEdit::PowerFailure`]),
+//! and attributes that lag behind.
 //!
 //! * [`content`]: the bytes of one file, now and after a power failure. Pure.
 //! * [`names`]: directories, and when names become durable. Pure.
@@ -108,7 +108,7 @@ pub struct DiskTrial {
     pub power_failure: Duration,
 }
 
-/// Mounts a disk over an empty directory, writes and syncs so many times, and lets the power fail. `Err` says what did not
+/// Mounts a disk over an empty directory, writes and syncs this many times, and lets the power fail. `Err` says what did not
 /// work. Called inside the sandbox.
 pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     available()?;

@@ -185,7 +185,8 @@ impl Core {
     }
 
     fn serve_at_once(&mut self, mut request: FuseRequest<'_>) -> Result<FuseReply> {
-        let (node, now) = (request.node, SystemTime::now());
+        let node = request.node;
+        let now = SystemTime::now();
         let creator = FileCreator { owner: request.owner, now };
         let body = &mut request.body;
         match request.opcode {
@@ -197,11 +198,13 @@ impl Core {
                 _ => Err(Errno::EINVAL),
             },
             op::SYMLINK => {
-                let (name, target) = (body.name()?, body.name()?.to_owned());
+                let name = body.name()?;
+                let target = body.name()?.to_owned();
                 self.make(node, name, InodeKind::Link(target), 0o777, creator)
             }
             op::MKNOD => {
-                let (mode, device) = (body.u32()?, body.u32()?);
+                let mode = body.u32()?;
+                let device = body.u32()?;
                 body.skip(8)?;
                 self.make(node, body.name()?, kind_of(mode, device), mode, creator)
             }
@@ -214,7 +217,8 @@ impl Core {
             op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RENAME => {
                 let to = body.u64()?;
-                let (old, new) = (body.name()?, body.name()?);
+                let old = body.name()?;
+                let new = body.name()?;
                 self.rename((node, old), (to, new), 0, now)
             }
             op::LINK => {
@@ -230,7 +234,9 @@ impl Core {
             }
             op::OPENDIR => self.open_directory(node),
             op::READDIR => {
-                let (handle, offset, size) = (body.u64()?, body.u64()?, body.u32()?);
+                let handle = body.u64()?;
+                let offset = body.u64()?;
+                let size = body.u32()?;
                 let all = self.open.get(&handle).ok_or(Errno::EBADF)?;
                 Ok(entries(all, offset, size as usize))
             }
@@ -260,9 +266,11 @@ impl Core {
                 self.with_space(done).map(|()| FuseReply::default())
             }
             op::RENAME2 => {
-                let (to, flags) = (body.u64()?, body.u32()?);
+                let to = body.u64()?;
+                let flags = body.u32()?;
                 body.skip(4)?;
-                let (old, new) = (body.name()?, body.name()?);
+                let old = body.name()?;
+                let new = body.name()?;
                 self.rename((node, old), (to, new), flags, now)
             }
             _ => Err(Errno::ENOSYS),
@@ -367,7 +375,8 @@ impl Core {
 
     fn space(&self) -> FuseReply {
         let (capacity, used) = self.store.space();
-        let (all, free) = (capacity / PAGE, capacity.saturating_sub(used) / PAGE);
+        let all = capacity / PAGE;
+        let free = capacity.saturating_sub(used) / PAGE;
         let free = if self.fault.full { 0 } else { free };
         FuseReply::default()
             .u64(all)
@@ -386,7 +395,8 @@ impl Core {
     fn write(&mut self, mut request: FuseRequest<'_>, now: SystemTime) -> Result<FuseReply> {
         let body = &mut request.body;
         body.skip(8)?;
-        let (offset, size) = (body.u64()?, body.u32()?);
+        let offset = body.u64()?;
+        let size = body.u32()?;
         // A real disk refuses a mapped page when the program first touches it. Refused now, it would be lost without a word.
         let is_of_mapping = body.u32()? & WRITE_CACHE != 0;
         body.skip(16)?;
@@ -425,7 +435,8 @@ impl Core {
 
     fn read(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
         request.body.skip(8)?;
-        let (offset, size) = (request.body.u64()?, request.body.u32()?);
+        let offset = request.body.u64()?;
+        let size = request.body.u32()?;
         self.stats.reads += 1;
         if self.fails(self.fault.read_error_ppm) {
             self.stats.read_errors += 1;

@@ -66,7 +66,8 @@ impl Server {
         mount(Some("raftcheck"), directory, Some("fuse"), flags, Some(options.as_str()))?;
         let mut server =
             Self { directory: directory.to_owned(), device: None, lifeline: Some(lifeline), thread: None };
-        let (served, connection) = (Arc::clone(core), Arc::clone(&device));
+        let served = Arc::clone(core);
+        let connection = Arc::clone(&device);
         server.thread = Some(spawn::thread("disk", move || serve(&served, &connection, &end))?);
         server.device = Some(device);
         Ok(server)
@@ -102,7 +103,8 @@ fn send(device: &File, answer: &[u8]) {
 fn serve(core: &Shared, device: &File, end: &OwnedFd) {
     let mut buffer = vec![0; REQUEST_MAX];
     let mut connection = device;
-    let (mut polling, mut last_opcode) = (Polling::new(), None);
+    let mut polling = Polling::new();
+    let mut last_opcode = None;
     loop {
         let polled = last_opcode
             .take()

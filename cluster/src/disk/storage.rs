@@ -1,7 +1,7 @@
 //! The storage under a node's data directory, if it can fail.
 //!
-//! Invariant: code that gives it a fault, counts what came of it or saves what is on it need not know which it is; what one of them
-//! cannot do is refused with the reason.
+//! Invariant: code that gives it a fault, counts its effects or saves what is on it need not know which it is; what one of them cannot
+//! do is refused with the reason.
 
 use std::io;
 use std::sync::Arc;

@@ -397,7 +397,7 @@ impl DiskStore {
         Ok(())
     }
 
-    /// A sync that failed. Names stay pending: a journal that cannot be written stops the disk for good, and this does not.
+    /// A sync that failed. Names stay pending: a journal that cannot be written stops the disk permanently, and this does not.
     pub(crate) fn sync_failed(&mut self, number: u64) {
         if let Some(Inode { kind: InodeKind::File(file), .. }) = self.inodes.get_mut(&number) {
             file.sync_failed();
@@ -412,7 +412,8 @@ impl DiskStore {
 
     /// The regular files that hold anything, with their paths from the root, in the order of these.
     pub(crate) fn paths(&self) -> Vec<(PathBuf, u64)> {
-        let (mut found, mut left) = (Vec::new(), vec![(PathBuf::new(), ROOT)]);
+        let mut found = Vec::new();
+        let mut left = vec![(PathBuf::new(), ROOT)];
         while let Some((path, directory)) = left.pop() {
             for (name, number) in self.names.entries(directory) {
                 let path = path.join(name);
@@ -498,7 +499,8 @@ impl DiskStore {
     /// Goes back to what is durable, and to what survives beside it. The kernel has forgotten all its references.
     /// Returns the numbers of the losses, and each one in words.
     pub(crate) fn power_failure(&mut self, survival: Survival, rng: &mut dyn Rng) -> (Lost, Vec<String>) {
-        let (mut lost, mut paths) = (Lost::default(), self.all_paths());
+        let mut lost = Lost::default();
+        let mut paths = self.all_paths();
         let transactions = self.names.power_failure(self.model, survival, rng, &mut lost);
         paths.extend(self.all_paths());
         let mut words: Vec<String> =
@@ -517,8 +519,8 @@ impl DiskStore {
     }
 
     fn all_paths(&self) -> losses::Paths {
-        let (mut paths, mut left) =
-            (losses::Paths::from([(ROOT, PathBuf::new())]), vec![(PathBuf::new(), ROOT)]);
+        let mut paths = losses::Paths::from([(ROOT, PathBuf::new())]);
+        let mut left = vec![(PathBuf::new(), ROOT)];
         while let Some((path, directory)) = left.pop() {
             for (name, number) in self.names.entries(directory) {
                 if paths.insert(number, path.join(name)).is_none() {
@@ -561,14 +563,14 @@ impl DiskStore {
 
     // ---- the kernel's references -----------------------------------------------------------------------------------
 
-    /// The kernel was told of this file.
+    /// Counts a reference that the kernel now holds to this file.
     pub(crate) fn reference(&mut self, number: u64) {
         if let Some(inode) = self.inodes.get_mut(&number) {
             inode.references += 1;
         }
     }
 
-    /// The kernel has forgotten so many references.
+    /// The kernel has forgotten `count` references.
     pub(crate) fn forget(&mut self, number: u64, count: u64) {
         if let Some(inode) = self.inodes.get_mut(&number) {
             inode.references = inode.references.saturating_sub(count);

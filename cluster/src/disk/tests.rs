@@ -1,4 +1,4 @@
-//! Disks against a deliberately dumb twin that remembers every state a file and the names ever had.
+//! Compares disks with a simple reference model that remembers every state that a file and the names ever had.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -54,9 +54,9 @@ fn step() -> impl Strategy<Value = Step> {
 
 type Names = BTreeMap<Name, u64>;
 
-/// The twin remembers every content of a file since its last sync, the durable one first. It also remembers all states of the
+/// The model remembers every content of a file since its last sync, the durable one first. It also remembers all states of the
 /// names since they were last durable.
-struct Twin {
+struct Reference {
     store: DiskStore,
     directory: u64,
     files: BTreeMap<u64, Vec<Vec<u8>>>,
@@ -70,13 +70,14 @@ struct Twin {
     written: BTreeSet<u64>,
 }
 
-impl Twin {
+impl Reference {
     fn new() -> Self {
         let mut store = DiskStore::new(Metadata::Journal, 1 << 30, MAKER);
         let directory =
             store.make(ROOT, OsStr::new("directory"), InodeKind::Directory, 0o755, MAKER).unwrap();
         store.sync_directory(ROOT);
-        let (files, journal) = (BTreeMap::new(), BTreeMap::new());
+        let files = BTreeMap::new();
+        let journal = BTreeMap::new();
         Self {
             store,
             directory,
@@ -284,7 +285,8 @@ impl Twin {
             Survival::Some { .. } => assert!(self.names.contains(&names), "names that never were together"),
         }
         for file in names.values() {
-            let (content, states) = (self.read(*file), &self.files[file]);
+            let content = self.read(*file);
+            let states = &self.files[file];
             match survival {
                 Survival::Nothing => assert!(content == states[0], "not what was durable"),
                 Survival::Some { .. } => {
@@ -337,24 +339,24 @@ proptest! {
     fn a_power_failure_leaves_what_it_may(
         parts in prop::collection::vec((prop::collection::vec(step(), 0..25), any::<bool>(), any::<u64>()), 1..4),
     ) {
-        let mut twin = Twin::new();
+        let mut reference = Reference::new();
         for (steps, all, seed) in parts {
-            steps.iter().for_each(|step| twin.play(step));
+            steps.iter().for_each(|step| reference.play(step));
             let some = Survival::Some { keep_ppm: 500_000, torn_ppm: 500_000 };
-            twin.power_failure(if all { Survival::Nothing } else { some }, seed);
+            reference.power_failure(if all { Survival::Nothing } else { some }, seed);
         }
     }
 
     #[test]
     fn an_orderly_end_loses_nothing(steps in prop::collection::vec(step(), 0..40), seed in any::<u64>()) {
-        let mut twin = Twin::new();
-        steps.iter().for_each(|step| twin.play(step));
-        twin.store.unmounted();
-        twin.store.sync_all();
-        twin.same_as_now();
-        let (lost, _) = twin.store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(seed));
+        let mut reference = Reference::new();
+        steps.iter().for_each(|step| reference.play(step));
+        reference.store.unmounted();
+        reference.store.sync_all();
+        reference.same_as_now();
+        let (lost, _) = reference.store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(seed));
         prop_assert_eq!(lost, Lost::default());
-        twin.same_as_now();
+        reference.same_as_now();
     }
 }
 
@@ -386,7 +388,8 @@ fn a_power_failure_names_its_losses() {
     store.truncate(cut, 10, UNIX_EPOCH).unwrap();
     store.write(same, 0, &[1; 10], UNIX_EPOCH).unwrap();
     store.write(empty, 0, b"abc", UNIX_EPOCH).unwrap();
-    let (from, to) = ((folder, OsStr::new("db.tmp")), (ROOT, OsStr::new("db")));
+    let from = (folder, OsStr::new("db.tmp"));
+    let to = (ROOT, OsStr::new("db"));
     store.rename(from, to, Existing::Replace, UNIX_EPOCH).unwrap();
     let (_, losses) = store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(1));
     assert_eq!(
@@ -404,7 +407,8 @@ fn a_power_failure_names_its_losses() {
 #[test]
 fn strictly_a_name_needs_a_sync_of_its_directory() {
     let mut store = DiskStore::new(Metadata::Strict, 1 << 20, MAKER);
-    let (kept, gone) = (make(&mut store, ROOT, "kept"), make(&mut store, ROOT, "early"));
+    let kept = make(&mut store, ROOT, "kept");
+    let gone = make(&mut store, ROOT, "early");
     store.write(kept, 0, b"x", UNIX_EPOCH).unwrap();
     store.sync(kept, SyncKind::Full).unwrap();
     store.sync_directory(ROOT);
@@ -450,7 +454,8 @@ fn a_sync_that_failed_is_not_made_up_for_by_the_next() {
 fn a_sync_of_another_file_takes_lengths_along_and_nothing_that_was_written() {
     for (model, left) in [(Metadata::Journal, &b"fi\0\0"[..]), (Metadata::Strict, b"first")] {
         let mut store = DiskStore::new(model, 1 << 20, MAKER);
-        let (file, other) = (make(&mut store, ROOT, "log"), make(&mut store, ROOT, "other"));
+        let file = make(&mut store, ROOT, "log");
+        let other = make(&mut store, ROOT, "other");
         store.write(file, 0, b"first", UNIX_EPOCH).unwrap();
         store.sync(file, SyncKind::Full).unwrap();
         store.sync_directory(ROOT);
@@ -475,7 +480,8 @@ fn only_the_fsync_of_a_changed_file_makes_names_durable() {
         (|store, file| store.link(file, ROOT, OsStr::new("second"), UNIX_EPOCH).unwrap(), true),
         (
             |store, _| {
-                let (from, to) = ((ROOT, OsStr::new("log")), (ROOT, OsStr::new("moved")));
+                let from = (ROOT, OsStr::new("log"));
+                let to = (ROOT, OsStr::new("moved"));
                 store.rename(from, to, Existing::Replace, UNIX_EPOCH).unwrap();
             },
             true,

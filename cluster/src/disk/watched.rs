@@ -18,7 +18,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use crate::calls::{self, Call, DataView, FileCall, Hearer, Listener, Operation, Reply, ReplyDelivery};
+use crate::calls::{self, Call, CallHandler, DataView, FileCall, Listener, Operation, Reply, ReplyDelivery};
 
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
@@ -84,7 +84,7 @@ impl WatchedDirectory {
     }
 }
 
-impl Hearer for Arc<WatchedDirectory> {
+impl CallHandler for Arc<WatchedDirectory> {
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let is_ours = file.operation == Operation::Sync && self.locked().directory.find(file).is_some();
         if is_ours {
@@ -94,7 +94,8 @@ impl Hearer for Arc<WatchedDirectory> {
     }
 
     fn answer_due(&self) -> Option<Instant> {
-        let (mut state, now) = (self.locked(), Instant::now());
+        let mut state = self.locked();
+        let now = Instant::now();
         state.let_go(|held| held.due.is_some_and(|due| due <= now));
         state.held.iter().filter_map(|held| held.due).min()
     }
@@ -138,9 +139,9 @@ pub fn trial() -> Result<Duration, String> {
     let directory = temporary.path().canonicalize().map_err(text)?;
     let watched = WatchedDirectory::of(&directory, 1);
     watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
-    let hearing =
+    let listening =
         calls::listen(vec![Box::new(Arc::clone(&watched))]).map_err(text)?.ok_or("nobody listens")?;
-    let filter_fd = hearing.fd();
+    let filter_fd = listening.fd();
     let mut program = Command::new("dd");
     program
         .args(["if=/dev/zero", "bs=1", "count=1", "conv=fsync"])
@@ -152,7 +153,7 @@ pub fn trial() -> Result<Duration, String> {
     let refused =
         |error| format!("the syncs of a program cannot be watched: {error}\n  to fix it: allow seccomp");
     let mut program = program.spawn().map_err(refused)?;
-    hearing.confirm().map_err(refused)?;
+    listening.confirm().map_err(refused)?;
     let ended = program.wait().map_err(text)?;
     match (watched.state().stats.sync_errors, ended.success()) {
         (1.., false) => Ok(begun.elapsed()),

@@ -82,7 +82,9 @@ impl<'a> FuseRequest<'a> {
     pub(crate) fn parse(bytes: &'a [u8]) -> Result<Self> {
         let mut body = Body(bytes);
         let length = body.u32()? as usize;
-        let (opcode, unique, node) = (body.u32()?, body.u64()?, body.u64()?);
+        let opcode = body.u32()?;
+        let unique = body.u64()?;
+        let node = body.u64()?;
         let owner = (body.u32()?, body.u32()?);
         body.skip(8)?;
         if length != bytes.len() {
@@ -144,7 +146,8 @@ impl SetAttributes {
         body.skip(4)?;
         let mode = body.u32()?;
         body.skip(4)?;
-        let (uid, gid) = (body.u32()?, body.u32()?);
+        let uid = body.u32()?;
+        let gid = body.u32()?;
         let given = |bit: u32| valid & (1 << bit) != 0;
         let modified = match (given(5), given(8)) {
             (_, true) => Some(now),
@@ -226,7 +229,8 @@ impl FuseReply {
 
     fn attributes_alone(self, of: &Attributes) -> Self {
         let time = |at: SystemTime| at.duration_since(UNIX_EPOCH).unwrap_or_default();
-        let (modified, changed) = (time(of.modified), time(of.changed));
+        let modified = time(of.modified);
+        let changed = time(of.changed);
         self.u64(of.number)
             .u64(of.size)
             .u64(of.pages * 8)

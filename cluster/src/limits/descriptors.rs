@@ -9,7 +9,7 @@ use super::LimitError;
 use super::soft::{self, Lowered, Resource};
 use crate::process::NodeProcess;
 
-/// Lets each process of the node open so many descriptors more, and no others.
+/// Lets each process of the node open only `spare` more descriptors.
 pub(super) fn lower(process: &NodeProcess, spare: u32) -> Result<Lowered, LimitError> {
     let wanted = |member| Some(limit_for(&open_numbers(member)?, u64::from(spare)));
     soft::lower(process, Resource::Descriptors, wanted)
@@ -17,7 +17,8 @@ pub(super) fn lower(process: &NodeProcess, spare: u32) -> Result<Lowered, LimitE
 
 /// How many descriptors the node has open, and how many more the process may open that may open the fewest.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
-    let (mut all, mut left) = (0, None);
+    let mut all = 0;
+    let mut left = None;
     for member in process.members() {
         let Some(open) = open_numbers(member) else { continue };
         let Some(limit) = soft::limit(member, Resource::Descriptors) else { continue };
@@ -37,7 +38,7 @@ fn limit_for(open: &[u64], spare: u64) -> u64 {
     sorted.iter().fold(spare, |limit, number| if *number <= limit { limit + 1 } else { limit })
 }
 
-/// The numbers of the descriptors of a process; `None` if it has ended.
+/// The numbers of the descriptors of a process; `None` if it has exited.
 fn open_numbers(process: i32) -> Option<Vec<u64>> {
     let entries = fs::read_dir(format!("/proc/{process}/fd")).ok()?;
     let names = entries.map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());

@@ -10,7 +10,7 @@ use super::soft::{self, Lowered, Resource};
 use crate::process::NodeProcess;
 use crate::procfs;
 
-/// Lets each process of the node get so many bytes more than it has.
+/// Lets each process of the node allocate only `headroom` more bytes.
 pub(super) fn lower(process: &NodeProcess, headroom: u64) -> Result<Lowered, LimitError> {
     let wanted = |member| Some(procfs::data_bytes(member)?.saturating_add(headroom));
     soft::lower(process, Resource::Data, wanted)
@@ -18,7 +18,8 @@ pub(super) fn lower(process: &NodeProcess, headroom: u64) -> Result<Lowered, Lim
 
 /// How many bytes the node has, and how many more the process may get that may get the fewest.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
-    let (mut all, mut left) = (0, None);
+    let mut all = 0;
+    let mut left = None;
     for member in process.members() {
         let Some(held) = procfs::data_bytes(member) else { continue };
         let Some(limit) = soft::limit(member, Resource::Data) else { continue };

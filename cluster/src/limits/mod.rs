@@ -1,10 +1,9 @@
 //! Limits on the resources of a running node: open files, memory, and time on the processor.
 //!
-//! Invariant: what is lowered here is put back here, from what was there before the first change; a process that ends takes its
-//! limits with it, and the next start begins without any.
-//! Deliberately lacks control groups, which an unprivileged sandbox cannot make: memory is refused when it is asked for, not
-//! taken back when it is used, and no limit on processors is one that other programs would notice.
-//! Reference: prlimit(2), `RLIMIT_NOFILE` and `RLIMIT_DATA` in getrlimit(2).
+//! Invariant: what is lowered here is put back here, from what was there before the first change; a process that exits takes its
+//! limits with it, and the next start begins without any. Deliberately lacks control groups, which an unprivileged sandbox cannot
+//! make: memory is refused when it is asked for, not taken back when it is used, and no limit on processors is one that other
+//! programs would notice. Reference: prlimit(2), `RLIMIT_NOFILE` and `RLIMIT_DATA` in getrlimit(2).
 
 mod descriptors;
 mod memory;
@@ -58,7 +57,7 @@ impl HostLimits {
         if limits == Limits::default() {
             return Ok(());
         }
-        // First of all, for it may end of them at once.
+        // This comes first, because the limits may crash the node at once.
         process.note_limits(limits);
         let set = Applied::begin(process, limits);
         if set.is_err() {
@@ -105,7 +104,8 @@ impl HostLimits {
 
 impl Applied {
     fn begin(process: &Arc<NodeProcess>, limits: Limits) -> Result<Self, LimitError> {
-        let (since, used_before) = (Instant::now(), process.processor_time());
+        let since = Instant::now();
+        let used_before = process.processor_time();
         let throttle = limits.duty.map(|duty| Throttle::start(process, duty, since)).transpose()?;
         let mut applied =
             Self { process: Arc::clone(process), limits, lowered: Vec::new(), throttle, used_before };
@@ -129,7 +129,7 @@ impl Applied {
     fn lift(self) -> io::Result<()> {
         drop(self.throttle);
         let restored = self.lowered.iter().try_for_each(|lowered| lowered.restore(&self.process));
-        // Last of all, for it may have ended of them until now.
+        // This comes last, because the limits may have crashed the node up to now.
         if self.lowered.is_empty() {
             self.process.note_limits(Limits::default());
         } else {

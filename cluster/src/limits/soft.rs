@@ -25,14 +25,15 @@ pub(super) struct Lowered {
     before: Vec<(i32, u64)>,
 }
 
-/// Lowers the limit of each process of the node to what is wanted for it; nothing is wanted for one that has ended. One that is
-/// as low as that already stays.
+/// Lowers the limit of each process of the node to what is wanted for it; nothing is wanted for one that has exited. One that is as
+/// low as that already stays.
 pub(super) fn lower(
     process: &NodeProcess,
     resource: Resource,
     wanted: impl Fn(i32) -> Option<u64>,
 ) -> Result<Lowered, LimitError> {
-    let (mut before, mut lower) = (Vec::new(), 0);
+    let mut before = Vec::new();
+    let mut lower = 0;
     for (member, round) in members(process) {
         // A latecomer may have inherited the lowered limit.
         let is_untouched = |soft| before.iter().any(|(_, other)| *other == soft);
@@ -78,7 +79,7 @@ fn members(process: &NodeProcess) -> impl Iterator<Item = (i32, usize)> {
     })
 }
 
-/// The soft limit of a process; `None` if it has ended.
+/// The soft limit of a process; `None` if it has exited.
 pub(super) fn limit(process: i32, resource: Resource) -> Option<u64> {
     change(process, resource, |_| {}).ok().map(|limit| limit.rlim_cur)
 }

@@ -1,8 +1,8 @@
 //! A node that runs for a part of each period only.
 //!
 //! Invariant: when a throttle is dropped, its node runs, unless a pause holds it. The throttle stops and continues all its
-//! processes. The node stands still as in a pause, and then does all the work that became due meanwhile.
-//! The throttle has its own thread, because a turn must not wait for the harness's event loop.
+//! processes. The node is stopped as in a pause, and then does all the work that became due meanwhile. The throttle has its
+//! own thread, because a turn must not wait for the harness's event loop.
 //!
 //! The kernel does the same to a control group that has used up its quota. There is one difference: a quota counts processor
 //! time, but the throttle counts all time. So a node that waits also uses up its turn.
@@ -60,7 +60,8 @@ impl Throttle {
     pub(super) fn start(process: &Arc<NodeProcess>, duty: Duty, since: Instant) -> io::Result<Self> {
         let state = Mutex::new(State { runs_since: Some(since), ..State::default() });
         let shared = Arc::new(Shared { state, wake: Condvar::new() });
-        let (process, turning) = (Arc::clone(process), Arc::clone(&shared));
+        let process = Arc::clone(process);
+        let turning = Arc::clone(&shared);
         let thread = spawn::thread("throttle", move || turning.turn(&process, duty))?;
         Ok(Self { shared, thread: Some(thread) })
     }
@@ -77,7 +78,7 @@ impl Drop for Throttle {
         self.shared.lock().phase = Phase::Over;
         self.shared.wake.notify_all();
         if let Some(thread) = self.thread.take() {
-            // It panics nowhere, and ends at its next look at the phase.
+            // The thread cannot panic, and exits when it next reads the phase.
             let _ = thread.join();
         }
     }
@@ -102,7 +103,7 @@ impl Shared {
         }
     }
 
-    /// Waits so long, or until it is over.
+    /// Waits for this duration, or until the throttling is over.
     fn wait(&self, long: Duration) -> Phase {
         let going = |state: &mut State| state.phase == Phase::Going;
         let waited = self.wake.wait_timeout_while(self.lock(), long, going);

@@ -19,19 +19,19 @@ pub struct Limits {
 }
 
 impl Limits {
-    /// Whether a node may end of them without being to blame: what it asked the kernel for was refused.
+    /// Whether they excuse an exit of the node, because the kernel may have refused what it asked for.
     pub fn may_end_it(&self) -> bool {
         self.descriptors.is_some() || self.memory.is_some()
     }
 }
 
-/// A node runs for a part of each period and stands still for the rest of it, as a container does that has used up its quota.
+/// A node runs for a part of each period and is stopped for the rest of it, as a container does that has used up its quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Duty {
     /// How long it runs in each period, in microseconds.
     pub run_us: u32,
-    /// How long it stands still after that, in microseconds.
+    /// How long it is stopped after that, in microseconds.
     pub stop_us: u32,
 }
 

@@ -55,7 +55,8 @@ impl FileCover {
         while !rest.is_empty() {
             rest = &rest[nix::unistd::write(&file, rest)?..];
         }
-        let (staged, target) = (self.staged.as_c_str(), self.target.as_c_str());
+        let staged = self.staged.as_c_str();
+        let target = self.target.as_c_str();
         mount(Some(staged), target, None::<&str>, MsFlags::MS_BIND, None::<&str>)
     }
 }

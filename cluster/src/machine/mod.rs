@@ -111,7 +111,7 @@ impl Machine {
         Ok(self)
     }
 
-    /// Its clocks, if it does not go by the host's.
+    /// Its clocks, if it does not use the host's.
     pub(crate) fn clock(&self) -> Option<&NodeClock> {
         self.clock.as_ref()
     }
@@ -144,7 +144,8 @@ impl Machine {
             }
         }
         let directory = command.get_current_dir().map(|path| CString::new(path.as_os_str().as_bytes()));
-        let (directory, ipc) = (directory.transpose()?, self.ipc.clone());
+        let directory = directory.transpose()?;
+        let ipc = self.ipc.clone();
         let enter = move || {
             ipc.enter()?;
             boot.enter()?;

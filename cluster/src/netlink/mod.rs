@@ -134,7 +134,8 @@ fn messages(datagram: &[u8]) -> impl Iterator<Item = (u16, u32, &[u8])> {
     let mut rest = datagram;
     std::iter::from_fn(move || {
         let word = |at: usize| Some(u32::from_ne_bytes(rest.get(at..at + 4)?.try_into().ok()?));
-        let (length, number) = (word(0)? as usize, word(8)?);
+        let length = word(0)? as usize;
+        let number = word(8)?;
         let kind = u16::from_ne_bytes([rest[4], rest[5]]);
         let content = rest.get(HEADER..length)?;
         rest = rest.get(length.next_multiple_of(4)..).unwrap_or_default();

@@ -93,7 +93,7 @@ impl RouteSocket {
         self.0.ask(request)
     }
 
-    /// States for good which Ethernet address an address has, so that nobody ever asks by ARP.
+    /// Sets permanently which Ethernet address an address has, so that nobody ever asks by ARP.
     pub(crate) fn add_neighbour(&mut self, index: u32, address: Ipv4Addr, mac: Mac) -> io::Result<()> {
         let mut header = vec![libc::AF_INET as u8, 0, 0, 0];
         header.extend_from_slice(&index.to_ne_bytes());
@@ -144,7 +144,7 @@ impl RouteSocket {
         self.0.ask(request)
     }
 
-    /// States for good behind which port of a bridge an Ethernet address is.
+    /// Sets permanently which port of a bridge leads to an Ethernet address.
     pub(crate) fn add_forwarding(&mut self, port: u32, mac: Mac) -> io::Result<()> {
         let mut header = vec![libc::AF_BRIDGE as u8, 0, 0, 0];
         header.extend_from_slice(&port.to_ne_bytes());
@@ -156,7 +156,7 @@ impl RouteSocket {
         self.0.ask(request)
     }
 
-    /// Whether a port of a bridge passes frames in both directions. The kernel looks at a new cable when it comes to it.
+    /// Whether a port of a bridge passes frames in both directions. The kernel notices a new link asynchronously.
     pub(crate) fn port_is_ready(&mut self, port: u32) -> io::Result<bool> {
         let answer = self.0.query(NetlinkRequest::new(libc::RTM_GETLINK, 0, &ifinfomsg(port, 0)))?;
         let attributes = answer.get(IFINFOMSG..).unwrap_or_default();

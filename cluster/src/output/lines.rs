@@ -52,7 +52,8 @@ impl LineBuffer {
             }
         }
         if self.open.len() > LINE_BYTES_MAX {
-            let (overlap, excuse) = (self.open[self.open.len() - OVERLAP_BYTES..].to_vec(), self.excuse);
+            let overlap = self.open[self.open.len() - OVERLAP_BYTES..].to_vec();
+            let excuse = self.excuse;
             lines.extend(self.end());
             *self = Self { open: overlap, excuse, is_continued: true };
         }

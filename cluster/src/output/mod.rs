@@ -113,7 +113,8 @@ fn open_pipe(stream: &Arc<Mutex<Stream>>) -> io::Result<PipeWriter> {
     fcntl(&reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
     // Opening /dev/stdout checks these permissions, and a node may have changed its user.
     fchmod(&writer, Mode::from_bits_truncate(0o666))?;
-    let (reader, stream) = (Arc::new(reader), Arc::clone(stream));
+    let reader = Arc::new(reader);
+    let stream = Arc::clone(stream);
     {
         let mut stream = locked(&stream);
         if stream.file.is_none() {

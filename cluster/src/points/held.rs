@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use crate::calls::{Call, Listener, Reply, ReplyDelivery};
 use crate::procfs;
 
-const LOOK_INTERVAL: Duration = Duration::from_micros(200);
+const POLL_INTERVAL: Duration = Duration::from_micros(200);
 /// How long a thread may take to notice a signal.
 const NOTICE_LIMIT: Duration = Duration::from_millis(200);
 /// How long a call may take. A fault may have made the disk slow.
@@ -54,7 +54,7 @@ impl HeldCall {
         loop {
             match procfs::threads(self.thread).iter().find(|thread| thread.id == self.thread) {
                 Some(thread) if states.contains(&thread.state) => return true,
-                Some(_) if Instant::now() < deadline => tokio::time::sleep(LOOK_INTERVAL).await,
+                Some(_) if Instant::now() < deadline => tokio::time::sleep(POLL_INTERVAL).await,
                 _ => return false,
             }
         }

@@ -1,7 +1,7 @@
 //! Crash points in any program: each kind of change that a node makes to its data directory.
 //!
-//! The kernel asks before each such call. The [`CrashPointRegistry`] counts it, and hands it to an [`ArmedCrashPoint`] that waits for it. The cluster strikes.
-//! Invariant: a call that nobody strikes goes on unchanged.
+//! The kernel asks before each such call. The [`CrashPointRegistry`] counts it, and hands it to an [`ArmedCrashPoint`] that waits for it.
+//! The cluster then injects the fault. Invariant: a call at which nothing is injected goes on unchanged.
 
 mod held;
 mod name;
@@ -15,14 +15,14 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
-use crate::calls::{Call, DataView, FileCall, Hearer, Listener, Operation};
+use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
 use crate::system::NodeId;
 pub(crate) use held::HeldCall;
 pub use name::{ANY, advice, is_pattern, without_numbers};
 
 /// A store with more points than these has random names for its files.
 const POINTS_MAX: usize = 1000;
-/// The last operation is kept for so many files.
+/// The last operation is kept for this many files.
 const FILES_MAX: usize = 10_000;
 /// How many of the last points of a node are kept.
 const LAST_POINTS: usize = 4;
@@ -40,7 +40,7 @@ pub enum CrashEffect {
     Hold,
 }
 
-/// Whether the call is carried out before the blow.
+/// Whether the call is carried out before the fault is injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Side {
@@ -94,7 +94,7 @@ impl Stage {
     }
 }
 
-/// The order to strike nodes at points.
+/// Describes at which crash points of which nodes a fault is injected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ArmedCrashPoint {
@@ -107,11 +107,11 @@ pub struct ArmedCrashPoint {
     pub stage: Option<Stage>,
     /// How many calls at these points go on first.
     pub skip: u64,
-    /// How often it strikes, each time at another point.
+    /// How often the fault is injected, each time at another point.
     pub strikes: u64,
-    /// How long the first node waits at a point for the others. 0: it is struck alone.
+    /// How long the first node waits at a point for the others. 0: it does not wait.
     pub together_ms: u64,
-    /// How long a struck node stays down, or its call waits.
+    /// How long a node that was hit stays down, or how long its call waits.
     pub down_ms: u64,
 }
 
@@ -121,20 +121,20 @@ pub type Trap = ArmedCrashPoint;
 #[deprecated = "renamed to `CrashEffect`"]
 pub type Blow = CrashEffect;
 
-/// What was injected at one point.
+/// What was injected at one crash point.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CrashPointHit {
     pub at: Instant,
     pub point: String,
     pub stage: Stage,
     pub nodes: Vec<NodeId>,
-    pub blow: CrashEffect,
+    pub effect: CrashEffect,
     pub side: Side,
     /// What a power failure has lost.
     pub losses: Vec<String>,
 }
 
-/// A call that waits at a point of a trap.
+/// A call that waits at an armed crash point.
 pub(crate) struct Arrival {
     pub(crate) node: NodeId,
     pub(crate) point: String,
@@ -142,7 +142,7 @@ pub(crate) struct Arrival {
     pub(crate) call: HeldCall,
 }
 
-/// The points of one cluster, and the traps at them.
+/// The crash points of one cluster, and which of them are armed.
 #[derive(Debug)]
 pub(crate) struct CrashPointRegistry(Mutex<RegistryState>);
 
@@ -150,14 +150,14 @@ pub(crate) struct CrashPointRegistry(Mutex<RegistryState>);
 struct RegistryState {
     is_first_start: bool,
     passes: BTreeMap<(String, Stage), u64>,
-    traps: Vec<ArmedEntry>,
-    strikes: Vec<CrashPointHit>,
+    armed_points: Vec<ArmedEntry>,
+    hits: Vec<CrashPointHit>,
     last: BTreeMap<NodeId, VecDeque<(Instant, String)>>,
 }
 
 #[derive(Debug)]
 struct ArmedEntry {
-    trap: ArmedCrashPoint,
+    armed: ArmedCrashPoint,
     arrivals: mpsc::UnboundedSender<Arrival>,
     passed: u64,
     used: BTreeSet<String>,
@@ -174,20 +174,20 @@ enum ArmedState {
 
 impl ArmedEntry {
     fn catches(&mut self, node: NodeId, point: &str, stage: Stage) -> bool {
-        if !self.trap.nodes.contains(&node) || self.trap.stage.is_some_and(|wanted| wanted != stage) {
+        if !self.armed.nodes.contains(&node) || self.armed.stage.is_some_and(|wanted| wanted != stage) {
             return false;
         }
         match &mut self.state {
             ArmedState::Open => {
-                if self.used.contains(point) || !self.trap.points.iter().any(|one| name::fits(one, point)) {
+                if self.used.contains(point) || !self.armed.points.iter().any(|one| name::fits(one, point)) {
                     return false;
                 }
                 self.passed += 1;
-                if self.passed <= self.trap.skip {
+                if self.passed <= self.armed.skip {
                     return false;
                 }
                 self.used.insert(point.to_owned());
-                self.state = match self.trap.together_ms {
+                self.state = match self.armed.together_ms {
                     0 => ArmedState::Shut,
                     _ => ArmedState::Gathering(point.to_owned(), vec![node]),
                 };
@@ -204,51 +204,56 @@ impl ArmedEntry {
 
 impl CrashPointRegistry {
     pub(crate) fn new() -> Arc<Self> {
-        let (passes, traps, strikes, last) = Default::default();
-        Arc::new(Self(Mutex::new(RegistryState { is_first_start: true, passes, traps, strikes, last })))
+        Arc::new(Self(Mutex::new(RegistryState {
+            is_first_start: true,
+            passes: Default::default(),
+            armed_points: Vec::new(),
+            hits: Vec::new(),
+            last: Default::default(),
+        })))
     }
 
-    /// Sets a trap. The receiver gets the calls that it catches, and ends when the trap is taken away.
-    pub(crate) fn set(&self, trap: ArmedCrashPoint) -> mpsc::UnboundedReceiver<Arrival> {
+    /// Arms crash points. The receiver gets the calls that it catches, and is closed when it is disarmed.
+    pub(crate) fn set(&self, armed: ArmedCrashPoint) -> mpsc::UnboundedReceiver<Arrival> {
         let (arrivals, receiver) = mpsc::unbounded_channel();
-        let set = ArmedEntry { trap, arrivals, passed: 0, used: BTreeSet::new(), state: ArmedState::Open };
-        self.pages().traps.push(set);
+        let set = ArmedEntry { armed, arrivals, passed: 0, used: BTreeSet::new(), state: ArmedState::Open };
+        self.locked().armed_points.push(set);
         receiver
     }
 
-    pub(crate) fn take_away(&self, trap: &ArmedCrashPoint) {
-        self.pages().traps.retain(|set| set.trap != *trap);
+    pub(crate) fn remove_armed(&self, armed: &ArmedCrashPoint) {
+        self.locked().armed_points.retain(|set| set.armed != *armed);
     }
 
-    /// Lets a trap catch calls again, or no more of them.
-    pub(crate) fn set_open(&self, trap: &ArmedCrashPoint, is_open: bool) {
-        for set in self.pages().traps.iter_mut().filter(|set| set.trap == *trap) {
+    /// Resumes or suspends the catching of calls.
+    pub(crate) fn set_open(&self, armed: &ArmedCrashPoint, is_open: bool) {
+        for set in self.locked().armed_points.iter_mut().filter(|set| set.armed == *armed) {
             set.state = if is_open { ArmedState::Open } else { ArmedState::Shut };
         }
     }
 
     pub(crate) fn end_first_start(&self) {
-        self.pages().is_first_start = false;
+        self.locked().is_first_start = false;
     }
 
-    pub(crate) fn note(&self, strike: CrashPointHit) {
-        self.pages().strikes.push(strike);
+    pub(crate) fn note(&self, hit: CrashPointHit) {
+        self.locked().hits.push(hit);
     }
 
-    pub(crate) fn strikes(&self) -> Vec<CrashPointHit> {
-        self.pages().strikes.clone()
+    pub(crate) fn hits(&self) -> Vec<CrashPointHit> {
+        self.locked().hits.clone()
     }
 
     pub(crate) fn passes(&self) -> BTreeMap<(String, Stage), u64> {
-        self.pages().passes.clone()
+        self.locked().passes.clone()
     }
 
-    /// The last points that a node has come to, oldest first.
+    /// The last points that a node has reached, oldest first.
     pub(crate) fn take_last(&self, node: NodeId) -> VecDeque<(Instant, String)> {
-        self.pages().last.remove(&node).unwrap_or_default()
+        self.locked().last.remove(&node).unwrap_or_default()
     }
 
-    fn pages(&self) -> MutexGuard<'_, RegistryState> {
+    fn locked(&self) -> MutexGuard<'_, RegistryState> {
         // A panic can leave no more than a count behind.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -275,12 +280,12 @@ impl LifeWatch {
     }
 }
 
-impl Hearer for LifeWatch {
+impl CallHandler for LifeWatch {
     fn wants_all(&self) -> bool {
         true
     }
 
-    /// Counts a call, and hands it to a trap that catches it.
+    /// Counts a call, and hands it to an armed crash point that catches it.
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let Some(path) = self.data.find(file) else { return false };
         let Some(operation) = file.change(&self.data.directory().join(&path)) else { return false };
@@ -288,25 +293,26 @@ impl Hearer for LifeWatch {
             self.last.clear();
         }
         let point = operation.point(&path.to_string_lossy(), self.last.insert(path.clone(), operation));
-        let mut pages = self.book.pages();
+        let mut locked = self.book.locked();
         let stage = match () {
-            () if pages.is_first_start => Stage::FirstStart,
+            () if locked.is_first_start => Stage::FirstStart,
             () if self.is_recovering.load(Ordering::Relaxed) => Stage::Recovery,
             () => Stage::Run,
         };
         let key = (point.clone(), stage);
-        if pages.passes.len() < POINTS_MAX || pages.passes.contains_key(&key) {
-            *pages.passes.entry(key).or_default() += 1;
+        if locked.passes.len() < POINTS_MAX || locked.passes.contains_key(&key) {
+            *locked.passes.entry(key).or_default() += 1;
         }
         let node = self.node;
-        let last = pages.last.entry(node).or_default();
+        let last = locked.last.entry(node).or_default();
         if last.back().is_some_and(|(_, known)| *known == point) {
             last.pop_back();
         } else if last.len() == LAST_POINTS {
             last.pop_front();
         }
         last.push_back((Instant::now(), point.clone()));
-        let catching = pages.traps.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
+        let catching =
+            locked.armed_points.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
         let Some(set) = catching else { return false };
         // If nobody listens any more, the dropped call goes on.
         let _ = set.arrivals.send(Arrival { node, point, stage, call: HeldCall::new(listener, call) });

@@ -42,7 +42,8 @@ fn parts(point: &str) -> (&str, &str, Option<&str>) {
 
 /// Whether a pattern means this point. It may leave out the first folders of the path, or the path, and the operation before.
 pub(super) fn fits(pattern: &str, point: &str) -> bool {
-    let ((operation, path, before), point) = (parts(pattern), parts(point));
+    let (operation, path, before) = parts(pattern);
+    let point = parts(point);
     let is_its_end =
         |path: &str| point.1.strip_suffix(path).is_some_and(|rest| rest.is_empty() || rest.ends_with('/'));
     pattern == ANY
@@ -79,7 +80,9 @@ pub fn without_numbers(text: &str) -> String {
             plain.push('#');
         } else {
             plain.push_str(stem);
-            plain.extend((stem != word).then_some('#'));
+            if stem != word {
+                plain.push('#');
+            }
         }
         plain.extend(piece[word.len()..].chars().map(|c| if c.is_control() { '?' } else { c }));
     }

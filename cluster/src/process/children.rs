@@ -40,7 +40,7 @@ fn has_zombie(kind: libc::idtype_t, id: i32) -> bool {
     }
 }
 
-/// Reaps this child if it has ended.
+/// Reaps this child if it has exited.
 pub(super) fn reap(child: i32) -> Option<ExitStatus> {
     let mut status = 0;
     // SAFETY: the pointer is valid for the call.
@@ -48,7 +48,7 @@ pub(super) fn reap(child: i32) -> Option<ExitStatus> {
     (reaped == child).then(|| ExitStatus::from_raw(status))
 }
 
-/// The children of ours that have ended, and are not reaped yet.
+/// The children of ours that have exited, and are not reaped yet.
 pub(crate) fn zombies() -> Vec<Stat> {
     if !has_zombie(libc::P_ALL, 0) {
         return Vec::new();

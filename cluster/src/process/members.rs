@@ -89,12 +89,12 @@ impl Members {
         procfs::ids().into_iter().filter(|id| self.contains(*id)).collect()
     }
 
-    /// The members that have not ended.
+    /// The members that have not exited.
     pub(super) fn living(&self) -> Vec<Stat> {
         self.all().into_iter().filter_map(procfs::process).filter(Stat::lives).collect()
     }
 
-    /// Sends SIGTERM, once to each: a second one tells many programs to give up their orderly end.
+    /// Sends SIGTERM, once to each: a second one tells many programs to give up their orderly shutdown.
     pub(super) fn terminate(&self) -> io::Result<()> {
         let others = self.outside_of_group();
         self.signal_group(libc::SIGTERM)?;
@@ -103,18 +103,18 @@ impl Members {
     }
 
     /// Sends SIGSTOP, parents first: a wrapper such as `su` stops itself when it sees its child stopped. A child that was being
-    /// forked at the last look may still run.
+    /// forked at the last scan may still run.
     pub(super) fn stop(&self) -> io::Result<()> {
         self.signal_group(libc::SIGSTOP)?;
-        let mut told = Vec::new();
+        let mut signalled = Vec::new();
         loop {
             let mut new = self.outside_of_group();
-            new.retain(|id| !told.contains(id));
+            new.retain(|id| !signalled.contains(id));
             if new.is_empty() {
                 return Ok(());
             }
             new.iter().for_each(|id| send(*id, libc::SIGSTOP));
-            told.append(&mut new);
+            signalled.append(&mut new);
         }
     }
 
@@ -153,7 +153,7 @@ impl Members {
     }
 }
 
-/// Signals a process that was just seen. One that has ended since needs no signal.
+/// Signals a process that was just seen. One that has exited since needs no signal.
 fn send(process: i32, signal: i32) {
     // SAFETY: a plain system call.
     unsafe { libc::kill(process, signal) };

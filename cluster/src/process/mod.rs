@@ -1,8 +1,8 @@
 //! The processes of a node: started on its host, signalled together, reaped.
 //!
-//! Invariant: a node is its first process, the leader, and all that descend from it ([`members`]). When the leader ends, the rest
-//! is killed; after SIGTERM it first gets time to end. When [`NodeProcess::exited`] resolves, all of it is gone and reaped. The
-//! leader is reaped last, and its process id is freed and used under one lock, so no signal ever reaches a stranger.
+//! Invariant: a node is its first process, the leader, and all that descend from it ([`members`]). When the leader exits, the rest is
+//! killed; after SIGTERM it first gets time to exit. When [`NodeProcess::exited`] resolves, all of it is gone and reaped. The leader
+//! is reaped last, and its process id is freed and used under one lock, so no signal ever reaches a stranger.
 
 pub(crate) mod children;
 mod launch;
@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use tokio::io::unix::AsyncFd;
 use tokio::sync::{mpsc, watch};
 
-use crate::calls::{self, Hearer, Hearing};
+use crate::calls::{self, CallHandler, CallListening};
 use crate::clock::NodeClock;
 use crate::disk::watched::WatchedDirectory;
 use crate::hosts::Netns;
@@ -31,7 +31,7 @@ use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
 use crate::spawn;
 use crate::system::NodeCommand;
-pub use crate::tracer::ProcessEnd;
+pub use crate::tracer::ProcessExit;
 use crate::tracer::{Tracer, TracerState};
 use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
@@ -39,14 +39,14 @@ use launch::{PreExecHooks, prepare};
 use members::{Mark, Members};
 use victims::Victims;
 
-/// Between two looks at `/proc` while the kernel changes the state of a process.
-const LOOK_INTERVAL: Duration = Duration::from_micros(200);
-/// Between two looks at processes that end in their own time.
-const PATIENT_INTERVAL: Duration = Duration::from_millis(5);
+/// The interval for polling `/proc` while the kernel changes the state of a process.
+const POLL_INTERVAL: Duration = Duration::from_micros(200);
+/// The interval for polling processes that take their time to exit.
+const SLOW_POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// How long the other processes may outlive the leader after SIGTERM, unless the caller says otherwise.
 const GRACE: Duration = Duration::from_secs(5);
-/// How long a program may take to end of what it was refused, once it would get it again.
-pub(crate) const LATE_END: Duration = Duration::from_secs(5);
+/// How long after a limit was lifted it still excuses an exit.
+pub(crate) const LATE_EXIT: Duration = Duration::from_secs(5);
 
 /// The layers between a node and the kernel.
 #[derive(Clone, Copy, Debug, Default)]
@@ -55,14 +55,14 @@ pub struct Interposers<'a> {
     pub machine: Option<&'a Machine>,
     /// The receiver of its standard output and error, if that outlives this start.
     pub output: Option<&'a NodeOutput>,
-    /// The clocks that it and whatever it starts go by, instead of the host's.
+    /// The clocks that it and whatever it starts use, instead of the host's.
     pub clock: Option<&'a NodeClock>,
     /// The node's data directory, if what it does there is watched.
     pub watched: Option<&'a Arc<WatchedDirectory>>,
     /// Its crash points, if they are watched.
     pub points: Option<&'a LifeWatch>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
-    pub ends: Option<&'a mpsc::UnboundedSender<ProcessEnd>>,
+    pub exits: Option<&'a mpsc::UnboundedSender<ProcessExit>>,
 }
 
 /// A started node.
@@ -80,31 +80,31 @@ pub struct NodeProcess {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// How the leader ended; its process id is free from then on.
+    /// How the leader exited; its process id is free from then on.
     reaped: Option<ExitStatus>,
-    /// The last signal that was asked for and that ends a process.
+    /// The last terminating signal that was requested.
     asked: Option<NodeSignal>,
     /// Since when it is asked to end, or is being swept.
     ending_since: Option<Instant>,
     /// Where failed processes are reported, until all are gone.
-    ends: Option<mpsc::UnboundedSender<ProcessEnd>>,
+    exits: Option<mpsc::UnboundedSender<ProcessExit>>,
     victims: Victims,
     /// Until when the other processes may outlive the leader.
     grace_until: Option<Instant>,
-    /// Whether the leader has ended, and the rest is being killed.
+    /// Whether the leader has exited, and the rest is being killed.
     swept: bool,
     /// Whether the last of `Pause` and `Resume` was a `Pause`.
     paused: bool,
     /// The state that a throttle requested last.
     held: ThrottleState,
-    /// The limits that it is under; at its end, those that it may have ended of.
+    /// The limits that it is under. After its exit, those that may have caused it.
     limits: Limits,
     /// The limits that were lifted last, and when.
     lifted: Option<(Limits, Instant)>,
     /// How many failpoints it was told to crash at.
     crashes: u32,
-    /// Whether it is being removed from its cluster or added to it, and may end of that.
-    may_end: bool,
+    /// Whether it is being removed from its cluster or added to it, and may exit for that reason.
+    may_exit: bool,
     /// How many of its calls failed at crash points, and since when no more will.
     errors: (u64, Option<Instant>),
     /// Whether it ever answered.
@@ -117,7 +117,7 @@ pub(crate) enum ThrottleState {
     /// It runs, unless it is paused.
     #[default]
     Going,
-    /// It stands still for a moment, and counts as running.
+    /// It is stopped for a moment, and counts as running.
     Stopped,
 }
 
@@ -131,17 +131,18 @@ impl NodeProcess {
         interposers: Interposers<'_>,
     ) -> io::Result<Arc<Self>> {
         let mark = Mark::new()?;
-        let mut tracer = match (interposers.clock, interposers.ends) {
+        let mut tracer = match (interposers.clock, interposers.exits) {
             (Some(clock), _) => Some(clock.tracer()?),
-            (None, Some(_)) => Tracer::ends_only()?,
+            (None, Some(_)) => Tracer::exits_only()?,
             (None, None) => None,
         };
-        let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn Hearer>);
-        let watched = interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn Hearer>);
-        let hearing = calls::listen(points.into_iter().chain(watched).collect())?;
+        let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn CallHandler>);
+        let watched =
+            interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
+        let listening = calls::listen(points.into_iter().chain(watched).collect())?;
         let hooks = PreExecHooks {
             mark,
-            filter: hearing.as_ref().map(Hearing::fd),
+            filter: listening.as_ref().map(CallListening::fd),
             tracer: tracer.as_ref().and_then(Tracer::socket),
         };
         let output =
@@ -149,7 +150,7 @@ impl NodeProcess {
         let mut child = prepare(command, netns, home, interposers.machine, &output, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
-        let heard = hearing.map_or(Ok(()), Hearing::confirm);
+        let heard = listening.map_or(Ok(()), CallListening::confirm);
         let found = heard.and_then(|()| Ok((open_pidfd(leader)?, Members::new(leader, mark, netns)?)));
         let (pidfd, members) = match found {
             Ok(found) => found,
@@ -161,11 +162,13 @@ impl NodeProcess {
         };
         let (exit, _) = watch::channel(None);
         let traced = tracer.as_ref().map(Tracer::state).filter(|state| state.has_seized());
-        let inner = Mutex::new(Inner { ends: interposers.ends.cloned(), ..Inner::default() });
+        let inner = Mutex::new(Inner { exits: interposers.exits.cloned(), ..Inner::default() });
         let process =
-            Arc::new(Self { leader, members, inner, traced, is_alone: interposers.ends.is_none(), exit });
-        if let Some((ends, to)) = tracer.as_mut().and_then(Tracer::take_ends).zip(interposers.ends.cloned()) {
-            spawn::task(ends.for_each(move |end| {
+            Arc::new(Self { leader, members, inner, traced, is_alone: interposers.exits.is_none(), exit });
+        if let Some((exits, to)) =
+            tracer.as_mut().and_then(Tracer::take_exits).zip(interposers.exits.cloned())
+        {
+            spawn::task(exits.for_each(move |end| {
                 if end.stat.id != leader {
                     // Nobody listens any more at the end of a run.
                     let _ = to.send(end);
@@ -193,12 +196,12 @@ impl NodeProcess {
         }
     }
 
-    /// How it ended, if all of it is gone.
+    /// How it exited, if all of it is gone.
     pub fn exit_status(&self) -> Option<ExitStatus> {
         *self.exit.borrow()
     }
 
-    /// The signal that was sent to end it, if any. A SIGKILL that it may have sent itself, because it was told to, counts as
+    /// The signal that was sent to stop it, if any. A SIGKILL that it may have sent itself, because it was told to, counts as
     /// asked for.
     pub fn asked(&self) -> Option<NodeSignal> {
         let inner = self.lock();
@@ -206,17 +209,17 @@ impl NodeProcess {
         inner
             .asked
             .or((killed && inner.crashes > 0).then_some(NodeSignal::Kill))
-            .or(inner.may_end.then_some(NodeSignal::Terminate))
+            .or(inner.may_exit.then_some(NodeSignal::Terminate))
     }
 
     /// While this is set, its end counts as asked for. That is not taken back after the end.
-    pub(crate) fn set_may_end(&self, may_end: bool) {
+    pub(crate) fn set_may_exit(&self, may_exit: bool) {
         let mut inner = self.lock();
-        inner.may_end = may_end || (inner.may_end && inner.reaped.is_some());
+        inner.may_exit = may_exit || (inner.may_exit && inner.reaped.is_some());
     }
 
-    /// How many of its processes have ended. `None` if that cannot be seen.
-    pub(crate) fn ended_processes(&self) -> Option<u64> {
+    /// How many of its processes have exited. `None` if that cannot be seen.
+    pub(crate) fn exited_processes(&self) -> Option<u64> {
         if self.is_alone {
             Some(0)
         } else {
@@ -245,17 +248,17 @@ impl NodeProcess {
         self.lock().errors.1 = Some(Instant::now());
     }
 
-    /// How many errors at crash points it may end of at this moment.
+    /// How many errors at crash points may explain an exit at this moment.
     pub(crate) fn errors_to_blame(&self) -> u64 {
         let (count, over) = self.lock().errors;
-        if over.is_some_and(|since| since.elapsed() > LATE_END) { 0 } else { count }
+        if over.is_some_and(|since| since.elapsed() > LATE_EXIT) { 0 } else { count }
     }
 
     pub(crate) fn has_answered(&self) {
         self.lock().answered = true;
     }
 
-    /// Notes that the node is under these limits from now on, unless it has ended.
+    /// Notes that the node is under these limits from now on, unless it has exited.
     pub(crate) fn note_limits(&self, limits: Limits) {
         let mut inner = self.lock();
         if !self.is_over(&inner) {
@@ -263,7 +266,7 @@ impl NodeProcess {
         }
     }
 
-    /// Notes that the limits are lifted, unless the node has ended.
+    /// Notes that the limits are lifted, unless the node has exited.
     pub(crate) fn note_lifted(&self) {
         let mut inner = self.lock();
         if !self.is_over(&inner) {
@@ -271,7 +274,7 @@ impl NodeProcess {
         }
     }
 
-    /// The limits that it is under, or was under when it ended or a moment before.
+    /// The limits that it is under, or was under when it exited or a moment before.
     pub fn limits(&self) -> Limits {
         self.lock().limits
     }
@@ -301,10 +304,10 @@ impl NodeProcess {
         }
     }
 
-    /// Sends a signal to all its processes. False if the node has ended.
+    /// Sends a signal to all its processes. False if the node has exited.
     pub fn signal(&self, signal: NodeSignal) -> io::Result<bool> {
         let mut inner = self.lock();
-        // One that has crashed a moment ago and is not reaped yet must not look as if this signal had ended it.
+        // One that has crashed a moment ago and is not reaped yet must not look as if this signal had killed it.
         if self.is_over(&inner) {
             return Ok(false);
         }
@@ -345,7 +348,7 @@ impl NodeProcess {
         is_over && tokio::time::timeout(sweep_limit, self.exited()).await.is_ok()
     }
 
-    /// Lets all its processes stand still for a moment, or go on. A pause stays a pause. False if the node has ended.
+    /// Stops all its processes for a moment, or continues them. A pause stays a pause. False if the node has exited.
     pub(crate) fn hold(&self, hold: ThrottleState) -> io::Result<bool> {
         let mut inner = self.lock();
         if self.is_over(&inner) {
@@ -360,7 +363,7 @@ impl NodeProcess {
         Ok(true)
     }
 
-    /// The node's processes that have not ended.
+    /// The node's processes that have not exited.
     pub(crate) fn members(&self) -> Vec<i32> {
         self.members.living().iter().map(|stat| stat.id).collect()
     }
@@ -370,7 +373,7 @@ impl NodeProcess {
         self.members.contains(process)
     }
 
-    /// The names of its processes in which a thread does not stand still.
+    /// The names of its processes in which a thread is not stopped.
     pub(crate) fn awake(&self) -> Vec<String> {
         let runs = |state: char| !stands_still(state) && !is_dead(state);
         let mut awake = self.members.all();
@@ -378,24 +381,24 @@ impl NodeProcess {
         awake.into_iter().filter_map(procfs::name).collect()
     }
 
-    /// How long its processes that have not ended were on a processor, to 10 ms.
+    /// How long its processes that have not exited were on a processor, to 10 ms.
     pub(crate) fn processor_time(&self) -> Duration {
         self.members().into_iter().filter_map(procfs::processor_time).sum()
     }
 
-    /// Waits until every thread of every process stands still, or none is stopped. False if that did not happen within `limit`,
-    /// or the node has ended.
+    /// Waits until every thread of every process is stopped, or none is. False if that did not happen within `limit`, or the node has
+    /// exited.
     pub async fn settled(&self, wanted: ProcessState, limit: Duration) -> bool {
         let deadline = Instant::now() + limit;
         loop {
             match self.is_settled(wanted) {
-                Some(false) if Instant::now() < deadline => tokio::time::sleep(LOOK_INTERVAL).await,
+                Some(false) if Instant::now() < deadline => tokio::time::sleep(POLL_INTERVAL).await,
                 settled => return settled == Some(true),
             }
         }
     }
 
-    /// One look. `None` if the node has ended.
+    /// Checks once. `None` if the node has exited.
     fn is_settled(&self, wanted: ProcessState) -> Option<bool> {
         let inner = self.lock();
         if inner.reaped.is_some() {
@@ -430,13 +433,13 @@ impl NodeProcess {
         }
         let program = procfs::name(zombie.id).unwrap_or_default();
         let failed = reap(zombie.id).filter(|status| !status.success() && self.traced.is_none());
-        if let Some((status, ends)) = failed.zip(self.lock().ends.as_ref()) {
-            let _ = ends.send(ProcessEnd { at: Instant::now(), status, program, stat: *zombie });
+        if let Some((status, exits)) = failed.zip(self.lock().exits.as_ref()) {
+            let _ = exits.send(ProcessExit { at: Instant::now(), status, program, stat: *zombie });
         }
     }
 
-    /// Whether the end of each of its processes is seen.
-    pub(crate) fn sees_all_ends(&self) -> bool {
+    /// Whether the exit of each of its processes is seen.
+    pub(crate) fn sees_all_exits(&self) -> bool {
         self.traced.as_ref().is_some_and(|tracer| tracer.sees_all())
     }
 
@@ -445,13 +448,13 @@ impl NodeProcess {
         self.lock().ending_since.is_some_and(|since| since <= at)
     }
 
-    /// Whether a process that ends at this moment may end of the node's limits.
-    pub(crate) fn may_end_of_limits(&self) -> bool {
+    /// Whether the node's limits may be the cause if a process exits now.
+    pub(crate) fn limits_excuse_exit(&self) -> bool {
         self.lock().limits_to_blame().may_end_it()
     }
 
     /// This process has failed, and a fault may be to blame.
-    pub(crate) fn note_victim(&self, end: ProcessEnd) {
+    pub(crate) fn note_victim(&self, end: ProcessExit) {
         if let Some(leader) = procfs::process(self.leader) {
             self.lock().victims.note(end, &leader);
         }
@@ -467,7 +470,7 @@ impl NodeProcess {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether the leader has ended, and nothing else may go on.
+    /// Whether the leader has exited, and nothing else may go on.
     fn is_over(&self, inner: &Inner) -> bool {
         let lingers = || inner.is_in_grace() && !self.members.living().is_empty();
         inner.swept || (has_ended(self.leader) && !lingers())
@@ -481,17 +484,17 @@ impl NodeProcess {
         }
         drop(pidfd);
         while !self.begin_sweep() {
-            tokio::time::sleep(PATIENT_INTERVAL).await;
+            tokio::time::sleep(SLOW_POLL_INTERVAL).await;
         }
-        while !self.sweep() || !tracer.as_mut().is_none_or(Tracer::has_ended) {
-            tokio::time::sleep(LOOK_INTERVAL).await;
+        while !self.sweep() || !tracer.as_mut().is_none_or(Tracer::has_exited) {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         let mut inner = self.lock();
-        (inner.reaped, inner.ends) = (reap(self.leader), None);
+        (inner.reaped, inner.exits) = (reap(self.leader), None);
         self.exit.send_replace(inner.reaped);
     }
 
-    /// The leader has ended. False while the others still have time to end by themselves.
+    /// The leader has exited. False while the others still have time to exit by themselves.
     fn begin_sweep(&self) -> bool {
         let mut inner = self.lock();
         if self.is_over(&inner) {
@@ -508,7 +511,7 @@ impl NodeProcess {
         let mut left = self.members.all();
         left.retain(|id| *id != self.leader);
         if !left.is_empty() {
-            // What cannot be killed is still there at the next look.
+            // What cannot be killed is still there at the next scan.
             let _ = self.members.kill();
             for id in &left {
                 reap(*id);
@@ -523,10 +526,10 @@ impl Inner {
         self.grace_until.is_some_and(|until| Instant::now() < until)
     }
 
-    /// The limits that it may end of at this moment.
+    /// The limits that may explain an exit at this moment.
     fn limits_to_blame(&self) -> Limits {
         match self.lifted {
-            Some((lifted, since)) if !self.limits.may_end_it() && since.elapsed() < LATE_END => lifted,
+            Some((lifted, since)) if !self.limits.may_end_it() && since.elapsed() < LATE_EXIT => lifted,
             _ => self.limits,
         }
     }

@@ -1,6 +1,6 @@
 //! The servers that a node has lost to a fault while its first process went on.
 //!
-//! A server may end when its disk fails. On a machine, a service manager would start it again. In a node it may be a background
+//! A server may exit when its disk fails. On a machine, a service manager would start it again. In a node it may be a background
 //! job of a shell, which nobody looks after.
 //!
 //! Invariant: a worker that a server has forked is that server's business, and a short command is nobody's.
@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use crate::procfs::{self, Stat};
-use crate::tracer::ProcessEnd;
+use crate::tracer::ProcessExit;
 
 /// A program is a server if it ran for this long, or was started this soon after its node.
 const SERVER_TIME: Duration = Duration::from_secs(2);
@@ -25,7 +25,7 @@ struct Victim {
 
 impl Victims {
     /// Notes a process that has failed, in a node whose first process is this.
-    pub(super) fn note(&mut self, end: ProcessEnd, leader: &Stat) {
+    pub(super) fn note(&mut self, end: ProcessExit, leader: &Stat) {
         let ended = procfs::since_boot().saturating_sub(end.at.elapsed());
         if is_server(&end.stat, ended, leader) {
             self.0.retain(|earlier| earlier.program != end.program);
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn servers_are_told_from_workers_and_commands() {
+    fn servers_are_distinguished_from_workers_and_commands() {
         let at = Duration::from_secs;
         let leader =
             Stat { id: 5, state: 'S', parent: 1, group: 5, is_fork: false, threads: 1, started: at(100) };

@@ -1,10 +1,10 @@
 //! Writes the frames of the switch to a file for Wireshark, tshark and tcpdump.
 //!
 //! Invariant: every frame between two hosts of the cluster, or one of them and the clients, stands in the file once for each time
-//! that it was delivered, at that time, and once if it was lost, with a comment that says why; so the file tells what a network
-//! without faults would have done from what this one did. What the harness itself asks nodes is left out, as it is nobody's
-//! traffic. Each direction of each link is an interface of its own, "n1 -> n2".
-//! A run that is cut off leaves a file that ends within a block, which those programs read up to there.
+//! that it was delivered, at that time, and once if it was lost, with a comment that says why; so the file shows both what was sent
+//! and what this network did with it. What the harness itself asks nodes is left out, as it is nobody's traffic. Each direction of
+//! each link is an interface of its own, "n1 -> n2". A run that is cut off leaves a file that ends within a block, which those
+//! programs read up to there.
 //!
 //! Frames are as large as the sender's kernel hands them out, up to 64 KiB of a TCP stream, and their checksums may be those that
 //! it left to a network card: tell the program not to check them.
@@ -40,7 +40,7 @@ const OPTION_USER_APPLICATION: u16 = 4;
 pub(super) enum Note {
     /// It was delivered at once, as it was.
     None,
-    /// It was lost, by a cut or a bad line.
+    /// It was lost, by a cut or link shaping.
     Lost,
     /// It was lost because its link was cut while it was on its way.
     LostOnTheWay,
@@ -87,7 +87,7 @@ enum State {
 }
 
 impl Capture {
-    /// A new file for a switch with so many ports, the clients' first.
+    /// A new file for a switch with `ports` ports, the clients' first.
     pub(super) fn create(path: &Path, ports: usize) -> io::Result<Self> {
         Self::new(BufWriter::new(File::create(path)?), ports)
     }
@@ -178,7 +178,8 @@ impl<W: Write> Capture<W> {
 
 /// The ports that a frame goes from and to, unless the harness itself watches a node with it.
 fn ends(ethernet: &[u8]) -> Option<(usize, usize)> {
-    let (source, destination) = (ethernet.get(26..30)?, ethernet.get(30..34)?);
+    let source = ethernet.get(26..30)?;
+    let destination = ethernet.get(30..34)?;
     if [source, destination].contains(&CONTROL.octets().as_slice()) {
         return None;
     }
@@ -253,7 +254,8 @@ mod tests {
         assert_eq!(number(blocks[0].1), BYTE_ORDER);
         let has = |body: &[u8], text: &str| body.windows(text.len()).any(|part| part == text.as_bytes());
         assert!(has(blocks[1 + 5].1, "n1 -> n2") && has(blocks[1 + 1].1, "clients -> n1"));
-        let (first, second) = (blocks[10].1, blocks[11].1);
+        let first = blocks[10].1;
+        let second = blocks[11].1;
         assert_eq!((number(first), number(&first[12..]), number(&first[16..])), (5, 37, 37));
         assert_eq!(&first[20..57], &frame([10, 77, 0, 1], b"abc")[VNET_HEADER..]);
         assert!(has(second, "lost: the link drops it") && !has(first, "lost"));

@@ -1,12 +1,11 @@
 //! TCP connections as a box in the middle sees them: which ones began under the present rule, or since their host lost power,
 //! and how one is reset.
 //!
-//! Invariant: a connection whose first segment (SYN) came by since the rule of its link was set is never touched; every other
-//! one is. A host that has lost power sends nothing of a connection that is older than that, but resets: its kernel, which in
-//! truth lives on with the queues of the dead sockets, is made to look as one that has begun anew. What is made up here is what a firewall makes up that has lost its table: resets to both ends, with the numbers
-//! that the ends expect.
-//! Deliberately lacks timeouts, and the end of connections: a table lives as long as a rule.
-//! Reference: RFC 9293, section 3.5.2 (reset generation) and 3.10.7.4 (what a receiver accepts).
+//! Invariant: a connection whose first segment (SYN) came by since the rule of its link was set is never touched; every other one is. A
+//! host that has lost power sends nothing of a connection that is older than that, but resets: its kernel, which in truth lives on with the
+//! queues of the dead sockets, is made to look as one that has rebooted. What is made up here is what a firewall makes up that has lost its
+//! table: resets to both ends, with the numbers that the ends expect. Deliberately has no timeouts and does not track closed connections: a
+//! table lives as long as a rule. Reference: RFC 9293, section 3.5.2 (reset generation) and 3.10.7.4 (what a receiver accepts).
 
 use std::collections::{HashMap, HashSet};
 
@@ -36,9 +35,13 @@ impl Segment {
     /// Reads the segment in an Ethernet frame, if it is one.
     pub(super) fn parse(ethernet: &[u8]) -> Option<Self> {
         let ip = ethernet.get(ETHERNET_HEADER..)?;
-        let (header, protocol) = (usize::from(*ip.first()? & 0x0f) * 4, *ip.get(9)?);
+        let header = usize::from(*ip.first()? & 0x0f) * 4;
+        let protocol = *ip.get(9)?;
         let total = usize::from(u16::from_be_bytes([*ip.get(2)?, *ip.get(3)?]));
-        let tcp = (protocol == TCP).then(|| ip.get(header..)).flatten()?;
+        if protocol != TCP {
+            return None;
+        }
+        let tcp = ip.get(header..)?;
         let head = tcp.get(..TCP_HEADER)?;
         let short = |at: usize| u16::from_be_bytes([head[at], head[at + 1]]);
         let long = |at: usize| u32::from_be_bytes([head[at], head[at + 1], head[at + 2], head[at + 3]]);
@@ -127,8 +130,10 @@ impl Rebooted {
 /// Resets for both ends of the connection of this frame: one that goes on with it, one that goes back.
 pub(super) fn resets(bytes: &[u8], segment: &Segment) -> Option<[Vec<u8>; 2]> {
     let ethernet = bytes.get(VNET_HEADER..)?;
-    let (macs, ip) = (ethernet.get(..ETHERNET_HEADER)?, ethernet.get(ETHERNET_HEADER..)?);
-    let (source, destination) = (ip.get(12..16)?, ip.get(16..20)?);
+    let macs = ethernet.get(..ETHERNET_HEADER)?;
+    let ip = ethernet.get(ETHERNET_HEADER..)?;
+    let source = ip.get(12..16)?;
+    let destination = ip.get(16..20)?;
     let on = Reset {
         macs: [&macs[0..6], &macs[6..12]],
         addresses: [source, destination],
@@ -197,7 +202,7 @@ fn checksum(bytes: &[u8], before: u32) -> u16 {
 mod tests {
     use super::*;
 
-    /// A segment from 10.77.0.1:5000 to 10.77.0.2:7002 with so much payload, as the switch takes it up.
+    /// A segment from 10.77.0.1:5000 to 10.77.0.2:7002 with `payload` bytes, as the switch takes it up.
     fn frame(flags: u8, payload: usize) -> Vec<u8> {
         let reset = Reset {
             macs: [&[2, 0x77, 0, 0, 0, 2], &[2, 0x77, 0, 0, 0, 1]],
@@ -220,8 +225,8 @@ mod tests {
         let segment = Segment::parse(&bytes[VNET_HEADER..]).unwrap();
         assert_eq!((segment.sequence, segment.acknowledged, segment.length), (1000, 2000, 10));
         let [on, back] = resets(&bytes, &segment).unwrap();
-        let (on_head, back_head) =
-            (Segment::parse(&on[VNET_HEADER..]).unwrap(), Segment::parse(&back[VNET_HEADER..]).unwrap());
+        let on_head = Segment::parse(&on[VNET_HEADER..]).unwrap();
+        let back_head = Segment::parse(&back[VNET_HEADER..]).unwrap();
         assert!(on_head.is_reset() && back_head.is_reset());
         assert_eq!((on_head.source, on_head.sequence), (5000, 1000));
         assert_eq!((back_head.source, back_head.sequence, back_head.acknowledged), (7002, 2000, 1010));

@@ -68,7 +68,7 @@ pub(super) enum FrameDecision {
     Pass(usize),
     /// It is gone.
     Drop,
-    /// It leaves through this port as a bad line lets it.
+    /// It leaves through this port with the shaping of its link.
     Shaped(usize, Delivery),
     /// It is gone, and both ends of its connection are told that there is none.
     Reset(Segment),
@@ -122,7 +122,10 @@ pub(super) fn decide(
 /// Decides on a frame of a TCP connection that is older than the rule of its link. `None` if the rule does not affect the frame.
 fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<FrameDecision> {
     let LinkRule::Shape(Shaping { connections, .. }) = matrix.rule(frame.from, frame.to) else { return None };
-    let segment = frame.segment.filter(|_| connections != Connections::Pass)?;
+    if connections == Connections::Pass {
+        return None;
+    }
+    let segment = frame.segment?;
     if matrix.new_connections.knows(frame.from, frame.to, &segment) {
         return None;
     }
@@ -153,7 +156,8 @@ pub(super) struct Matrix {
 
 impl Matrix {
     pub(super) fn new(ports: usize) -> Self {
-        let (new_connections, rebooted) = (NewConnections::default(), Rebooted::default());
+        let new_connections = NewConnections::default();
+        let rebooted = Rebooted::default();
         Self { ports, cells: vec![Cell::default(); ports * ports], new_connections, rebooted }
     }
 
@@ -178,7 +182,8 @@ impl Matrix {
             {
                 self.cells[index].rule = *rule;
                 self.cells[index].line = LineState::default();
-                let (from, to) = (index / self.ports, index % self.ports);
+                let from = index / self.ports;
+                let to = index % self.ports;
                 self.new_connections.forget(from, to);
                 changed.push((from, to));
             }
@@ -223,7 +228,8 @@ impl Matrix {
     }
 
     fn index(&self, link: Link) -> Option<usize> {
-        let (from, to) = (port_number(link.from), port_number(link.to));
+        let from = port_number(link.from);
+        let to = port_number(link.to);
         (from < self.ports && to < self.ports && from != to).then(|| from * self.ports + to)
     }
 
@@ -266,7 +272,8 @@ mod tests {
         let mut matrix = Matrix::new(3);
         let cut = Link { from: node(1), to: node(2) };
         matrix.set(&[(cut, LinkRule::Drop)]).unwrap();
-        let (a, b) = (node_address(NodeId(1)), node_address(NodeId(2)));
+        let a = node_address(NodeId(1));
+        let b = node_address(NodeId(2));
         let there = Frame::parse(1, &frame(1, 2, a, b)).unwrap();
         let back = Frame::parse(2, &frame(2, 1, b, a)).unwrap();
         assert_eq!(judge(&there, &mut matrix), FrameDecision::Drop);
@@ -277,8 +284,8 @@ mod tests {
     #[test]
     fn nothing_cuts_the_control_address() {
         let mut matrix = Matrix::new(2);
-        let (to, from) =
-            (Link { from: Endpoint::Clients, to: node(1) }, Link { from: node(1), to: Endpoint::Clients });
+        let to = Link { from: Endpoint::Clients, to: node(1) };
+        let from = Link { from: node(1), to: Endpoint::Clients };
         matrix.set(&[(to, LinkRule::Drop), (from, LinkRule::Drop)]).unwrap();
         let n1 = node_address(NodeId(1));
         let mut judge = |from, to, a, b| {

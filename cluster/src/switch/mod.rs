@@ -175,7 +175,7 @@ impl Switch {
         self.shared.lock().failure.clone().map_or(Ok(()), |why| Err(ControlError::Failed(why)))
     }
 
-    /// Connects the ports (the clients' first) with every link passing, and no shortcut. What bad lines do is drawn from `seed`.
+    /// Connects the ports (the clients' first) with every link passing, and no shortcut. Link shaping is drawn from `seed`.
     pub fn start(ports: Vec<Port>, seed: u64) -> io::Result<Self> {
         // SAFETY: a plain eventfd call.
         let fd = unsafe { libc::eventfd(0, libc::EFD_CLOEXEC | libc::EFD_NONBLOCK) };
@@ -330,7 +330,7 @@ fn forward(shared: &Shared) {
     }
 }
 
-/// Sends the frames whose time has come, and tells how long the next one has to wait.
+/// Sends the frames whose time has come, and returns how long the next one has to wait.
 fn release(shared: &Shared) -> Option<Duration> {
     let mut state = shared.lock();
     send_due(shared, &mut state);
@@ -361,8 +361,8 @@ fn drain(shared: &Shared, state: &mut State, number: usize, most: usize) {
             }
             FrameDecision::Reset(segment) => {
                 state.note(&buffer[..length], Note::Reset);
-                let told = connections::resets(&buffer[..length], &segment).into_iter().flatten();
-                for (bytes, port) in told.zip([frame.to, frame.from]) {
+                let resets = connections::resets(&buffer[..length], &segment).into_iter().flatten();
+                for (bytes, port) in resets.zip([frame.to, frame.from]) {
                     shared.send(port, &bytes, &mut state.errors);
                     state.note(&bytes, Note::MadeUp);
                 }
@@ -374,20 +374,21 @@ fn drain(shared: &Shared, state: &mut State, number: usize, most: usize) {
                     matrix.count_corrupted(frame.from, to);
                 }
                 let note = if changed { Note::Corrupt } else { Note::None };
-                send_shaped(shared, state, &frame, delivery, (&buffer[..length], note));
+                send_shaped(shared, state, &frame, delivery, &buffer[..length], note);
             }
         }
     }
     state.buffer = buffer;
 }
 
-/// Sends a frame over a bad line: now or later, once or twice.
+/// Sends a frame over a shaped link: now or later, once or twice.
 fn send_shaped(
     shared: &Shared,
     state: &mut State,
     frame: &Frame,
     delivery: Delivery,
-    (bytes, note): (&[u8], Note),
+    bytes: &[u8],
+    note: Note,
 ) {
     for _ in 0..=usize::from(delivery.twice) {
         if delivery.due <= Instant::now() {

@@ -34,8 +34,8 @@ impl Port {
     /// Opens the port on the interface with this index, in the network namespace of the calling thread.
     pub(crate) fn open(index: u32) -> io::Result<Self> {
         let kind = libc::SOCK_RAW | libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC;
-        // Protocol 0: the socket hears nothing at all until it is bound to its one interface.
-        // SAFETY: a plain socket call.
+        // Protocol 0: the socket receives nothing at all until it is bound to its one interface. SAFETY: a plain socket
+        // call.
         let fd = unsafe { libc::socket(libc::AF_PACKET, kind, 0) };
         if fd < 0 {
             return Err(io::Error::last_os_error());

@@ -15,7 +15,7 @@ use crate::links::Shaping;
 
 /// A frame that would wait longer than this for its turn on a slow link is dropped.
 const QUEUE_MAX: Duration = Duration::from_millis(500);
-/// A frame that is reordered comes so much later, at most; others overtake it meanwhile.
+/// A reordered frame is delayed by at most this much, so that others overtake it.
 const REORDER_US_MAX: u32 = 10_000;
 /// Shares are counted in parts of this.
 const WHOLE: u32 = 1_000_000;
@@ -84,7 +84,8 @@ pub(super) fn fate(
         due = line.last.map_or(due, |last| last.max(due));
         line.last = Some(due);
     }
-    let (twice, corrupted) = (draws(shape.duplicate_ppm, random), draws(shape.corrupt_ppm, random));
+    let twice = draws(shape.duplicate_ppm, random);
+    let corrupted = draws(shape.corrupt_ppm, random);
     FrameFate::Goes(Delivery { due, reordered, twice, corrupted })
 }
 
@@ -142,7 +143,8 @@ const UDP: u8 = 17;
 fn payload(ethernet: &mut [u8]) -> Option<&mut [u8]> {
     let ip = ethernet.get_mut(ETHERNET_HEADER..)?;
     let length = usize::from(u16::from_be_bytes([*ip.get(2)?, *ip.get(3)?]));
-    let (header, protocol) = (usize::from(*ip.first()? & 0x0f) * 4, *ip.get(9)?);
+    let header = usize::from(*ip.first()? & 0x0f) * 4;
+    let protocol = *ip.get(9)?;
     // The bytes after the packet are padding.
     let end = length.min(ip.len());
     let segment = ip.get_mut(header..end)?;
@@ -163,7 +165,8 @@ mod tests {
 
     fn play(shape: &Shaping, frames: usize, apart: Duration) -> Vec<FrameFate> {
         let mut random = ChaCha8Rng::seed_from_u64(7);
-        let (mut line, start) = (LineState::default(), Instant::now());
+        let mut line = LineState::default();
+        let start = Instant::now();
         let mut one =
             |number: usize| fate(shape, &mut line, 1000, start + apart * number as u32, &mut random);
         (0..frames).map(&mut one).collect()

@@ -1,4 +1,4 @@
-//! The frames that wait on bad lines.
+//! The frames that wait on shaped links.
 //!
 //! Invariant: they are bounded in bytes, and leave in the order of their times, equal ones in the order of their arrival.
 
@@ -86,7 +86,8 @@ mod tests {
 
     #[test]
     fn frames_leave_in_the_order_of_their_times() {
-        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
+        let mut waiting = DelayedFrames::default();
+        let now = Instant::now();
         let at = |ms| now + Duration::from_millis(ms);
         for (number, ms) in [(1, 5), (2, 3), (3, 5), (4, 9)] {
             assert!(waiting.add(at(ms), (1, 2 + usize::from(number == 3)), &[number]));
@@ -101,7 +102,8 @@ mod tests {
 
     #[test]
     fn a_link_gives_up_what_waits_on_it() {
-        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
+        let mut waiting = DelayedFrames::default();
+        let now = Instant::now();
         for number in 0..6 {
             waiting.add(
                 now + Duration::from_millis(10 - number),
@@ -117,7 +119,8 @@ mod tests {
 
     #[test]
     fn there_is_a_bound() {
-        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
+        let mut waiting = DelayedFrames::default();
+        let now = Instant::now();
         let frame = vec![0; 1 << 20];
         let kept = (0..100).filter(|_| waiting.add(now, (0, 1), &frame)).count();
         assert_eq!(kept, 64);

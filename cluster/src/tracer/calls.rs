@@ -54,7 +54,8 @@ pub(crate) fn open(path: fmt::Arguments<'_>) -> Option<File> {
 
 /// As much of the beginning of a file as the buffer holds.
 pub(crate) fn read_file<'a>(path: fmt::Arguments<'_>, buffer: &'a mut [u8]) -> Option<&'a [u8]> {
-    let (mut file, mut filled) = (open(path)?, 0);
+    let mut file = open(path)?;
+    let mut filled = 0;
     while let bytes @ 1.. = file.read(&mut buffer[filled..]).ok()? {
         filled += bytes;
     }
@@ -63,7 +64,8 @@ pub(crate) fn read_file<'a>(path: fmt::Arguments<'_>, buffer: &'a mut [u8]) -> O
 
 /// Closes all descriptors of this process but two.
 pub(super) fn close_all_but(one: RawFd, other: RawFd) {
-    let (low, high) = (one.min(other), one.max(other));
+    let low = one.min(other);
+    let high = one.max(other);
     // SAFETY: nothing in this process uses the descriptors any more.
     let close = |first: i32, last: i32| unsafe {
         // Linux has `close_range` from 5.9 on.

@@ -6,7 +6,7 @@
 use std::os::fd::RawFd;
 
 use super::calls::{SYSCALL_STOP, close_all_but, errno, go_on, trace};
-use super::ends::EndReporter;
+use super::exits::ExitReporter;
 use super::shared::TracerState;
 
 /// The most threads that are counted as stopped.
@@ -37,7 +37,7 @@ pub(crate) trait Duties {
     /// A call has returned that went on with PTRACE_SYSCALL. The thread stays stopped.
     fn call_ends(&mut self, _thread: i32) {}
 
-    /// A thread has ended.
+    /// A thread has exited.
     fn forget(&mut self, _thread: i32) {}
 }
 
@@ -50,21 +50,21 @@ pub(crate) enum Tracing {
 pub(super) struct Follower<'a, D> {
     duties: D,
     state: &'a TracerState,
-    ends: EndReporter,
+    exits: ExitReporter,
     /// The threads that a stop of their group holds.
     stopped: Vec<i32>,
 }
 
 impl<'a, D: Duties> Follower<'a, D> {
     /// Called before the fork, because it allocates.
-    pub(super) fn new(duties: D, state: &'a TracerState, ends: EndReporter) -> Self {
-        Self { duties, state, ends, stopped: Vec::with_capacity(STOPPED_MAX) }
+    pub(super) fn new(duties: D, state: &'a TracerState, exits: ExitReporter) -> Self {
+        Self { duties, state, exits, stopped: Vec::with_capacity(STOPPED_MAX) }
     }
 
     /// Seizes the process that asks on the socket, and follows it.
     pub(super) fn run(mut self, socket: RawFd) -> ! {
         // All other descriptors of this process belong to the harness. A socket or a pipe that stayed open here would never end.
-        close_all_but(socket, self.ends.fd());
+        close_all_but(socket, self.exits.fd());
         // SAFETY: the name is a C string.
         unsafe { libc::prctl(libc::PR_SET_NAME, c"node-tracer".as_ptr()) };
         let mut caller = [0u8; 4];
@@ -84,9 +84,11 @@ impl<'a, D: Duties> Follower<'a, D> {
     /// Handles one event. `None` once no traced process is left.
     fn next(&mut self) -> Option<()> {
         let (thread, end) = peek()?;
-        if let Some(status) = end.filter(|_| super::ends::is_process(thread)) {
+        if let Some(status) = end
+            && super::exits::is_process(thread)
+        {
             self.state.note_end();
-            self.ends.report(thread, status);
+            self.exits.report(thread, status);
         }
         // A thread that was killed since the look stays a zombie, and is the subject of a later one.
         let kind = if end.is_some() { libc::WEXITED } else { libc::WSTOPPED };
@@ -134,7 +136,7 @@ impl<'a, D: Duties> Follower<'a, D> {
     }
 }
 
-/// Waits until a thread stops or ends, and leaves that event in place. Returns the thread, and its wait status if it has ended.
+/// Waits until a thread stops or ends, and leaves that event in place. Returns the thread, and its wait status if it has exited.
 fn peek() -> Option<(i32, Option<i32>)> {
     let event = wait(libc::P_ALL, 0, libc::WEXITED | libc::WSTOPPED | libc::WNOWAIT)?;
     // SAFETY: waitid has filled in the fields of a child.

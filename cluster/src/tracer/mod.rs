@@ -1,16 +1,16 @@
 //! The tracer of a node: a process inside the sandbox that follows everything the node starts.
 //!
-//! It is forked before the node, and seizes the node's first process before that executes its program. It reports the processes
-//! that fail ([`ends`]), and does its [`Duties`], such as those of the clocks. Signals, stops and ends of the traced processes go on
-//! as without it.
+//! It is forked before the node, and seizes the node's first process before that executes its program. It reports the processes that
+//! fail ([`exits`]), and does its [`Duties`], such as those of the clocks. Signals, stops and exits of the traced processes go on as
+//! without it.
 //!
 //! Invariants: no traced process outlives its tracer (PTRACE_O_EXITKILL), and the tracer ends with the last of them; it
 //! allocates nothing and takes no lock, because the process that it was forked from has threads.
 //! Reference: ptrace(2).
 
 pub(crate) mod calls;
-mod ends;
-mod ends_only;
+mod exits;
+mod exits_only;
 mod follow;
 mod shared;
 
@@ -22,9 +22,9 @@ use nix::sys::signal::{SigSet, SigmaskHow, sigprocmask};
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socketpair};
 
 use crate::seccomp;
-pub(crate) use ends::Ends;
-pub use ends::ProcessEnd;
-use ends_only::EndsOnly;
+pub(crate) use exits::Exits;
+pub use exits::ProcessExit;
+use exits_only::ExitsOnly;
 use follow::Follower;
 pub(crate) use follow::{Duties, Tracing};
 pub(crate) use shared::TracerState;
@@ -40,7 +40,7 @@ pub(crate) struct Tracer {
     socket: Option<OwnedFd>,
     filter: Filter,
     state: Arc<TracerState>,
-    ends: Option<Ends>,
+    exits: Option<Exits>,
     reaped: bool,
 }
 
@@ -53,16 +53,17 @@ pub(crate) struct TracerSocket(RawFd, Filter);
 
 impl Tracer {
     /// A tracer that only reports ends. The node runs without it where the host forbids tracing. `None` if it is switched off.
-    pub(crate) fn ends_only() -> io::Result<Option<Self>> {
+    pub(crate) fn exits_only() -> io::Result<Option<Self>> {
         let is_off = std::env::var_os(TRACER_VARIABLE).is_some_and(|value| value == "off");
-        (!is_off).then(|| Self::start(EndsOnly)).transpose()
+        (!is_off).then(|| Self::start(ExitsOnly)).transpose()
     }
 
     pub(crate) fn start(duties: impl Duties) -> io::Result<Self> {
         let (socket, inner) =
             socketpair(AddressFamily::Unix, SockType::SeqPacket, None, SockFlag::SOCK_CLOEXEC)?;
-        let (filter, state) = (duties.filter(), Arc::new(TracerState::new()?));
-        let (ends, reporter) = ends::pipe()?;
+        let filter = duties.filter();
+        let state = Arc::new(TracerState::new()?);
+        let (exits, reporter) = exits::pipe()?;
         let follower = Follower::new(duties, &state, reporter);
         let mut before = SigSet::empty();
         // A handler of this process has no meaning in the tracer, which shares its pipes.
@@ -76,7 +77,7 @@ impl Tracer {
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&before), None)?;
         forked?;
         drop(follower);
-        Ok(Self { pid, socket: Some(socket), filter, state, ends: Some(ends), reaped: false })
+        Ok(Self { pid, socket: Some(socket), filter, state, exits: Some(exits), reaped: false })
     }
 
     /// What it knows about the node.
@@ -85,8 +86,8 @@ impl Tracer {
     }
 
     /// The processes that fail. There is one receiver.
-    pub(crate) fn take_ends(&mut self) -> Option<Ends> {
-        self.ends.take()
+    pub(crate) fn take_exits(&mut self) -> Option<Exits> {
+        self.exits.take()
     }
 
     /// The socket on which the node's first process calls [`TracerSocket::enter`].
@@ -99,8 +100,8 @@ impl Tracer {
         self.socket = None;
     }
 
-    /// Whether it has ended, as it does after the last process that it traces. Reaps it.
-    pub(crate) fn has_ended(&mut self) -> bool {
+    /// Whether it has exited, as it does after the last process that it traces. Reaps it.
+    pub(crate) fn has_exited(&mut self) -> bool {
         if !self.reaped {
             // SAFETY: a plain system call on a child that is not reaped yet.
             self.reaped = unsafe { libc::waitpid(self.pid, std::ptr::null_mut(), libc::WNOHANG) } != 0;

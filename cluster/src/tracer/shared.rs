@@ -24,7 +24,8 @@ unsafe impl Sync for TracerState {}
 
 impl TracerState {
     pub(super) fn new() -> io::Result<Self> {
-        let (access, kind) = (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_SHARED | libc::MAP_ANONYMOUS);
+        let access = libc::PROT_READ | libc::PROT_WRITE;
+        let kind = libc::MAP_SHARED | libc::MAP_ANONYMOUS;
         // SAFETY: a new mapping, at an address that the kernel chooses.
         match unsafe { libc::mmap(std::ptr::null_mut(), size_of::<Facts>(), access, kind, -1, 0) } {
             libc::MAP_FAILED => Err(io::Error::last_os_error()),
@@ -37,7 +38,7 @@ impl TracerState {
         self.facts().stopped.load(Ordering::SeqCst)
     }
 
-    /// How many processes have ended. An end is counted before the parent hears of it.
+    /// How many processes have exited. An exit is counted before the parent learns of it.
     pub(crate) fn ended(&self) -> usize {
         self.facts().ended.load(Ordering::SeqCst)
     }

@@ -63,13 +63,13 @@ async fn until(cluster: &Cluster, node: NodeId, what: &str, fits: impl Fn(&View)
     }
 }
 
-async fn tell(cluster: &Cluster, node: NodeId, order: Order) -> String {
+async fn send_order(cluster: &Cluster, node: NodeId, order: Order) -> String {
     let words = order.to_string();
     cluster.order(node, order).await.unwrap_or_else(|error| panic!("{node}, told to {words}: {error}"))
 }
 
 async fn elect(cluster: &Cluster, node: NodeId) -> View {
-    tell(cluster, node, Order::Campaign).await;
+    send_order(cluster, node, Order::Campaign).await;
     // Its empty entry is committed, so that it answers reads.
     until(cluster, node, "leads", |view| {
         view.role == Some(Role::Leader) && view.commit_index == view.last_log_index
@@ -109,20 +109,20 @@ fn orders(directory: &Path) {
         })
         .await;
 
-        tell(&cluster, N1, Order::Snapshot).await;
+        send_order(&cluster, N1, Order::Snapshot).await;
         until(&cluster, N1, "a snapshot", |view| view.snapshot_index == Some(1)).await;
         let belief = Belief::MatchIndex(1);
-        tell(&cluster, N1, Order::Poke { of: N2, belief }).await;
+        send_order(&cluster, N1, Order::Poke { of: N2, belief }).await;
         let refused = cluster.order(N2, Order::Poke { of: N1, belief }).await;
         assert!(matches!(refused, Err(ControlError::Refused(_))), "{refused:?}");
 
-        tell(&cluster, N1, Order::Transfer { to: Some(N3) }).await;
+        send_order(&cluster, N1, Order::Transfer { to: Some(N3) }).await;
         let next = until(&cluster, N3, "leads", |view| view.role == Some(Role::Leader)).await;
         assert!(next.term.unwrap() > term);
 
         // With its timer armed, the cluster finds a leader again by itself.
         for node in [N1, N2] {
-            tell(&cluster, node, Order::Elections(Elections::Armed)).await;
+            send_order(&cluster, node, Order::Elections(Elections::Armed)).await;
         }
         cluster.signal(N3, NodeSignal::Kill).await.unwrap();
         until(
@@ -143,26 +143,26 @@ fn failpoints(directory: &Path) {
         elect(&cluster, N1).await;
 
         until(&cluster, N2, "the empty entry is durable", |view| view.durable_index == Some(1)).await;
-        tell(&cluster, N2, Order::Fsync(Fsync::Hold)).await;
+        send_order(&cluster, N2, Order::Fsync(Fsync::Hold)).await;
         assert_eq!(call(&cluster, N1, &write("x", 1), ReadMode::ByRules).await, Outcome::Ok(Reply::Done));
         let held = until(&cluster, N2, "its syncs are held", |view| {
             view.is_held_at("before_fsync") == Some(true) && view.last_log_index == Some(2)
         })
         .await;
         assert!(held.role.is_some() && held.durable_index < held.last_log_index, "{held:#?}");
-        tell(&cluster, N2, Order::Fsync(Fsync::Release)).await;
+        send_order(&cluster, N2, Order::Fsync(Fsync::Release)).await;
         until(&cluster, N2, "everything is durable", |view| view.durable_index == Some(2)).await;
 
         let point = "after_commit_before_apply";
         let hold = Failpoint { key: Some("y".into()), ..Failpoint::new(point, FailpointAction::Hold) };
-        tell(&cluster, N1, Order::Failpoint(hold)).await;
+        send_order(&cluster, N1, Order::Failpoint(hold)).await;
         let stuck = call(&cluster, N1, &write("y", 1), ReadMode::ByRules).await;
         assert!(matches!(stuck, Outcome::Unknown(_)), "{stuck:?}");
         let began = Instant::now();
         let view = until(&cluster, N1, "its core is held", |view| view.is_held_at(point) == Some(true)).await;
         assert!(began.elapsed() < Duration::from_secs(1), "a held node is seen at once");
         assert_eq!((view.role, view.held.unwrap()[0].key.as_deref()), (None, Some("y")));
-        tell(&cluster, N1, Order::ReleaseFailpoint { point: Some(point.into()) }).await;
+        send_order(&cluster, N1, Order::ReleaseFailpoint { point: Some(point.into()) }).await;
         until(&cluster, N1, "it goes on", |view| view.last_applied == Some(3)).await;
 
         let nowhere = Order::Failpoint(Failpoint::new("nowhere", FailpointAction::Crash));
@@ -171,7 +171,7 @@ fn failpoints(directory: &Path) {
             matches!(&refused, Err(ControlError::Refused(why)) if why.contains("nowhere")),
             "{refused:?}"
         );
-        tell(&cluster, N1, Order::Failpoint(Failpoint::new("mid_apply", FailpointAction::Crash))).await;
+        send_order(&cluster, N1, Order::Failpoint(Failpoint::new("mid_apply", FailpointAction::Crash))).await;
         let lost = call(&cluster, N1, &write("z", 1), ReadMode::ByRules).await;
         assert!(matches!(lost, Outcome::Unknown(_)), "{lost:?}");
         let exited = exits.recv().await.unwrap();
@@ -188,13 +188,14 @@ fn spare_nodes(directory: &Path) {
         elect(&cluster, N1).await;
         let started = cluster.start_as(N4, StartAs::default(), TIMEOUT).await.unwrap();
         assert_eq!(started, StartOutcome::Answers);
-        tell(&cluster, N1, Order::Members(MemberChange::Add { node: N4, part: MemberRole::Learner })).await;
+        send_order(&cluster, N1, Order::Members(MemberChange::Add { node: N4, part: MemberRole::Learner }))
+            .await;
         until(&cluster, N4, "has the log", |view| {
             view.config.as_ref().is_some_and(|config| config.learners == [N4]) && view.last_applied > Some(1)
         })
         .await;
-        tell(&cluster, N1, Order::Members(MemberChange::Promote { node: N4 })).await;
-        tell(&cluster, N1, Order::Members(MemberChange::Remove { node: N3 })).await;
+        send_order(&cluster, N1, Order::Members(MemberChange::Promote { node: N4 })).await;
+        send_order(&cluster, N1, Order::Members(MemberChange::Remove { node: N3 })).await;
         let config = until(&cluster, N4, "counts", |view| {
             view.config.as_ref().is_some_and(|config| config.committed && config.voters == [N1, N2, N4])
         })
@@ -344,24 +345,24 @@ fn messages(directory: &Path) {
         // The votes for n1 wait: it has a majority only when one of them is let through.
         for voter in [N2, N3] {
             let hold = MessageRule::new(MessageAction::Hold, filter(&[MessageKind::VoteReply], voter));
-            tell(&cluster, N1, gate(MessageOrder::Arm(hold))).await;
+            send_order(&cluster, N1, gate(MessageOrder::Arm(hold))).await;
         }
-        tell(&cluster, N1, Order::Campaign).await;
+        send_order(&cluster, N1, Order::Campaign).await;
         let held = |view: &View| view.messages.as_ref().map_or(0, |messages| messages.held.len());
         let candidate = until(&cluster, N1, "both votes are held", |view| held(view) == 2).await;
         assert_eq!(candidate.role, Some(Role::Candidate));
         let from_n3 = filter(&[MessageKind::VoteReply], N3);
-        tell(&cluster, N1, gate(MessageOrder::Release(pick(&from_n3, Some(1))))).await;
+        send_order(&cluster, N1, gate(MessageOrder::Release(pick(&from_n3, Some(1))))).await;
         let leader = until(&cluster, N1, "leads", |view| view.role == Some(Role::Leader)).await;
         assert_eq!(held(&leader), 1, "the other vote still waits");
-        let again = tell(&cluster, N1, gate(MessageOrder::Release(pick(&from_n3, None)))).await;
+        let again = send_order(&cluster, N1, gate(MessageOrder::Release(pick(&from_n3, None)))).await;
         assert!(again.contains("messages 0"), "it ends the rule, though nothing waits any more: {again}");
-        tell(&cluster, N1, gate(MessageOrder::Clear)).await;
+        send_order(&cluster, N1, gate(MessageOrder::Clear)).await;
 
         // Entries for n3 outlive their leader, and are then those of a leader of the past.
         let appends = filter(&[MessageKind::AppendEntries], N1);
         let hold = MessageRule { count: Some(1), ..MessageRule::new(MessageAction::Hold, appends.clone()) };
-        tell(&cluster, N3, gate(MessageOrder::Arm(hold))).await;
+        send_order(&cluster, N3, gate(MessageOrder::Arm(hold))).await;
         assert_eq!(call(&cluster, N1, &write("x", 1), ReadMode::ByRules).await, Outcome::Ok(Reply::Done));
         until(&cluster, N3, "an append is held", |view| held(view) == 1).await;
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
@@ -370,16 +371,16 @@ fn messages(directory: &Path) {
             view.leader == Some(N2) && view.last_log_index == view.commit_index
         })
         .await;
-        tell(&cluster, N3, gate(MessageOrder::Release(pick(&appends, None)))).await;
+        send_order(&cluster, N3, gate(MessageOrder::Release(pick(&appends, None)))).await;
         let after = until(&cluster, N3, "nothing is held", |view| held(view) == 0).await;
         assert_eq!((after.term, after.leader), (before.term, before.leader), "an old term moves nobody");
-        let again = tell(&cluster, N3, gate(MessageOrder::Replay(pick(&appends, None)))).await;
+        let again = send_order(&cluster, N3, gate(MessageOrder::Replay(pick(&appends, None)))).await;
         assert!(again.contains("messages 1"), "{again}");
 
         // Dropped messages are counted, and the leader sends again.
         let acks = filter(&[MessageKind::AppendReply], N3);
         let drop = MessageRule { count: Some(2), ..MessageRule::new(MessageAction::Drop, acks) };
-        tell(&cluster, N2, gate(MessageOrder::Arm(drop))).await;
+        send_order(&cluster, N2, gate(MessageOrder::Arm(drop))).await;
         for value in 2..5 {
             let written = call(&cluster, N2, &write("x", value), ReadMode::ByRules).await;
             assert!(matches!(written, Outcome::Ok(_) | Outcome::Unknown(_)), "{written:?}");

@@ -35,7 +35,7 @@ pub(crate) const SCENES: &[Scene] = &[
 const N1: NodeId = NodeId(1);
 /// Says that it is ready and then sleeps.
 const SLEEPER: &str = "touch $1/ready; exec sleep 1000";
-/// Writes and syncs for ever.
+/// Writes and syncs forever.
 const WRITER: &str =
     "touch $1/ready; while :; do dd if=/dev/zero of=$1/log bs=512 count=8 conv=fsync 2>/dev/null; done";
 
@@ -75,7 +75,8 @@ fn programs_find_a_file_system(directory: &Path) {
         let (cluster, _exits) = start(failing(SLEEPER, 1, directory)).await;
         let real = directory.join("real");
         fs::create_dir(&real).unwrap();
-        let (ours, theirs) = (use_files(&data(&cluster)), use_files(&real));
+        let ours = use_files(&data(&cluster));
+        let theirs = use_files(&real);
         assert_eq!(ours, theirs);
     });
 }
@@ -345,7 +346,8 @@ async fn loses_nothing(system: Arc<dyn System>, directory: &Path) {
     let mut process = 0;
     for round in 0..3 {
         for number in 0..40 {
-            let (key, value) = (Key::new(format!("k{number}")), Value::Int(round * 1000 + number));
+            let key = Key::new(format!("k{number}"));
+            let value = Value::Int(round * 1000 + number);
             loop {
                 process += 1;
                 let write = Op::Write { key: key.clone(), value: value.clone() };

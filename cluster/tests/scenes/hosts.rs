@@ -20,7 +20,7 @@ pub(crate) struct Network {
     pub(crate) hosts: Hosts,
 }
 
-/// So many hosts on a network of this kind.
+/// A network of this kind with `nodes` hosts.
 pub(crate) fn network(kind: NetworkKind, nodes: u16) -> Network {
     let (hosts, links) =
         network::Network::build(kind, nodes, 1).unwrap_or_else(|error| panic!("{kind:?}: {error}"));

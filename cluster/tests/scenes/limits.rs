@@ -26,8 +26,8 @@ pub(crate) const SCENES: &[Scene] = &[
 const N1: NodeId = NodeId(1);
 const NONE: Limits = Limits { descriptors: None, memory: None, duty: None };
 
-/// Opens a file again and again, and says what came of it. Its log is its output: to put the output of one command elsewhere,
-/// a shell needs a further descriptor itself.
+/// Opens a file again and again, and prints the result. Its log is its output: to put the output of one command elsewhere, a
+/// shell needs a further descriptor itself.
 const OPENER: &str = r#"
 exec >>"$1/log"
 : > "$1/ready"
@@ -52,7 +52,7 @@ done
 echo over
 while :; do :; done"#;
 
-/// Makes a text of 2 MiB again and again, in a process of its own each time, and says what came of it and which limit it is under.
+/// Makes a text of 2 MiB again and again, in a process of its own each time, and prints the result and which limit it is under.
 const GROWER: &str = r#"
 exec >>"$1/log" 2>/dev/null
 : > "$1/ready"
@@ -74,7 +74,7 @@ for double in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17; do text=$text$text; don
 echo "there is room" >>"$1/log"
 while true; do sleep 1; done"#;
 
-/// Notices that it gets no memory, and ends once it is told to.
+/// Notices that it gets no memory, and exits once it is told to.
 const BROKEN: &str = r#"
 exec 2>/dev/null
 : > "$1/ready"

@@ -65,7 +65,9 @@ fn every_host_reaches_every_other(kind: NetworkKind) {
 
 fn a_cut_is_one_way_silent_and_counted(kind: NetworkKind) {
     let network = network(kind, 3);
-    let (a, b, c) = (network.udp(1), network.udp(2), network.udp(3));
+    let a = network.udp(1);
+    let b = network.udp(2);
+    let c = network.udp(3);
     network.cut(&[(node(1), node(2))], LinkRule::Drop);
     assert_eq!(arriving(&a, &b, 50), 0);
     assert_eq!(arriving(&b, &a, 50), 50);
@@ -74,7 +76,7 @@ fn a_cut_is_one_way_silent_and_counted(kind: NetworkKind) {
     let (rule, stats) = network.links.link(Link { from: node(1), to: node(2) });
     assert_eq!((rule, stats.passed, stats.dropped), (LinkRule::Drop, 0, 50));
     network.cut(&[(node(1), node(2))], LinkRule::Pass);
-    // The very first datagram passes: nothing has to be learnt anew.
+    // The very first datagram passes: nothing has to be learnt again.
     assert_eq!(arriving(&a, &b, 1), 1);
     // A cut client link, in the direction to the client alone.
     let client = UdpSocket::bind((CLIENTS, 9000)).unwrap();
@@ -87,8 +89,8 @@ fn a_cut_is_one_way_silent_and_counted(kind: NetworkKind) {
 
 fn the_control_address_is_never_cut(kind: NetworkKind) {
     let network = network(kind, 2);
-    let (control, client) =
-        (UdpSocket::bind((CONTROL, 9000)).unwrap(), UdpSocket::bind((CLIENTS, 9000)).unwrap());
+    let control = UdpSocket::bind((CONTROL, 9000)).unwrap();
+    let client = UdpSocket::bind((CLIENTS, 9000)).unwrap();
     let node_socket = network.udp(1);
     network.cut(&all_links(2), LinkRule::Drop);
     assert_eq!((arriving(&control, &node_socket, 50), arriving(&node_socket, &control, 50)), (50, 50));
@@ -147,7 +149,8 @@ fn a_bulk_transfer_arrives_intact(kind: NetworkKind) {
         network.links.troubles()
     );
     // Frames of exactly the MTU, which no offload touches.
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     a.send_to(&[7; 1472], b.local_addr().unwrap()).unwrap();
     b.set_read_timeout(Some(Duration::from_secs(2))).unwrap();
     let mut buffer = [0; 2000];
@@ -159,7 +162,8 @@ fn all_links_change_at_once(kind: NetworkKind) {
     let network = network(kind, 5);
     let links = all_links(5);
     // Traffic in the background, so that the lock is contended as in a run.
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     let target = b.local_addr().unwrap();
     let busy = std::sync::atomic::AtomicBool::new(true);
     let took = std::thread::scope(|scope| {
@@ -200,7 +204,8 @@ fn networks_follow_one_another(kind: NetworkKind) {
         let started = Instant::now();
         let network = network(kind, 5);
         took.push(started.elapsed());
-        let (a, b) = (network.udp(1), network.udp(5));
+        let a = network.udp(1);
+        let b = network.udp(5);
         assert_eq!(arriving(&a, &b, 5), 5);
     }
     println!("    hosts of 5 nodes made and connected in {took:?}");
@@ -212,7 +217,9 @@ fn networks_follow_one_another(kind: NetworkKind) {
 /// Healing one cut leaves the other cuts in place. At the end all cuts are gone.
 fn cuts_add_up_and_are_healed_one_by_one(kind: NetworkKind) {
     let network = network(kind, 3);
-    let (a, b, c) = (network.udp(1), network.udp(2), network.udp(3));
+    let a = network.udp(1);
+    let b = network.udp(2);
+    let c = network.udp(3);
     network.cut(&[(node(1), node(2)), (node(2), node(1))], LinkRule::Drop);
     network.cut(&[(node(1), node(3))], LinkRule::Drop);
     // Cutting what is cut, and healing what is whole, changes nothing.
@@ -261,19 +268,19 @@ fn a_change_with_an_unknown_link_changes_nothing(kind: NetworkKind) {
     assert_eq!(arriving(&network.udp(1), &network.udp(2), 5), 5);
 }
 
-/// A rule that it cannot keep is refused as a whole, and nobody takes a cut for a bad line.
+/// A rule that it cannot keep is refused as a whole, and nobody takes a cut for link shaping.
 fn what_the_kernel_cannot_do_is_refused(_: &Path) {
     if !possible() {
         return;
     }
     let network = network(Kernel, 2);
     let [there, back] = [(1, 2), (2, 1)].map(|(from, to)| Link { from: node(from), to: node(to) });
-    let bad_lines = [
+    let shapings = [
         Shaping { delay_us: 1000, ..Shaping::default() },
         Shaping { loss_ppm: 1_000_000, ..Shaping::default() },
         Shaping { connections: Connections::Reset, ..Shaping::default() },
     ];
-    for shaping in bad_lines {
+    for shaping in shapings {
         let result = network.links.set_links(&[(back, LinkRule::Drop), (there, LinkRule::Shape(shaping))]);
         let Err(ControlError::Unsupported(why)) = result else { panic!("{shaping:?}: {result:?}") };
         assert!(why.contains("network: switch"), "{why}");

@@ -32,7 +32,8 @@ pub(crate) const SCENES: &[Scene] = &[
 fn ways_change(_: &Path) {
     const FRAMES: u32 = 20_000;
     let network = network(Switch, 2);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
     std::thread::scope(|scope| {
         let traffic = scope.spawn(|| {
@@ -58,7 +59,8 @@ fn shortcut_is_taken(_: &Path) {
     let network = network(Switch, 2);
     let cluster::network::Network::Switch(switch) = &network.links else { panic!("no switch") };
     let on_shortcut = || switch.frames_on_shortcut(Link { from: node(1), to: node(2) }).map(Result::unwrap);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
     let is_taken_under = |rule| {
         network.cut(&[(node(1), node(2))], rule);
@@ -98,7 +100,8 @@ fn kernel_can_forward() -> bool {
 
 fn shortest_cut(_: &Path) {
     let network = network(Switch, 2);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     for _ in 0..200 {
         network.cut(&[(node(1), node(2))], LinkRule::Drop);
         a.send_to(&[0], b.local_addr().unwrap()).unwrap();
@@ -112,7 +115,8 @@ fn without_the_shortcut(_: &Path) {
     let (hosts, ports) = cluster::hosts::Hosts::build(2).unwrap();
     let links = cluster::network::Network::Switch(cluster::switch::Switch::start(ports, 1).unwrap());
     let network = Network { links, hosts };
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     network.cut(&[(node(1), node(2))], LinkRule::Drop);
     assert_eq!((arriving(&a, &b, 5), arriving(&b, &a, 5)), (0, 5));
     network.cut(&[(node(1), node(2))], LinkRule::Pass);
@@ -154,7 +158,9 @@ fn packets(file: &[u8]) -> Vec<(String, String, Vec<u8>)> {
         }
         String::new()
     };
-    let (mut names, mut packets, mut at) = (Vec::new(), Vec::new(), 0);
+    let mut names = Vec::new();
+    let mut packets = Vec::new();
+    let mut at = 0;
     while at < file.len() {
         let end = at + number(at + 4);
         match number(at) {
@@ -177,7 +183,8 @@ fn captured(directory: &Path) {
     let network = network(Switch, 2);
     let file = directory.join("network.pcapng");
     network.links.capture(&file).unwrap();
-    let (one, two) = (network.udp(1), network.udp(2));
+    let one = network.udp(1);
+    let two = network.udp(2);
     let to = two.local_addr().unwrap();
     let link = [(node(1), node(2))];
     one.send_to(b"passes", to).unwrap();
@@ -213,7 +220,7 @@ fn connections_are_reset(_: &Path) {
     let (mut near, mut far) = connection(&network, &listener);
     let links = BOTH_WAYS.map(|(from, to)| (node(from), node(to)));
     network.cut(&links, only_old(Connections::Reset));
-    // Nobody is told before somebody speaks.
+    // Nobody is notified before somebody speaks.
     near.write_all(&[2]).unwrap();
     for end in [&mut near, &mut far] {
         end.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
@@ -256,7 +263,8 @@ fn sent_and_received(
     to.set_read_timeout(Some(Duration::from_millis(300))).unwrap();
     std::thread::scope(|scope| {
         let receiver = scope.spawn(|| {
-            let (mut received, mut buffer) = (Vec::new(), [0; 64]);
+            let mut received = Vec::new();
+            let mut buffer = [0; 64];
             while let Ok(length) = to.recv(&mut buffer) {
                 received.push((buffer[..length].to_vec(), Instant::now()));
             }
@@ -281,7 +289,8 @@ fn sent_and_received(
 
 fn a_late_line_is_late(_: &Path) {
     let network = network(Switch, 2);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     let late = Shaping { delay_us: 30_000, jitter_us: 10_000, ..Shaping::default() };
     network.cut(&[(node(1), node(2))], LinkRule::Shape(late));
     let received = sent_and_received(&a, &b, 100, Duration::from_millis(1));
@@ -300,7 +309,8 @@ fn a_late_line_is_late(_: &Path) {
 
 fn shares_of_frames_are_touched(_: &Path) {
     let network = network(Switch, 2);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     let bad = Shaping {
         loss_ppm: 200_000,
         duplicate_ppm: 200_000,
@@ -354,7 +364,8 @@ fn a_slow_line_carries_what_it_says(_: &Path) {
 
 fn healing_delivers_what_waits(_: &Path) {
     let network = network(Switch, 2);
-    let (a, b) = (network.udp(1), network.udp(2));
+    let a = network.udp(1);
+    let b = network.udp(2);
     let link = [(node(1), node(2))];
     network.cut(&link, LinkRule::Shape(Shaping { delay_us: 60_000_000, ..Shaping::default() }));
     assert_eq!(arriving(&a, &b, 5), 0, "they wait");

@@ -75,7 +75,8 @@ fn others() -> Vec<(i32, String, char)> {
         fs::read_dir("/proc").unwrap().flatten().filter_map(|entry| entry.file_name().to_str()?.parse().ok());
     let stat = |id: i32| {
         let line = fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
-        let (open, close) = (line.find('(')?, line.rfind(')')?);
+        let open = line.find('(')?;
+        let close = line.rfind(')')?;
         Some((id, line[open + 1..close].to_owned(), line[close + 2..].chars().next()?))
     };
     numbers.filter(|id| *id != own).filter_map(stat).collect()
@@ -186,7 +187,7 @@ fn a_kill_leaves_nothing(directory: &Path) {
 
 fn an_exit_is_reported(directory: &Path) {
     block_on(async {
-        // Ends by itself as soon as it is told to through a file.
+        // Exits by itself as soon as it is told to through a file.
         let script = "touch $1/ready; while ! test -e $1/end; do sleep 0.01; done; echo the end; exit 5";
         let (cluster, mut exits) = start(scripts(script, 2, directory)).await;
         fs::write(cluster.spec(N1).unwrap().data_dir.join("end"), "").unwrap();
@@ -196,7 +197,7 @@ fn an_exit_is_reported(directory: &Path) {
         assert!(cluster.last_output(N1).contains("    the end"), "{}", cluster.last_output(N1));
         fs::remove_file(cluster.spec(N1).unwrap().data_dir.join("end")).unwrap();
         ClusterControl::start(&*cluster, N1).await.unwrap();
-        assert_eq!(cluster.last_words(N1), None);
+        assert_eq!(cluster.exit_message(N1), None);
         assert_eq!(cluster.ending(N1).1.as_deref(), Some("the end"), "they outlast the next start");
         assert!(!cluster.wait_down(NodeId(2), Duration::from_millis(10)).await);
         cluster.signal(NodeId(2), NodeSignal::Terminate).await.unwrap();
@@ -464,7 +465,7 @@ fn memory_is_a_medium(directory: &Path) {
             assert!(Instant::now() < deadline, "still mounted");
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        // A second run in the same sandbox begins anew.
+        // A second run in the same sandbox begins from scratch.
         let (_cluster, _exits) = start(options()).await;
     });
 }
@@ -548,7 +549,9 @@ async fn leader_of(cluster: &Cluster, cut_off: &BTreeSet<NodeId>) -> NodeId {
         let mut named = BTreeSet::new();
         for node in cluster.nodes().into_iter().filter(|node| !cut_off.contains(node)) {
             let view = cluster.observe(node, Duration::from_millis(200)).await.unwrap_or_default();
-            leaders.extend((view.role == Some(Role::Leader)).then_some(node));
+            if view.role == Some(Role::Leader) {
+                leaders.insert(node);
+            }
             named.insert(view.leader);
         }
         if let (Some(leader), 1) = (leaders.first(), named.len()) {
@@ -562,7 +565,9 @@ async fn leader_of(cluster: &Cluster, cut_off: &BTreeSet<NodeId>) -> NodeId {
 
 async fn every_operation_works(cluster: &Arc<Cluster>) {
     let int = Value::Int;
-    let (r, l, s) = (Key::new("r"), Key::new("l"), Key::new("s"));
+    let r = Key::new("r");
+    let l = Key::new("l");
+    let s = Key::new("s");
     let cas = |expected, new| Op::Cas { key: Key::new("r"), expected, new };
     let value = |value| Reply::Value(value);
     let script = [
@@ -695,13 +700,13 @@ fn files_belong_to_the_caller(stage: &Stage) {
 /// Prints a line per signal that arrives, ends with code 5 after a SIGTERM.
 fn count_interrupts(_: &Path) {
     block_on(async {
-        let (mut interrupts, mut terms) =
-            (signal(SignalKind::interrupt()).unwrap(), signal(SignalKind::terminate()).unwrap());
+        let mut interrupts = signal(SignalKind::interrupt()).unwrap();
+        let mut terms = signal(SignalKind::terminate()).unwrap();
         println!("started");
         let mut count = 0;
         loop {
             tokio::select! {
-                // Both may have come before the first look; the interrupt was first.
+                // Both may have come before the first poll; the interrupt was first.
                 biased;
                 _ = interrupts.recv() => count += 1,
                 _ = terms.recv() => {

@@ -28,7 +28,7 @@ pub(crate) const SCENES: &[Scene] = &[
 ];
 
 const N1: NodeId = NodeId(1);
-/// Writes and syncs for ever, and notes beside its data how each sync ended.
+/// Writes and syncs forever, and notes beside its data how each sync ended.
 const WRITER: &str = "touch $1/ready; while :; do
     if dd if=/dev/zero of=$1/log bs=512 count=8 conv=fsync 2>/dev/null; then echo >> $1/../good; else echo >> $1/../bad; fi
 done";

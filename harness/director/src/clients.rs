@@ -75,7 +75,7 @@ impl FinalReads {
 }
 
 impl Clients {
-    /// So many clients, whose processes are counted from `first`.
+    /// Makes `count` clients, whose processes are numbered from `first`.
     pub(super) fn new(count: usize, rate: Option<f64>, workload: Box<dyn Workload>, first: u64) -> Self {
         let interval = rate.map_or(0, |rate| (count as f64 / rate * 1e9) as Nanos);
         // The clients begin spread over one interval, so that an even rate is even from the start.
@@ -143,7 +143,8 @@ impl Clients {
                 }
                 next = now + FINAL_READ_RETRY;
                 // The node of this client may be the trouble, so the next client tries first if it has nothing to do.
-                let (neighbour, idle) = ((client + 1) % self.processes.len(), self.idle.len());
+                let neighbour = (client + 1) % self.processes.len();
+                let idle = self.idle.len();
                 self.idle.retain(|waiting| *waiting != Reverse((Nanos::MAX, neighbour)));
                 if self.idle.len() < idle {
                     self.idle.push(Reverse((next, neighbour)));
@@ -219,7 +220,7 @@ impl Clients {
     /// When the next idle client wants to call.
     pub(super) fn next_due(&self) -> Option<Nanos> {
         let waiting = self.final_reads.as_ref().is_none_or(FinalReads::any_waiting);
-        self.idle.peek().filter(|_| waiting).map(|Reverse((at, _))| *at)
+        if waiting { self.idle.peek().map(|Reverse((at, _))| *at) } else { None }
     }
 
     fn work_call(&mut self, now: Nanos, client: usize, actions: &mut Vec<DirectorCommand>) {

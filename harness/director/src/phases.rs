@@ -133,7 +133,7 @@ impl Phases {
         self.unanswered.retain(|id, (since, has_elected)| {
             *has_elected |= moment == Moment::Elected && at > *since;
             let is_over = *has_elected && moment == Moment::Write;
-            if let Some(end) = self.ends.get_mut(id).filter(|_| is_over) {
+            if is_over && let Some(end) = self.ends.get_mut(id) {
                 *end = (*end).min(at.saturating_add(at.saturating_sub(*since) / 4));
             }
             !is_over

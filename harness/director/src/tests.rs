@@ -245,7 +245,8 @@ fn final_reads_are_repeated_until_answered() {
 #[test]
 fn a_leader_without_an_entry_of_its_term_gets_one_and_answers() {
     // It is elected when the final reads begin, and appends nothing by itself.
-    let (elected, has_entry) = (std::cell::Cell::new(false), std::cell::Cell::new(true));
+    let elected = std::cell::Cell::new(false);
+    let has_entry = std::cell::Cell::new(true);
     let log = drive(settings(), None, |_, op| {
         if op.is_read() && !elected.replace(true) {
             has_entry.set(false);
@@ -310,7 +311,8 @@ fn an_interruption_before_the_faults_has_nothing_to_heal() {
 /// The times in ms, from the first one, at which key `a` is read at the end, if the n-th of those reads sees `value(n)`.
 fn final_reads_of_two_replicas(value: impl Fn(i64) -> i64) -> Vec<Nanos> {
     let settings = DirectorSettings { final_reads: FinalReadMode::AtEachNode(2), ..settings() };
-    let (of_a, count) = (Op::Read { key: Key::new("a") }, std::cell::Cell::new(0));
+    let of_a = Op::Read { key: Key::new("a") };
+    let count = std::cell::Cell::new(0);
     let log = drive(settings, None, |_, op| {
         if *op != of_a {
             return ok(op);

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
 use checker::verdict::{Counterexample, Coverage, Evidence, Verdict};
-use stores::logs::{Finding, LogEvent, LoggedEvent};
+use stores::logs::{LineMatch, LogEvent, LoggedEvent};
 use stores::system::{NodeId, Role, StoreFacts};
 
 use crate::reported::{Report, Reported, Status};
@@ -47,7 +47,7 @@ pub fn judge(check: &str, facts: &StoreFacts, reports: Reports<'_>) -> Option<Ve
 
 /// Whether a report is a line that violates `never`.
 pub fn is_forbidden(report: &Report) -> bool {
-    matches!(&report.what, Reported::Line(line) if line.finding == Finding::Never && !line.is_excused)
+    matches!(&report.what, Reported::Line(line) if line.finding == LineMatch::Never && !line.is_excused)
 }
 
 pub fn evidence(report: &Report) -> Evidence {
@@ -109,19 +109,26 @@ fn has_current_role(node: NodeId, status: &Status, facts: &StoreFacts) -> bool {
 }
 
 fn one_leader(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
-    let (mut leaders, mut last_views) = (BTreeMap::new(), BTreeMap::new());
+    let mut leaders = BTreeMap::new();
+    let mut last_views = BTreeMap::new();
     for report in reports() {
         let claim = match (&report.what, report.logged()) {
             (_, Some((event, _))) => {
-                event.term.filter(|_| event.ev == LogEvent::Leader).map(|term| (series(event), term))
+                if event.ev == LogEvent::Leader {
+                    event.term.map(|term| (series(event), term))
+                } else {
+                    None
+                }
             }
             // An answer may have the role of one moment and the term of the next. Two in a row enclose a moment with both.
             (Reported::Status(status), _) if has_current_role(report.node, status, groups.facts) => {
                 let now = (report.life, status.role, status.term);
                 let is_confirmed = last_views.insert(report.node, now) == Some(now) && report.life.is_some();
-                own_term(&report, groups.facts)
-                    .filter(|_| is_confirmed && status.role == Some(Role::Leader))
-                    .map(|(_, term)| (None, term))
+                if is_confirmed && status.role == Some(Role::Leader) {
+                    own_term(&report, groups.facts).map(|(_, term)| (None, term))
+                } else {
+                    None
+                }
             }
             _ => None,
         };
@@ -161,11 +168,11 @@ fn one_vote(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
             // A candidate counts its own vote before that is on its disk.
             LogEvent::GotVote => {
                 let own = [event.to.clone(), Some(report.node.to_string()), Some(report.node.0.to_string())];
-                event
-                    .from
-                    .clone()
-                    .filter(|_| !own.contains(&event.from))
-                    .map(|from| (Voter::Heard(from), report.node.to_string()))
+                if own.contains(&event.from) {
+                    None
+                } else {
+                    event.from.clone().map(|from| (Voter::Heard(from), report.node.to_string()))
+                }
             }
             _ => None,
         };
@@ -197,10 +204,13 @@ type Measure = Option<((Series, u64, Option<String>), u64)>;
 
 fn own_term(report: &Report, facts: &StoreFacts) -> Measure {
     match (&report.what, report.logged()) {
-        (_, Some((event, line))) => event
-            .term
-            .filter(|_| event.ev.has_own_term())
-            .map(|term| ((series(event), line.file, None), term)),
+        (_, Some((event, line))) => {
+            if event.ev.has_own_term() {
+                event.term.map(|term| ((series(event), line.file, None), term))
+            } else {
+                None
+            }
+        }
         (Reported::Status(status), _) => {
             let role = facts.role_of(report.node)?;
             if !role.judged.term || (role.from_commands.term && !status.is_fresh) {
@@ -222,9 +232,10 @@ fn commit(report: &Report, facts: &StoreFacts) -> Measure {
 }
 
 fn never_falls(what: &str, reports: Reports<'_>, measure: impl Fn(&Report) -> Measure) -> Examined {
-    let (mut highest, mut examined) = (BTreeMap::<_, (u64, Report)>::new(), 0);
+    let mut highest = BTreeMap::<_, (u64, Report)>::new();
+    let mut examined = 0;
     for report in reports() {
-        // A server whose Raft has not begun, or has stopped, tells zeros.
+        // A server whose Raft has not begun, or has stopped, reports zeros.
         let Some(((series, number), life)) =
             measure(&report).filter(|(_, number)| *number > 0).zip(report.life)
         else {

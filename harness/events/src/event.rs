@@ -1,4 +1,4 @@
-//! An event at a node, whatever has told of it.
+//! An event at a node, from any source.
 
 use checker::trace::{
     ConfigState, SnapshotState, Span, Trace, TraceEvent, TraceEventKind, TracedNode, TracedRole,
@@ -12,12 +12,12 @@ use crate::{EventKind, Nanos};
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct NodeEvent<N = NodeId> {
-    /// When it happened. Only a trace tells that; for other sources this is when the harness saw it.
+    /// When it happened. Only a trace records that; for other sources this is when the harness saw it.
     pub at: Nanos,
     pub node: N,
     pub group: Group,
     pub source: Source,
-    /// The term of the node after the event, if the source tells it.
+    /// The term of the node after the event, if the source reports it.
     pub term: Option<u64>,
     pub what: Happening<N>,
     /// All fields of its line in a trace, if a condition may ask for them.
@@ -28,7 +28,7 @@ pub struct NodeEvent<N = NodeId> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Group(pub u16);
 
-/// What has told of an event.
+/// The source of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Source {
@@ -66,9 +66,9 @@ pub enum Happening<N = NodeId> {
         entry_term: u64,
         acks: Vec<N>,
     },
-    /// `is_told`: the successor was just told to stand for election.
+    /// `is_ordered`: the successor was just told to stand for election.
     Transfer {
-        is_told: bool,
+        is_ordered: bool,
     },
     Config(ConfigState),
     Snapshot {

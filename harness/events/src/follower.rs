@@ -1,7 +1,7 @@
 //! Follows the role of each node from event to event, while a run goes on or in its record.
 //!
-//! Invariant: a node has one role in each group. It is a follower from its start on, and has none after its end. A trace cannot
-//! tell when a process was killed, so there a node is down from its last event until its next start.
+//! Invariant: a node has one role in each group. It is a follower from its start on, and has none after its end. A trace does not
+//! show when a process was killed, so there a node is down from its last event until its next start.
 
 use std::collections::BTreeMap;
 
@@ -57,7 +57,7 @@ impl<N: PartialEq> Followed<N> {
         let is_traced = self.event.source == Source::Trace;
         Some(match &self.event.what {
             Happening::Boot { .. } => Moment::Restart,
-            // A log and a view may both tell of one election.
+            // A log and a view may both report the same election.
             Happening::Role { role: Role::Leader, .. } if leads && !is_traced => return None,
             Happening::Role { role: Role::Leader, .. } => Moment::Elected,
             Happening::Role { .. } if leads => Moment::Deposed,
@@ -66,7 +66,7 @@ impl<N: PartialEq> Followed<N> {
             }
             Happening::Vote { to } if *to == self.event.node => Moment::Campaign,
             Happening::Vote { .. } => Moment::Vote,
-            Happening::Transfer { is_told: true } => Moment::Transfer,
+            Happening::Transfer { is_ordered: true } => Moment::Transfer,
             Happening::Plain(EventKind::Append) if leads => Moment::Append,
             Happening::Plain(EventKind::Ack) => Moment::Ack,
             Happening::Commit { .. } if leads => Moment::Commit,
@@ -113,7 +113,8 @@ pub fn stretches(trace: &Trace) -> Vec<Stretch> {
     let mut all: Vec<Stretch> = Vec::new();
     let mut open: BTreeMap<(TracedNode, Group), usize> = BTreeMap::new();
     for Followed { event, .. } in follow_trace(trace) {
-        let (key, role) = ((event.node, event.group), role_after(&event));
+        let key = (event.node, event.group);
+        let role = role_after(&event);
         if let Some(current) = open.get(&key).map(|at| &mut all[*at]) {
             match event.what {
                 Happening::Boot { .. } => current.end = StretchEnd::Restarted(event.at),

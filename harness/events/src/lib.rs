@@ -1,8 +1,8 @@
 //! The one model of what happens at the nodes of a cluster.
 //!
-//! Every source becomes a [`NodeEvent`]: a line of a trace, a change between two views, the end of a process, a line of a log. The
-//! [`Follower`] tells what an event means after those before it. Moments, conditions of steps, claims, measures and the page all
-//! go by it.
+//! Every source becomes a [`NodeEvent`]: a line of a trace, a change between two views, the exit of a process, a line of a log. The
+//! [`Follower`] works out what an event means after those before it. Moments, conditions of steps, claims, measures and the page all rely
+//! on it.
 //!
 //! Invariant: only a trace shows that something has not happened. Logs and views may miss events, so [`checks`] judges them only
 //! by what they say.

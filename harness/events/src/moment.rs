@@ -73,7 +73,7 @@ pub const ACTOR: &str = "actor";
 /// The targets that depend on that node.
 pub const ACTOR_TARGETS: [&str; 5] = [ACTOR, "neighbour", "pair", "others", "rest"];
 
-/// The nodes that one of [`ACTOR_TARGETS`] means among so many nodes, as a target of the nemesis: `n1+n3`.
+/// The nodes that one of [`ACTOR_TARGETS`] means in a cluster of this size, as a target of the nemesis: `n1+n3`.
 fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {
     let neighbour = NodeId(actor.0 % nodes.max(1) + 1);
     let (is_actor, is_neighbour, is_rest) = match target {
@@ -96,7 +96,7 @@ fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {
     Some((1..=nodes).map(NodeId).filter(is_meant).map(|node| node.to_string()).collect::<Vec<_>>().join("+"))
 }
 
-/// The settings of a fault with nodes in the place of [`ACTOR_TARGETS`]. `Err` says why a target means no node.
+/// The settings of a fault with nodes instead of [`ACTOR_TARGETS`]. `Err` says why a target means no node.
 pub fn aim(settings: &Params, actor: Option<NodeId>, nodes: u16) -> Result<Params, String> {
     let mut aimed = settings.clone();
     for name in ["target", "peer"] {

@@ -4,7 +4,7 @@
 
 use checker::trace::{ConfigState, SnapshotState};
 use serde::{Deserialize, Serialize};
-use stores::logs::{Finding, LogEvent, LoggedEvent};
+use stores::logs::{LineMatch, LogEvent, LoggedEvent};
 use stores::system::{NodeId, Role, View};
 use stores::view::ViewField;
 
@@ -29,13 +29,13 @@ pub enum Reported {
     Line(LogLine),
     /// A view that differs from the one before, or confirms it for the first time.
     Status(Status),
-    /// The node has ended, in this way.
+    /// The node has exited, in this way.
     Exit(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogLine {
-    pub finding: Finding,
+    pub finding: LineMatch,
     /// Only the lines of one file are in order.
     pub file: u64,
     /// Whether a fault gave the node a reason to give up.
@@ -108,7 +108,7 @@ impl Report {
     /// The event of a line, with the line.
     pub fn logged(&self) -> Option<(&LoggedEvent, &LogLine)> {
         match &self.what {
-            Reported::Line(line @ LogLine { finding: Finding::Event(event), .. }) => Some((event, line)),
+            Reported::Line(line @ LogLine { finding: LineMatch::Event(event), .. }) => Some((event, line)),
             _ => None,
         }
     }
@@ -133,7 +133,8 @@ impl Report {
     /// The event of a line that the store itself has printed, and no other program of its node.
     pub fn event(&self) -> Option<NodeEvent> {
         let (event, line) = self.logged().filter(|(event, _)| event.set == 0)?;
-        let (index, role) = (event.index.unwrap_or(0), |role| Happening::Role { role, votes: Vec::new() });
+        let index = event.index.unwrap_or(0);
+        let role = |role| Happening::Role { role, votes: Vec::new() };
         let (what, state) = match event.ev {
             LogEvent::Leader => (role(Role::Leader), None),
             LogEvent::Follower => (role(Role::Follower), None),
@@ -143,7 +144,7 @@ impl Report {
                 let to = event.to.as_deref().and_then(|to| to.trim_start_matches('n').parse().ok());
                 (Happening::Vote { to: NodeId(to.unwrap_or(0)) }, None)
             }
-            LogEvent::Transfer => (Happening::Transfer { is_told: true }, Some("told")),
+            LogEvent::Transfer => (Happening::Transfer { is_ordered: true }, Some("told")),
             LogEvent::Commit => (Happening::Commit { index, entry_term: 0, acks: Vec::new() }, None),
             LogEvent::Truncate => (Happening::Truncate { from: index }, None),
             LogEvent::Config => (Happening::Config(ConfigState::Append), Some("append")),

@@ -1,4 +1,4 @@
-//! Makes events of what a node tells while it runs: the lines of its trace, and its views.
+//! Makes events of what a node reports while it runs: the lines of its trace, and its views.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ impl TraceLines {
         // No check needs a transfer, so the packed form has no place for it.
         let word = |field| event.details.get(field).and_then(Json::as_str);
         if word("ev") == Some("transfer") {
-            event.what = Happening::Transfer { is_told: word("state") == Some("told") };
+            event.what = Happening::Transfer { is_ordered: word("state") == Some("told") };
         }
         Some(event)
     }
@@ -59,9 +59,9 @@ pub struct ViewChanges {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sampled {
-    /// Its process has ended, and it has not answered since.
+    /// Its process has exited, and it has not answered since.
     Ended,
-    /// It answers, and has told this role since its start.
+    /// It answers, and has reported this role since its start.
     Up(Option<Role>),
 }
 
@@ -75,8 +75,10 @@ impl ViewChanges {
     pub fn grown(&mut self, node: NodeId, view: &View, at: Nanos) -> Vec<NodeEvent> {
         let now = [view.commit_index.or(view.last_applied), view.last_log_index, view.snapshot_index];
         let before = self.indexes.insert(node, now).unwrap_or_default();
-        let [commit, last, snapshot] = [0, 1, 2]
-            .map(|field| now[field].filter(|_| before[field].is_some() && now[field] > before[field]));
+        let advanced = |field: usize| {
+            if before[field].is_some() && now[field] > before[field] { now[field] } else { None }
+        };
+        let [commit, last, snapshot] = [0, 1, 2].map(advanced);
         let written = if view.role == Some(Role::Leader) { EventKind::Append } else { EventKind::Ack };
         let events = [
             last.map(|index| (Happening::Plain(written), index)),
@@ -90,7 +92,7 @@ impl ViewChanges {
         events.into_iter().flatten().map(made).collect()
     }
 
-    /// The event that a view shows. The first view after the end of a process shows a start, and the next one the role.
+    /// The event that a view shows. The first view after the exit of a process shows a start, and the next one the role.
     pub fn viewed(&mut self, node: NodeId, view: &View, at: Nanos) -> Option<NodeEvent> {
         let known = self.states.entry(node).or_insert(Sampled::Up(None));
         let (next, what) = match (*known, view.role) {
@@ -152,9 +154,11 @@ mod tests {
 
     #[test]
     fn views_show_the_same_moments_as_far_as_they_can() {
-        let (mut views, node) = (ViewChanges::default(), NodeId(1));
+        let mut views = ViewChanges::default();
+        let node = NodeId(1);
         let view = |role| View { role, ..View::default() };
-        let (leads, follows) = (view(Some(Role::Leader)), view(Some(Role::Follower)));
+        let leads = view(Some(Role::Leader));
+        let follows = view(Some(Role::Follower));
         let mut events = Vec::new();
         events.extend(
             [&follows, &leads, &view(None), &leads, &follows, &leads].map(|one| views.viewed(node, one, 0)),

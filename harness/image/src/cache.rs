@@ -60,7 +60,8 @@ pub(crate) fn unpack_to(file: &Path, place: &Path) -> Result<(), UnpackError> {
 
 /// Returns the directory below `work` that holds the result.
 fn unpack_in(file: &Path, work: &Path) -> Result<PathBuf, UnpackError> {
-    let (made, extracted) = (work.join("image"), work.join("archive"));
+    let made = work.join("image");
+    let extracted = work.join("archive");
     let root = made.join(ROOT);
     fs::create_dir_all(&root).and_then(|()| fs::create_dir(&extracted)).map_err(UnpackError::Cache)?;
     let image = if file.is_dir() {

@@ -93,7 +93,8 @@ fn run_in_container(settings: &Settings, words: &[String]) -> io::Result<Infalli
 
 /// Sets up the file tree of the container, and moves this process to its working directory.
 fn change_root(settings: &Settings, config: &Config, host_name: &str) -> io::Result<()> {
-    let (image, scratch) = (settings.unpacked.join(ROOT), env::current_dir()?.join("container"));
+    let image = settings.unpacked.join(ROOT);
+    let scratch = env::current_dir()?.join("container");
     // The services of a node start together, and have the same volumes.
     fs::create_dir_all(&scratch)?;
     let lock = File::open(&scratch)?;

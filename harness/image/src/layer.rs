@@ -53,7 +53,9 @@ fn padded(source: impl Read) -> Archive<impl Read> {
 /// Reads a whole archive, and compares it with its digest.
 fn list(file: &Path, digest: Option<&Digest>) -> io::Result<Listing> {
     let mut content = Verifying::new(compression::open(file)?, digest);
-    let (mut listing, mut last, mut end) = (Listing::new(), None, 0);
+    let mut listing = Listing::new();
+    let mut last = None;
+    let mut end = 0;
     let incomplete = |last: Option<PathBuf>, problem: &str| {
         let place = last.map(|path| format!(" in {path:?}")).unwrap_or_default();
         io::Error::other(format!("it is no whole tar archive: {problem}{place}"))
@@ -66,7 +68,8 @@ fn list(file: &Path, digest: Option<&Digest>) -> io::Result<Listing> {
                 return Err(incomplete(last, &problem));
             }
         };
-        let (path, kind) = (normalized(&entry.path()?), type_of(&entry));
+        let path = normalized(&entry.path()?);
+        let kind = type_of(&entry);
         let stored = if kind.is_gnu_sparse() { entry.header().entry_size()? } else { entry.size() };
         end = entry.raw_file_position().saturating_add(stored);
         listing.insert(path.clone(), kind);
@@ -132,7 +135,8 @@ fn extract(archive: &Path, root: &Path) -> io::Result<()> {
     let mut directories = Vec::new();
     for entry in padded(compression::open(archive)?).entries()? {
         let mut entry = entry?;
-        let (path, kind) = (normalized(&entry.path()?), type_of(&entry));
+        let path = normalized(&entry.path()?);
+        let kind = type_of(&entry);
         if hidden(&path).is_some() || kind.is_pax_global_extensions() {
             continue;
         }

@@ -91,7 +91,8 @@ impl Root {
     /// Mounts `/proc`, `/sys` and a new `/dev`. Its `shm` is the directory `shared_memory`, or else a new file system.
     pub(crate) fn mount_defaults(&mut self, shared_memory: Option<&Path>) -> io::Result<()> {
         for name in ["proc", "sys"] {
-            let (source, place) = (Path::new("/").join(name), self.path.join(name));
+            let source = Path::new("/").join(name);
+            let place = self.path.join(name);
             make_directory(&place)?;
             if source.is_dir() {
                 bind(&source, &place)?;
@@ -142,7 +143,8 @@ impl Root {
         }
         for entry in fs::read_dir(directory)? {
             let entry = entry?;
-            let (source, target) = (entry.path(), place.join(entry.file_name()));
+            let source = entry.path();
+            let target = place.join(entry.file_name());
             let kind = entry.file_type()?;
             if kind.is_dir() {
                 make_directory(&target)?;

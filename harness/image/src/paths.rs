@@ -30,7 +30,9 @@ pub(crate) fn inside(root: &Path, path: &Path) -> io::Result<PathBuf> {
             .map(|part| part.as_os_str().to_owned())
             .collect()
     };
-    let (mut found, mut left, mut links) = (PathBuf::new(), reversed(path), 0);
+    let mut found = PathBuf::new();
+    let mut left = reversed(path);
+    let mut links = 0;
     while let Some(part) = left.pop() {
         match part.to_str() {
             Some("/") => found.clear(),
@@ -60,7 +62,7 @@ pub(crate) fn is_directory(place: &Path) -> bool {
     fs::symlink_metadata(place).is_ok_and(|there| there.is_dir())
 }
 
-/// Creates a directory and its parents, in the place of whatever else has their names. No parent may be a link of the image.
+/// Creates a directory and its parents, replacing whatever else has their names. No parent may be a link of the image.
 pub(crate) fn make_directory(place: &Path) -> io::Result<()> {
     let missing: Vec<&Path> = place.ancestors().take_while(|part| !is_directory(part)).collect();
     for part in missing.into_iter().rev() {

@@ -132,12 +132,15 @@ fn index(entries: &[Value]) -> String {
 fn tree(root: &Path) -> Vec<String> {
     let mut found = Vec::new();
     for entry in fs::read_dir(root).unwrap().map(Result::unwrap) {
-        let (name, kind) = (entry.file_name().into_string().unwrap(), entry.file_type().unwrap());
+        let name = entry.file_name().into_string().unwrap();
+        let kind = entry.file_type().unwrap();
         if kind.is_symlink() {
             found.push(format!("{name}->{}", fs::read_link(entry.path()).unwrap().display()));
         } else if kind.is_dir() {
             let below = tree(&entry.path());
-            found.extend(below.is_empty().then(|| format!("{name}/")));
+            if below.is_empty() {
+                found.push(format!("{name}/"));
+            }
             found.extend(below.iter().map(|path| format!("{name}/{path}")));
         } else if kind.is_fifo() {
             found.push(format!("{name}|"));
@@ -242,7 +245,8 @@ fn damage_to_any_blob_is_found() {
     for hash in [("sha256", &SHA256), ("sha512", &SHA512)] {
         let layout = Layout { hash, ..Layout::new() }.with_image(&layers, &layers);
         for blob in fs::read_dir(layout.path("blobs").join(hash.0)).unwrap().map(Result::unwrap) {
-            let (name, intact) = (blob.file_name().into_string().unwrap(), fs::read(blob.path()).unwrap());
+            let name = blob.file_name().into_string().unwrap();
+            let intact = fs::read(blob.path()).unwrap();
             let mut flipped = intact.clone();
             flipped[intact.len() - 5] ^= 1;
             for damaged in [flipped, intact[1..].to_vec()] {
@@ -265,7 +269,8 @@ fn damage_to_any_blob_is_found() {
 
 #[test]
 fn what_docker_saves_is_verified_too() {
-    let (layout, layer) = (Layout::new(), archive(&[("a", "1")]));
+    let layout = Layout::new();
+    let layer = archive(&[("a", "1")]);
     let config = layout.config(&host(), std::slice::from_ref(&layer));
     let name = format!("{}.json", &layout.digest(config.as_bytes())["sha256:".len()..]);
     layout.write(&name, &config);
@@ -273,7 +278,8 @@ fn what_docker_saves_is_verified_too() {
     layout.write("manifest.json", json!([{ "Config": name, "Layers": ["id/layer.tar"] }]).to_string());
     let mut saved = tar::Builder::new(Vec::new());
     saved.append_dir_all(".", layout.path("")).unwrap();
-    let (saved, file) = (gzip(&saved.into_inner().unwrap()), layout.scratch.path().join("saved.tgz"));
+    let saved = gzip(&saved.into_inner().unwrap());
+    let file = layout.scratch.path().join("saved.tgz");
     fs::write(&file, &saved).unwrap();
     assert_eq!(tree(&layout.unpack_file(&file).unwrap()), ["a=1"]);
     fs::write(&file, &saved[..saved.len() - 3]).unwrap();
@@ -326,7 +332,8 @@ fn the_cache_serves_no_stale_and_no_partial_tree() {
     fs::create_dir_all(&left).unwrap();
     assert_eq!(tree(&layout.unpack().unwrap()), ["a=1"]);
 
-    let (before, blob) = (crate::place(&layout.path("")).unwrap(), layout.path(&layout.name(&layers[0])));
+    let before = crate::place(&layout.path("")).unwrap();
+    let blob = layout.path(&layout.name(&layers[0]));
     assert_eq!(crate::place(&layout.path("")).unwrap(), before);
     let old = fs::metadata(&blob).unwrap();
     // The clock of a file system is coarse.

@@ -66,7 +66,8 @@ pub(crate) fn create_missing(
     }
     fs::create_dir_all(staging)?;
     for volume in missing {
-        let (source, draft) = (image.join(&volume.path), staging.join(&volume.folder));
+        let source = image.join(&volume.path);
+        let draft = staging.join(&volume.folder);
         remove(&draft)?;
         let mount_points = volumes.iter().map(|other| image.join(&other.path)).collect();
         let mut copy = TreeCopy { mount_points, originals: HashMap::new(), unsynced: Vec::new() };
@@ -164,8 +165,10 @@ mod tests {
 
     #[test]
     fn a_volume_is_filled_once_and_an_interrupted_copy_is_repeated() {
-        let (image, data) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let (image, data) = (image.path(), data.path());
+        let image = tempfile::tempdir().unwrap();
+        let data = tempfile::tempdir().unwrap();
+        let image = image.path();
+        let data = data.path();
         fs::create_dir_all(image.join("db/log")).unwrap();
         fs::write(image.join("db/seed"), "seed").unwrap();
         fs::write(image.join("db/log/first"), "first").unwrap();

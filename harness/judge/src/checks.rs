@@ -1,7 +1,7 @@
 //! The properties that a suite names, judged from what a run left behind.
 //!
-//! Invariant: what belongs to every operation is held as briefly as possible. The traces are read, judged and let go before the
-//! history is read; what could be read of either is judged, and proves no more than a violation where it was not all.
+//! Invariant: what belongs to every operation is held as briefly as possible. The traces are read, judged and dropped before the
+//! history is read. If only a part of either could be read, that part is judged, and can prove a violation but not a pass.
 
 use std::time::Instant;
 
@@ -36,16 +36,17 @@ pub(super) fn judge(
     let trace = recorded.read_traces(dir, &reading);
     let allowance = Allowance { expired: &expired, limits, held: trace.bytes() };
     for check in &suite.checks {
-        checks.push(is_of_trace(check).then(|| property(check, suite, (recorded, &trace), &allowance)));
+        checks.push(is_of_trace(check).then(|| property(check, suite, recorded, &trace, &allowance)));
     }
     drop(trace);
 
     recorded.read_history(dir, &reading);
-    let (trace, allowance) =
-        (PackedTrace::default(), Allowance { held: recorded.history.bytes(), ..allowance });
+    let trace = PackedTrace::default();
+    let allowance = Allowance { held: recorded.history.bytes(), ..allowance };
     let judged = checks.into_iter().zip(&suite.checks);
     let of_reports = |check: &CheckUse| {
-        let (begun, verdict) = (Instant::now(), reported::verdict(check, &facts, dir, recorded)?);
+        let begun = Instant::now();
+        let verdict = reported::verdict(check, &facts, dir, recorded)?;
         Some(Check {
             name: check.check.clone(),
             expected: expected(&check.check, suite),
@@ -57,7 +58,7 @@ pub(super) fn judge(
         if is_reported(check) {
             of_reports(check)
         } else {
-            Some(property(check, suite, (recorded, &trace), &allowance))
+            Some(property(check, suite, recorded, &trace, &allowance))
         }
     };
     let is_unasked =
@@ -87,7 +88,8 @@ struct Allowance<'c> {
 fn property(
     check: &CheckUse,
     suite: &Suite,
-    (recorded, trace): (&RecordedRun, &PackedTrace),
+    recorded: &RecordedRun,
+    trace: &PackedTrace,
     allowance: &Allowance<'_>,
 ) -> Check {
     let begun = Instant::now();
@@ -148,6 +150,6 @@ fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
 
 /// The evidence that a property needs and the run does not have, or that was not read.
 fn missing(needs: PropertyInput, recorded: &RecordedRun) -> Option<Cause> {
-    let damage = recorded.trace_damage.as_ref().filter(|_| needs == PropertyInput::Trace);
+    let damage = if needs == PropertyInput::Trace { recorded.trace_damage.as_ref() } else { None };
     spent(needs, recorded).cloned().or_else(|| Some(Cause::Evidence { reason: damage?.clone() }))
 }

@@ -36,9 +36,9 @@ pub struct RecordedRun {
     pub trace_spent: Option<Cause>,
     pub assertions: Assertions,
     pub faults: FaultsRecord,
-    /// The steps of the choreography, as far as they were taken.
+    /// The steps of the scenario, as far as they were taken.
     pub steps: Vec<StepRecord>,
-    /// The file that tells what the nodes held in memory.
+    /// The file that records what the nodes held in memory.
     pub memory: Option<PathBuf>,
     /// `None` if the recording process did not live to write it.
     pub record: Option<RunRecord>,

@@ -15,10 +15,10 @@ use super::evidence::RecordedRun;
 use super::judged::FaultCounts;
 use super::measures;
 
-/// A fault that is skipped so often for one reason, and never installed, has no bad luck.
+/// If a fault was skipped this often for one reason and never installed, that is not bad luck.
 const SKIPS_MIN: u64 = 3;
-/// For so long after a fault, the cluster may still be busy with it.
-const AFTERMATH_NS: Nanos = 1_000_000_000;
+/// The cluster may still be recovering for this long after a fault.
+const RECOVERY_NS: Nanos = 1_000_000_000;
 /// How many reasons for skipped faults the line names, and how many characters of each.
 const REASONS_MAX: usize = 2;
 const REASON_LENGTH_MAX: usize = 120;
@@ -27,9 +27,9 @@ const REASON_LENGTH_MAX: usize = 120;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Exercised {
-    /// How often another node took the lead, from the first fault on. `None` if the run cannot tell.
+    /// How often another node took the lead, from the first fault on. `None` if the run does not show it.
     pub leader_changes: Option<u64>,
-    /// How often a node was started again. `None` if the run cannot tell.
+    /// How often a node was started again. `None` if the run does not show it.
     pub restarts: Option<u64>,
     /// How many faults of each kind were installed, and had an effect.
     pub struck: BTreeMap<String, u64>,
@@ -125,7 +125,9 @@ impl Exercised {
             (counts.indeterminate, "indeterminate".to_owned()),
             (counts.idle, "without any effect".to_owned()),
         ] {
-            faults.extend((count > 0).then(|| format!("{count} {what}")));
+            if count > 0 {
+                faults.push(format!("{count} {what}"));
+            }
         }
         let leaders = self
             .leader_changes
@@ -198,7 +200,7 @@ fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {
 fn was_skipped_in_peace(kind: &str, spans: &[FaultSpan]) -> bool {
     let is_busy = |at: Nanos| {
         let mut earlier = spans.iter().filter(|span| span.was_injected() && span.start <= at);
-        earlier.any(|span| span.end().is_none_or(|end| at < end.saturating_add(AFTERMATH_NS)))
+        earlier.any(|span| span.end().is_none_or(|end| at < end.saturating_add(RECOVERY_NS)))
     };
     let mut skipped = spans.iter().filter(|span| matches!(span.outcome, FaultOutcome::Skipped { .. }));
     skipped.any(|span| span.kind == kind && !is_busy(span.start))
@@ -254,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_that_could_never_be_installed_is_told_from_one_with_bad_luck() {
+    fn a_fault_that_could_never_be_installed_differs_from_one_with_bad_luck() {
         let demands = Demands { every_fault: true, ..Demands::default() };
         let mix = plan(MIX, demands);
         for events in ["Pp", "P1p", "P12p", "Pp1"] {

@@ -29,7 +29,7 @@ pub(super) struct RunContext<'a> {
     pub(super) unavailable: Option<&'a str>,
     /// The user cut the run short.
     pub(super) interrupted: Option<Interrupted>,
-    /// The choreography did not come about, for this reason.
+    /// Why the scenario could not be played to its end.
     pub(super) missed: Option<&'a str>,
     /// Not all that was recorded could be read, for this reason.
     pub(super) unread: Option<&'a str>,
@@ -87,7 +87,9 @@ pub(super) fn result(
         return (Exit::Inconclusive, format!("could not be decided: {}", open.join(", ")));
     }
     // Nobody knows what was measured in the part that was not read.
-    if let Some(reason) = context.unread.filter(|_| thresholds.iter().any(|threshold| !threshold.kept)) {
+    if let Some(reason) = context.unread
+        && thresholds.iter().any(|threshold| !threshold.kept)
+    {
         return (Exit::Inconclusive, first_line(reason));
     }
     let missed = |meaning| {

@@ -64,7 +64,8 @@ fn doubt(guests: &GuestRecord, history: &Recording, checks: &mut [Check]) -> Opt
     let mut doubtful =
         checks.iter_mut().filter(|check| check.is_violated() && is_of_history(check)).peekable();
     doubtful.peek()?;
-    let Some((key, value)) = guests.is_live.then(|| unwritten(history)).flatten() else {
+    let unwritten = if guests.is_live { unwritten(history) } else { None };
+    let Some((key, value)) = unwritten else {
         return Some(
             "a program ran in the clients' network. This verdict holds only if it recorded each write to these keys, and sent \
              none twice"

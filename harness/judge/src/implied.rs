@@ -98,7 +98,8 @@ mod tests {
         let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary())
             .unwrap_or_else(|problems| panic!("{problems}"));
         let check = |used: &CheckUse| {
-            let (summary, evidence) = (String::new(), Vec::new());
+            let summary = String::new();
+            let evidence = Vec::new();
             let verdict = match found.contains(&used.check.as_str()) {
                 true => Verdict::Violated(Counterexample { summary, evidence }),
                 false => Verdict::Holds(Coverage::default()),
@@ -183,7 +184,8 @@ mod tests {
                 });
             }
         };
-        let (register, list) = (Key::new("x"), Key::new("l"));
+        let register = Key::new("x");
+        let list = Key::new("l");
         let some = |rng: &mut ChaCha8Rng| Value::Int(rng.random_range(1..5));
         for value in 1..5 {
             let value = Value::Int(value);

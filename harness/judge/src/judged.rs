@@ -44,7 +44,7 @@ pub struct Judged {
     pub thresholds: Vec<JudgedThreshold>,
     /// When the first violation was complete, in nanoseconds since the start of the run.
     pub first_violation: Option<u64>,
-    /// Why the run could not be carried out: the harness failed, or the store did not come up. `exit` tells which.
+    /// Why the run could not be carried out: the harness failed, or the store did not come up. `exit` says which.
     pub harness_failure: Option<String>,
     /// The user had the recording process killed.
     #[serde(default)]
@@ -55,10 +55,10 @@ pub struct Judged {
     /// The kind of that requirement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lack: Option<rundir::Lack>,
-    /// Which step of the choreography did not come about, why, and the last view of every node, a line each.
+    /// Which step of the scenario was missed and why, followed by one line with the last view of each node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,
-    /// The story of the choreography.
+    /// The step log of the scenario.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<StepRecord>,
     /// Further remarks for the reader: a history that is cut off, a fault that had no effect.

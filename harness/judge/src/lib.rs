@@ -43,7 +43,7 @@ use util::exit::Exit;
 
 /// The check that a healed cluster acknowledges writes again. Part of every run.
 pub const RECOVERS: &str = "recovers";
-/// The check that no node ends by itself. Part of every run.
+/// The check that no node exits by itself. Part of every run.
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
 /// The check that the command beside a run ends with exit code 0.
 pub const COMMAND: &str = "command";
@@ -59,7 +59,7 @@ pub struct Judgement {
     pub room: usize,
 }
 
-/// How the recording process ended, if not as it should.
+/// How the recording process exited, if not as it should.
 #[derive(Debug, Default)]
 pub struct RecorderExit {
     /// Why it failed.
@@ -73,7 +73,7 @@ pub struct RecorderExit {
     pub killed_by_user: bool,
 }
 
-/// Held while a long run is judged: of those that end side by side each may take all the memory that there is for one.
+/// Held while a long run is judged, because each of several runs that finish together may need all the memory.
 static LONG: Mutex<()> = Mutex::new(());
 /// The bytes of a history from which on its run is a long one.
 const LONG_HISTORY: u64 = 64 << 20;
@@ -105,7 +105,7 @@ pub fn checks_so_far(suite: &Suite, dir: &RunDir) -> Vec<Check> {
     checks
 }
 
-/// The check that a run violates once a node has ended by itself.
+/// The check that a run violates once a node has exited by itself.
 pub fn check_of_exit(suite: &Suite) -> Check {
     let verdict = violated(String::new(), Vec::new());
     Check { name: NODES_STAY_UP.to_owned(), expected: expected(NODES_STAY_UP, suite), took_ms: 0, verdict }
@@ -159,7 +159,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         recorded.remarks.extend(refusals::remarks(&recorded.history));
     }
     if suite.system.speed > 1 {
-        let (speed, seconds) = (suite.system.speed, lasted(&recorded) as f64 / 1e9);
+        let speed = suite.system.speed;
+        let seconds = lasted(&recorded) as f64 / 1e9;
         recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of true time", seconds / f64::from(speed)));
     }
     implied::mark(&mut checks, suite);
@@ -178,7 +179,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         Some(EndRecord::Failed) => Some("the run failed (see harness.log in the run directory)".to_owned()),
         Some(EndRecord::Complete | EndRecord::Interrupted | EndRecord::Missed) => None,
     });
-    let harness = failure.or(broken.filter(|_| unavailable.is_none() && !at_once));
+    let harness = if unavailable.is_none() && !at_once { failure.or(broken) } else { failure };
     let missed = recorded.record.as_ref().and_then(|record| record.missed.as_ref());
     let missed = missed.map(|missed| missed_in_words(&plan, missed));
     let spent = [&recorded.trace_spent, &recorded.history_spent].into_iter().flatten();
@@ -242,7 +243,7 @@ fn lasted(recorded: &RecordedRun) -> u64 {
     recorded.steps.iter().map(|step| step.t).fold(recorded.history.end(), u64::max)
 }
 
-/// Which step did not come about, what was awaited, and the last view of every node.
+/// Which step was missed, what was awaited, and the last view of every node.
 fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
     // Plans of 0.1.0 name the file in their command only.
     let named = |word: &&str| word.ends_with(".yaml") || word.ends_with(".yml");
@@ -256,9 +257,9 @@ fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
     format!("{place}: `{}`: {}{views}", missed.step, missed.why)
 }
 
-/// Judges a run that was judged before: what the recording process said is taken from `verdict.json`, which is written
-/// anew where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits
-/// were too small for does not take the place of one that was complete.
+/// Judges a run that was judged before: what the recording process said is taken from `verdict.json`, which is rewritten
+/// where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits were too
+/// small for does not take the place of one that was complete.
 pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     let was_complete = Judged::read(dir).is_ok_and(|judged| !ran_out(&judged));
     let Judgement { mut judged, recorded, plan, room } = look(dir, limits)?;
@@ -303,7 +304,7 @@ fn expected(name: &str, suite: &Suite) -> Expected {
         Expect::Violates(names) if names.iter().any(|violated| violated == name) => Expected::Violated,
         // A weakened cluster may also fall over: that is not what its suite asks about.
         Expect::Violates(_) if name == RECOVERS || name == NODES_STAY_UP => Expected::Tolerated,
-        // A suite that claims that the cluster stalls does not ask whether it gets going again, and a node that ends by itself
+        // A suite that claims that the cluster stalls does not ask whether it gets going again, and a node that exits by itself
         // may be what is claimed.
         Expect::Shows(claims) if tolerates(claims, name) => Expected::Tolerated,
         _ => Expected::Holds,

@@ -1,8 +1,8 @@
 //! The budget for judging one run or history, and the system limit that sets it.
 //!
 //! Invariant: more memory than half of what the system lets this process have is never planned for, because an allocator
-//! that gets none ends the program, and the kernel ends one that a control group has no room for. Lacks limits that
-//! others set to themselves: processes beside this one may take the memory that it counts on.
+//! that gets none ends the program, and the kernel ends one that a control group has no room for. It does not know what
+//! other processes use: they may take the memory that it counts on.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -3,7 +3,7 @@
 mod leadership;
 mod memory;
 
-use checker::history::{Moment, Recording};
+use checker::history::{OperationEvent, Recording};
 use leadership::Leadership;
 use rundir::{LeaderRecord, Phase, PhaseRecord};
 use suite::{Suite, Unit, WorseDirection};
@@ -65,11 +65,11 @@ pub(super) fn measure(
     Some((value, *unit))
 }
 
-/// How often another node took the lead from the first fault on. Traces tell every change, and views most of them.
+/// How often another node took the lead from the first fault on. Traces show every change, and views most of them.
 pub(super) fn leader_changes(recorded: &RecordedRun) -> Option<u64> {
     let record = recorded.record.as_ref()?;
     let window = window(&record.phases, &recorded.history)?;
-    let traced = Leadership::of(&recorded.trace, window).filter(|_| recorded.trace_spent.is_none());
+    let traced = if recorded.trace_spent.is_none() { Leadership::of(&recorded.trace, window) } else { None };
     let is_within = |leader: &&LeaderRecord| (window.from..=window.to).contains(&leader.at);
     let viewed =
         record.leaders.as_ref().map(|leaders| leaders.iter().skip(1).filter(is_within).count() as u64);
@@ -164,7 +164,7 @@ struct Window {
     to: u64,
 }
 
-/// The fault phase up to the end of the recovery; `None` if the run never came to it.
+/// The fault phase up to the end of the recovery; `None` if the run never reached it.
 fn window(phases: &[PhaseRecord], history: &Recording) -> Option<Window> {
     let from = start(phases, Phase::Faults)?;
     let to = start(phases, Phase::Settling).or_else(|| start(phases, Phase::Stopping));
@@ -191,8 +191,8 @@ impl Gaps {
     fn of(history: &Recording, window: Window) -> Self {
         let mut last = window.from;
         let mut gaps = Self::default();
-        for moment in history.moments() {
-            let Moment::Completed(operation) = moment else { continue };
+        for moment in history.operation_events() {
+            let OperationEvent::Completed(operation) = moment else { continue };
             let Some(end) = operation.acknowledged().filter(|end| end.time >= window.from) else { continue };
             if end.time > window.to {
                 break;

@@ -1,6 +1,6 @@
-//! The processes of the nodes that ended although no fault ended them.
+//! The processes of the nodes that exited although no fault killed them.
 //!
-//! Invariant: only the end of a node's first process is a violation by itself. A store may replace its other processes, and may end
+//! Invariant: only the exit of a node's first process is a violation by itself. A store may replace its other processes, and may stop
 //! them by a signal. So their deaths are remarks, unless the store file says `crashes: violation`.
 
 use std::cmp::Reverse;

@@ -30,7 +30,9 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     };
     let mut checks = Vec::new();
     let healed = record.phases.iter().find(|phase| phase.phase == Phase::Recovery).map(|phase| phase.at);
-    if let Some(healed) = healed.filter(|_| record.end == EndRecord::Complete) {
+    if let Some(healed) = healed
+        && record.end == EndRecord::Complete
+    {
         let left = &recorded.faults.left;
         let verdict = match record.recovered_after {
             // Part of the cluster works, and what was asked of it was not done all the time.
@@ -49,7 +51,7 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     if let Some(Unformed { why, .. }) = &record.unformed {
         let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
         let summary = format!("the cluster never came up after a fault in its first start: {why}");
-        checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(of_strike).collect())));
+        checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(evidence_of_hit).collect())));
     }
     if let Some(why) = &record.undecided_start {
         checks.push(check(RECOVERS, undecided(visible(why).into_owned())));
@@ -75,10 +77,9 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
     ))
 }
 
-fn of_strike(strike: &CrashPointHitRecord) -> Evidence {
-    let what =
-        format!("{} {} `{}`", strike.how.event(&strike.point), strike.side.word(), visible(&strike.point));
-    Evidence { start: strike.at, end: Some(strike.at), who: stores::ids::list(&strike.nodes), what }
+fn evidence_of_hit(hit: &CrashPointHitRecord) -> Evidence {
+    let what = format!("{} {} `{}`", hit.how.event(&hit.point), hit.side.word(), visible(&hit.point));
+    Evidence { start: hit.at, end: Some(hit.at), who: stores::ids::list(&hit.nodes), what }
 }
 
 /// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had
@@ -150,7 +151,8 @@ pub(super) fn untested_nodes(plan: &Plan, recorded: &RecordedRun) -> Vec<String>
 
 /// A remark on the nodes that had no client of their own, and that no other client has used.
 fn unread_nodes(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
-    let (suite, clients) = (&plan.suite, plan.callers());
+    let suite = &plan.suite;
+    let clients = plan.callers();
     if !plan.demands.every_node || suite.workload.kind == SCRIPTED || !recorded.is_whole() {
         return None;
     }
@@ -163,8 +165,12 @@ fn unread_nodes(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
         .map(NodeId::to_string)
         .collect();
     let mut answered = recorded.history.operations().filter(|call| call.acknowledged().is_some());
-    while let Some(call) = answered.next().filter(|_| !unread.is_empty()) {
-        call.node.map(|node| unread.remove(node));
+    while !unread.is_empty()
+        && let Some(call) = answered.next()
+    {
+        if let Some(node) = call.node {
+            unread.remove(node);
+        }
     }
     (!unread.is_empty()).then(|| {
         let unread = Vec::from_iter(unread).join(", ");

@@ -20,7 +20,9 @@ pub(super) fn remarks(history: &Recording) -> Vec<String> {
 
 /// `None` unless most reads failed, and the last one too.
 fn of_reads(history: &Recording) -> Option<String> {
-    let (mut reads, mut failed, mut last) = (0, 0, None);
+    let mut reads = 0;
+    let mut failed = 0;
+    let mut last = None;
     for call in history.operations().filter(|call| !workloads::is_write(call.op)) {
         match call.outcome {
             Some(Outcome::Ok(_)) => last = None,

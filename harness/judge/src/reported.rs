@@ -46,13 +46,10 @@ pub(super) fn verdict(
         "never" => never(dir, recorded),
         "assertions" => recorded.assertions.verdict(),
         // A node that a fault still keeps out need not catch up.
-        "commit-advances" => commit_advances(
-            recorded
-                .record
-                .as_ref()
-                .and_then(|record| record.catch_up.as_ref())
-                .filter(|_| recorded.faults.left.is_empty()),
-        ),
+        "commit-advances" if !recorded.faults.left.is_empty() => commit_advances(None),
+        "commit-advances" => {
+            commit_advances(recorded.record.as_ref().and_then(|record| record.catch_up.as_ref()))
+        }
         name => events::checks::judge(name, facts, &|| Box::new(reports(dir)))?,
     };
     match verdict {

@@ -24,7 +24,9 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     let dir = RunDir::create(out, "s", 1).unwrap();
     dir.write_json("plan.json", &plan()).unwrap();
     dir.write_json("started.json", &serde_json::json!({ "clock_origin": 0, "unix_ns": 0 })).unwrap();
-    let (mut writer, mut history, mut votes) = (Writer::new(), String::new(), String::new());
+    let mut writer = Writer::new();
+    let mut history = String::new();
+    let mut votes = String::new();
     writer.header(&mut history);
     let mut call = |at: u64, op: Op, reply: Reply| {
         for (half, body) in
@@ -78,7 +80,7 @@ const ENOUGH: usize = 64 << 20;
 const LITTLE: usize = 300 << 10;
 
 #[test]
-fn what_is_found_before_the_memory_ends_is_told() {
+fn what_is_found_before_the_memory_runs_out_is_reported() {
     let out = tempfile::tempdir().unwrap();
     let dir = run(out.path(), 20_000, true);
     let whole = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
@@ -86,11 +88,12 @@ fn what_is_found_before_the_memory_ends_is_told() {
     let part = again(&dir, &limits(LITTLE, None)).unwrap();
     assert_eq!((verdicts_of(&part.judged).as_str(), part.judged.exit), ("vmv", Exit::Differs));
     assert!(part.recorded.history.len() < 10_000 && part.recorded.history.bytes() < LITTLE);
-    let told = part.judged.remarks.join("\n");
+    let description = part.judged.remarks.join("\n");
     assert!(
-        told.contains("not all was read: the memory budget ran out: the history was read up to operation")
+        description
+            .contains("not all was read: the memory budget ran out: the history was read up to operation")
     );
-    assert!(told.contains("a --memory of more than 0.3 MiB holds more"), "{told}");
+    assert!(description.contains("a --memory of more than 0.3 MiB holds more"), "{description}");
 }
 
 #[test]

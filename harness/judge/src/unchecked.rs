@@ -205,7 +205,8 @@ mod tests {
 
     /// A run in which each of ten writes is followed by a read with this outcome.
     fn recorded(of_reads: &Outcome) -> RecordedRun {
-        let (key, mut recorder) = (Key::new("k"), Recorder::default());
+        let key = Key::new("k");
+        let mut recorder = Recorder::default();
         for number in 0..10 {
             let write = (Op::Write { key: key.clone(), value: Value::Int(number) }, Outcome::Ok(Reply::Done));
             for (op, outcome) in [write, (Op::Read { key: key.clone() }, of_reads.clone())] {
@@ -224,7 +225,8 @@ mod tests {
 
     #[test]
     fn a_store_that_answers_no_read_has_not_passed() {
-        let (suite, checks) = (suite(), [held("linearizable", 20), held("stale-read", 0)]);
+        let suite = suite();
+        let checks = [held("linearizable", 20), held("stale-read", 0)];
         let refusing = recorded(&Outcome::Failed("404".to_owned()));
         assert!(vacuity(&suite, &refusing, &checks).unwrap().contains("no read was answered"));
         assert_eq!(
@@ -238,7 +240,8 @@ mod tests {
 
     #[test]
     fn some_check_of_the_calls_must_have_had_something_to_judge() {
-        let (suite, run) = (suite(), recorded(&Outcome::Ok(Reply::Done)));
+        let suite = suite();
+        let run = recorded(&Outcome::Ok(Reply::Done));
         let idle = [held("mutual-exclusion", 0), held("election-safety", 3)];
         assert_eq!(vacuity(&suite, &run, &idle).as_deref(), Some("`mutual-exclusion` had no calls"));
         // A suite that a hunt keeps may have only the check of a rare event.

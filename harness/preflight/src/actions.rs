@@ -91,8 +91,8 @@ impl Trial {
         let control: Arc<dyn ClusterControl> = self.cluster.clone();
         let nemesis = Nemesis::new(Arc::clone(&control), Box::new(std::io::sink()))
             .map_err(|error| error.to_string())?;
-        let (mut selector, mut random) =
-            (TargetSelector::new(self.facts.clone(), 0), ChaCha12Rng::seed_from_u64(1));
+        let mut selector = TargetSelector::new(self.facts.clone(), 0);
+        let mut random = ChaCha12Rng::seed_from_u64(1);
         let shot = TargetRequest {
             kind,
             settings,

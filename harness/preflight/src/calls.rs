@@ -34,15 +34,15 @@ pub(super) struct Aim {
     /// The rule, as a sentence.
     pub(super) rule: String,
     /// What to do about a wrong answer, in a store file with requests.
-    pub(super) cure: &'static str,
+    pub(super) hint: &'static str,
     /// The row of the store file that the answer belongs in, if the store sends it as an error.
     pub(super) row: Option<&'static str>,
     may_be_refused: bool,
 }
 
 impl Aim {
-    pub(super) fn new(rule: impl Into<String>, cure: &'static str) -> Self {
-        Self { rule: rule.into(), cure, row: None, may_be_refused: false }
+    pub(super) fn new(rule: impl Into<String>, hint: &'static str) -> Self {
+        Self { rule: rule.into(), hint, row: None, may_be_refused: false }
     }
 
     pub(super) fn with_row(self, row: &'static str) -> Self {
@@ -190,7 +190,8 @@ impl Round<'_> {
         judge: &dyn Fn(&Reply) -> Fit,
         mut best: Attempt,
     ) -> (Attempt, usize) {
-        let (begun, all) = (Instant::now(), &self.clients.all);
+        let begun = Instant::now();
+        let all = &self.clients.all;
         // One wrong answer is enough to wait for.
         let lag = if self.evidence[at].wrong.is_some() { Duration::ZERO } else { self.clients.lag };
         let mut repeated = 0;
@@ -217,7 +218,8 @@ impl Round<'_> {
 
     fn position_of(&mut self, aim: Aim, op: &Op) -> usize {
         self.evidence.iter().position(|known| known.aim == aim).unwrap_or_else(|| {
-            let (function, errors) = (op.name().to_owned(), CallErrors::default());
+            let function = op.name().to_owned();
+            let errors = CallErrors::default();
             self.evidence.push(Evidence {
                 aim,
                 function,
@@ -243,7 +245,7 @@ impl Round<'_> {
         let is_right = last.fit == Some(Fit::Right) || is_refusal;
         evidence.was_right |= is_right;
         self.is_sure = is_right || (op.is_read() && last.fit.is_none());
-        if let Some(fit) = last.fit.filter(|_| !is_right) {
+        if !is_right && let Some(fit) = last.fit {
             let line = format!("{} {} at {}", report::call(op), report::meant(&last.outcome), last.node);
             evidence.wrong.get_or_insert((line, fit));
         }

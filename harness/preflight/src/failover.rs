@@ -25,17 +25,18 @@ impl Trial {
             return Ok(());
         }
         self.cluster.signal(killed, NodeSignal::Kill).await.map_err(|error| error.to_string())?;
-        let (begun, limit) = (Instant::now(), self.facts.recovery.unwrap_or(RECOVERY));
+        let begun = Instant::now();
+        let limit = self.facts.recovery.unwrap_or(RECOVERY);
         self.successor(killed, begun, limit).await?;
         let update = self.first_update(&others, 10_000, limit).await.map_err(|errors| {
             self.ended(&others).unwrap_or_else(|| {
-                let cure = if others.len() == 1 {
+                let hint = if others.len() == 1 {
                     "one node of two is no majority, so try it with `--nodes 3`"
                 } else {
                     "if the store needs longer, raise `recovery:`. If it has no failover, you can still run suites on it"
                 };
                 format!(
-                    "{killed} was killed, and no write succeeded within {}. The usual error was: {}\n  to fix it: {cure}",
+                    "{killed} was killed, and no write succeeded within {}. The usual error was: {}\n  to fix it: {hint}",
                     took(begun),
                     excerpt(errors.most_frequent().unwrap_or("none"))
                 )
@@ -104,7 +105,9 @@ impl Trial {
             return Ok(());
         };
         let limit = self.facts.recovery.unwrap_or_default().max(ELECTION_LIMIT).max(self.clients.lag);
-        let (begun, read, mut best) = (Instant::now(), Op::Read { key }, None);
+        let begun = Instant::now();
+        let read = Op::Read { key };
+        let mut best = None;
         while begun.elapsed() < limit {
             for client in &self.clients.all {
                 let outcome = self.clients.call(client, &read).await.outcome;

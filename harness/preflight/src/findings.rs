@@ -1,6 +1,6 @@
 //! What the calls of a trial say about the store file: its mistakes, and what would make it better.
 //!
-//! Invariant: an error is a mistake only if no node ever gave the right answer. One cause is told once.
+//! Invariant: an error is a mistake only if no node ever gave the right answer. One cause is reported once.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -10,9 +10,9 @@ use stores::obstacle::{self, Outlook, excerpt, is_redirect};
 
 use super::calls::{Evidence, Fit};
 
-/// The mistakes, each with its cure. `lag` is how long an earlier state was waited out.
+/// The mistakes, each with a hint. `lag` is how long an earlier state was waited out.
 pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec<String> {
-    let mut told = BTreeSet::new();
+    let mut reported = BTreeSet::new();
     let mistake = |evidence: &Evidence| {
         let rule = &evidence.aim.rule;
         if let Some((line, fit)) = &evidence.wrong {
@@ -24,16 +24,19 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
             };
             return Some(format!(
                 "{rule}, but: {line}\n  to fix it: {}{late}",
-                cure_for_answer(evidence, speaker)
+                hint_for_answer(evidence, speaker)
             ));
         }
-        let words = evidence.errors.most_frequent().filter(|_| !evidence.was_right)?;
-        let cure = cure_for_error(evidence, words, speaker);
-        // A second call that needs the same cure has the same cause.
-        let is_new = told.insert((evidence.function.clone(), obstacle::code_of(words).to_owned()));
+        if evidence.was_right {
+            return None;
+        }
+        let words = evidence.errors.most_frequent()?;
+        let hint = hint_for_error(evidence, words, speaker);
+        // A second call that gets the same hint has the same cause.
+        let is_new = reported.insert((evidence.function.clone(), obstacle::code_of(words).to_owned()));
         is_new.then(|| {
             format!(
-                "{rule}, but no node did that. The usual error was: {}\n  to fix it: {cure}",
+                "{rule}, but no node did that. The usual error was: {}\n  to fix it: {hint}",
                 excerpt(words)
             )
         })
@@ -41,9 +44,9 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
     all.iter().filter_map(mistake).collect()
 }
 
-fn cure_for_answer(evidence: &Evidence, speaker: Speaker) -> String {
+fn hint_for_answer(evidence: &Evidence, speaker: Speaker) -> String {
     match speaker {
-        Speaker::Requests => evidence.aim.cure.to_owned(),
+        Speaker::Requests => evidence.aim.hint.to_owned(),
         Speaker::Program => {
             format!(
                 "check how the client program carries out `{}` and the calls before it, and what it answers",
@@ -54,8 +57,9 @@ fn cure_for_answer(evidence: &Evidence, speaker: Speaker) -> String {
     }
 }
 
-fn cure_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String {
-    let (function, advice) = (&evidence.function, speaker.advice(words));
+fn hint_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String {
+    let function = &evidence.function;
+    let advice = speaker.advice(words);
     let is_other_mistake =
         is_redirect(words) || advice.as_ref().is_some_and(|(outlook, _)| *outlook == Outlook::Lasting);
     match (speaker, evidence.aim.row, advice) {
@@ -64,10 +68,13 @@ fn cure_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String 
             let pattern = row_for(words).unwrap_or("{ has: TEXT }` or `{ lacks: TEXT }");
             format!("if this answer means that {meaning}, write `{row}: {pattern}` in `{function}`")
         }
-        (Speaker::Program, _, Some((_, cure))) => {
-            format!("{cure}. Its standard error is in harness.log{}", stores::printed::last_words_of_client())
+        (Speaker::Program, _, Some((_, hint))) => {
+            format!(
+                "{hint}. Its standard error is in harness.log{}",
+                stores::printed::last_output_of_client()
+            )
         }
-        (_, _, Some((_, cure))) => cure,
+        (_, _, Some((_, hint))) => hint,
         (Speaker::Program, Some(row), None) => {
             format!("make the client program answer {{\"{row}\": true}} in this case")
         }
@@ -91,13 +98,15 @@ fn row_for(words: &str) -> Option<&str> {
 
 /// Advice about unknown outcomes of calls that other nodes carried out.
 pub(super) fn advice(all: &[Evidence], speaker: Speaker) -> Vec<String> {
-    let mut told = BTreeSet::new();
+    let mut reported = BTreeSet::new();
     let working = all.iter().filter(|evidence| evidence.was_right);
     let unknown = working
         .flat_map(|evidence| evidence.unknown.iter().map(move |(node, words)| (evidence, node, words)));
     let advise = |(evidence, node, words): (&Evidence, _, &String)| {
-        let cure = match (speaker, speaker.advice(words).filter(|_| speaker == Speaker::Program || is_redirect(words))) {
-            (_, Some((_, cure))) => cure,
+        let advice =
+            if speaker == Speaker::Program || is_redirect(words) { speaker.advice(words) } else { None };
+        let hint = match (speaker, advice) {
+            (_, Some((_, hint))) => hint,
             _ if obstacle::is_timeout(words) => "a store that is this slow without a fault needs a longer `op-timeout`".to_owned(),
             (Speaker::Requests, None) => {
                 "if this answer proves that nothing was done, and never will be, name it under `failed:`".to_owned()
@@ -107,9 +116,9 @@ pub(super) fn advice(all: &[Evidence], speaker: Speaker) -> Vec<String> {
             }
             (_, None) => return None,
         };
-        told.insert((obstacle::code_of(words).to_owned(), cure.clone())).then(|| {
+        reported.insert((obstacle::code_of(words).to_owned(), hint.clone())).then(|| {
             format!(
-                "{node} answered a `{}` with: {}\n  That outcome is unknown, which is safe and shows little.\n  to do better: {cure}",
+                "{node} answered a `{}` with: {}\n  That outcome is unknown, which is safe and shows little.\n  to do better: {hint}",
                 evidence.function,
                 excerpt(words)
             )

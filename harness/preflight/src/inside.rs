@@ -26,13 +26,16 @@ impl Trial {
     pub(super) async fn status(&self) -> Vec<String> {
         let mut mistakes = Vec::new();
         for role in &self.facts.roles {
-            let (nodes, mut found) = (self.nodes_of(role), BTreeSet::new());
+            let nodes = self.nodes_of(role);
+            let mut found = BTreeSet::new();
             if !role.name.is_empty() {
                 let called = if role.is_backstage { "" } else { ", which clients call" };
                 say("role", &format!("{}: {}{called}", role.name, stores::ids::list(&nodes)));
             }
             let stated = || STATUS_NUMBERS.iter().filter(|number| role.fields.contains(&number.field));
-            for node in nodes.into_iter().filter(|_| role.has_shards || stated().next().is_some()) {
+            let has_fields = role.has_shards || stated().next().is_some();
+            let asked = if has_fields { nodes } else { Vec::new() };
+            for node in asked {
                 let Some(spec) = self.cluster.spec(node) else { continue };
                 let view = self.system.observe_fresh(&spec, 4 * ANSWER_LIMIT).await.unwrap_or_default();
                 let numbers =

@@ -29,7 +29,8 @@ impl Trial {
             }
             return Ok(None);
         }
-        let (begun, nodes) = (Instant::now(), self.clients.all.len());
+        let begun = Instant::now();
+        let nodes = self.clients.all.len();
         let mut claims = self.claims().await;
         let mut may_all_lead = None;
         while claims.is_empty() || (nodes > 1 && claims.len() == nodes) {
@@ -85,7 +86,7 @@ impl Trial {
             Some(why) if why.outlook == Outlook::Lasting => SHORT_LAG,
             Some(_) if !is_command && self.system.startup().is_none() => LAG,
             Some(_) => ELECTION_LIMIT,
-            // A command may not have ended yet.
+            // A command may not have exited yet.
             None => 2 * ELECTION_LIMIT,
         }
     }
@@ -93,7 +94,10 @@ impl Trial {
     /// Whether it can be right that all nodes lead: each node is its own primary, or different nodes serve different keys.
     async fn may_all_lead(&self) -> bool {
         let may_be_wrong = self.facts.leader_question.is_some() && self.facts.converges_ns.is_none();
-        let Some(group) = self.groups.first().filter(|_| may_be_wrong) else { return true };
+        if !may_be_wrong {
+            return true;
+        }
+        let Some(group) = self.groups.first() else { return true };
         let mut owners: Vec<BTreeSet<NodeId>> = Vec::new();
         let begun = Instant::now();
         for round in (1000..1000 + KEYS).take_while(|_| begun.elapsed() < LAG) {

@@ -91,7 +91,8 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
 }
 
 async fn run(directory: &Path) -> Result<Exit, String> {
-    let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
+    let file = directory.join(SYSTEM);
+    let log = directory.join(LOG);
     let system_use = rundir::plan::read_system(&file).map_err(|error| error.to_string())?;
     stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
     let system = system_use.build()?;

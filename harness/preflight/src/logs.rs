@@ -9,7 +9,7 @@ use checker::verdict::Verdict;
 use cluster::cluster::PrintedLine;
 use events::reported::{Report, Reported};
 use recording::reporter::Reporter;
-use stores::logs::{Finding, LogEvent, shipped};
+use stores::logs::{LineMatch, LogEvent, shipped};
 use stores::roles::RoleFacts;
 
 use super::inside::of_role;
@@ -33,8 +33,7 @@ impl Trial {
             seen.logs = role.logs.seen_in(&own);
             confirmed.push(seen);
         }
-        let is_note =
-            |report: &&Report| matches!(&report.what, Reported::Line(line) if line.finding == Finding::Note);
+        let is_note = |report: &&Report| matches!(&report.what, Reported::Line(line) if line.finding == LineMatch::Note);
         for report in reports.iter().filter(is_note).take(3) {
             say("logs", &format!("{} {}", report.node, events::checks::evidence(report).what));
         }

@@ -133,42 +133,43 @@ const READ_BACK: &str = "check that the update sends `{value}`, that both calls 
                          pick the value out of the answer. If the store sends an error with a good status, list it under `failed:`";
 
 async fn register(round: &mut Round<'_>, write: Op) {
-    let (n, kv) = (round.number, write.key().clone());
+    let n = round.number;
+    let kv = write.key().clone();
     let read = || Op::Read { key: kv.clone() };
     let cas = |expected, new| Op::Cas { key: kv.clone(), expected: number(n, expected), new: number(n, new) };
     let mut states = vec![Value::Nil, number(n, 0)];
     round.update(write).await;
     round.expect(Aim::new("a read must return what was written", READ_BACK), read(), latest(&states)).await;
 
-    let cure = "name the answer for an absent key under `missing:` of `read`, and check that the request has `{key}`";
-    let aim = Aim::new("a read of a key that nobody wrote must find nothing", cure).with_row("missing");
+    let hint = "name the answer for an absent key under `missing:` of `read`, and check that the request has `{key}`";
+    let aim = Aim::new("a read of a key that nobody wrote must find nothing", hint).with_row("missing");
     round.expect_always(aim, Op::Read { key: key("none", n) }, latest(&[Value::Nil])).await;
 
     if round.can("cas") {
-        let cure = "check that `cas` sends `{expected}` and `{new}` in their places, spelt as `write` spells `{value}`, and that \
+        let hint = "check that `cas` sends `{expected}` and `{new}` in their places, spelt as `write` spells `{value}`, and that \
                     its `mismatch:` does not fit a success";
         let swaps =
             |reply: &Reply| if matches!(reply, Reply::Mismatch(_)) { Fit::Behind } else { Fit::Right };
         round
             .expect(
-                Aim::new("a cas must succeed if the key holds the expected value", cure),
+                Aim::new("a cas must succeed if the key holds the expected value", hint),
                 cas(0, 1),
                 swaps,
             )
             .await;
         states.push(number(n, 1));
 
-        let cure = "check that `cas` sends `{expected}`, and name the answer for another value under `mismatch:` of `cas`";
-        let aim = Aim::new("a cas must mismatch if the key holds another value", cure).with_row("mismatch");
+        let hint = "check that `cas` sends `{expected}`, and name the answer for another value under `mismatch:` of `cas`";
+        let aim = Aim::new("a cas must mismatch if the key holds another value", hint).with_row("mismatch");
         let mismatches = |reply: &Reply| match reply {
             Reply::Mismatch(found) if found.as_ref().is_none_or(|found| states.contains(found)) => Fit::Right,
             _ => Fit::Wrong,
         };
         round.expect(aim.or_refused(), cas(9, 2), mismatches).await;
 
-        let cure =
+        let hint =
             "check that `cas` sends `{new}`, and that its rows `ok:` and `mismatch:` fit the right answers";
-        let aim = Aim::new("a read must return what the last successful cas wrote", cure);
+        let aim = Aim::new("a read must return what the last successful cas wrote", hint);
         round.expect(aim, read(), latest(&states)).await;
     }
     if round.can("delete") {
@@ -180,7 +181,8 @@ async fn register(round: &mut Round<'_>, write: Op) {
 }
 
 async fn list(round: &mut Round<'_>, append: Op) {
-    let (key, both) = (append.key().clone(), [0, 1].map(|more| number(round.number, more)));
+    let key = append.key().clone();
+    let both = [0, 1].map(|more| number(round.number, more));
     round.update(append).await;
     round.update(Op::Append { key: key.clone(), value: both[1].clone() }).await;
     let in_order = value(|seen| match items(seen) {
@@ -198,7 +200,8 @@ async fn list(round: &mut Round<'_>, append: Op) {
 }
 
 async fn set(round: &mut Round<'_>, add: Op) {
-    let (key, both) = (add.key().clone(), [0, 1].map(|more| number(round.number, more)));
+    let key = add.key().clone();
+    let both = [0, 1].map(|more| number(round.number, more));
     round.update(add).await;
     round.update(Op::Add { key: key.clone(), value: both[1].clone() }).await;
     let aim = Aim::new("`members` must return all that was added, and nothing else", READ_BACK);
@@ -209,7 +212,9 @@ async fn set(round: &mut Round<'_>, add: Op) {
 pub(super) async fn large_set(round: &mut Round<'_>) {
     const ELEMENTS: i64 = 130;
     const LIMIT: Duration = Duration::from_secs(3);
-    let (set, begun, mut added) = (key("large-set", round.number), Instant::now(), Vec::new());
+    let set = key("large-set", round.number);
+    let begun = Instant::now();
+    let mut added = Vec::new();
     for more in 0..ELEMENTS {
         let value = number(round.number, more);
         if round.update(Op::Add { key: set.clone(), value: value.clone() }).await.is_none() {
@@ -242,19 +247,21 @@ async fn counter(round: &mut Round<'_>, increment: Op) {
 }
 
 async fn queue(round: &mut Round<'_>, enqueue: Op) {
-    let (dequeue, element) = (other("dequeue", enqueue.key().clone(), Value::Nil), number(round.number, 0));
+    let dequeue = other("dequeue", enqueue.key().clone(), Value::Nil);
+    let element = number(round.number, 0);
     round.update(enqueue).await;
     let aim = Aim::new("a dequeue must return what was enqueued", READ_BACK);
     round.expect(aim, dequeue.clone(), latest(&[Value::Nil, element.clone()])).await;
-    let cure =
+    let hint =
         "check that `dequeue` removes the element, and name the answer of an empty queue under `missing:`";
-    let aim = Aim::new("a dequeue of an empty queue must find nothing", cure).with_row("missing");
+    let aim = Aim::new("a dequeue of an empty queue must find nothing", hint).with_row("missing");
     // A queue may deliver an element twice, but not for ever.
     round.expect(aim, dequeue, latest(&[element, Value::Nil])).await;
 }
 
 async fn log(round: &mut Round<'_>, send: Op) {
-    let (n, key) = (round.number, send.key().clone());
+    let n = round.number;
+    let key = send.key().clone();
     let offset =
         |reply: Option<Reply>| if let Some(Reply::Value(offset)) = reply { offset } else { Value::Int(0) };
     let first = offset(round.update(send).await);
@@ -264,13 +271,13 @@ async fn log(round: &mut Round<'_>, send: Op) {
     let mut sent = [Value::List(vec![first, number(n, 0)]), Value::List(vec![second, number(n, 1)])];
     sent.sort();
 
-    let cure = "check that `send` answers the offset under which `poll` returns the message, and that `poll` begins at `{offset}`";
+    let hint = "check that `send` answers the offset under which `poll` returns the message, and that `poll` begins at `{offset}`";
     let poll = |from: &Value| other("poll", key.clone(), from.clone());
-    let aim = Aim::new("a poll must return messages with the offsets that `send` answered", cure);
+    let aim = Aim::new("a poll must return messages with the offsets that `send` answered", hint);
     round.expect(aim, poll(&Value::Int(0)), value(|seen| part_of(items(seen), &sent, 1))).await;
-    let cure = "check that `poll` sends `{offset}`. If the store answers whole batches, drop the earlier messages in a client \
+    let hint = "check that `poll` sends `{offset}`. If the store answers whole batches, drop the earlier messages in a client \
                 program, or give your suites `log-order: { start: may-be-early }`";
-    let aim = Aim::new("a poll must begin at its offset", cure);
+    let aim = Aim::new("a poll must begin at its offset", hint);
     round.expect(aim, poll(&items(&sent[1])[0]), value(|seen| part_of(items(seen), &sent[1..], 1))).await;
 
     let name = Value::Text(key.0.clone());
@@ -281,7 +288,8 @@ async fn log(round: &mut Round<'_>, send: Op) {
 }
 
 async fn watch(round: &mut Round<'_>, change: Op) {
-    let (key, value_of_change) = (change.key().clone(), number(round.number, 0));
+    let key = change.key().clone();
+    let value_of_change = number(round.number, 0);
     let Some(Reply::Value(first)) = round.update(change).await else { return };
     let mut events = vec![Value::List(vec![first.clone(), value_of_change])];
     let erased = round.update(other("erase", key.clone(), Value::Nil)).await;
@@ -291,10 +299,10 @@ async fn watch(round: &mut Round<'_>, change: Op) {
     // An erase without an answer may have made an event too.
     let known = if erased.is_some() { usize::MAX } else { 1 };
     let fits = value(|seen| part_of(&items(seen)[..items(seen).len().min(known)], &events, events.len()));
-    let cure = "check that `change` and `erase` answer the revision of their event, and `events`, `revision` and `value` of `watch`";
+    let hint = "check that `change` and `erase` answer the revision of their event, and `events`, `revision` and `value` of `watch`";
     round
         .expect(
-            Aim::new("a watch must return the events from its revision on", cure),
+            Aim::new("a watch must return the events from its revision on", hint),
             other("watch", key, first),
             fits,
         )
@@ -321,27 +329,28 @@ pub(super) fn sees_own_write(group: Group, round: i64, reply: &Reply) -> bool {
 }
 
 async fn transactions(round: &mut Round<'_>, first: Op, group: Group) {
-    const CURE: &str = "check that `txn` carries out its steps in order, commits them, and answers them with the values read";
+    const HINT: &str = "check that `txn` carries out its steps in order, commits them, and answers them with the values read";
     let n = round.number;
     let own = |reply: &Reply| if sees_own_write(group, n, reply) { Fit::Right } else { Fit::Wrong };
-    round.expect(Aim::new("a transaction must read its own write", CURE), first, own).await;
+    round.expect(Aim::new("a transaction must read its own write", HINT), first, own).await;
     let written = value(|steps| part_of(items(last_read(steps)), &[number(n, 0)], 1));
-    let aim = Aim::new("a transaction must read what an earlier one wrote", CURE);
+    let aim = Aim::new("a transaction must read what an earlier one wrote", HINT);
     round.expect(aim, transaction(n, &[("r", Value::Nil)]), written).await;
 }
 
 /// A lock may expire at any time, so nothing is said about a second holder.
 async fn lock(round: &mut Round<'_>, acquire: Op) {
-    let (n, lock) = (round.number, acquire.key().clone());
+    let n = round.number;
+    let lock = acquire.key().clone();
     let Some(Reply::Value(token)) = round.update(acquire).await else { return };
     let write = Value::List(vec![Value::Text(lock.0.clone()), token.clone(), Value::Int(1)]);
     round.update(other("fenced-write", key("fenced", n), write)).await;
     if round.update(other("release", lock.clone(), number(n, 0))).await.is_none() {
         return;
     }
-    let cure =
+    let hint =
         "make `acquire` answer a number that grows with each holder, and check that `release` frees the lock";
     let grows = value(|next| if *next > token { Fit::Right } else { Fit::Wrong });
-    let aim = Aim::new("a lock that was released must be acquired with a higher token", cure);
+    let aim = Aim::new("a lock that was released must be acquired with a higher token", hint);
     round.expect(aim, other("acquire", lock, number(n, 1)), grows).await;
 }

@@ -19,7 +19,7 @@ use super::script::{self, Group};
 
 /// How long the nodes may take until one of them leads.
 pub(super) const ELECTION_LIMIT: Duration = Duration::from_secs(20);
-/// How long a node may take to tell of itself.
+/// How long a node may take to report its status.
 pub(super) const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 /// How long one call may take, unless Maelstrom allows more.
 const CALL_LIMIT: Duration = Duration::from_secs(2);
@@ -83,7 +83,7 @@ impl Trial {
         self.cluster.members().iter().map(|(node, _)| *node)
     }
 
-    /// How one of these nodes has ended, if one has.
+    /// How one of these nodes has exited, if one has.
     pub(super) fn ended(&self, nodes: &[NodeId]) -> Option<String> {
         nodes.iter().find_map(|node| self.cluster.how_ended(*node))
     }
@@ -95,7 +95,9 @@ impl Trial {
         first: i64,
         limit: Duration,
     ) -> Result<Op, CallErrors> {
-        let (begun, mut errors, mut is_told) = (Instant::now(), CallErrors::default(), false);
+        let begun = Instant::now();
+        let mut errors = CallErrors::default();
+        let mut is_reported = false;
         let (Some(group), mut round) = (self.groups.first(), first) else { return Err(errors) };
         let is_new = nodes.len() == self.clients.all.len();
         loop {
@@ -115,10 +117,13 @@ impl Trial {
             if is_last || self.ended(nodes).is_some() || (is_new && self.is_hopeless(&errors, begun)) {
                 return Err(errors);
             }
-            if let Some(words) = errors.most_frequent().filter(|_| !is_told && begun.elapsed() > QUIET) {
-                let why = self.unbound_port(&errors).map_or_else(|| excerpt(words), |deaf| deaf.cause);
+            if !is_reported
+                && begun.elapsed() > QUIET
+                && let Some(words) = errors.most_frequent()
+            {
+                let why = self.unbound_port(&errors).map_or_else(|| excerpt(words), |unbound| unbound.cause);
                 say("waiting", &format!("for a write to succeed, for up to {limit:?}. So far: {why}"));
-                is_told = true;
+                is_reported = true;
             }
             back_off(begun).await;
         }
@@ -129,11 +134,11 @@ impl Trial {
         if self.system.startup().is_some() {
             return errors.are_steadily(Outlook::Lasting);
         }
-        let deaf = self.unbound_port(errors);
+        let unbound = self.unbound_port(errors);
         errors.are_steadily(Outlook::Doubtful)
-            || deaf
-                .and_then(|deaf| deaf.outlook.patience())
-                .is_some_and(|patience| begun.elapsed() > patience)
+            || unbound
+                .and_then(|unbound| unbound.outlook.patience())
+                .is_some_and(|grace| begun.elapsed() > grace)
     }
 
     fn unbound_port(&self, errors: &CallErrors) -> Option<Obstacle> {
@@ -177,7 +182,8 @@ impl Trial {
 
     /// Makes each call at each node. Calls that only had errors get a second chance, because an election may have come between.
     pub(super) async fn calls(&self) -> Vec<Evidence> {
-        let (mut evidence, nodes) = (Vec::new(), self.nodes().collect::<Vec<_>>());
+        let mut evidence = Vec::new();
+        let nodes = self.nodes().collect::<Vec<_>>();
         let is_open = |all: &[Evidence]| {
             all.iter().all(|one| one.wrong.is_none())
                 && all.iter().any(|one| {
@@ -208,7 +214,8 @@ impl Trial {
             && self.facts.speaker != Speaker::BuiltIn
             && evidence.iter().all(|one| one.was_right && one.wrong.is_none())
         {
-            let (clients, evidence) = (&self.clients, &mut evidence);
+            let clients = &self.clients;
+            let evidence = &mut evidence;
             script::large_set(&mut Round {
                 number: LARGE_SET,
                 clients,

@@ -65,7 +65,8 @@ impl Data {
     }
 
     fn apply(&mut self, op: &Op) -> Reply {
-        let (key, held) = (op.key(), self.get(op.key()));
+        let key = op.key();
+        let held = self.get(op.key());
         match op {
             Op::Read { .. } | Op::Members { .. } => Reply::Value(held),
             Op::Write { value, .. } => self.set(key, value.clone()),
@@ -125,7 +126,8 @@ async fn tried(twist: Twist) -> (String, String) {
     let mut evidence = Vec::new();
     for (number, first) in (1..).zip(&clients.all) {
         for group in Group::of(FUNCTIONS, Group::ListTransactions) {
-            let (clients, evidence) = (&clients, &mut evidence);
+            let clients = &clients;
+            let evidence = &mut evidence;
             group.play(&mut Round { number, clients, first, evidence, show: &|_| (), is_sure: true }).await;
         }
     }
@@ -173,7 +175,7 @@ async fn each_function_is_judged() {
             "a read must return what was written",
         ),
         (
-            |node, op, _| always(op, "write", DONE).filter(|_| node == 3),
+            |node, op, _| if node == 3 { always(op, "write", DONE) } else { None },
             "but: read try-kv-3 -> nothing there",
         ),
         (
@@ -200,9 +202,9 @@ async fn each_function_is_judged() {
         (|_, op, _| always(op, "generate", answer(Value::Int(1))), "two ids"),
         (|_, op, _| always(op, "release", error(op, "405")), "correct the method"),
     ];
-    for (twist, told) in wrong {
+    for (twist, expected) in wrong {
         let (mistakes, _) = tried(twist).await;
-        assert!(mistakes.contains(told), "{told}: {mistakes}");
+        assert!(mistakes.contains(expected), "{expected}: {mistakes}");
     }
 }
 

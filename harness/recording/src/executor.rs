@@ -278,7 +278,8 @@ impl StepExecutor {
             if first == BeforeStart::Kill && self.cluster.process(node) != ProcessState::Down {
                 self.cluster.signal(node, NodeSignal::Kill).await?;
             }
-            let (cluster, how) = (Arc::clone(&self.cluster), how.clone());
+            let cluster = Arc::clone(&self.cluster);
+            let how = how.clone();
             starts.spawn(async move { (node, cluster.start_as(node, how, START_TIMEOUT).await) });
         }
         let mut up = Vec::new();
@@ -435,17 +436,17 @@ impl StepExecutor {
         Ok(proofs.join("; "))
     }
 
-    /// Undoes everything: what nodes were told, then what the ledger holds. Then elections begin by themselves again.
+    /// Undoes everything: the orders that nodes were given, then what the ledger holds. Then elections begin by themselves again.
     pub(super) async fn finish(&self) -> Result {
         let nodes = self.everybody();
-        let told = [
+        let resets = [
             (OrderKind::Messages, Order::Messages(MessageOrder::Clear)),
             (OrderKind::Failpoint, Order::ReleaseFailpoint { point: None }),
             (OrderKind::Fsync, Order::Fsync(Fsync::Release)),
         ];
         let knows = |kind: &OrderKind| self.cluster.system().capabilities().orders.contains(kind);
-        for (_, order) in told.into_iter().filter(|(kind, _)| knows(kind)) {
-            self.tell_all(&nodes, &order).await;
+        for (_, order) in resets.into_iter().filter(|(kind, _)| knows(kind)) {
+            self.order_all(&nodes, &order).await;
         }
         self.abandon_twins().await;
         let healed = self.faults.heal().await;
@@ -455,7 +456,7 @@ impl StepExecutor {
         healed
     }
 
-    /// Leaves the twins down that have ended. A twin is an experiment of the steps and no part of the cluster: started again, it
+    /// Leaves the twins that have exited down. A twin is an experiment of the steps and no part of the cluster: started again, it
     /// would vote a second time in the name of its node.
     async fn abandon_twins(&self) {
         let mut active = self.active.lock().await;
@@ -472,16 +473,17 @@ impl StepExecutor {
         self.cluster.nodes().into_iter().chain(self.cluster.spares()).collect()
     }
 
-    /// Tells every node that runs. One that is down or does not answer cannot be told, and healing sees to it.
-    async fn tell_all(&self, nodes: &[NodeId], order: &Order) {
+    /// Sends an order to every running node. One that is down or does not answer misses it, and healing takes care of that.
+    async fn order_all(&self, nodes: &[NodeId], order: &Order) {
         let mut orders = JoinSet::new();
         let runs = |node: &&NodeId| self.cluster.process(**node) == ProcessState::Running;
         for node in nodes.iter().filter(runs).copied() {
-            let (cluster, order) = (Arc::clone(&self.cluster), order.clone());
+            let cluster = Arc::clone(&self.cluster);
+            let order = order.clone();
             orders.spawn(async move { (node, cluster.order(node, order).await) });
         }
-        while let Some(told) = orders.join_next().await {
-            if let Ok((node, Err(error))) = told {
+        while let Some(resets) = orders.join_next().await {
+            if let Ok((node, Err(error))) = resets {
                 tracing::debug!("at the end, {node}: {error}");
             }
         }

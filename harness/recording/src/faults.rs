@@ -1,4 +1,4 @@
-//! The one executor of faults. Mixes, `faults: steps` and choreographies all begin and end their faults here.
+//! The one executor of faults. Mixes, `faults: steps` and scenarios all begin and end their faults here.
 //!
 //! Invariant: a fault is in the ledger before anything is changed for it, and all that becomes of it is a line of `faults.jsonl`.
 //! Deliberately absent: when a fault is due, which is the director's decision.
@@ -70,7 +70,7 @@ pub(super) struct FaultExecutor {
     selector: Mutex<TargetSelector>,
     clock: RunClock,
     nodes: u16,
-    /// How many hosts a fault may name. A choreography can name the spare ones too.
+    /// How many hosts a fault may name. A scenario can name the spare ones too.
     hosts: u16,
     /// Whether an author has put the faults in order. One of them may then crash a node whose disk an earlier one has made slow.
     is_ordered: bool,
@@ -94,7 +94,8 @@ impl FaultExecutor {
         let ledger = dir.file("ledger.jsonl");
         let ledger = File::create(&ledger).map_err(|error| util::files::named(&ledger, error))?;
         let record = Record { file: LineFile::create(&dir.file("faults.jsonl"))?, known: BTreeMap::new() };
-        let (system, is_scripted) = (&plan.suite.system, plan.suite.script.is_some());
+        let system = &plan.suite.system;
+        let is_scripted = plan.suite.script.is_some();
         Ok(Self {
             nemesis: Nemesis::new(Arc::clone(&control), Box::new(ledger))?,
             control,
@@ -151,7 +152,8 @@ impl FaultExecutor {
         aimed: AimedFault,
     ) -> impl Future<Output = Result<Injection>> + use<> {
         let AimedFault { kind, what, target, fault } = aimed;
-        let (requested, this) = (self.clock.now(), Arc::clone(self));
+        let requested = self.clock.now();
+        let this = Arc::clone(self);
         let begun = self.nemesis.begin(id, &kind, target);
         self.record().known.insert(id, (kind, what));
         async move {
@@ -187,7 +189,8 @@ impl FaultExecutor {
 
     /// Begins a fault of one node that steps carry out themselves, signal by signal. Healing has the node running again.
     pub(super) fn take_over(&self, node: NodeId, kind: &str) -> Result<FaultId> {
-        let (id, now) = (self.next_id(), self.clock.now());
+        let id = self.next_id();
+        let now = self.clock.now();
         self.nemesis.begin(id, kind, Target::Down(vec![node]))?;
         self.record().known.insert(id, (kind.to_owned(), node.to_string()));
         let proof = "as the step wants".to_owned();
@@ -231,7 +234,7 @@ impl FaultExecutor {
         let mut links = Vec::new();
         for difference in healed.differences {
             match difference {
-                // A node that ended by itself is a finding, and is reported as one.
+                // A node that exited by itself is a violation, and is reported as one.
                 Difference::Process(..) => tracing::warn!("after healing, {difference}"),
                 _ => links.push(difference.to_string()),
             }

@@ -75,7 +75,7 @@ pub(super) fn after_failure(
                 at: clock.now(),
                 status: status.to_string(),
                 last: cluster.last_output(node),
-                words: cluster.last_words(node),
+                words: cluster.exit_message(node),
             });
         }
         StartError::Silent(node, waited, _) if has_faults => {
@@ -98,7 +98,7 @@ pub(super) fn after_failure(
 
 /// Records a cluster that did not come up after faults in its first start.
 pub(super) fn note_unformed(record: &mut RunRecord, unformed: Unformed) {
-    if record.strikes.iter().any(|strike| strike.how == CrashEffect::Error) {
+    if record.strikes.iter().any(|hit| hit.how == CrashEffect::Error) {
         let why = unformed.why;
         record.undecided_start =
             Some(format!("after an I/O error in its first start, a node may wait for its operator: {why}"));

@@ -1,6 +1,6 @@
 //! Follows who says that it leads, from the views of the nodes.
 //!
-//! Invariant: a node that ends or falls silent keeps its last role. So a leader that comes back and leads on is no new leader.
+//! Invariant: a node that exits or falls silent keeps its last role. So a leader that comes back and leads on is no new leader.
 //! Views are samples: a short reign between two of them is missed.
 
 use std::collections::BTreeSet;
@@ -24,7 +24,9 @@ impl LeaderWatch {
             Some(Role::Leader) => {
                 let is_new =
                     self.leading.insert(node) && self.seen.last().is_none_or(|last| last.node != node);
-                self.seen.extend(is_new.then_some(LeaderRecord { node, at }));
+                if is_new {
+                    self.seen.push(LeaderRecord { node, at });
+                }
             }
             Some(_) => drop(self.leading.remove(&node)),
             None => {}

@@ -89,7 +89,7 @@ pub struct Args {
     guests: GuestArgs,
 }
 
-/// Carries out the plan of a run directory. What goes wrong is told as an event; the exit code is 0 if the run
+/// Carries out the plan of a run directory. What goes wrong is reported as an event; the exit code is 0 if the run
 /// directory is complete.
 pub fn main(args: &Args) -> Exit {
     die_with_parent(args.parent);
@@ -104,7 +104,7 @@ fn enter_and_run(args: &Args) -> Result {
     let outside = std::process::id();
     match sandbox::enter() {
         Ok(Entered::Inside) => {}
-        // The child has told everything; only a signal that killed it is news.
+        // The child has reported everything, except for a signal that killed it.
         Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
         Err(error @ sandbox::SandboxError::Forbidden { .. }) => {
             return Err(RecordingError::Lacks(Lack::Sandbox, error.to_string()));
@@ -177,8 +177,8 @@ async fn run(args: &Args, outside: u32) -> Result {
     }
     forward_exits(exits, sender.clone());
 
-    let guests = Guests::admit(&args.guests, (&plan, &dir), &cluster, &sender)?;
-    let mut timeline = timeline((&plan, &dir), (cluster.clone(), faults), clock, guests, (sender, incoming))?;
+    let guests = Guests::admit(&args.guests, &plan, &dir, &cluster, &sender)?;
+    let mut timeline = timeline(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
     let result = timeline.run().await;
     let steps_written =
         timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
@@ -297,8 +297,10 @@ fn cluster_options(plan: &Plan, dir: &RunDir, guests: &GuestArgs) -> Result<Clus
 }
 
 fn timeline(
-    (plan, dir): (&Plan, &RunDir),
-    (cluster, faults): (Arc<Cluster>, Arc<FaultExecutor>),
+    plan: &Plan,
+    dir: &RunDir,
+    cluster: Arc<Cluster>,
+    faults: Arc<FaultExecutor>,
     clock: RunClock,
     guests: Option<Guests>,
     (sender, incoming): (UnboundedSender<Incoming>, UnboundedReceiver<Incoming>),
@@ -394,8 +396,8 @@ async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
         // Other suites ask for an outage.
         None if plan.demands.confirmed_outage && plan.suite.expect == Expect::Safe => {
             // A permanent fault has ended by now, so a recovery says nothing.
-            let tells = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
-            record.outage = aftermath.confirm_outage().await.filter(tells);
+            let is_evidence = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
+            record.outage = aftermath.confirm_outage().await.filter(is_evidence);
         }
         _ => {}
     }

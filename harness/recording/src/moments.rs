@@ -1,4 +1,4 @@
-//! The timeline's part in events: it reads them when somebody may wait, and tells the director of them and of their moments.
+//! The timeline's part in events: it reads them when somebody may wait, and passes them and their moments to the director.
 //!
 //! Invariant: only moments of the fault phase count.
 
@@ -21,12 +21,15 @@ const WATCH_OFTEN: Duration = Duration::from_millis(1);
 const WATCH_SELDOM: Duration = Duration::from_millis(20);
 
 impl Timeline {
-    /// Counts a moment and tells the director, if anything in this run waits for moments.
+    /// Counts a moment and notifies the director, if anything in this run waits for moments.
     pub(super) fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result<Option<RunEnd>> {
         let is_in_time = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
         // The faults of a plan cannot name a spare host.
         let is_target = self.scripted.is_some() || actor.0 <= self.plan.suite.system.nodes;
-        let Some(counts) = self.moments.as_mut().filter(|_| is_in_time && is_target) else { return Ok(None) };
+        if !is_in_time || !is_target {
+            return Ok(None);
+        }
+        let Some(counts) = self.moments.as_mut() else { return Ok(None) };
         *counts.entry(moment).or_default() += 1;
         self.handle_at(self.clock.now(), DirectorEvent::Moment { moment, actor, at })
     }
@@ -47,7 +50,10 @@ impl Timeline {
     pub(super) fn watch_events(&mut self) -> Result<Option<RunEnd>> {
         let now = self.clock.now();
         let is_due = self.watch.is_some() && (now >= self.next_watch() || self.director.wants().events);
-        let Some(watch) = self.watch.as_mut().filter(|_| is_due) else { return Ok(None) };
+        if !is_due {
+            return Ok(None);
+        }
+        let Some(watch) = self.watch.as_mut() else { return Ok(None) };
         self.state.last_watch = now;
         let new = watch.read(now)?;
         let is_asked_for = |one: &&Followed| match one.event.kind() {
@@ -56,7 +62,7 @@ impl Timeline {
             None => one.event.source == events::Source::Log,
         };
         let events = new.iter().filter(is_asked_for).map(|one| one.event.clone()).collect();
-        let mut end = self.tell_steps(now, ScriptEvent::Happened { events })?;
+        let mut end = self.notify_scenario(now, ScriptEvent::Happened { events })?;
         for (moment, event) in new.iter().filter_map(|one| Some((one.moment()?, &one.event))) {
             self.update_view(moment, event);
             end = end.or(self.moment(moment, event.node, event.at)?);
@@ -88,15 +94,15 @@ impl Timeline {
         snapshot.leader()
     }
 
-    /// A fault that strikes at a moment must know the leader of that moment, and a trace tells it sooner than a view.
+    /// A fault that is injected at a moment must know the leader of that moment, and a trace shows it sooner than a view.
     fn update_view(&mut self, moment: Moment, event: &NodeEvent) {
         let role = match moment {
             Moment::Elected => Role::Leader,
             Moment::Deposed | Moment::Restart => Role::Follower,
             _ => return,
         };
-        if let Some((view, _)) =
-            self.state.views.get_mut(&event.node).filter(|_| event.source == Source::Trace)
+        if event.source == Source::Trace
+            && let Some((view, _)) = self.state.views.get_mut(&event.node)
         {
             (view.role, view.term) = (Some(role), event.term);
         }

@@ -60,7 +60,8 @@ mod tests {
 
     /// The first rounds after one at 0, in ms of the run.
     fn rounds<const N: usize>(speed: u32, need: Need) -> [Nanos; N] {
-        let (clock, mut last) = (RunClock::start(speed), 0);
+        let clock = RunClock::start(speed);
+        let mut last = 0;
         std::array::from_fn(|_| {
             last = next(&clock, last, need);
             last / MS

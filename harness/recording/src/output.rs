@@ -7,7 +7,7 @@ use rundir::RunEvent;
 /// How often progress is reported.
 pub(super) const PROGRESS_EVERY: std::time::Duration = std::time::Duration::from_millis(200);
 
-/// Tells of an event. If nobody listens any more, this process is about to be killed with its parent.
+/// Emits an event. If nobody listens any more, this process is about to be killed with its parent.
 pub(super) fn event(event: &RunEvent) {
     if let Ok(mut line) = serde_json::to_string(event) {
         line.push('\n');

@@ -56,8 +56,8 @@ impl Timeline {
 
     pub(super) fn undo(&self, id: u64) {
         // An order is over at once, and its end is no moment.
-        let (faults, lasts) =
-            (self.faults.clone(), self.plan.fault(id).is_some_and(|fault| fault.for_ns > 0));
+        let faults = self.faults.clone();
+        let lasts = self.plan.fault(id).is_some_and(|fault| fault.for_ns > 0);
         self.spawn(async move {
             let ended = faults.end(FaultId(id)).await;
             Incoming::Fault(ended.map(|event| {
@@ -67,8 +67,8 @@ impl Timeline {
     }
 
     pub(super) fn heal(&self) {
-        let (faults, steps) =
-            (self.faults.clone(), self.scripted.as_ref().map(|scripted| scripted.executor.clone()));
+        let faults = self.faults.clone();
+        let steps = self.scripted.as_ref().map(|scripted| scripted.executor.clone());
         self.spawn(async move {
             let healed = match steps {
                 Some(steps) => steps.finish().await,

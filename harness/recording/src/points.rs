@@ -17,17 +17,17 @@ pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
     }
 }
 
-/// A record with nothing but the points and the strikes.
+/// A record with nothing but the crash points and their hits.
 pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     let points =
         cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
-    let strikes = cluster.strikes().into_iter().map(|strike| CrashPointHitRecord {
-        at: clock.at(strike.at),
-        point: strike.point,
-        stage: strike.stage,
-        nodes: strike.nodes,
-        how: strike.blow,
-        side: strike.side,
+    let hits = cluster.crash_point_hits().into_iter().map(|hit| CrashPointHitRecord {
+        at: clock.at(hit.at),
+        point: hit.point,
+        stage: hit.stage,
+        nodes: hit.nodes,
+        how: hit.effect,
+        side: hit.side,
     });
-    RunRecord { points: points.collect(), strikes: strikes.collect(), ..RunRecord::empty() }
+    RunRecord { points: points.collect(), strikes: hits.collect(), ..RunRecord::empty() }
 }

@@ -11,7 +11,7 @@ use cluster::cluster::{Cluster, Life, PrintedLine};
 use cluster::control::ClusterControl;
 use events::Nanos;
 use events::reported::{LogLine, Report, Reported, Status};
-use stores::logs::{Finding, LogReader, LogRules, without_colours};
+use stores::logs::{LineMatch, LogReader, LogRules, without_colours};
 use stores::roles::RoleFacts;
 use stores::system::{NodeId, StoreFacts, View};
 use tokio::sync::oneshot::{self, error::TryRecvError};
@@ -46,8 +46,10 @@ pub struct Reporter {
 impl Reporter {
     /// Follows the logs of all hosts, from their beginning.
     pub fn new(cluster: Arc<Cluster>) -> Result<Self, String> {
-        let (facts, nothing) = (cluster.system().facts(), LogRules::default());
-        let (mut of_roles, mut readers) = (BTreeMap::new(), BTreeMap::new());
+        let facts = cluster.system().facts();
+        let nothing = LogRules::default();
+        let mut of_roles = BTreeMap::new();
+        let mut readers = BTreeMap::new();
         for host in cluster.nodes().into_iter().chain(cluster.spares()) {
             let (role, rules) = facts.role_of(host).map_or(("", &nothing), |role| (&role.name, &role.logs));
             if !of_roles.contains_key(role) {
@@ -69,23 +71,25 @@ impl Reporter {
         })
     }
 
-    /// What a line tells.
+    /// The report in a log line.
     pub fn of_line(&mut self, line: &PrintedLine, now: Nanos) -> Vec<Report> {
         let mut findings =
             self.readers.get(&line.node).map(|reader| reader.read(&line.text)).unwrap_or_default();
         if line.is_uncertain {
-            findings.retain(|finding| !matches!(finding, Finding::Event(_)));
+            findings.retain(|finding| !matches!(finding, LineMatch::Event(_)));
         }
         findings.retain(|finding| {
-            let count =
-                self.trouble.entry((line.node, *finding == Finding::Never && !line.is_excused)).or_default();
-            let is_event = matches!(finding, Finding::Event(_));
+            let count = self
+                .trouble
+                .entry((line.node, *finding == LineMatch::Never && !line.is_excused))
+                .or_default();
+            let is_event = matches!(finding, LineMatch::Event(_));
             *count = count.saturating_add(u32::from(!is_event));
             is_event || *count <= TROUBLE_MAX
         });
         let report = |finding| {
             let text = without_colours(line.text.trim_ascii());
-            let most = if finding == Finding::Never { NEVER_BYTES_MAX } else { TEXT_BYTES_MAX };
+            let most = if finding == LineMatch::Never { NEVER_BYTES_MAX } else { TEXT_BYTES_MAX };
             let text = String::from_utf8_lossy(&text[..text.len().min(most)]).into_owned();
             let what =
                 Reported::Line(LogLine { finding, file: line.file, is_excused: line.is_excused, text });
@@ -94,7 +98,7 @@ impl Reporter {
         findings.into_iter().map(report).collect()
     }
 
-    /// What a view tells, unless that is known. `life` is that of the node when it was asked.
+    /// The report in a view, unless it is already known. `life` is that of the node when it was asked.
     pub fn of_view(&mut self, node: NodeId, view: &View, life: Option<Life>, now: Nanos) -> Option<Report> {
         if self.facts.role_of(node).is_some_and(RoleFacts::needs_fresh_views) {
             let FreshView { view, life } = self.next_fresh_view(node)?;
@@ -127,7 +131,7 @@ impl Reporter {
         came
     }
 
-    /// `None` if the view tells nothing.
+    /// `None` if the view is empty.
     fn status(&self, node: NodeId, view: &View) -> Option<Status> {
         let shard = self.cluster.system().shard(node);
         let status =

@@ -1,4 +1,4 @@
-//! The timeline's part in a choreography: actions and calls go out to tasks, and what they come to is recorded and told.
+//! The timeline's part in a scenario: actions and calls go out to tasks, and their results are recorded and passed to the director.
 //!
 //! Invariant: an operation has one invocation in the history, however often it is sent, and one completion at most; the call
 //! is stamped before it is sent, its end after it was received, like any other.
@@ -31,17 +31,17 @@ use crate::recorder::LineFile;
 /// Where a client that may turn to any node begins.
 const HOME: NodeId = NodeId(1);
 
-/// The parts of the recording process that a choreography needs.
+/// The parts of the recording process that a scenario needs.
 pub(super) struct ScriptRunner {
     pub(super) executor: StepExecutor,
-    story: LineFile,
+    step_log: LineFile,
     /// Connections of clients with a name.
     clients: BTreeMap<Connection, Arc<dyn Client>>,
-    /// Nodes that may end by themselves, because a step wants so.
+    /// Nodes that may exit by themselves, because a step expects it.
     excused: BTreeMap<NodeId, ExpectedExit>,
 }
 
-/// When a node may end by itself.
+/// When a node may exit by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ExpectedExit {
     /// As long as it has not answered: the step with this ticket started it, and it may refuse.
@@ -63,11 +63,11 @@ pub(super) struct StepCall {
 
 impl ScriptRunner {
     pub(super) fn new(executor: StepExecutor, dir: &RunDir) -> Result<Self> {
-        let story = LineFile::create(&dir.file("steps.jsonl"))?;
-        Ok(Self { executor, story, clients: BTreeMap::new(), excused: BTreeMap::new() })
+        let step_log = LineFile::create(&dir.file("steps.jsonl"))?;
+        Ok(Self { executor, step_log, clients: BTreeMap::new(), excused: BTreeMap::new() })
     }
 
-    /// Whether a node may end by itself.
+    /// Whether a node may exit by itself.
     pub(super) fn excuses(&self, exited: &NodeExited) -> bool {
         match self.excused.get(&exited.node) {
             Some(ExpectedExit::Always) => true,
@@ -82,7 +82,8 @@ impl ScriptRunner {
         let connect = || match call.at {
             None => Ok(cluster.connect(HOME, op_timeout)),
             Some(node) => {
-                let (read_mode, write_mode) = (call.mode, call.write_mode.clone());
+                let read_mode = call.mode;
+                let write_mode = call.write_mode.clone();
                 cluster.connect_to(node, Direct { op_timeout, read_mode, write_mode })
             }
         };
@@ -96,7 +97,7 @@ impl ScriptRunner {
                 made
             }
         };
-        // A client is one to itself, wherever it turns: what one node has shown it, it tells the next.
+        // A client keeps its session across nodes: it passes on to the next node what the last one has shown it.
         let own = self.clients.iter().filter(|((whose, ..), _)| whose == name);
         connection.has_seen(own.map(|(_, client)| client.seen()).max().unwrap_or(0));
         Ok(connection)
@@ -124,7 +125,8 @@ impl Timeline {
                     let known = scripted.excused.entry(node).or_insert(excuse);
                     *known = excuse.max(*known);
                 }
-                let (executor, sender) = (scripted.executor.clone(), self.sender.clone());
+                let executor = scripted.executor.clone();
+                let sender = self.sender.clone();
                 self.spawn(async move {
                     let ends_a_fault = matches!(action, Action::EndFault { .. });
                     match executor.execute(ticket, action, snapshot).await {
@@ -145,9 +147,9 @@ impl Timeline {
                 Ok(())
             }
             ScriptCommand::Tell(line) => {
-                self.guests.iter_mut().for_each(|guests| guests.hear_story(&line));
+                self.guests.iter_mut().for_each(|guests| guests.note_step(&line));
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
-                self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.story.json(&line)?))
+                self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.step_log.json(&line)?))
             }
         }
     }
@@ -191,9 +193,10 @@ impl Timeline {
             let body = EventBody::Complete(outcome.clone());
             self.record(&Event { time: now, process: call.process, node, body })?;
         }
-        let writer = completion.node.filter(|_| call.is_write && matches!(outcome, Outcome::Ok(_)));
+        let has_written = call.is_write && matches!(outcome, Outcome::Ok(_));
+        let writer = if has_written { completion.node } else { None };
         let end = writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?;
-        Ok(end.or(self.tell_steps(now, ScriptEvent::Ended { number: call.number, outcome })?))
+        Ok(end.or(self.notify_scenario(now, ScriptEvent::Ended { number: call.number, outcome })?))
     }
 
     pub(super) fn executed(
@@ -203,25 +206,25 @@ impl Timeline {
         result: ActionResult,
     ) -> Result<Option<RunEnd>> {
         let ended = matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused);
-        if let Some(scripted) = self.scripted.as_mut().filter(|_| ended) {
+        if ended && let Some(scripted) = self.scripted.as_mut() {
             // This node has started. If a later start fails, report it as a new problem.
             scripted.excused.retain(|node, excuse| {
                 *excuse != ExpectedExit::Started(ticket) || result.refused.contains(node)
             });
         }
-        self.tell_steps(now, ScriptEvent::Executed { ticket, result })
+        self.notify_scenario(now, ScriptEvent::Executed { ticket, result })
     }
 
-    /// Tells the choreography, if the run has one.
-    pub(super) fn tell_steps(&mut self, now: Nanos, event: ScriptEvent) -> Result<Option<RunEnd>> {
+    /// Passes an event to the scenario, if the run has one.
+    pub(super) fn notify_scenario(&mut self, now: Nanos, event: ScriptEvent) -> Result<Option<RunEnd>> {
         if self.scripted.is_some() { self.handle_at(now, DirectorEvent::Script(event)) } else { Ok(None) }
     }
 }
 
-/// Nodes that may end by themselves after this, and when.
+/// Nodes that may exit by themselves after this, and when.
 fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Vec<NodeId>) {
     match action {
-        // A twin that ends when it finds itself does right.
+        // A twin may exit when it notices its original.
         Action::Start { nodes, how, .. } if how.twin.is_some() => (ExpectedExit::Always, nodes.clone()),
         Action::Fault { used, .. } if starts_twin(used) => (ExpectedExit::Always, cluster.spares()),
         Action::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {

@@ -60,7 +60,7 @@ pub(super) enum Incoming {
     },
     /// A fault was installed or undone, or the harness failed at that.
     Fault(Result<FaultReport>),
-    /// A node told of itself, or did not.
+    /// The status of a node, if it answered.
     Observed {
         node: NodeId,
         asked: Instant,
@@ -98,12 +98,12 @@ pub(super) struct Timeline {
     pub(super) cluster: Arc<Cluster>,
     pub(super) clients: Vec<Arc<dyn Client>>,
     pub(super) homes: Vec<NodeId>,
-    /// How long a node may take to tell of itself.
+    /// How long a node may take to report its status.
     pub(super) view_timeout: Duration,
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
     pub(super) state: TimelineState,
-    /// The runner that takes the steps of a choreography; `None` without one.
+    /// The runner that takes the steps of a scenario; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
     /// `None` for a run without a socket.
     pub(super) guests: Option<Guests>,
@@ -142,7 +142,8 @@ impl Timeline {
     pub(super) async fn run(&mut self) -> Result<RunEnd> {
         let result = self.play().await;
         self.note_last_exits().await;
-        let (flushed, now) = (self.history.flush(), self.clock.now());
+        let flushed = self.history.flush();
+        let now = self.clock.now();
         self.cluster.include_open_lines();
         let read = self.watch.iter_mut().try_for_each(|watch| watch.read_logs(now));
         result.and_then(|end| read.and(Ok(flushed.map(|()| end)?)))
@@ -150,9 +151,10 @@ impl Timeline {
 
     /// The record of a run that has ended like this.
     pub(super) fn run_record(&self, end: EndRecord) -> RunRecord {
-        let (state, has_roles) = (&self.state, self.cluster.system().capabilities().roles);
+        let state = &self.state;
+        let has_roles = self.cluster.system().capabilities().roles;
         let moments = self.moments.iter().flatten();
-        // The last end of a node that is down was followed by no start.
+        // The last exit of a node that is down was followed by no start.
         let restarts = self.cluster.nodes().into_iter().map(|node| {
             let is_down = self.cluster.process(node) == ProcessState::Down;
             state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
@@ -165,7 +167,8 @@ impl Timeline {
             is_crash: death.is_crash,
             is_excused: death.excused,
         };
-        let no_leader = self.cluster.system().why_no_leader().filter(|_| state.leaders.seen.is_empty());
+        let no_leader =
+            if state.leaders.seen.is_empty() { self.cluster.system().why_no_leader() } else { None };
         RunRecord {
             end,
             calls: self.director.calls(),
@@ -207,20 +210,20 @@ impl Timeline {
             }
             Poll::Pending
         });
-        let patience = InterruptibleWait { clock: self.clock, calls: self.director.calls(), interruption };
+        let wait = InterruptibleWait { clock: self.clock, calls: self.director.calls(), interruption };
         Aftermath {
             plan,
             cluster: self.cluster,
             examples: self.state.examples,
             leaders: self.state.leaders,
             removed: self.director.removed_members(),
-            patience,
+            wait,
         }
     }
 
     async fn play(&mut self) -> Result<RunEnd> {
         // The first steps need the first views of the nodes.
-        self.look_around()?;
+        self.poll_nodes()?;
         if let Some(end) = self.handle(DirectorEvent::Ready)? {
             return Ok(end);
         }
@@ -244,7 +247,7 @@ impl Timeline {
             if let Some(end) = self.watch_events()? {
                 return Ok(end);
             }
-            self.look_around()?;
+            self.poll_nodes()?;
         }
     }
 
@@ -268,7 +271,7 @@ impl Timeline {
     }
 
     fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>> {
-        // A condition may compare a line with what is told next.
+        // A condition may compare a line with the next event.
         if let Some(watch) = self.watch.as_mut().filter(|watch| watch.is_asked_for(EventKind::Log)) {
             watch.read_logs(self.clock.now())?;
         }
@@ -291,14 +294,14 @@ impl Timeline {
                 } else {
                     self.state.examples.unanswered(&op);
                 }
-                let writer =
-                    completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
+                let has_written = matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op);
+                let writer = if has_written { completion.node } else { None };
                 let body = EventBody::Complete(outcome.clone());
                 self.record(&Event { time: now, process, node, body })?;
                 if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
                     self.state.warm_up_errors.note(&op, &outcome);
                     if self.state.warm_up_errors.are_steadily(Outlook::Lasting)
-                        && self.cluster.strikes().is_empty()
+                        && self.cluster.crash_point_hits().is_empty()
                     {
                         return Ok(Some(RunEnd::NeverWarm));
                     }
@@ -316,16 +319,18 @@ impl Timeline {
                     self.watch.iter_mut().try_for_each(|watch| watch.viewed(node, view, life, now))?;
                 }
                 // For steps, `leader` is that of the nodes that clients call.
-                if let Some(view) = view.as_mut().filter(|_| !self.facts.serves(node)) {
+                if let Some(view) = view.as_mut()
+                    && !self.facts.serves(node)
+                {
                     (view.role, view.leader) = (None, None);
                 }
                 if let Some(shard) = self.cluster.shard(node)
-                    && let Some(end) = self.tell_steps(now, ScriptEvent::Shard { node, shard })?
+                    && let Some(end) = self.notify_scenario(now, ScriptEvent::Shard { node, shard })?
                 {
                     return Ok(Some(end));
                 }
                 let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
-                if let Some(end) = self.tell_steps(now, event)? {
+                if let Some(end) = self.notify_scenario(now, event)? {
                     return Ok(Some(end));
                 }
                 if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
@@ -335,16 +340,16 @@ impl Timeline {
                 self.bring_back(exited);
                 self.watch.iter_mut().try_for_each(|watch| watch.exited(&exited, now))?;
                 let process = self.cluster.process(exited.node);
-                self.tell_steps(now, ScriptEvent::Process { node: exited.node, process })
+                self.notify_scenario(now, ScriptEvent::Process { node: exited.node, process })
             }
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
-            Incoming::Guest(event) => self.hear_guest(now, event),
+            Incoming::Guest(event) => self.handle_guest_event(now, event),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
         }
     }
 
-    /// Does something beside the loop, and tells the loop what came of it. Once the run is over, nobody listens.
+    /// Spawns work beside the loop, and sends its result to the loop. Once the run is over, nobody listens.
     pub(super) fn spawn(&self, work: impl Future<Output = Incoming> + Send + 'static) {
         let sender = self.sender.clone();
         tokio::spawn(async move { drop(sender.send(work.await)) });
@@ -432,8 +437,8 @@ impl Timeline {
         self.history.event(event).map_err(failed)
     }
 
-    /// Asks every node about itself, and tells those outside how it goes, each in its own time.
-    fn look_around(&mut self) -> Result {
+    /// Polls the status of every node, and emits the progress of the run, each at its own interval.
+    fn poll_nodes(&mut self) -> Result {
         let now = self.clock.now();
         self.memory.sample(now, &self.cluster)?;
         self.traffic.sample(now, &self.cluster)?;
@@ -471,9 +476,11 @@ impl Timeline {
         }
         let asked = Instant::now();
         self.state.asked.insert(node, asked);
-        let (cluster, timeout) = (self.cluster.clone(), self.view_timeout);
+        let cluster = self.cluster.clone();
+        let timeout = self.view_timeout;
         self.spawn(async move {
-            let (process, life) = (cluster.process(node), cluster.life(node));
+            let process = cluster.process(node);
+            let life = cluster.life(node);
             let view = match process {
                 ProcessState::Down => None,
                 _ => cluster.observe(node, timeout).await,
@@ -483,8 +490,8 @@ impl Timeline {
         });
     }
 
-    /// Whether no call is open and all nodes have applied the same since the clients fell silent, as far as they tell. A
-    /// system that does not tell what it has applied counts as agreed after [`USUAL_LAG`].
+    /// Whether no call is open and all nodes have applied the same since the clients fell silent, as far as they report it. A
+    /// system that does not report what it has applied counts as agreed after [`USUAL_LAG`].
     fn converged(&self) -> bool {
         let Some(settling) = self.state.phases.last().filter(|last| last.phase == Phase::Settling) else {
             return false;
@@ -540,7 +547,8 @@ impl Timeline {
             program: self.cluster.program(id),
         });
         let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
-        let (active, healed) = (self.faults.nemesis.claims(), self.faults.nemesis.healed());
+        let active = self.faults.nemesis.claims();
+        let healed = self.faults.nemesis.healed();
         let programs = self.cluster.programs();
         ClusterSnapshot {
             nodes: nodes.collect(),
@@ -556,7 +564,7 @@ impl Timeline {
         if self.facts.serves(node) {
             self.state.leaders.viewed(node, view, now);
         }
-        // A node that is ready, and was too slow to tell its role this time, keeps the role that it has just told.
+        // A node that is ready, and was too slow to report its role this time, keeps the role that it has just reported.
         let says_more = |(known, asked): &(View, Instant)| {
             view.role.is_none() && known.role.is_some() && asked.elapsed() <= self.view_freshness()
         };
@@ -600,7 +608,7 @@ impl Timeline {
         }
     }
 
-    /// Waits for the reports of all processes that have ended: a step may have seen it a moment before its end was reported.
+    /// Waits for the reports of all processes that have exited: a step may have seen it a moment before its exit was reported.
     async fn note_last_exits(&mut self) {
         let limit = Instant::now() + LAST_EXITS;
         while self.state.exits.values().sum::<u64>() < self.cluster.ended() as u64 {
@@ -617,12 +625,13 @@ impl Timeline {
         // An exit is expected only if we asked this process to end (`exited.asked`), or if a step expects it.
         // An active fault on the node is not enough: a node that cannot start again after the fault has ended by itself.
         let scripted = self.scripted.as_ref().is_some_and(|scripted| scripted.excuses(&exited));
-        // A twin that ends when it finds itself does right. With steps it depends on what they wanted.
+        // A twin may exit when it notices its original. With steps it depends on what they wanted.
         let twin = self.scripted.is_none() && self.cluster.is_twin(exited.node);
         if exited.asked.is_some() || scripted || twin {
             return;
         }
-        let (node, status) = (exited.node.to_string(), exited.status.to_string());
+        let node = exited.node.to_string();
+        let status = exited.status.to_string();
         let (last, words) = self.cluster.ending(exited.node);
         let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
         if ended_of_a_fault(&exited) {
@@ -635,8 +644,8 @@ impl Timeline {
         }
     }
 
-    /// Has a node started again that has ended of a fault when that was over already: a program takes its time to end. Until all is
-    /// healed, the steps of a choreography start whom they want.
+    /// Has a node started again that has ended of a fault when that was over already: a program takes its time to end. Until all faults
+    /// are healed, the steps of a scenario decide which nodes start.
     fn bring_back(&self, exited: NodeExited) {
         let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
         if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) {
@@ -646,8 +655,7 @@ impl Timeline {
     }
 }
 
-/// Whether a fault may have ended it: it was told to end, or its disk failed, and then it does right to stop, or it was refused
-/// descriptors or memory.
+/// Whether a fault may explain the exit: the node was signalled, its disk failed, or it was refused descriptors or memory.
 fn ended_of_a_fault(exited: &NodeExited) -> bool {
     exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_end_it()
 }

@@ -44,8 +44,8 @@ impl Traffic {
             let (_, stats) = cluster.link(Link { from: Endpoint::Node(from), to: Endpoint::Node(to) });
             let before = std::mem::replace(counted, (stats.passed, stats.dropped));
             if before != *counted {
-                let (passed, dropped) =
-                    (counted.0.saturating_sub(before.0), counted.1.saturating_sub(before.1));
+                let passed = counted.0.saturating_sub(before.0);
+                let dropped = counted.1.saturating_sub(before.1);
                 links.push(LinkTraffic { from, to, passed, dropped });
             }
         }

@@ -1,6 +1,6 @@
 //! A cluster that acknowledges too little before any fault: the errors of its calls, and who is to blame for them.
 //!
-//! Invariant: the wait is cut short only while every call ends with a mistake that waiting cannot cure.
+//! Invariant: the wait is cut short only while every call fails with a permanent error.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -46,7 +46,8 @@ impl CallErrors {
         let advice = obstacle::of_program(words).or_else(|| obstacle::of_answer(words));
         let outlook = advice.map_or(Outlook::MayPass, |(outlook, _)| outlook);
         if !is_redirect(words) {
-            let (now, before) = (Instant::now(), self.steady.take().filter(|(steady, _)| *steady == outlook));
+            let now = Instant::now();
+            let before = self.steady.take().filter(|(steady, _)| *steady == outlook);
             self.steady = Some((outlook, before.map_or(now, |(_, times)| times.start)..now));
         }
         let code = obstacle::code_of(words);
@@ -107,34 +108,37 @@ fn blame(words: &str, cluster: &Cluster) -> String {
     const LOG: &str = "the standard error of the client program is in harness.log";
     let speaker = cluster.system().facts().speaker;
     match (speaker, speaker.advice(words)) {
-        (Speaker::Program, Some((_, cure))) => {
-            let said = stores::printed::last_words_of_client();
+        (Speaker::Program, Some((_, hint))) => {
+            let said = stores::printed::last_output_of_client();
             let said = if said.is_empty() { said } else { format!("\n  it said last:{said}") };
             format!(
-                "\n  this is an error of the client program, not of the store{said}\n  {LOG}\n  to fix it: {cure}"
+                "\n  this is an error of the client program, not of the store{said}\n  {LOG}\n  to fix it: {hint}"
             )
         }
-        (_, Some((_, cure))) => format!("\n  the store file does not fit the store\n  to fix it: {cure}"),
+        (_, Some((_, hint))) => format!("\n  the store file does not fit the store\n  to fix it: {hint}"),
         (_, None) => match unbound_port(words, cluster) {
-            Some(deaf) => format!("\n  {deaf}"),
+            Some(unbound) => format!("\n  {unbound}"),
             None if speaker == Speaker::Program => {
-                format!("\n  the client program reported this; {LOG}{}", last_words_of_nodes(cluster))
+                format!("\n  the client program reported this; {LOG}{}", last_output_of_nodes(cluster))
             }
-            None => format!("\n  the nodes did not carry the calls out{}", last_words_of_nodes(cluster)),
+            None => format!("\n  the nodes did not carry the calls out{}", last_output_of_nodes(cluster)),
         },
     }
 }
 
 /// The obstacle, if connections are refused because no node listens where the clients call.
 pub fn unbound_port(words: &str, cluster: &Cluster) -> Option<Obstacle> {
-    let port = cluster.system().facts().stated_port.filter(|_| words.to_lowercase().contains("refused"))?;
-    let deaf = cluster.members().iter().map(|(node, address)| {
+    if !words.to_lowercase().contains("refused") {
+        return None;
+    }
+    let port = cluster.system().facts().stated_port?;
+    let unbound = cluster.members().iter().map(|(node, address)| {
         obstacle::of_sockets(*node, SocketAddr::new(*address, port), &cluster.listens(*node))
     });
-    deaf.collect::<Option<Vec<_>>>()?.into_iter().next()
+    unbound.collect::<Option<Vec<_>>>()?.into_iter().next()
 }
 
-fn last_words_of_nodes(cluster: &Cluster) -> String {
+fn last_output_of_nodes(cluster: &Cluster) -> String {
     let said: String = cluster.members().iter().map(|(node, _)| cluster.last_output(*node)).collect();
     let lines = said.lines().map(|line| format!("\n{}", checker::history::visible(line)));
     if said.is_empty() { ", and have printed nothing".to_owned() } else { lines.collect() }
@@ -173,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_success_or_a_passing_error_renews_the_patience() {
+    fn a_success_or_a_transient_error_restarts_the_grace_period() {
         for news in [Outcome::Ok(Reply::Done), Outcome::Failed("503: no leader".to_owned())] {
             let long_ago = Instant::now() - Outlook::Lasting.patience().unwrap();
             let mut errors =

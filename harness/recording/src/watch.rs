@@ -28,7 +28,7 @@ use super::reporter::Reporter;
 /// The sources of events, and the follower of them.
 pub(super) struct NodeWatch {
     cluster: Arc<Cluster>,
-    told: ToldEvents,
+    store_events: ToldEvents,
     /// The kinds that conditions of steps ask for.
     asked_for: EventKinds,
     traces: Vec<(GrowingFile, TraceLines)>,
@@ -57,13 +57,15 @@ impl NodeWatch {
         clock: &RunClock,
         asked_for: Option<EventKinds>,
     ) -> Result<Self> {
-        let (facts, kinds) = (cluster.system().facts(), asked_for.unwrap_or_default());
+        let facts = cluster.system().facts();
+        let kinds = asked_for.unwrap_or_default();
         let details = if kinds == EventKinds::NONE { Details::Dropped } else { Details::Kept };
-        let hosts = cluster
-            .nodes()
-            .into_iter()
-            .chain(cluster.spares())
-            .filter(|_| asked_for.is_some() && facts.events.traced != EventKinds::NONE);
+        let follows_traces = asked_for.is_some() && facts.events.traced != EventKinds::NONE;
+        let mut hosts = Vec::new();
+        if follows_traces {
+            hosts.extend(cluster.nodes());
+            hosts.extend(cluster.spares());
+        }
         let trace = |host| {
             Some((
                 GrowingFile::at(cluster.spec(host)?.trace_file),
@@ -78,11 +80,11 @@ impl NodeWatch {
             .then(|| Reporter::new(cluster.clone()))
             .transpose()
             .map_err(failed)?;
-        let (traces, (log_lines, groups, views, new, follower)) =
-            (hosts.filter_map(trace).collect(), Default::default());
+        let traces = hosts.into_iter().filter_map(trace).collect();
+        let (log_lines, groups, views, new, follower) = Default::default();
         Ok(Self {
             cluster,
-            told: facts.events,
+            store_events: facts.events,
             asked_for: kinds,
             traces,
             reporter,
@@ -109,7 +111,7 @@ impl NodeWatch {
 
     /// Whether changes of role are seen only as often as the nodes are asked.
     pub(super) fn needs_views(&self) -> bool {
-        !self.told.traced.has(EventKind::Role)
+        !self.store_events.traced.has(EventKind::Role)
     }
 
     fn record(&mut self, report: &Report) -> Result {
@@ -159,7 +161,7 @@ impl NodeWatch {
     }
 
     fn add_untraced(&mut self, events: impl IntoIterator<Item = NodeEvent>) {
-        let traced = self.told.traced;
+        let traced = self.store_events.traced;
         self.new
             .extend(events.into_iter().filter(|event| event.kind().is_some_and(|kind| !traced.has(kind))));
     }
@@ -167,8 +169,9 @@ impl NodeWatch {
     /// `life` is that of the node when it was asked.
     pub(super) fn viewed(&mut self, node: NodeId, view: &View, life: Option<Life>, at: Nanos) -> Result {
         self.note_sources_of_view(node, view)?;
-        let (change, mut grown) = (self.views.viewed(node, view, at), self.views.grown(node, view, at));
-        grown.retain(|event| event.kind().is_some_and(|kind| self.told.reported.has(kind)));
+        let change = self.views.viewed(node, view, at);
+        let mut grown = self.views.grown(node, view, at);
+        grown.retain(|event| event.kind().is_some_and(|kind| self.store_events.reported.has(kind)));
         self.add_untraced(change.into_iter().chain(grown));
         let report = self.reporter.as_mut().and_then(|reporter| reporter.of_view(node, view, life, at));
         report.map_or(Ok(()), |report| self.record(&report))

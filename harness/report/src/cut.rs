@@ -1,6 +1,6 @@
 //! Bounds for recorded texts in reports. A store may answer with megabytes, and a stored verdict may quote all of them.
 //!
-//! Invariant: a cut says how much it leaves out, and keeps the end of the text, where a sentence tells what is wrong.
+//! Invariant: a cut says how much it leaves out, and keeps the end of the text, where a sentence says what is wrong.
 
 /// The most characters of a line.
 const LINE_MAX: usize = 1_000;

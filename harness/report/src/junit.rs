@@ -50,7 +50,8 @@ fn text(all: &[Judged], not_run: &[NotRun]) -> io::Result<String> {
 
 fn judged_case(judged: &Judged) -> TestCase {
     let mut case = TestCase::new("", status(judged));
-    let (seed, directory) = (judged.seed.to_string(), judged.directory.display().to_string());
+    let seed = judged.seed.to_string();
+    let directory = judged.directory.display().to_string();
     case.set_time(Duration::from_nanos(judged.lasted));
     let notes: String =
         judged.remarks.iter().map(|remark| format!("note: {}\n", cut::lines(remark))).collect();

@@ -28,7 +28,7 @@ pub struct FaultSpan {
     pub undo_failure: Option<String>,
 }
 
-/// What came of the attempt to inject a fault.
+/// The outcome of an attempt to inject a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultOutcome {
     /// It had its whole effect from `effective` on.

@@ -30,6 +30,6 @@ pub struct GuestRecord {
 pub struct CommandRecord {
     /// As a shell reads it.
     pub text: String,
-    /// When it ended by itself, and its exit code. A signal is told as a shell tells it.
+    /// When it exited by itself, and its exit code. A signal is encoded as a shell encodes it.
     pub ended: Option<(Nanos, i32)>,
 }

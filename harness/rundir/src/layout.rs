@@ -1,7 +1,7 @@
 //! The directory of one run: which file holds what, and the order in which they come into being.
 //!
-//! Invariant: everything that judgement needs is in here, so that `raftcheck check DIR` comes to the same verdict as
-//! the run did. Files that grow during the run are JSON lines, so that a run cut off at any byte is still readable.
+//! Invariant: everything that judgement needs is in here, so that `raftcheck check DIR` gives the same verdict as the
+//! run did. Files that grow during the run are JSON lines, so that a run cut off at any byte is still readable.
 //!
 //! Between releases: `plan.json` and `run.json` name the format of the whole directory, and `env.json` the release that wrote
 //! it, in every release. A directory of a newer format is not opened, so nothing in it is judged in part or written over.
@@ -116,8 +116,8 @@ impl RunDir {
         })
     }
 
-    /// Makes the log of the recording process, and locks it. The lock belongs to the open file: the kernel ends it with the last
-    /// process that has the file open, however that process ends.
+    /// Makes the log of the recording process, and locks it. The lock belongs to the open file: the kernel releases it with the last
+    /// process that has the file open, however that process exits.
     pub fn start_log(&self) -> io::Result<File> {
         let path = self.file(LOG);
         let log = File::create(&path).map_err(|error| named(&path, error))?;
@@ -246,7 +246,7 @@ pub fn path_as_text<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error
     to.serialize_str(&path.to_string_lossy())
 }
 
-/// The line that tells how to run the plan of a run directory again, from any folder.
+/// The line that shows how to run the plan of a run directory again, from any folder.
 pub fn reproduce(run: &Path) -> String {
     format!("REPRODUCE WITH: raftcheck replay {}", shell::path(run))
 }

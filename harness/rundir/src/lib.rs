@@ -50,9 +50,9 @@ pub struct RunRecord {
     /// The processor time of the recording process without the nodes, in nanoseconds. Older runs have 0.
     #[serde(default)]
     pub processor_ns: Nanos,
-    /// Nodes that ended although no fault ended them.
+    /// Nodes that exited although no fault killed them.
     pub unexpected_exits: Vec<ExitRecord>,
-    /// Nodes that ended of what a fault did to their disk, memory or descriptors.
+    /// Nodes that exited because of a fault of their disk, memory or descriptors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excused_exits: Vec<ExitRecord>,
     /// The nodes whose stored data a fault has damaged.
@@ -63,13 +63,13 @@ pub struct RunRecord {
     pub exits_after_damage: Vec<ExitRecord>,
     /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
     pub recovered_after: Option<u64>,
-    /// Why the choreography did not come about, if it did not.
+    /// Why the scenario could not be played to its end, if so.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<StepFailure>,
     /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub moments: BTreeMap<String, u64>,
-    /// The nodes that began to lead, in order. `None` if the store does not tell, and in older runs.
+    /// The nodes that began to lead, in order. `None` if the store does not report its leader, and in older runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leaders: Option<Vec<LeaderRecord>>,
     /// If no node ever led: what a node answered when it was asked.
@@ -113,7 +113,7 @@ pub struct RunRecord {
     pub guests: Option<guests::GuestRecord>,
 }
 
-/// A cluster that never came up, after a strike in its first start.
+/// A cluster that never came up after a crash point was hit during its first start.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unformed {
     /// The first node that was not ready, if there was one.
@@ -129,7 +129,7 @@ pub struct PointRecord {
     pub passes: u64,
 }
 
-/// A strike at a crash point.
+/// One hit of a crash point.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CrashPointHitRecord {
     pub at: Nanos,
@@ -145,7 +145,7 @@ pub struct CrashPointHitRecord {
 pub struct CatchUp {
     pub from: Nanos,
     pub until: Nanos,
-    /// How many nodes have told their commit index.
+    /// How many nodes have reported their commit index.
     pub examined: u64,
     pub standing: Vec<StandingNode>,
 }
@@ -202,7 +202,7 @@ pub struct DeathRecord {
     pub program: String,
     /// The name of the signal: "SIGSEGV".
     pub signal: String,
-    /// Whether the signal is that of a crash, and none with which a store ends its own processes.
+    /// Whether the signal is that of a crash, and not one with which a store stops its own processes.
     pub is_crash: bool,
     /// Whether a fault of the node's disk or limits may have caused it.
     pub is_excused: bool,
@@ -267,7 +267,7 @@ pub enum EndRecord {
     Interrupted,
     /// The harness failed.
     Failed,
-    /// The choreography did not come about.
+    /// The scenario could not be played to its end.
     Missed,
 }
 
@@ -281,7 +281,7 @@ pub struct PhaseRecord {
     pub events: usize,
 }
 
-/// A node that ended by itself.
+/// A node that exited by itself.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ExitRecord {
     pub node: String,
@@ -290,7 +290,7 @@ pub struct ExitRecord {
     pub status: String,
     /// The last lines that it printed.
     pub last: String,
-    /// The one line that says best why it ended.
+    /// The one line that says best why it exited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub words: Option<String>,
 }
@@ -374,7 +374,7 @@ pub enum FaultEvent {
     Stuck { why: String },
 }
 
-/// One line of the story of a choreography: `steps.jsonl`.
+/// One line of a scenario's step log, `steps.jsonl`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepRecord {
     /// When the step began, in nanoseconds since the start of the run.
@@ -406,19 +406,19 @@ impl StepRecord {
     }
 }
 
-/// Whether a step came about.
+/// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StepStatus {
-    /// The step came about.
+    /// The step succeeded.
     Done,
-    /// The step did not come about, and the choreography goes on elsewhere.
+    /// The step was missed, and the scenario continues elsewhere.
     Otherwise,
-    /// The step did not come about, and the choreography ends.
+    /// The step was missed, and the scenario stops.
     Missed,
 }
 
-/// Why a choreography did not come about.
+/// Why a scenario could not be played to its end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepFailure {
     /// The line of the suite file.

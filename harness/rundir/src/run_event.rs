@@ -98,13 +98,13 @@ pub enum RunEvent {
         /// One line: "partition isolate-leader n3 | n1 n2 n4 n5: installed".
         text: String,
     },
-    /// A step of a choreography is done, or was missed.
+    /// A step of a scenario is done, or was missed.
     Step {
         at: u64,
         /// One line: "campaign: n1: told to stand for election, which it has begun".
         text: String,
     },
-    /// A node's process ended although no fault ended it.
+    /// A node's process exited although no fault killed it.
     NodeExited {
         at: u64,
         node: String,

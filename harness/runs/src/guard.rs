@@ -1,10 +1,9 @@
 //! A command on this host that leaves no process behind: the `build` and the `version` of a store.
 //!
-//! Such a command needs the user's network, files and identity, so it gets no namespace. It runs below a guard instead, which is
-//! this program once more. The guard inherits every orphan below it, whatever its session. Its standard input is a pipe that only
-//! its parent holds, so it learns of the parent's end, however that comes.
-//! Invariant: when the command has ended, or the pipe is closed, the guard ends all that is below it.
-//! Reference: `PR_SET_CHILD_SUBREAPER` in prctl(2).
+//! Such a command needs the user's network, files and identity, so it gets no namespace. It runs below a guard instead, which is this
+//! program once more. The guard inherits every orphan below it, whatever its session. Its standard input is a pipe that only its
+//! parent holds, so it learns of the parent's end, however that comes. Invariant: when the command has exited, or the pipe is closed,
+//! the guard kills every process below it. Reference: `PR_SET_CHILD_SUBREAPER` in prctl(2).
 
 use std::io;
 use std::os::fd::AsFd;
@@ -25,7 +24,7 @@ pub(crate) const NOT_FOUND: i32 = 127;
 const GRACE: Duration = Duration::from_millis(500);
 /// How long the guard tries to end what is left. It may not signal a process of another user.
 const END_LIMIT: Duration = Duration::from_secs(5);
-const LOOK_EVERY_MS: u8 = 5;
+const POLL_INTERVAL_MS: u8 = 5;
 
 /// A command below its guard. Dropping this ends both.
 pub(crate) struct Guarded {
@@ -37,15 +36,17 @@ pub(crate) struct Guarded {
 impl Guarded {
     /// Starts a command in a folder.
     pub(crate) fn start(executable: &Path, words: &[String], folder: &Path) -> io::Result<Self> {
-        let ((output, stdout), (errors, stderr)) = (io::pipe()?, io::pipe()?);
-        let (output, errors) = (Printed::read(output)?, Printed::read(errors)?);
+        let (output, stdout) = io::pipe()?;
+        let (errors, stderr) = io::pipe()?;
+        let output = Printed::read(output)?;
+        let errors = Printed::read(errors)?;
         let mut command = Command::new(executable);
         command.args(["guard", "--"]).args(words).current_dir(folder);
         let guard = command.stdin(Stdio::piped()).stdout(stdout).stderr(stderr).spawn()?;
         Ok(Self { guard, stdout: output, stderr: errors })
     }
 
-    /// How the command ended, once it has. A signal is told as a shell tells it.
+    /// How the command exited, once it has. A signal is encoded as a shell encodes it.
     pub(crate) fn status(&mut self) -> io::Result<Option<ExitStatus>> {
         let status = self.guard.try_wait()?;
         if status.is_some() {
@@ -98,13 +99,14 @@ fn guard(words: &[String]) -> io::Result<i32> {
 
 /// Waits a moment for the end of the pipe. The parent never writes, so any event is that.
 fn parent_leaves() -> bool {
-    poll(&mut [PollFd::new(io::stdin().as_fd(), PollFlags::POLLIN)], LOOK_EVERY_MS)
+    poll(&mut [PollFd::new(io::stdin().as_fd(), PollFlags::POLLIN)], POLL_INTERVAL_MS)
         .is_ok_and(|ready| ready > 0)
 }
 
 /// Ends all children. Their children become children of this process, and are next.
 fn end_all() {
-    let (begun, mut asked) = (Instant::now(), Vec::new());
+    let begun = Instant::now();
+    let mut asked = Vec::new();
     while begun.elapsed() < END_LIMIT {
         match waitpid(None, Some(WaitPidFlag::WNOHANG)) {
             Err(_) => return,
@@ -120,7 +122,7 @@ fn end_all() {
                 asked.push(child);
             }
         }
-        std::thread::sleep(Duration::from_millis(LOOK_EVERY_MS.into()));
+        std::thread::sleep(Duration::from_millis(POLL_INTERVAL_MS.into()));
     }
 }
 

@@ -56,9 +56,9 @@ impl Runner {
                     return;
                 }
                 // Somebody listens until the last sender is gone.
-                let tell = |event| drop(sender.send((at, event)));
-                work(at, &|said| tell(WorkerEvent::Said(said)));
-                tell(WorkerEvent::Done);
+                let notify = |event| drop(sender.send((at, event)));
+                work(at, &|said| notify(WorkerEvent::Said(said)));
+                notify(WorkerEvent::Done);
             }
         };
         std::thread::scope(|scope| {
@@ -95,7 +95,7 @@ mod tests {
     use crate::Runner;
 
     #[test]
-    fn whatever_ends_first_is_told_in_order() {
+    fn results_are_reported_in_order_whatever_finishes_first() {
         // All have begun before any ends.
         let barrier = Barrier::new(3);
         let mut heard = String::new();

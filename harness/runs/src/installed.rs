@@ -23,7 +23,7 @@ use crate::Runner;
 use crate::guard::{self, Guarded};
 
 /// How long `version` may take before the user is told that it runs.
-const MOMENT: Duration = Duration::from_secs(1);
+const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 /// How long `version` may take.
 const VERSION_LIMIT: Duration = Duration::from_secs(30);
 /// How many of the last lines of a failed command are shown, of each of its outputs.
@@ -69,10 +69,10 @@ impl Runner {
             // The build may have written them.
             suite.system.images().iter().try_for_each(|file| unpack_image(file))?;
             let known = system.probe()?;
-            let told = system
+            let reported = system
                 .host_command(Purpose::Version)?
                 .map(|command| self.ask_version(system.name(), &command));
-            Ok(told.transpose()?.flatten().unwrap_or(known))
+            Ok(reported.transpose()?.flatten().unwrap_or(known))
         };
         found().map_err(|lack| match lack {
             ProbeError::Missing(lack) => {
@@ -119,10 +119,10 @@ impl Runner {
     /// The first line that the command prints.
     fn ask_version(&self, store: &str, command: &HostCommand) -> Result<Option<String>, ProbeError> {
         let mut running = self.start(command)?;
-        let mut status = self.wait(&mut running, command, MOMENT)?;
+        let mut status = self.wait(&mut running, command, ANNOUNCE_AFTER)?;
         if status.is_none() {
             terminal::note(&format!("note: asking for the version of {store}: {}", shown(command)));
-            status = self.wait(&mut running, command, VERSION_LIMIT - MOMENT)?;
+            status = self.wait(&mut running, command, VERSION_LIMIT - ANNOUNCE_AFTER)?;
         }
         let failed = |how: String| format!("`{}` {how}{}", shown(command), output(&running));
         match status {
@@ -146,7 +146,7 @@ impl Runner {
         started.map_err(|error| cannot_run(command, &error))
     }
 
-    /// Waits for the end of a command; `None` if it still runs after this time.
+    /// Waits for a command to exit; `None` if it still runs after this time.
     fn wait(
         &self,
         running: &mut Guarded,

@@ -51,7 +51,7 @@ pub struct Guests<'a> {
     /// Whether those steps may let disks fail, and move clocks.
     pub has_disks: bool,
     pub has_clocks: bool,
-    /// The command that the caller runs beside the faults, if any. The run waits until it is told the exit code.
+    /// The command that the caller runs beside the faults, if any. The run waits until it is given the exit code.
     pub command: &'a [OsString],
 }
 
@@ -79,14 +79,16 @@ impl Session<'_> {
     pub(super) fn run(&self, out: &Path, reporter: &dyn Reporter) -> io::Result<Judged> {
         let create = if self.plan.has_command() { RunDir::create } else { RunDir::create_aside };
         let dir = create(out, &self.plan.suite.title(), self.plan.seed)?;
-        // From here on the directory tells that its run goes on.
+        // From here on the directory shows that its run is in progress.
         let log = dir.start_log()?;
         self.write_inputs(&dir)?;
         let mut exit = RecorderExit::default();
         let status = self.record(&dir, log, reporter, &mut exit)?;
         exit.killed_by_user =
             status.signal() == Some(Signal::SIGKILL as i32) && self.runner.interrupt.is_urgent();
-        exit.failure = exit.failure.or_else(|| lost(status).filter(|_| !exit.killed_by_user));
+        if exit.failure.is_none() && !exit.killed_by_user {
+            exit.failure = lost(status);
+        }
         if self.request.guests.is_some_and(|guests| guests.is_live)
             && let Err(error) = resolved::write(&dir)
         {
@@ -145,7 +147,7 @@ impl Session<'_> {
         let registered = self.runner.interrupt.register(child.id());
         if let Some(events) = child.stdout.take() {
             let recorder = Pid::from_raw(child.id() as i32);
-            let listen = || self.listen(BufReader::new(events), (dir, recorder), reporter, exit);
+            let listen = || self.listen(BufReader::new(events), dir, recorder, reporter, exit);
             match self.supervision {
                 Some(supervision) => supervision.cancels(recorder, listen),
                 None => listen(),
@@ -160,7 +162,8 @@ impl Session<'_> {
     fn listen(
         &self,
         events: impl BufRead,
-        (dir, recorder): (&RunDir, Pid),
+        dir: &RunDir,
+        recorder: Pid,
         reporter: &dyn Reporter,
         exit: &mut RecorderExit,
     ) {
@@ -184,7 +187,7 @@ impl Session<'_> {
                     if let Some(signal) =
                         supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))
                     {
-                        // It may have ended just now.
+                        // It may have exited just now.
                         let _ = nix::sys::signal::kill(recorder, signal);
                     }
                 }

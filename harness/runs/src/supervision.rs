@@ -1,6 +1,6 @@
 //! Ends a run early: when its result is not needed any more, or when its records prove a violation already.
 //!
-//! Invariant: a look at an unfinished run only decides when the run ends. The verdict comes from the closed files, as always.
+//! Invariant: a check of an unfinished run only decides when the run ends. The verdict comes from the closed files, as always.
 
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
@@ -14,8 +14,8 @@ use suite::Suite;
 use crate::Runner;
 use crate::interrupt::Interrupt;
 
-/// The least time between two looks. It grows with the run, because each look reads all records.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// The least time between two checks. It grows with the run, because each check reads all records.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const CANCEL_WITHIN: Duration = Duration::from_millis(100);
 
 /// The wishes of a command that searches for violations. Its runs get a page only if they are violated.
@@ -36,7 +36,7 @@ impl Supervision<'_> {
             scope.spawn(move || {
                 while over.recv_timeout(CANCEL_WITHIN) == Err(RecvTimeoutError::Timeout) {
                     if is_cancelled() {
-                        // It may have ended just now.
+                        // It may have exited just now.
                         let _ = kill(recorder, Signal::SIGKILL);
                     }
                 }
@@ -57,31 +57,31 @@ impl Runner {
 pub(super) struct Supervisor<'a> {
     supervision: Supervision<'a>,
     begun: Instant,
-    next_look: Option<Instant>,
-    /// Whether a node has ended by itself.
+    next_poll: Option<Instant>,
+    /// Whether a node has exited by itself.
     has_lost_a_node: bool,
 }
 
 impl<'a> Supervisor<'a> {
     pub(super) fn new(supervision: Supervision<'a>) -> Self {
         let begun = Instant::now();
-        Self { supervision, begun, next_look: Some(begun + LOOK_EVERY), has_lost_a_node: false }
+        Self { supervision, begun, next_poll: Some(begun + POLL_INTERVAL), has_lost_a_node: false }
     }
 
-    /// Takes note that a node has ended by itself. The records tell that only when the run is over.
+    /// Takes note that a node has exited by itself. The records show that only when the run is over.
     pub(super) fn node_exited(&mut self) {
         self.has_lost_a_node = true;
     }
 
-    /// The signal for a run that has come to the time `at`, if it has proved enough.
+    /// The signal for a run that has reached the time `at`, if it has proved enough.
     pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
-        self.next_look.filter(|next| *next <= Instant::now())?;
+        self.next_poll.filter(|next| *next <= Instant::now())?;
         let mut checks = judge::checks_so_far(suite, dir);
         checks.retain(self.supervision.is_sought);
         // Up to `at`, all files are complete.
         let is_proved = judge::first_violation(&checks).is_some_and(|complete| complete < at)
             || (self.has_lost_a_node && (self.supervision.is_sought)(&judge::check_of_exit(suite)));
-        self.next_look = (!is_proved).then(|| Instant::now() + LOOK_EVERY.max(self.begun.elapsed() / 3));
+        self.next_poll = (!is_proved).then(|| Instant::now() + POLL_INTERVAL.max(self.begun.elapsed() / 3));
         is_proved.then_some(Signal::SIGINT)
     }
 }

@@ -34,7 +34,7 @@ pub struct CheckContext<'w> {
     pub nodes: Option<u16>,
     /// The failpoints of the system; empty where it has none.
     pub points: &'w [&'static str],
-    /// The functions whose answers the system tells.
+    /// The functions whose answers the system reports.
     pub tells: &'w [Function],
     /// The events that can be seen of it.
     pub events: EventKinds,
@@ -90,7 +90,7 @@ pub fn check(expr: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>)
             demand(right, &[Type::Number], context, out);
             Type::Number
         }
-        ExprKind::Compare(left, comparison, right) => compare(expr, (left, *comparison, right), context, out),
+        ExprKind::Compare(left, comparison, right) => compare(expr, left, *comparison, right, context, out),
         ExprKind::And(parts) | ExprKind::Or(parts) => {
             for part in parts {
                 demand(part, &[Type::Truth], context, out);
@@ -271,12 +271,15 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
 
 fn compare(
     whole: &Expr,
-    (left, comparison, right): (&Expr, Comparison, &Expr),
+    left: &Expr,
+    comparison: Comparison,
+    right: &Expr,
     context: &CheckContext<'_>,
     out: &mut Vec<ParseError>,
 ) -> Type {
     let before = out.len();
-    let (a, b) = (check(left, context, out), check(right, context, out));
+    let a = check(left, context, out);
+    let b = check(right, context, out);
     if out.len() > before {
         if a == Type::Role
             && let Some(problem) = out.last_mut().filter(|problem| problem.range == right.range)

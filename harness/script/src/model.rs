@@ -1,4 +1,4 @@
-//! The steps of a choreography, as they were read.
+//! The steps of a scenario, as they were read.
 //!
 //! Invariant: every name is known and every type fits, so that a step that cannot be taken is one that the cluster refuses.
 //! Nodes are still expressions: who leads is known only when it is needed. A step keeps the line that it stands on, because a
@@ -17,7 +17,7 @@ use stores::system::Bootstrap;
 use super::expr::Text;
 pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, WriteUse};
 
-/// A choreography.
+/// A scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Script {
@@ -84,7 +84,7 @@ pub enum Verb {
         node: Text,
         point: String,
         action: FailpointAction,
-        /// So many hits pass.
+        /// This many hits pass first.
         skip: u64,
         /// Only this index.
         index: Option<Text>,
@@ -123,16 +123,16 @@ pub enum Verb {
         term: Option<Text>,
         /// Only with the entry of this index.
         index: Option<Text>,
-        /// So many pass first.
+        /// This many pass first.
         skip: u64,
-        /// Then it is done to so many.
+        /// Then the action applies to this many.
         count: Option<u64>,
     },
     /// Does something with what is held or recorded under a label.
     Held {
         held: String,
         action: HeldAction,
-        /// The first so many; all if absent.
+        /// How many, oldest first. All if absent.
         count: Option<u64>,
     },
     /// Asks nodes for something.
@@ -181,7 +181,7 @@ pub enum Verb {
     /// Binds names, one after another; several of one set in the order of their numbers.
     Let(Vec<(Vec<String>, Text)>),
     Repeat {
-        /// At most so often.
+        /// The most attempts.
         times: u64,
         until: Option<Text>,
         steps: Vec<ScriptStep>,
@@ -245,7 +245,7 @@ pub struct StartUse {
     pub bootstrap: Bootstrap,
     /// The name of their cluster.
     pub cluster: Option<String>,
-    /// The first members of their cluster, as they are told.
+    /// The initial members that they are given.
     pub members: Option<Nodes>,
     /// For whom they take themselves.
     pub twin: Option<TwinUse>,
@@ -268,7 +268,7 @@ pub enum StartExpect {
     /// It answers.
     #[default]
     Up,
-    /// It ends by itself.
+    /// It exits by itself.
     Refused,
     Any,
 }
@@ -373,7 +373,7 @@ pub enum EditUse {
     SeedLog(Vec<u64>),
     /// Flip a bit in the record of an entry.
     CorruptRecord(Text),
-    /// Leave so many bytes of the last write.
+    /// Leave this many bytes of the last write.
     TornWrite(u64),
     /// Keep a copy.
     Save(String),

@@ -41,7 +41,7 @@ pub struct StepOperation {
 pub enum WriteUse {
     #[default]
     Plain,
-    /// It ends by itself after so many milliseconds, and so does a lock.
+    /// It expires after this many milliseconds. That holds for a lock too.
     Expiring(u64),
     /// It takes effect only while a lock is held under the token that an operation was given.
     Fenced {

@@ -277,9 +277,11 @@ impl Parser {
         }
         let inner = self.comparison()?;
         // Two of them cancel each other, also for what is unknown.
-        match start.filter(|_| nots % 2 == 1) {
-            None => Ok(inner),
-            Some(start) => Ok(Expr { range: start..inner.range.end, kind: ExprKind::Not(Box::new(inner)) }),
+        match start {
+            Some(start) if nots % 2 == 1 => {
+                Ok(Expr { range: start..inner.range.end, kind: ExprKind::Not(Box::new(inner)) })
+            }
+            _ => Ok(inner),
         }
     }
 
@@ -400,7 +402,8 @@ impl Parser {
                 .help(help));
         };
         self.at += 1;
-        let (mut args, mut filters) = (Vec::new(), Vec::new());
+        let mut args = Vec::new();
+        let mut filters = Vec::new();
         while !self.is_sign(")") {
             let value = self.sum()?;
             match (self.take_comparison(), value.kind) {

@@ -59,9 +59,10 @@ pub(crate) fn read(
     let mut fields = fields.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
     let of_programs = known.and(["folder"]).and(TLS_FILES.map(|(name, _)| name));
-    let (program, environment) =
-        (command(&mut fields, "program", &of_programs, out), environment(&mut fields, &of_programs, out));
-    let (tls, limits) = (flag(&mut fields, "tls", out).unwrap_or(false), limits(&mut fields, out));
+    let program = command(&mut fields, "program", &of_programs, out);
+    let environment = environment(&mut fields, &of_programs, out);
+    let tls = flag(&mut fields, "tls", out).unwrap_or(false);
+    let limits = limits(&mut fields, out);
     let role = fields.take("role").map(|entry| entry.value.clone());
     let headers = requests::headers(&mut fields, known, out);
     let (follow, redirects): (Vec<String>, Vec<Row>) = rows::followed(&mut fields, out).into_iter().unzip();
@@ -117,7 +118,7 @@ pub(crate) fn read(
         );
     }
     let refusals = shared.into_iter().filter(|row| row.name == "failed").collect();
-    let shared = Shared { headers, tls_port: port.filter(|_| tls), refusals, role };
+    let shared = Shared { headers, tls_port: if tls { port } else { None }, refusals, role };
     calls
         .iter_mut()
         .flat_map(|call| &mut call.steps)
@@ -154,7 +155,10 @@ fn warn_of_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate],
     rows::warn_of_unfit(shared, &requests, out);
     // For a `cas`, the most rows differ in their meaning.
     rows::warn_of_hidden(shared, shared, "cas", out);
-    for row in shared.iter().filter(|_| !program.is_empty()) {
+    if program.is_empty() {
+        return;
+    }
+    for row in shared {
         let message = format!("`{}` can never fit, because a program speaks for the client", row.name);
         let help = format!("leave it out, and let the program answer `{{\"{}\": ...}}`", row.name);
         out.warn(Diagnostic::new(row.place.clone(), message).help(help));
@@ -234,7 +238,8 @@ pub(crate) fn step_in(
     *known = known.and(page.as_ref().map(|_| "page"));
     let request = request(fields, known, out);
     let own = rows::read(fields, known, out);
-    let (mut events, mut revision) = (None, None);
+    let mut events = None;
+    let mut revision = None;
     if op == "watch" {
         events = fields.take("events").and_then(|entry| pointer(&entry.value, known, out));
         revision = fields
@@ -256,7 +261,8 @@ pub(crate) fn step_in(
         }
         Some(text)
     };
-    let (equals, at_least) = (template("equals", out), template("at-least", out));
+    let equals = template("equals", out);
+    let at_least = template("at-least", out);
     let base64 = choice(fields, "decode", &[("base64", ())], out).is_some();
     let changes = flag(fields, "changes", out).unwrap_or(false);
     *known = known.and(take.iter().map(|(name, _)| name.as_str()));
@@ -274,8 +280,10 @@ pub(crate) fn step_in(
     let all = rows::combined(&own, shared);
     rows::warn_of_unfit(&own, &[&request.how], out);
     rows::warn_of_hidden(&own, &all, op, out);
-    let (meanings, value) = (rows::meanings(&all), value.unwrap_or_default());
-    let (events, revision) = (events.unwrap_or_default(), revision.unwrap_or_default());
+    let meanings = rows::meanings(&all);
+    let value = value.unwrap_or_default();
+    let events = events.unwrap_or_default();
+    let revision = revision.unwrap_or_default();
     Some(CallStep {
         request,
         meanings,

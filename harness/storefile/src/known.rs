@@ -145,7 +145,8 @@ impl KnownNames {
 
     /// What is wrong with a placeholder, if anything.
     fn problem(&self, text: &str, found: &Placeholder<'_>, place: &SourceSpan) -> Option<Diagnostic> {
-        let (name, before) = (found.name, &text[..found.range.start]);
+        let name = found.name;
+        let before = &text[..found.range.start];
         let place = self.narrow(place, before, &text[found.range.clone()]);
         let known = self.names.contains(name);
         // A shell takes `${number}` for one of its arguments, and `${value}` is a price.
@@ -160,7 +161,8 @@ impl KnownNames {
             _ => return None,
         };
         let words: Vec<&str> = self.names.iter().map(String::as_str).collect();
-        let label = suggest::did_you_mean(name, &words).filter(|_| !known).unwrap_or_default();
+        let label =
+            if known { String::new() } else { suggest::did_you_mean(name, &words).unwrap_or_default() };
         let all: Vec<String> = words.iter().map(|word| format!("{{{word}}}")).collect();
         let help = match all.as_slice() {
             [] => "no placeholder is filled here".to_owned(),

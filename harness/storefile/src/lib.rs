@@ -124,7 +124,7 @@ fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnos
         part.client.port = role.port.unwrap_or(if role.is_backstage { 0 } else { store.client.port });
         let mut fields = Fields::of(&role.keys, format!("the role `{}`", role.name), out)?;
         let _ = (fields.take("nodes"), fields.take("port"));
-        node::read(&mut fields, &mut part, (&roles, &shared), &chosen, out);
+        node::read(&mut fields, &mut part, &roles, &shared, &chosen, out);
         fields.finish(out);
         if part.client.port == 0
             && has_client
@@ -144,14 +144,14 @@ fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnos
         });
     }
     if roles.is_empty() {
-        node::read(&mut fields, &mut store, (&roles, &shared), &chosen, out);
+        node::read(&mut fields, &mut store, &roles, &shared, &chosen, out);
     }
     store.roles = parts;
     refuse_mixtures(&mut fields, &store, out);
     fields.finish(out);
     let uses_files = TLS_FILES.iter().any(|(name, _)| nothing.file_has(&format!("{{{name}}}")));
     store.has_certificates = store.client.tls || uses_files;
-    name.filter(|_| has_client).map(|_| store)
+    (name.is_some() && has_client).then_some(store)
 }
 
 /// The keys that say what the store is, and what it promises.

@@ -152,7 +152,8 @@ pub(crate) fn lists(
             known.check(&text, &entry.value.place, out);
             Some(text)
         };
-        let (each, between) = (text("each", &known, out), text("between", &known, out));
+        let each = text("each", &known, out);
+        let between = text("between", &known, out);
         if let Some(between) = &between {
             nothing.warn_of_unknown(between, fields.place(), out);
         }

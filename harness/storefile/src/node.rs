@@ -19,7 +19,8 @@ use super::{OF_NODES, logs, names, operator, requests, storage};
 pub(crate) fn read(
     fields: &mut Fields<'_>,
     part: &mut Description,
-    (roles, shared): (&[RoleKeys], &Shared),
+    roles: &[RoleKeys],
+    shared: &Shared,
     chosen: &KnownNames,
     out: &mut Diagnostics,
 ) {
@@ -39,7 +40,9 @@ pub(crate) fn read(
     };
     [part.first_start, part.start, part.join_start] =
         start.map(|entry| starts(&entry.value, &known, out)).unwrap_or_default();
-    if let Some(start) = start.filter(|_| fields.has("services")) {
+    if let Some(start) = start
+        && fields.has("services")
+    {
         out.push(
             Diagnostic::new(start.key_place.clone(), "a node has `start` or `services`, not both")
                 .help("make this command a service too"),
@@ -124,7 +127,8 @@ fn service(entry: &MapEntry, known: &KnownNames, out: &mut Diagnostics) -> Optio
 
 /// `./db.tar`, or `{ file: ./db.tar, user: postgres }`.
 fn image(node: &YamlNode, chosen: &KnownNames, out: &mut Diagnostics) -> Option<Image> {
-    let (mut file, mut user) = (node, None);
+    let mut file = node;
+    let mut user = None;
     if let YamlValue::Map(_) = node.value {
         let mut fields = Fields::of(node, "`image`", out)?;
         let entry = fields.require("file", "file: ./db.tar", out);

@@ -20,10 +20,12 @@ const WITHIN_NS: u64 = 5_000_000_000;
 
 /// One request with its fields, or a list of them.
 pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<StatusQuestion> {
-    let (mut known, mut questions) = (known.clone(), Vec::<StatusQuestion>::new());
+    let mut known = known.clone();
+    let mut questions = Vec::<StatusQuestion>::new();
     for item in items(node) {
         let Some(mut fields) = Fields::of(item, "`status`", out) else { continue };
-        let (request, mut found) = (request(&mut fields, &known, out), Vec::new());
+        let request = request(&mut fields, &known, out);
+        let mut found = Vec::new();
         for (field, key, _) in StatusField::ALL {
             let Some(place) = text(&mut fields, key, &known, out) else { continue };
             if questions.iter().flat_map(|question| &question.fields).any(|(other, _)| *other == field) {
@@ -85,7 +87,8 @@ pub(crate) fn actions(
         let mut refuse = |message: String, help: &str| {
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help))
         };
-        let (name, kind) = (&entry.key, KnownAction::named(&entry.key));
+        let name = &entry.key;
+        let kind = KnownAction::named(&entry.key);
         if !can_be_a_name(name) {
             let help = match probably_meant(name) {
                 Some(meant) => format!("did you mean `{meant}`?"),
@@ -217,10 +220,12 @@ fn names(action: &Action) -> impl Iterator<Item = &str> {
 
 /// One request with the keys of the action, a list of requests, or the keys with the requests under `do`.
 fn action(entry: &MapEntry, known: &KnownNames, refusals: &[Row], out: &mut Diagnostics) -> Option<Action> {
-    let (owner, kind) = (format!("`{}`", entry.key), KnownAction::named(&entry.key));
+    let owner = format!("`{}`", entry.key);
+    let kind = KnownAction::named(&entry.key);
     let purpose = Purpose::Action(&entry.key);
     let list = |node: &YamlNode, known: &KnownNames, out: &mut Diagnostics| {
-        let (mut known, mut steps) = (known.clone(), Vec::<CallStep>::new());
+        let mut known = known.clone();
+        let mut steps = Vec::<CallStep>::new();
         for item in items(node) {
             steps.push(step(item, purpose, &mut known, refusals, out)?);
         }
@@ -247,7 +252,9 @@ fn action(entry: &MapEntry, known: &KnownNames, refusals: &[Row], out: &mut Diag
     let with_taken = steps.as_ref().map_or(known, |(_, known)| known);
     let done = fields.take("done").and_then(|entry| requests::probe(&entry.value, "done", with_taken, out));
     let within_ns = Some(time(&mut fields, "within", out)).filter(|ns| *ns > 0).unwrap_or(WITHIN_NS);
-    let (mut target, mut undo, mut returns_with_data) = (None, None, None);
+    let mut target = None;
+    let mut undo = None;
+    let mut returns_with_data = None;
     match kind {
         None => {
             target =

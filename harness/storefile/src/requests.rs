@@ -25,7 +25,8 @@ pub(crate) fn request(
     for method in METHODS {
         if let Some(entry) = fields.take(method) {
             let path = path(&entry.value, known, out).unwrap_or_default();
-            let (body, headers) = (String::new(), Vec::new());
+            let body = String::new();
+            let headers = Vec::new();
             found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
         }
     }
@@ -69,7 +70,8 @@ pub(crate) fn request(
     let port = fields.take("port").and_then(|entry| port(&entry.value, out));
     let tls = flag(fields, "tls", out);
     if found.len() > 1 {
-        let (first, second) = (found[0].0, found[1].0);
+        let first = found[0].0;
+        let second = found[1].0;
         let message = format!("`{}` and `{}` are two requests", first.key, second.key);
         out.push(
             Diagnostic::new(second.key_place.clone(), message).also(first.key_place.clone(), "the first"),

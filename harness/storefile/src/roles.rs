@@ -134,7 +134,9 @@ pub(crate) fn sizes(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagno
     let mut sizes = Vec::new();
     for item in items(&entry.value) {
         let Some(size) = count(item, "nodes", NODES_MAX, out).map(|size| size as u16) else { continue };
-        if let Some(last) = roles.last().filter(|_| size <= fixed) {
+        if size <= fixed
+            && let Some(last) = roles.last()
+        {
             out.push(Diagnostic::new(
                 item.place.clone(),
                 format!("{size} nodes leave none for the role `{}`", last.name),

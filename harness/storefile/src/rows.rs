@@ -130,7 +130,7 @@ fn why_never(row: &Row, how: &Transport) -> Option<String> {
     if code.is_empty() || placeholders(code).next().is_some() {
         return None;
     }
-    let status = code.parse::<u16>().ok().filter(|_| code.len() == 3);
+    let status = if code.len() == 3 { code.parse::<u16>().ok() } else { None };
     let as_text = format!("for a text in the answer, write `{{ has: {code:?} }}`");
     match how {
         Transport::Http { .. } => status.is_none_or(|status| status < 200).then(|| {
@@ -182,7 +182,7 @@ fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern>
         );
         return None;
     }
-    telling(Pattern { code, ..Pattern::default() }, node, row, out)
+    selective(Pattern { code, ..Pattern::default() }, node, row, out)
 }
 
 /// `{ status: 200, has: Err }`.
@@ -192,13 +192,15 @@ fn by_parts(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern
         let entry = fields.take(name)?;
         scalar(&entry.value, "a text", out).map(|scalar| scalar.text.clone())
     };
-    let (code, has, lacks) = (text("status", out), text("has", out), text("lacks", out));
+    let code = text("status", out);
+    let has = text("has", out);
+    let lacks = text("lacks", out);
     fields.finish(out);
-    telling(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default(), lacks }, node, row, out)
+    selective(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default(), lacks }, node, row, out)
 }
 
 /// The pattern, unless it would take every answer for a refusal.
-fn telling(pattern: Pattern, node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
+fn selective(pattern: Pattern, node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
     if pattern.code.is_empty() && pattern.has.is_empty() {
         let problem = Diagnostic::new(node.place.clone(), format!("this fits every answer as `{row}`"))
             .help("write `{ status: 200, has: \"no leader\" }`, or one of the two");

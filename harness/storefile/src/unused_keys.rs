@@ -33,7 +33,8 @@ pub(crate) fn of_call_step(
     op: &str,
     out: &mut Diagnostics,
 ) {
-    let (step, deciding) = (&steps[index], deciding(steps));
+    let step = &steps[index];
+    let deciding = deciding(steps);
     let mut unused = |keys: &[&str], circumstance: &str, help: &str| {
         for key in keys {
             warn(node.entry(key), circumstance, help, out);

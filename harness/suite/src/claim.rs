@@ -127,7 +127,7 @@ pub enum ClaimedEvent {
     Restarts,
     /// A leader commits an entry of an earlier term by an entry of that term.
     CommitsOldTerm,
-    /// A node ends although nothing ended it.
+    /// A node exits although no fault killed it.
     Exits,
 }
 
@@ -203,7 +203,8 @@ impl Claim {
                     Factor::AtLeast(factor) => ("at least", factor),
                     Factor::AtMost(factor) => ("at most", factor),
                 };
-                let (measured, control) = (claim.measured(), &claim.control);
+                let measured = claim.measured();
+                let control = &claim.control;
                 format!("{measured} {how} {factor} times worse than in {control}")
             }
             Claim::Behaviour(claim) => claim.words(),

@@ -41,9 +41,9 @@ pub struct RegistryEntry {
     pub settings: &'static [Setting],
 }
 
-/// Makes a workload for so many clients and a seed.
+/// Makes a workload for a number of clients and a seed.
 pub type BuildWorkload = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
-/// Makes a fault for a cluster of so many nodes.
+/// Makes a fault for a cluster of a given size.
 pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 
 #[derive(Clone)]
@@ -76,7 +76,7 @@ pub struct WorkloadEntry {
     pub checks: &'static [&'static str],
     /// Checks that fit it too, but are made only if the suite or the store asks for them.
     pub optional_checks: &'static [&'static str],
-    /// Makes it for so many clients and a seed.
+    /// Makes it for a number of clients and a seed.
     pub build: BuildWorkload,
 }
 
@@ -85,7 +85,7 @@ pub struct FaultEntry {
     pub entry: RegistryEntry,
     /// The capabilities that a system needs for a fault with these settings.
     pub needs: fn(&Params) -> Requirements,
-    /// Makes it for a cluster of so many nodes.
+    /// Makes it for a cluster of a given size.
     pub build: BuildFault,
 }
 
@@ -190,7 +190,8 @@ impl CheckEntry {
 impl SystemEntry {
     /// Why something that is judged from these events cannot be judged on this store, if it cannot.
     pub(super) fn untraced(&self, needed: EventKinds) -> Option<String> {
-        let (name, traced) = (self.entry.name, self.facts.events.traced);
+        let name = self.entry.name;
+        let traced = self.facts.events.traced;
         (!traced.has_all(needed)).then(|| match traced {
             EventKinds::NONE => format!("`{name}` writes none"),
             _ => format!("those of `{name}` lack the events {}", needed.without(traced).names().join(", ")),
@@ -223,7 +224,8 @@ impl SystemEntry {
 
     /// Why a restart of a described store with this `name=value` would change nothing.
     pub(super) fn cannot_restart_with(&self, rule: &str) -> Option<String> {
-        let (description, (name, value)) = (self.description?, rule.split_once('=')?);
+        let description = self.description?;
+        let (name, value) = rule.split_once('=')?;
         let is_setting =
             self.rules.as_ref().is_some_and(|rules| (rules.check)(name.trim(), value.trim()).is_ok());
         (!is_setting || !description.starts_with_setting(name.trim()))

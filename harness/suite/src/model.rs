@@ -28,7 +28,7 @@ use super::diagnostics::Problems;
 use super::programs::ProgramUse;
 use super::question::Question;
 
-/// The kind of workload of a choreography without clients: the operations of its steps are all.
+/// The kind of workload of a scenario without clients. Its only operations are those of its steps.
 pub const SCRIPTED: &str = "scripted";
 
 /// The content of a suite file.
@@ -62,7 +62,7 @@ pub struct Suite {
     pub duration_ns: u64,
     /// The faults; `None` for a run without any.
     pub faults: Option<FaultPlan>,
-    /// The choreography in the place of `faults`; `None` for a run without one.
+    /// The scenario that replaces `faults`. `None` for a run without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<Script>,
     /// The longest that the cluster may take to acknowledge writes again after everything is healed.
@@ -89,7 +89,7 @@ pub struct SystemUse {
     pub data: DataPlace,
     #[serde(default)]
     pub network: NetworkKind,
-    /// The clocks of the nodes and of the run go so many times as fast as the true one.
+    /// The clocks of the nodes and of the run go this many times as fast as the true one.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub speed: u32,
     /// The shortest time until TCP sends a lost segment again; `None` for that of Linux.
@@ -171,7 +171,7 @@ pub struct FaultPlan {
 pub enum FaultStep {
     /// Begins a fault and goes on at once. Without the setting `for`, the fault lasts until the final healing.
     Fault(FaultUse),
-    /// Waits so many nanoseconds.
+    /// Waits this many nanoseconds.
     Delay(u64),
     /// Waits for a moment, or until its time is over.
     Wait(Moment),
@@ -351,7 +351,8 @@ impl SystemUse {
 
     /// The facts about the store. One that this release does not know has the usual ones.
     pub fn facts(&self) -> StoreFacts {
-        let (description, usual) = (self.described.as_deref().cloned(), SystemOptions::default());
+        let description = self.described.as_deref().cloned();
+        let usual = SystemOptions::default();
         let built = stores::build(super::built_in_systems(), &self.system, description, &usual);
         built.map(|system| system.facts()).unwrap_or_default()
     }

@@ -50,13 +50,14 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
         example: Cow::Borrowed(kind.example),
         settings: kind.settings,
     };
-    let told = |function: &Function| function.reads_view().iter().all(|field| kind.tells.contains(field));
+    let is_reported =
+        |function: &Function| function.reads_view().iter().all(|field| kind.tells.contains(field));
     Some(SystemEntry {
         entry,
         capabilities,
         facts: built.facts(),
         failpoints: kind.failpoints,
-        tells: Function::ALL.iter().copied().filter(told).collect(),
+        tells: Function::ALL.iter().copied().filter(is_reported).collect(),
         rules: kind.rules.cloned(),
         quiesce: kind.recovery,
         build: kind.build,

@@ -66,7 +66,8 @@ pub(super) fn read(
 
 /// The defaults of those settings that have one.
 pub(super) fn defaults(settings: &[Setting]) -> Params {
-    let (scope, mut out) = (Scope::default(), Diagnostics::default());
+    let scope = Scope::default();
+    let mut out = Diagnostics::default();
     let default = |setting: &Setting| {
         let node = tree::parse(setting.default?, &mut out)?;
         Some((setting.name.to_owned(), param(&node, setting.kind, setting.name, &scope, &mut out)?))
@@ -194,7 +195,9 @@ fn node_name(node: &YamlNode, text: &str, scope: &Scope, others: &[&str], out: &
         return true;
     }
     let mut diagnostic = Diagnostic::new(node.place.clone(), format!("there is no node `{text}`"));
-    if let Some(word) = suggest::nearest(text, others).filter(|_| !is_node_like(text)) {
+    if !is_node_like(text)
+        && let Some(word) = suggest::nearest(text, others)
+    {
         diagnostic = diagnostic.label(format!("did you mean `{word}`?"));
     } else {
         diagnostic = diagnostic.label(match last {

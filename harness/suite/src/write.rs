@@ -1,7 +1,7 @@
 //! Writes a suite as the text of a file. `hunt` and `shrink` hand their results over in this form.
 //!
 //! Invariant: the text reads back to the same system, workload, steps of faults and checks. Defaults are left out.
-//! Deliberately absent: mixes, choreographies, claims and matrices, which people write.
+//! Deliberately absent: mixes, scenarios, claims and matrices, which people write.
 
 use checker::params::{Param, Params, Setting, SettingType};
 use cluster::network::NetworkKind;

@@ -1,6 +1,6 @@
 //! The allocator of the program: that of the system, with two additions that a process has to ask for.
 //!
-//! * After [`explain`], a process says why it ends when it gets no memory. The bundled node does not ask for that: its behaviour without
+//! * After [`explain`], a process says why it exits when it gets no memory. The bundled node does not ask for that: its behaviour without
 //!   memory is part of the test. A judgement plans for less memory than there is (see `judge::limits`), so this is the last resort.
 //! * After [`reuse_small_blocks`], a thread keeps a few freed blocks for its next allocations. An event loop frees dozens of blocks
 //!   of one size at once, and glibc keeps only seven of them at hand.
@@ -18,17 +18,17 @@ use std::sync::OnceLock;
 pub struct Allocator;
 
 /// The message and the exit code of a process that gets no memory.
-static LAST_WORDS: OnceLock<(String, u8)> = OnceLock::new();
+static OUT_OF_MEMORY_MESSAGE: OnceLock<(String, u8)> = OnceLock::new();
 
 /// From now on the process says this, and ends with this code, in place of an abort when it gets no memory.
 pub fn explain(message: String, code: u8) {
     // The first one is as good as any other.
-    let _ = LAST_WORDS.set((message, code));
+    let _ = OUT_OF_MEMORY_MESSAGE.set((message, code));
 }
 
 fn checked(place: *mut u8) -> *mut u8 {
     if place.is_null()
-        && let Some((message, code)) = LAST_WORDS.get()
+        && let Some((message, code)) = OUT_OF_MEMORY_MESSAGE.get()
     {
         // SAFETY: the pointer and the length are those of one string; `_exit` runs nothing that could need memory.
         unsafe {
@@ -62,7 +62,7 @@ thread_local! {
         const { [const { FreeList { first: Cell::new(null_mut()), room: Cell::new(0) } }; SMALL_CLASSES + 1] };
 }
 
-/// Lets the calling thread keep freed blocks. They are lost when it ends, so it must live as long as the process.
+/// Lets the calling thread keep freed blocks. They are lost when it exits, so it must live as long as the process.
 pub fn reuse_small_blocks() {
     FREE.with(|lists| lists.iter().for_each(|list| list.room.set(KEPT)));
 }

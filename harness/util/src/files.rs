@@ -18,7 +18,7 @@ pub fn cache() -> PathBuf {
         .join("raftcheck")
 }
 
-/// Puts these bytes in the place of a file's content. The error names the file.
+/// Replaces the content of a file with these bytes. The error names the file.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let before = fs::metadata(path).ok();
     let written = match &before {
@@ -135,7 +135,8 @@ mod tests {
     #[test]
     fn a_file_is_replaced_where_it_lies_with_its_permissions() {
         let place = tempfile::tempdir().unwrap();
-        let (file, link) = (place.path().join("file"), place.path().join("link"));
+        let file = place.path().join("file");
+        let link = place.path().join("link");
         replace(&file, b"one").unwrap();
         fs::set_permissions(&file, Permissions::from_mode(0o640)).unwrap();
         symlink("file", &link).unwrap();

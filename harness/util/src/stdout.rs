@@ -14,7 +14,7 @@ pub fn print(text: &str) {
     note(io::stdout().lock().write_all(text.as_bytes()));
 }
 
-/// Remembers a failure of somebody who has written to standard output.
+/// Remembers a failed write to standard output.
 pub fn note(written: io::Result<()>) {
     if let Err(error) = written
         && !matches!(error.kind(), ErrorKind::BrokenPipe | ErrorKind::Interrupted)
@@ -23,7 +23,7 @@ pub fn note(written: io::Result<()>) {
     }
 }
 
-/// Writes out what is left, and tells whether anything was lost since the start.
+/// Writes out what is left, and returns whether anything was lost since the start.
 pub fn finish() -> io::Result<()> {
     note(io::stdout().lock().flush());
     lost().take().map_or(Ok(()), Err)

@@ -82,7 +82,7 @@ fn boolean_synonyms(found: &str) -> Option<[&'static str; 3]> {
     }
 }
 
-/// `_`, blanks and capitals are no reason to miss a word.
+/// Ignores `_`, spaces and capitals.
 fn plain(word: &str) -> String {
     word.chars().map(|c| if c == '_' || c == ' ' { '-' } else { c.to_ascii_lowercase() }).collect()
 }

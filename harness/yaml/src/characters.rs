@@ -136,7 +136,7 @@ pub fn culprit(source: &str, at: usize, ends_at: impl Fn(&str) -> Option<usize>)
         let repaired =
             [&source[..line.start], &straightened(&source[line.clone()]), &source[line.end..]].concat();
         let is_it = ends_at(&repaired).is_none_or(|end| end > here.end.max(line.end));
-        if let Some((what, instead)) = described(c).filter(|_| is_it) {
+        if is_it && let Some((what, instead)) = described(c) {
             let place = SourceSpan::file(at..at + c.len_utf8());
             return Some(Diagnostic::new(place, format!("{what} stands here")).label(instead));
         }
@@ -144,11 +144,11 @@ pub fn culprit(source: &str, at: usize, ends_at: impl Fn(&str) -> Option<usize>)
     None
 }
 
-/// A tab among the blanks that a line begins with.
+/// A tab among the spaces that a line begins with.
 fn tab(source: &str, line: std::ops::Range<usize>) -> Option<Diagnostic> {
     let text = &source[line.clone()];
-    let blanks = text.len() - text.trim_start_matches([' ', '\t']).len();
-    let at = line.start + text[..blanks].find('\t')?;
+    let indentation = text.len() - text.trim_start_matches([' ', '\t']).len();
+    let at = line.start + text[..indentation].find('\t')?;
     Some(
         Diagnostic::new(SourceSpan::file(at..at + 1), "a tab indents this line")
             .label("YAML indents with spaces"),

@@ -31,7 +31,7 @@ pub fn text(bytes: &[u8], out: &mut Diagnostics) -> String {
 /// Reads two bytes as a unit of UTF-16.
 type Unit = fn([u8; 2]) -> u16;
 
-/// The order of the bytes, and the bytes after the mark that tells it.
+/// The byte order, and the bytes after the byte order mark.
 fn utf16(bytes: &[u8]) -> Option<(Unit, &[u8])> {
     match bytes {
         [0xff, 0xfe, rest @ ..] => Some((u16::from_le_bytes, rest)),

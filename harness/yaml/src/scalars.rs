@@ -25,7 +25,8 @@ pub fn duration_range(text: &str) -> Read<(u64, u64)> {
     let Some((low, high)) = text.split_once("..") else {
         return duration(text).map(|both| (both, both));
     };
-    let (low, high) = (low.trim(), high.trim());
+    let low = low.trim();
+    let high = high.trim();
     if low.is_empty() || high.is_empty() {
         return Err(UnitError::because("a range has two ends: `2s..8s`"));
     }

@@ -54,7 +54,8 @@ struct AddMember {
 }
 
 fn needs(_: &Params) -> Requirements {
-    let (order, spare) = (Some(OrderKind::Members), Some(Spare::Member));
+    let order = Some(OrderKind::Members);
+    let spare = Some(Spare::Member);
     Requirements { order, spare, roles: true, returns: true, ..Requirements::default() }
 }
 

@@ -84,7 +84,8 @@ fn change(how: &str, voters: &[NodeId], mut nodes: Vec<NodeId>, rng: &mut dyn Rn
     let outsider = nodes.iter().copied().find(|node| !voters.contains(node));
     match how {
         "remove" => {
-            Some(MemberChange::Remove { node: *voters.choose(rng).filter(|_| voters.len() > VOTERS_MIN)? })
+            let node = *voters.choose(rng)?;
+            (voters.len() > VOTERS_MIN).then_some(MemberChange::Remove { node })
         }
         "add" => Some(MemberChange::Add { node: outsider?, part: MemberRole::Voter }),
         "add-witness" => Some(MemberChange::Add { node: outsider?, part: MemberRole::Witness }),

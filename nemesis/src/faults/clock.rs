@@ -191,7 +191,8 @@ impl Clock {
             [ClockFamily::Monotonic] => "monotonic clocks",
             _ => "all clocks",
         };
-        let (seconds, percent) = (self.by_ns as f64 / 1e9, f64::from(self.drift_ppm) / 1e4);
+        let seconds = self.by_ns as f64 / 1e9;
+        let percent = f64::from(self.drift_ppm) / 1e4;
         match change {
             Change::Forward => format!("{which} {seconds} s ahead"),
             Change::Back => format!("{which} {seconds} s behind"),

@@ -56,7 +56,8 @@ struct CorruptRecord {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let (selector, limit) = (Selector::read(params, nodes)?, Limit::read(params)?);
+    let selector = Selector::read(params, nodes)?;
+    let limit = Limit::read(params)?;
     Ok(Box::new(CorruptRecord { selector, limit, back: settings::count(params, "back")? }))
 }
 

@@ -152,11 +152,11 @@ struct CrashAt {
     selector: Selector,
     limit: Limit,
     /// It has no nodes yet. Failpoints use only its `points` and its `skip`.
-    trap: ArmedCrashPoint,
+    armed: ArmedCrashPoint,
     is_at_files: bool,
 }
 
-/// Whether a fault strikes at operations on files, which must be watched for that.
+/// Whether a fault is injected at file operations, which must then be watched.
 pub fn strikes_at_files(fault: &str, params: &Params) -> bool {
     let points = settings::words(params, "point").unwrap_or_default();
     fault == KIND.name && points.iter().any(|point| points::is_pattern(point) == Ok(true))
@@ -179,14 +179,16 @@ fn needs(params: &Params) -> Requirements {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let (trap, is_at_files) = (trap(params)?, strikes_at_files(KIND.name, params));
-    if trap.points.is_empty() {
+    let armed = armed(params)?;
+    let is_at_files = strikes_at_files(KIND.name, params);
+    if armed.points.is_empty() {
         return Err("`point` is an empty list".to_owned());
     }
-    for point in &trap.points {
+    for point in &armed.points {
         match (points::is_pattern(point)?, POINTS.contains(&point.as_str())) {
             (false, false) => {
-                let (point, advice) = (point.escape_debug(), points::advice());
+                let point = point.escape_debug();
+                let advice = points::advice();
                 return Err(format!(
                     "`point` cannot be `{point}`: {advice}. The bundled node also has {}",
                     POINTS.join(", ")
@@ -198,16 +200,17 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
             _ => {}
         }
     }
-    let is_plain = (trap.blow, trap.side, trap.strikes, trap.together_ms, trap.stage)
+    let is_plain = (armed.blow, armed.side, armed.strikes, armed.together_ms, armed.stage)
         == (CrashEffect::Kill, Side::Before, 1, 0, None);
     if !is_at_files && !is_plain {
         return Err("this `point` is a failpoint, which only kills. `how`, `side`, `strikes`, `together` and `during` are for files".to_owned());
     }
-    if (trap.blow, trap.side) == (CrashEffect::Error, Side::After) {
+    if (armed.blow, armed.side) == (CrashEffect::Error, Side::After) {
         return Err("`side` cannot be `after`: a call that fails is not carried out".to_owned());
     }
-    let (selector, limit) = (Selector::read(params, nodes)?, Limit::read(params)?);
-    if trap.stage == Some(Stage::FirstStart)
+    let selector = Selector::read(params, nodes)?;
+    let limit = Limit::read(params)?;
+    if armed.stage == Some(Stage::FirstStart)
         && matches!(selector, Selector::Leader | Selector::Follower | Selector::Healed)
     {
         return Err(
@@ -215,18 +218,19 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
                 .to_owned(),
         );
     }
-    Ok(Box::new(CrashAt { selector, limit, trap, is_at_files }))
+    Ok(Box::new(CrashAt { selector, limit, armed, is_at_files }))
 }
 
 /// A plan of an earlier release has only `point` and `skip`.
-fn trap(params: &Params) -> Result<ArmedCrashPoint, String> {
+fn armed(params: &Params) -> Result<ArmedCrashPoint, String> {
     let is_given = |name: &&str| params.0.contains_key(*name);
     let word = |name| Some(name).filter(is_given).map(|name| settings::text(params, name)).transpose();
     let millis = |name| {
         let time = Some(name).filter(is_given).map(|name| settings::duration(params, name)).transpose();
         time.map(|time| time.unwrap_or_default().as_nanos().div_ceil(1_000_000) as u64)
     };
-    let (how, during) = (word("how")?, word("during")?);
+    let how = word("how")?;
+    let during = word("during")?;
     Ok(ArmedCrashPoint {
         nodes: Vec::new(),
         points: settings::words(params, "point")?.into_iter().map(str::to_owned).collect(),
@@ -243,11 +247,11 @@ fn trap(params: &Params) -> Result<ArmedCrashPoint, String> {
 impl Fault for CrashAt {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         if self.is_at_files {
-            let target = |nodes| Target::Trapped(ArmedCrashPoint { nodes, ..self.trap.clone() });
-            return choose_within((self.selector, self.limit), snapshot, rng, target);
+            let target = |nodes| Target::Trapped(ArmedCrashPoint { nodes, ..self.armed.clone() });
+            return choose_within(self.selector, self.limit, snapshot, rng, target);
         }
-        let point = self.trap.points.choose(rng).cloned().unwrap_or_default();
-        let failpoint = Failpoint { skip: self.trap.skip, ..Failpoint::new(point, FailpointAction::Crash) };
+        let point = self.armed.points.choose(rng).cloned().unwrap_or_default();
+        let failpoint = Failpoint { skip: self.armed.skip, ..Failpoint::new(point, FailpointAction::Crash) };
         let nodes = take_out(self.selector, self.limit, snapshot, rng);
         TargetChoice::of(nodes.map(|nodes| Target::Armed(Armed { nodes, failpoint })))
     }

@@ -48,6 +48,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let spare = u32::try_from(settings::count(params, "spare")?).map_err(|_| "`spare` is too large")?;
     let limits = Limits { descriptors: Some(spare), ..Limits::default() };
-    let (selector, limit) = (Selector::read(params, nodes)?, Limit::None);
+    let selector = Selector::read(params, nodes)?;
+    let limit = Limit::None;
     Ok(Box::new(Limiting { selector, limit, limits }))
 }

@@ -87,7 +87,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if age_ms > 25_000 {
         return Err("`age` is longer than 25s, and a disk remembers 30s".to_owned());
     }
-    let (bits, bytes) = (settings::count(params, "bits")? as u32, settings::count(params, "bytes")?);
+    let bits = settings::count(params, "bits")? as u32;
+    let bytes = settings::count(params, "bytes")?;
     let edit = |way: &&str| match *way {
         "flip-bits" => DiskEdit::FlipBits { bits },
         "truncate" => DiskEdit::Truncate { bytes },

@@ -88,7 +88,7 @@ impl Fault for EditHardState {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let new_vote = self.votes.choose(rng).copied().unwrap_or(NewVote::Nobody);
         let drawn = snapshot.ids().choose(rng).copied();
-        let vote = drawn.filter(|_| new_vote == NewVote::Anybody);
+        let vote = if new_vote == NewVote::Anybody { drawn } else { None };
         let nodes = take_out(self.selector, self.limit, snapshot, rng);
         TargetChoice::of(
             nodes.map(|nodes| {

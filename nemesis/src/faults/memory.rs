@@ -53,6 +53,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let headroom = settings::count(params, "headroom-kib")?;
     let headroom = headroom.checked_mul(1024).ok_or("`headroom-kib` is too large")?;
     let limits = Limits { memory: Some(headroom), ..Limits::default() };
-    let (selector, limit) = (Selector::read(params, nodes)?, Limit::read(params)?);
+    let selector = Selector::read(params, nodes)?;
+    let limit = Limit::read(params)?;
     Ok(Box::new(Limiting { selector, limit, limits }))
 }

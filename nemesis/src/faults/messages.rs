@@ -166,7 +166,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Messages {
     fn gates(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Gated, String> {
-        let (nodes, mut rule) = (self.selector.select(snapshot, rng)?, self.rule.clone());
+        let nodes = self.selector.select(snapshot, rng)?;
+        let mut rule = self.rule.clone();
         if self.direction == Direction::Incoming {
             return Ok(Gated { nodes, rule });
         }
@@ -199,7 +200,8 @@ fn conflict(gated: &Gated, active: &Claims) -> Option<String> {
     active.0.iter().find_map(|(id, target)| {
         let Target::Gated(other) = target else { return None };
         let node = gated.nodes.iter().find(|node| other.nodes.contains(node))?;
-        let (mine, theirs) = (&gated.rule.filter.kinds, &other.rule.filter.kinds);
+        let mine = &gated.rule.filter.kinds;
+        let theirs = &other.rule.filter.kinds;
         let common = match (mine.is_empty(), theirs.is_empty()) {
             (true, true) => "all messages".to_owned(),
             (true, false) => theirs.first()?.name().to_owned(),

@@ -92,7 +92,7 @@ pub fn registry() -> &'static [FaultKind] {
     &KINDS
 }
 
-/// The faults that have two names: that of the registry, and that of the verb of choreographies. Both work in both places.
+/// The faults that have two names: that of the registry, and that of the verb of scenarios. Both work in both places.
 pub const TWO_NAMES: [(&str, &str); 3] =
     [("power-failure", "power-loss"), ("transfer-leader", "transfer"), ("take-snapshot", "snapshot")];
 

@@ -88,7 +88,8 @@ fn needs(params: &Params) -> Requirements {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let (keep_ppm, torn_ppm) = (settings::ppm(params, "keep")?, settings::ppm(params, "torn")?);
+    let keep_ppm = settings::ppm(params, "keep")?;
+    let torn_ppm = settings::ppm(params, "torn")?;
     let some = Survival::Some { keep_ppm, torn_ppm };
     let survival = |word: &&str| if *word == "some" { some } else { Survival::Nothing };
     let survivals: Vec<Survival> = settings::words(params, "unsynced")?.iter().map(survival).collect();

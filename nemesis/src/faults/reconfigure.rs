@@ -73,7 +73,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for Reconfigure {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+        choose_within(self.selector, self.limit, snapshot, rng, |nodes| {
             let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before = chosen.map(|node| (node.id, node.rules.clone())).collect();
             Target::Reconfigured(Reconfigured { nodes, rules: self.rules.clone(), before, program: None })

@@ -61,7 +61,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let period = u64::try_from(period).ok().filter(|period| *period <= PERIOD_US_MAX);
     let period = period.ok_or("`period` is at most 1m")?;
     let run = period * share / 1_000_000;
-    let turn = |us: u64| u32::try_from(us).ok().filter(|_| us >= TURN_US_MIN);
+    let turn = |us: u64| if us >= TURN_US_MIN { u32::try_from(us).ok() } else { None };
     let short = || {
         format!(
             "with this `share` of this `period` the node would run for {run} us and stand still for {} us; both have to be 1ms or longer",
@@ -70,6 +70,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     };
     let duty = Duty { run_us: turn(run).ok_or_else(short)?, stop_us: turn(period - run).ok_or_else(short)? };
     let limits = Limits { duty: Some(duty), ..Limits::default() };
-    let (selector, limit) = (Selector::read(params, nodes)?, Limit::None);
+    let selector = Selector::read(params, nodes)?;
+    let limit = Limit::None;
     Ok(Box::new(Limiting { selector, limit, limits }))
 }

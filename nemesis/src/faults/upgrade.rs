@@ -79,7 +79,7 @@ impl Fault for Upgrade {
         let mut programs = snapshot.programs.clone();
         programs.retain(|program| !self.stays || program == OWN);
         programs.shuffle(rng);
-        let choice = choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+        let choice = choose_within(self.selector, self.limit, snapshot, rng, |nodes| {
             let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before: Vec<(NodeId, String)> = chosen.map(|node| (node.id, node.program.clone())).collect();
             // Another one for at least one of them.

@@ -13,12 +13,12 @@ use tokio::time::{Instant, sleep};
 
 use super::family::{Before, Family, Undoing};
 use super::members::leader_among;
-use super::orders::told;
+use super::orders::injection_of;
 use crate::moves::together;
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// How long an `undo` is tried again. The final healing tries once more.
-const PATIENCE: Duration = Duration::from_secs(8);
+const RETRY_LIMIT: Duration = Duration::from_secs(8);
 const INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +45,7 @@ impl Family for Acted {
         let act =
             |(at, target): (&NodeId, &NodeId)| control.act(*at, ActionCall::new(&self.name, *target, false));
         let answers = asked.iter().zip(&self.targets).map(act).collect();
-        Box::pin(async move { told(&asked, together(answers).await) })
+        Box::pin(async move { injection_of(&asked, together(answers).await) })
     }
 
     fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
@@ -54,8 +54,10 @@ impl Family for Acted {
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async move {
-            let (deadline, mut answers) = (Instant::now() + PATIENCE, Vec::new());
-            for target in self.targets.iter().filter(|_| self.has_undo) {
+            let deadline = Instant::now() + RETRY_LIMIT;
+            let mut answers = Vec::new();
+            let targets = if self.has_undo { self.targets.as_slice() } else { &[] };
+            for target in targets {
                 answers.push(loop {
                     match self.undo_once(*target, control).await {
                         Ok(answer) => break answer,

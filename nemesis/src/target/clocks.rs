@@ -15,7 +15,7 @@ use crate::outcome::{Effect, Injection, Installed, Undone};
 
 /// How long an injection waits for the nodes to read their clocks, and how often it looks.
 const READING_LIMIT: Duration = Duration::from_millis(100);
-const LOOK_INTERVAL: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// A change of the clocks of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ async fn install(moved: &Moved, control: &dyn ClusterControl) -> Injection {
     }
     let deadline = Instant::now() + READING_LIMIT;
     while !unread(moved, control).is_empty() && Instant::now() < deadline {
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     Injection::Installed(Installed { proof: readings(moved, control), effective })
 }
@@ -85,7 +85,9 @@ async fn install(moved: &Moved, control: &dyn ClusterControl) -> Injection {
 /// Lets the clocks go at the true speed again. A wall clock jumps to the true time. A monotonic clock must not go back, so it
 /// keeps its offset.
 fn undo(moved: &Moved, control: &dyn ClusterControl) -> Result<Undone, String> {
-    let (mut effective, mut failed, mut ahead) = (None, Vec::new(), Vec::new());
+    let mut effective = None;
+    let mut failed = Vec::new();
+    let mut ahead = Vec::new();
     for (node, family) in each(moved) {
         match control.set_clock(node, family, &ClockSetting::healed(family)) {
             Ok(instant) => effective = effective.max(Some(instant)),

@@ -1,7 +1,7 @@
-//! Nodes that are struck at the crash points of their files.
+//! Nodes with armed crash points at their file operations.
 //!
-//! The cluster strikes, and starts its victims again. In steps, other faults may meet the same nodes meanwhile: they bring about
-//! the recoveries, snapshots and actions that have the rare points.
+//! The cluster injects the fault, and restarts its victims. In steps, other faults may meet the same nodes meanwhile: they bring
+//! about the recoveries, snapshots and actions that have the rare points.
 
 use cluster::control::{ClusterControl, ProcessState};
 use cluster::ids::list;
@@ -41,7 +41,7 @@ impl Family for ArmedCrashPoint {
         })
     }
 
-    /// Undoing knows better if there were strikes.
+    /// Only undoing shows whether a point was hit.
     fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         Effect::None(
             "no node came to such a point; `points` in run.json lists those that they came to".to_owned(),
@@ -50,23 +50,23 @@ impl Family for ArmedCrashPoint {
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async {
-            let strikes = control.disarm_crash_point(self).await;
+            let hits = control.disarm_crash_point(self).await;
             // An error may have ended one server of a node, and not the node.
             let has_erred = |node: &NodeId| {
-                strikes.iter().any(|strike| strike.blow == CrashEffect::Error && strike.nodes.contains(node))
+                hits.iter().any(|hit| hit.effect == CrashEffect::Error && hit.nodes.contains(node))
             };
             let mut erred = self.nodes.clone();
             erred.retain(|node| has_erred(node) && control.process(*node) == ProcessState::Running);
             bring_back(&erred, AfterExit::StartWhole, control).await?;
-            let said: Vec<String> = strikes.iter().map(in_words).collect();
+            let said: Vec<String> = hits.iter().map(in_words).collect();
             let effect = (!said.is_empty()).then(|| Effect::Seen(said.join("; ")));
             Ok(Undone { effect, ..Undone::new("the calls go on") })
         })
     }
 }
 
-fn in_words(strike: &CrashPointHit) -> String {
-    let CrashPointHit { point, nodes, blow, side, losses, .. } = strike;
+fn in_words(hit: &CrashPointHit) -> String {
+    let CrashPointHit { point, nodes, effect, side, losses, .. } = hit;
     let losses = if losses.is_empty() { String::new() } else { format!(" ({})", losses.join(", ")) };
-    format!("{} of {} {} `{point}`{losses}", blow.event(point), list(nodes), side.word())
+    format!("{} of {} {} `{point}`{losses}", effect.event(point), list(nodes), side.word())
 }

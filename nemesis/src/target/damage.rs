@@ -93,7 +93,8 @@ impl Family for Damaged {
 
 /// Kills the nodes and damages what they have stored.
 async fn damage(damaged: &Damaged, control: &dyn ClusterControl) -> Injection {
-    let (nodes, edits) = (&damaged.nodes, edits(damaged));
+    let nodes = &damaged.nodes;
+    let edits = edits(damaged);
     if edits.is_empty() {
         return Injection::Skipped(format!("{} takes two nodes", damaged.describe()));
     }

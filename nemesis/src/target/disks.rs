@@ -37,7 +37,7 @@ impl Family for FaultyDisks {
         if stops_writing(&self.trouble) { self.nodes.len() } else { 0 }
     }
 
-    fn may_end_late(&self) -> bool {
+    fn may_crash_late(&self) -> bool {
         self.trouble.gives_errors()
     }
 

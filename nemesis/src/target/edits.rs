@@ -95,7 +95,8 @@ async fn kill_and_edit_disks(edited: &DiskEdited, control: &dyn ClusterControl) 
 
 /// The outcome of the edits of these nodes, which were killed for the edits. For a failed edit, `means` states the consequence.
 fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, ControlError>>, means: &str) -> Injection {
-    let (mut proofs, mut failed) = (Vec::new(), Vec::new());
+    let mut proofs = Vec::new();
+    let mut failed = Vec::new();
     for (node, result) in nodes.iter().zip(results) {
         match result {
             Ok(proof) => proofs.push(format!("{node}: {proof}")),

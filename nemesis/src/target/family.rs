@@ -31,7 +31,7 @@ pub(crate) trait Family: Sync {
     }
 
     /// Whether the fault can still end a node after it was undone. A program may need time to exit after an error.
-    fn may_end_late(&self) -> bool {
+    fn may_crash_late(&self) -> bool {
         false
     }
 

@@ -17,7 +17,7 @@ use crate::moves::together;
 use crate::outcome::{Effect, Injection, Undone};
 
 /// How long a node may take over an answer about itself.
-const LOOK_LIMIT: Duration = Duration::from_millis(500);
+const VIEW_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// A rule for arriving messages at some nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +53,8 @@ async fn install(gated: &Gated, control: &dyn ClusterControl) -> Injection {
     let results = together(asked).await;
     let untouched =
         |result: &Result<String, ControlError>| result.as_ref().is_err_and(ControlError::did_nothing);
-    let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
+    let nothing = results.iter().all(untouched);
+    let all = results.iter().all(Result::is_ok);
     let errors: Vec<String> = (gated.nodes.iter().zip(results))
         .filter_map(|(node, result)| Some(format!("{node}: {}", result.err()?)))
         .collect();
@@ -66,7 +67,9 @@ async fn install(gated: &Gated, control: &dyn ClusterControl) -> Injection {
 
 /// Takes the rule down and lets go what it holds.
 async fn undo(gated: &Gated, control: &dyn ClusterControl) -> Result<Undone, String> {
-    let (mut done, mut failed, mut touched) = (Vec::new(), Vec::new(), 0);
+    let mut done = Vec::new();
+    let mut failed = Vec::new();
+    let mut touched = 0;
     for node in &gated.nodes {
         if control.process(*node) == ProcessState::Down {
             done.push(format!("{node} is down, and its rules with it"));
@@ -92,7 +95,7 @@ async fn undo(gated: &Gated, control: &dyn ClusterControl) -> Result<Undone, Str
 
 /// To how many messages the rule was done at this node.
 async fn done_by(gated: &Gated, node: NodeId, control: &dyn ClusterControl) -> u64 {
-    let view = control.look(node, LOOK_LIMIT).await;
+    let view = control.look(node, VIEW_TIMEOUT).await;
     let rules = view.and_then(|view| view.messages).map(|messages| messages.rules).unwrap_or_default();
     rules.iter().filter(|rule| rule.filter == gated.rule.filter).map(|rule| rule.done).sum()
 }

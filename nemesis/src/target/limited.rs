@@ -1,6 +1,6 @@
 //! Nodes that may use less of the machine than they have: put under limits, and freed of them.
 //!
-//! Invariant: freeing moves towards a node that runs without limits; one that ended of them is started again.
+//! Invariant: freeing moves towards a node that runs without limits; one that they crashed is restarted.
 
 use std::time::Duration;
 
@@ -48,7 +48,7 @@ impl Family for Limited {
         if self.limits.memory.is_some() { self.nodes.len() } else { 0 }
     }
 
-    fn may_end_late(&self) -> bool {
+    fn may_crash_late(&self) -> bool {
         self.limits.may_end_it()
     }
 
@@ -70,7 +70,8 @@ impl Family for Limited {
 
 /// Puts the nodes under their limits.
 fn install(limited: &Limited, control: &dyn ClusterControl) -> Injection {
-    let (mut effective, mut proofs) = (None, Vec::new());
+    let mut effective = None;
+    let mut proofs = Vec::new();
     for (done, node) in limited.nodes.iter().enumerate() {
         match control.set_limits(*node, limited.limits) {
             Ok(instant) => effective = Some(instant),
@@ -120,7 +121,8 @@ fn effect(limited: &Limited, control: &dyn ClusterControl) -> Effect {
         ProcessState::Down => Ok(format!("{node} ended")),
         ProcessState::Running | ProcessState::Paused => met(*node, &control.limits(*node)),
     };
-    let (mut met, mut not) = (Vec::new(), Vec::new());
+    let mut met = Vec::new();
+    let mut not = Vec::new();
     for result in limited.nodes.iter().map(seen) {
         match result {
             Ok(what) => met.push(what),

@@ -52,7 +52,8 @@ impl Cut {
             LinkRule::Drop => links.rule(*link) == LinkRule::Drop,
             _ => links.rule(*link) != LinkRule::Pass,
         };
-        let (all, obeying) = (self.rules.len(), self.rules.iter().filter(obeys).count());
+        let all = self.rules.len();
+        let obeying = self.rules.iter().filter(obeys).count();
         let state = if self.only_drops() { "drop frames" } else { "are bad" };
         if obeying < all {
             return Injection::Indeterminate(format!("only {obeying} of {all} links {state}"));
@@ -135,7 +136,8 @@ fn frames_touched(cut: &Cut, before: &Before, now: &[LinkStats]) -> Effect {
     let earlier = |index: usize| before.frames.get(index).copied().unwrap_or_default();
     let since = |index: usize, count: Counter| count(&now[index]).saturating_sub(count(&earlier(index)));
     let touched = |index: usize| TOUCHES.iter().any(|(_, count)| since(index, *count) > 0);
-    let (all, links) = (cut.rules.len(), (0..now.len()).filter(|index| touched(*index)).count());
+    let all = cut.rules.len();
+    let links = (0..now.len()).filter(|index| touched(*index)).count();
     let sums =
         TOUCHES.map(|(word, count)| (word, (0..now.len()).map(|index| since(index, count)).sum::<u64>()));
     if links == 0 {

@@ -27,7 +27,7 @@ const START_LIMIT: Duration = Duration::from_secs(5);
 /// Between two rounds of asking.
 const INTERVAL: Duration = Duration::from_millis(50);
 /// How long a node may take over an answer about itself.
-pub(super) const LOOK_LIMIT: Duration = Duration::from_millis(250);
+pub(super) const VIEW_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// A member that is removed for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -183,7 +183,8 @@ async fn change_until(
     control: &dyn ClusterControl,
 ) -> Result<String, String> {
     let deadline = Instant::now() + TIMEOUT;
-    let (mut begun, mut refused) = (String::new(), "no node leads".to_owned());
+    let mut begun = String::new();
+    let mut refused = "no node leads".to_owned();
     loop {
         if let Some((leader, config)) = leader(control).await {
             let Some(change) = next(&config) else { return Ok(format!("{leader}{begun}")) };
@@ -212,7 +213,7 @@ async fn leader(control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
 pub(super) async fn leader_among(hosts: &[NodeId], control: &dyn ClusterControl) -> Option<(NodeId, View)> {
     let nodes: Vec<NodeId> =
         hosts.iter().copied().filter(|host| control.process(*host) == ProcessState::Running).collect();
-    let views = together(nodes.iter().map(|node| control.look(*node, LOOK_LIMIT)).collect()).await;
+    let views = together(nodes.iter().map(|node| control.look(*node, VIEW_TIMEOUT)).collect()).await;
     let seen = || nodes.iter().zip(&views).filter_map(|(node, view)| Some((*node, view.as_ref()?)));
     let leader = cluster::view::leader(seen())?;
     seen().find(|(node, _)| *node == leader).map(|(node, view)| (node, view.clone()))

@@ -61,7 +61,7 @@ pub enum Target {
     Edited(Edited),
     /// Nodes that are killed and whose disks are then changed.
     DiskEdited(DiskEdited),
-    /// Nodes whose disks fail or are slow while they run. That may end a node.
+    /// Nodes whose disks fail or are slow while they run. That may crash a node.
     DiskTroubled(FaultyDisks),
     /// Nodes that are asked for something.
     Ordered(Ordered),
@@ -89,7 +89,7 @@ pub enum Target {
     Acted(Acted),
     /// A member that leaves or joins by the actions of the store file.
     Rejoined(Rejoined),
-    /// Nodes that are struck at the crash points of their files.
+    /// Nodes with armed crash points at their file operations.
     Trapped(ArmedCrashPoint),
 }
 
@@ -144,8 +144,8 @@ impl Target {
         self.family().processes()
     }
 
-    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or a trap that waits
-    /// for them. A fault of another family may strike these nodes meanwhile.
+    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or an armed crash point
+    /// that waits for them. A fault of another family may hit these nodes meanwhile.
     pub fn is_ambient(&self) -> bool {
         match self {
             Target::Clocks(_) | Target::Trapped(_) => true,

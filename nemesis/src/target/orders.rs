@@ -35,17 +35,18 @@ impl Family for Ordered {
     }
 }
 
-/// Tells the nodes of an order to carry it out. It has begun where a node said so; nothing was done where all refused.
+/// Sends an order to its nodes. It has begun where a node said so; nothing was done where all refused.
 async fn order(ordered: &Ordered, control: &dyn ClusterControl) -> Injection {
     let asked = ordered.nodes.iter().map(|node| control.order(*node, ordered.order.clone())).collect();
-    told(&ordered.nodes, together(asked).await)
+    injection_of(&ordered.nodes, together(asked).await)
 }
 
 /// What has become of a fault, by the answers about these nodes.
-pub(super) fn told(nodes: &[NodeId], results: Vec<Result<String, ControlError>>) -> Injection {
+pub(super) fn injection_of(nodes: &[NodeId], results: Vec<Result<String, ControlError>>) -> Injection {
     let untouched =
         |result: &Result<String, ControlError>| result.as_ref().is_err_and(ControlError::did_nothing);
-    let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
+    let nothing = results.iter().all(untouched);
+    let all = results.iter().all(Result::is_ok);
     let answers: Vec<String> = nodes
         .iter()
         .zip(results)

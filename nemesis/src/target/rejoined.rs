@@ -1,8 +1,8 @@
-//! Members that leave and join by the actions of a store file. Such a store may end a removed member, and may take it back only as
-//! a new node.
+//! Members that leave and join by the actions of a store file. Such a store may stop a removed member, and may take it back only as a
+//! new node.
 //!
-//! Invariant: a node loses its data only after a leader has listed the members without it. A removal that may still be on its way
-//! is completed before the member is added again. The end of a process that leaves or joins is no fault of the store.
+//! Invariant: a node loses its data only after a leader has listed the members without it. A removal that may still be on its way is
+//! completed before the member is added again. The exit of a process that leaves or joins is no fault of the store.
 
 use std::time::Duration;
 
@@ -17,12 +17,12 @@ use tokio::time::{Instant, sleep};
 
 use super::Target;
 use super::family::{Before, Family, Undoing};
-use super::members::{LOOK_LIMIT, leader_among};
+use super::members::{VIEW_TIMEOUT, leader_among};
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 use crate::snapshot::ClusterSnapshot;
 
 /// How long installing or undoing may take, unless the store's time for a recovery is longer.
-const PATIENCE: Duration = Duration::from_secs(10);
+const RETRY_LIMIT: Duration = Duration::from_secs(10);
 const INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,7 +60,7 @@ impl Family for Rejoined {
             let done = match self.newcomer {
                 Some(part) => self.join(part, control, deadline).await,
                 None => match self.ask_to_remove(control).await {
-                    // Nobody else would start a node that has ended meanwhile.
+                    // Nobody else would start a node that has exited meanwhile.
                     Err(error) if error.did_nothing() && control.process(self.node) != ProcessState::Down => {
                         control.set_outside(self.node, false);
                         return Injection::Skipped(error.to_string());
@@ -97,7 +97,8 @@ impl Rejoined {
     /// The target of `remove-member` or `add-member`, for a store that takes members back in this way.
     pub(crate) fn of(
         target: Target,
-        (how, recovery): (Rejoin, Option<Duration>),
+        how: Rejoin,
+        recovery: Option<Duration>,
         among: Vec<NodeId>,
         whole: &ClusterSnapshot,
     ) -> Result<Target, String> {
@@ -114,7 +115,7 @@ impl Rejoined {
         {
             return Err(format!("{id} has a member removed already"));
         }
-        let patience_ms = recovery.unwrap_or_default().max(PATIENCE).as_millis() as u64;
+        let patience_ms = recovery.unwrap_or_default().max(RETRY_LIMIT).as_millis() as u64;
         Ok(Target::Rejoined(Self { node, newcomer, how, among, patience_ms }))
     }
 
@@ -133,7 +134,8 @@ impl Rejoined {
     }
 
     async fn leave(&self, control: &dyn ClusterControl, deadline: Instant) -> Result<String, String> {
-        let (node, mut last) = (self.node, "no leader lists the members".to_owned());
+        let node = self.node;
+        let mut last = "no leader lists the members".to_owned();
         control.set_outside(node, true);
         let leader = loop {
             match self.leader(control).await {
@@ -174,15 +176,16 @@ impl Rejoined {
         control: &dyn ClusterControl,
         deadline: Instant,
     ) -> Result<String, String> {
-        let (node, mut last) = (self.node, "no leader lists the members".to_owned());
+        let node = self.node;
+        let mut last = "no leader lists the members".to_owned();
         control.set_outside(node, true);
         loop {
             let mut may_start = !self.how.is_empty;
             if let Some((leader, members)) = self.leader(control).await {
-                let (is_voter, is_learner) =
-                    (members.voters.contains(&node), members.learners.contains(&node));
+                let is_voter = members.voters.contains(&node);
+                let is_learner = members.learners.contains(&node);
                 let answers = control.process(node) == ProcessState::Running
-                    && control.look(node, LOOK_LIMIT).await.is_some();
+                    && control.look(node, VIEW_TIMEOUT).await.is_some();
                 if answers && (is_voter || (is_learner && part == MemberRole::Learner)) {
                     control.set_outside(node, false);
                     return Ok(format!(

@@ -18,7 +18,7 @@ use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// How long a node may take until it answers.
 const START_LIMIT: Duration = Duration::from_secs(10);
-/// How long a node that was told to end may take.
+/// How long a node that was told to stop may take.
 const STOP_LIMIT: Duration = Duration::from_secs(5);
 
 /// How a node is taken out.

@@ -15,7 +15,7 @@ use vocabulary::params::{Param, Params};
 
 use crate::model::Model;
 
-/// n1 to n3 are the role `meta`. n4 to n6 lead a shard each, and n7 to n9 follow them. Returns the targets of so many faults.
+/// n1 to n3 are the role `meta`. n4 to n6 lead a shard each, and n7 to n9 follow them. Returns the targets of several faults.
 fn aimed(
     fault: &str,
     settings: &[(&str, &str)],
@@ -50,7 +50,8 @@ fn aimed(
         hosts: 9,
         shard: &shard,
     };
-    let (mut selector, mut random) = (TargetSelector::new(facts, 1), ChaCha12Rng::seed_from_u64(1));
+    let mut selector = TargetSelector::new(facts, 1);
+    let mut random = ChaCha12Rng::seed_from_u64(1);
     (0..count).map(|_| selector.aim(&shot, &snapshot, &mut random).map(|(_, target)| target)).collect()
 }
 
@@ -81,8 +82,8 @@ fn majority_all_and_the_limit_are_those_of_a_group() {
         (FaultId(1), Target::Down(vec![NodeId(1)])),
         (FaultId(2), Target::Down(vec![NodeId(7)])),
     ]);
-    let struck: BTreeSet<u16> = killed(&[], &one_of_each, 40).concat().into_iter().collect();
-    assert_eq!(struck, [5, 6, 8, 9].into());
+    let killed_nodes: BTreeSet<u16> = killed(&[], &one_of_each, 40).concat().into_iter().collect();
+    assert_eq!(killed_nodes, [5, 6, 8, 9].into());
 }
 
 #[test]

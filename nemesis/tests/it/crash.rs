@@ -15,7 +15,7 @@ use nemesis::target::Target;
 use crate::model::{Death, Model};
 use crate::params::fault;
 
-/// A file that takes so many bytes and then no more: the disk is full, or the writer is dead.
+/// A file that takes a limited number of bytes and then no more: the disk is full, or the writer is dead.
 #[derive(Clone)]
 struct File {
     content: Arc<Mutex<Vec<u8>>>,
@@ -103,7 +103,8 @@ async fn after_death_at_any_lever_the_ledger_restores_the_baseline() {
     assert!(moves >= 14, "the script made only {moves} moves");
     assert!(!verify_baseline(whole.as_ref()).is_empty(), "the script must end with faults in place");
     for death in (1..=moves).flat_map(|at| [Death::Before(at), Death::After(at)]) {
-        let (model, file) = (Arc::new(Model::new(5)), File::with_room(usize::MAX));
+        let model = Arc::new(Model::new(5));
+        let file = File::with_room(usize::MAX);
         model.state().death = Some(death);
         play(&model, &file).await;
         let healed = recover(&model, &file).await;
@@ -116,7 +117,8 @@ async fn after_the_ledger_ends_at_any_byte_it_restores_the_baseline() {
     let file = File::with_room(usize::MAX);
     play(&Arc::new(Model::new(5)), &file).await;
     for room in 0..=file.content().len() {
-        let (model, file) = (Arc::new(Model::new(5)), File::with_room(room));
+        let model = Arc::new(Model::new(5));
+        let file = File::with_room(room);
         play(&model, &file).await;
         let healed = recover(&model, &file).await;
         assert!(healed.broken.is_empty() && healed.differences.is_empty(), "{room} bytes: {healed:?}");

@@ -340,7 +340,7 @@ fn what_cannot_be_chosen_is_skipped_with_the_reason() {
     assert!(matches!(choose("stop: { limit: none }", &model, held.clone(), 1), TargetChoice::Target(_)));
 }
 
-/// Of five nodes two may be out: whether a third can be killed tells whether the first two count.
+/// Of five nodes two may be out: whether a third can be killed shows whether the first two count.
 #[test]
 fn only_who_cannot_take_part_counts_as_out() {
     let model = Model::new(5);
@@ -683,7 +683,7 @@ async fn a_twin_runs_on_the_spare_host_and_leaves_nothing() {
 }
 
 #[tokio::test]
-async fn a_twin_that_ends_at_once_is_installed_and_a_copy_that_failed_is_indeterminate() {
+async fn a_twin_that_exits_at_once_is_installed_and_a_copy_that_failed_is_indeterminate() {
     let (model, nemesis) = nemesis(3);
     model.state().spares.insert(NodeId(4), None);
     model.state().locked.insert(NodeId(2));
@@ -719,7 +719,8 @@ async fn stored_data_is_damaged_while_its_node_is_down() {
     );
     let (restored, took) = edit("data-damage: { target: n2, how: restore, age: 2s }").await;
     let name = || "earlier".to_owned();
-    let (save, restore) = (DataEdit::Save { name: name() }, DataEdit::Restore { name: name(), of: None });
+    let save = DataEdit::Save { name: name() };
+    let restore = DataEdit::Restore { name: name(), of: None };
     assert_eq!((restored, took), (vec![(NodeId(2), save), (NodeId(2), restore)], 2000));
     let (one, took) = edit("data-damage: { target: n2, how: restore-file, file: \"wal/*\", age: 2s }").await;
     let back = DataEdit::RestoreFile { name: name(), file: "wal/*".to_owned() };

@@ -1,4 +1,4 @@
-//! Faults that limit what a process may use, and nodes that end of a fault when it is over.
+//! Faults that limit what a process may use, and nodes that exit because of a fault after it is over.
 
 use cluster::control::ProcessState;
 use cluster::system::NodeId;

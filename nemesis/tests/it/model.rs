@@ -235,8 +235,8 @@ impl State {
         let role = if first == Some(&node) { Role::Leader } else { Role::Follower };
         let added = |part| self.added.iter().filter(move |(_, is)| **is == part).map(|(node, _)| *node);
         let voters = self.processes.keys().filter(|node| !self.removed.contains(node)).copied();
-        let (voters, learners) =
-            (voters.chain(added(MemberRole::Voter)).collect(), added(MemberRole::Learner).collect());
+        let voters = voters.chain(added(MemberRole::Voter)).collect();
+        let learners = added(MemberRole::Learner).collect();
         let config = Membership { voters, learners, committed: !self.undecided, ..Membership::default() };
         let messages = self.messages.get(&node).cloned();
         let view = View { role: Some(role), config: Some(config), messages, ..View::default() };
@@ -280,7 +280,8 @@ impl State {
             ClockShift::By(ns) => self.clock(node, family).offset_ns + ns,
             ClockShift::ToTrue => 0,
         };
-        let (speed_ppm, strobing) = (setting.speed_ppm, setting.strobe.is_some());
+        let speed_ppm = setting.speed_ppm;
+        let strobing = setting.strobe.is_some();
         let state = ClockState { offset_ns, speed_ppm, strobing, read: !self.timeless };
         self.clocks.insert((node, family), state);
     }
@@ -355,7 +356,7 @@ impl ClusterControl for Model {
         &self,
         node: NodeId,
         how: StartAs,
-        _patience: Duration,
+        _timeout: Duration,
     ) -> BoxFuture<'_, Result<StartOutcome, ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.start_as(node, how)) })
     }
@@ -431,7 +432,8 @@ impl ClusterControl for Model {
                 return Err(ControlError::WrongState(format!("{node} is down")));
             }
             let left = limits.descriptors.map(u64::from);
-            let (memory, memory_left) = (5 << 20, limits.memory);
+            let memory = 5 << 20;
+            let memory_left = limits.memory;
             let stops = u64::from(limits.duty.is_some());
             let open = 9;
             let limited =
@@ -447,7 +449,7 @@ impl ClusterControl for Model {
     fn limits(&self, node: NodeId) -> LimitState {
         let state = self.state();
         let alive = state.processes.get(&node) != Some(&ProcessState::Down);
-        state.limits.get(&node).copied().filter(|_| alive).unwrap_or_default()
+        if alive { state.limits.get(&node).copied().unwrap_or_default() } else { LimitState::default() }
     }
 
     fn clock(&self, node: NodeId, family: ClockFamily) -> Option<ClockState> {

@@ -130,7 +130,7 @@ fn the_work_of_the_nemesis_can_be_spawned() {
 }
 
 #[test]
-fn bad_lines_add_up_and_a_cut_beats_them() {
+fn shaping_adds_up_and_a_cut_overrides_it() {
     runtime().block_on(async {
         let model = Arc::new(Model::new(3));
         let nemesis = nemesis(&model);

@@ -46,7 +46,8 @@ fn entries_in_turn_come_as_often_as_their_weights_say() {
 proptest! {
     #[test]
     fn starts_and_lengths_keep_their_bounds(seed: u64, seconds in 1_u64..300) {
-        let (mix, duration) = (mix(), seconds * SECOND);
+        let mix = mix();
+        let duration = seconds * SECOND;
         let planned = draw(&mix, duration, seed).expect("a sound mix");
         let mut before = 0;
         for fault in &planned {
@@ -153,7 +154,8 @@ async fn play(nodes: u16, mix: &Mix, seed: u64, allowed: usize) -> (u64, u64) {
         })
         .collect();
     steps.sort_by_key(|(at, step, fault)| (*at, *step, fault.id));
-    let (mut installed, mut skipped) = (0, 0);
+    let mut installed = 0;
+    let mut skipped = 0;
     for (_, step, planned) in steps {
         match step {
             Step::Undo => drop(nemesis.undo(planned.id).await),
@@ -194,7 +196,8 @@ async fn ten_thousand_schedules_never_take_out_more_than_a_minority() {
         entry("partition: { shape: [majority, isolate, bridge, one-way], for: 2s..8s }", 2),
     ];
     let mix = Mix { every_ns: (SECOND, 4 * SECOND), entries };
-    let (mut installed, mut skipped) = (0, 0);
+    let mut installed = 0;
+    let mut skipped = 0;
     for seed in 0..10_000 {
         let nodes = [3, 4, 5, 7][seed as usize % 4];
         let (one, other) = play(nodes, &mix, seed, usize::from((nodes - 1) / 2)).await;

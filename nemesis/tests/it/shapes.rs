@@ -136,6 +136,7 @@ fn every_split_of_five_nodes_is_drawn() {
 #[test]
 fn a_client_cut_takes_both_directions_and_no_link_between_nodes() {
     let plan = shape::clients(&[NodeId(2)]);
-    let (client, node) = (Endpoint::Clients, Endpoint::Node(NodeId(2)));
+    let client = Endpoint::Clients;
+    let node = Endpoint::Node(NodeId(2));
     assert_eq!(plan.cut, BTreeSet::from([Link { from: client, to: node }, Link { from: node, to: client }]));
 }

@@ -209,7 +209,7 @@ impl State {
     }
 }
 
-/// Ends the process as `kill -9` does.
+/// Kills the process as `kill -9` does.
 fn crash(point: Point, at: &At) -> ! {
     // Standard error is not buffered, so this line is out.
     eprintln!("failpoint: crash at {point} ({at:?})");

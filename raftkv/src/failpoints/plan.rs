@@ -13,7 +13,7 @@ use crate::raft::io::NodeId;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PointAction {
-    /// The process kills itself with SIGKILL: no buffer is flushed, no destructor runs, nobody is told.
+    /// The process kills itself with SIGKILL: no buffer is flushed, no destructor runs, nobody is notified.
     Crash,
     /// The thread stays there until the point is released. What other threads do goes on.
     Hold,
@@ -47,7 +47,7 @@ pub struct FailpointPlan {
     #[serde(with = "by_name")]
     pub point: Point,
     pub action: PointAction,
-    /// So many matching hits pass first.
+    /// This many matching hits pass first.
     #[serde(default)]
     pub skip: u64,
     /// Only hits that concern the entry with this index, or the chunk with this number.

@@ -120,7 +120,8 @@ pub(super) fn list() -> Answer {
 
 /// The response of a node whose core says nothing.
 pub(super) fn held(gate: &gate::Gate) -> Answer {
-    let (held, messages) = (failpoints::registry().held(), messages::status(gate));
+    let held = failpoints::registry().held();
+    let messages = messages::status(gate);
     let reason = "the core is held or busy";
     object(
         StatusCode::SERVICE_UNAVAILABLE,

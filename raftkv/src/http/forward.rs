@@ -36,7 +36,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// How long it may take to reach a leader. Nothing was sent before, so another attempt does no harm.
 const CONNECT_MAX: Duration = Duration::from_secs(1);
 /// How often a node that waits for a leader's answer looks whether another one leads.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The longest answer that is passed on.
 const ANSWER_MAX: usize = 1 << 24;
 
@@ -128,7 +128,7 @@ fn carries_number(write: &ClientWrite) -> bool {
 /// carries its number need not wait for it. Any other one does, because only that leader can tell what became of it.
 async fn superseded(inbox: &Inbox, asked: Option<NodeId>) {
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
         let leads = leader_now(inbox).await;
         if leads.is_some() && leads != asked {
             return;

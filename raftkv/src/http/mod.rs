@@ -80,15 +80,15 @@ pub(crate) struct HttpConfig {
     /// Where messages of the peers are held and dropped.
     pub(crate) gate: Gate,
     /// Where questions for the status go if another design than Raft is served.
-    pub(crate) guest: Option<mpsc::UnboundedSender<oneshot::Sender<serde_json::Value>>>,
+    pub(crate) foreign_status: Option<mpsc::UnboundedSender<oneshot::Sender<serde_json::Value>>>,
 }
 
 /// How long clients may take. How long the node may take for an answer is the driver's business.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct HttpTimeouts {
-    /// A connection without a whole request head for so long is closed.
+    /// A connection that sends no complete request head for this long is closed.
     pub(crate) idle: Duration,
-    /// A body that has not arrived after so long is refused.
+    /// A body that has not arrived after this long is refused.
     pub(crate) body: Duration,
 }
 

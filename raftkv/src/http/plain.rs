@@ -98,7 +98,8 @@ pub(super) fn parse(bytes: &[u8], config: &HttpConfig) -> Option<(ClientRequest,
     };
     let target = parsed.path.filter(|target| parsed.version == Some(1) && target.bytes().all(is_plain))?;
     let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
-    let (mut head, mut content_length) = (Head { query, ..Head::default() }, None);
+    let mut head = Head { query, ..Head::default() };
+    let mut content_length = None;
     for header in &*parsed.headers {
         let is = |name: &str| header.name.eq_ignore_ascii_case(name);
         let field = match () {

@@ -436,7 +436,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_tells_what_it_has_seen() {
+    fn a_client_sends_what_it_has_seen() {
         let read = |seen: &str| {
             let request = hyper::Request::builder().header(SESSION_INDEX, seen).body(()).unwrap();
             read("k".into(), &Head::of(&request.into_parts().0), "local")

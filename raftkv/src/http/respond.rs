@@ -36,7 +36,7 @@ impl From<Answer> for Response<Full<Bytes>> {
     }
 }
 
-/// The header that tells the index at which a request was decided.
+/// The header that gives the index at which a request was decided.
 pub(super) const INDEX: &str = "raft-index";
 
 /// A response with text that is JSON.
@@ -59,7 +59,7 @@ pub(super) fn unknown(reason: &str) -> Answer {
     object(StatusCode::GATEWAY_TIMEOUT, &json!({ "error": "unknown", "reason": reason }))
 }
 
-/// The response to a request that was taken in and whose end this node cannot tell.
+/// The response to a request that was taken in and whose outcome this node does not know.
 pub(super) fn undecided(reason: &str, rules: &Rules) -> Answer {
     // Correct rule: a timeout is neither success nor failure. The entry may be committed later by this leader or by the next
     // one (section 8 of the paper: a leader may crash "after committing the log entry but before responding to the client").

@@ -219,10 +219,10 @@ impl Server {
         self.response(answer, shape)
     }
 
-    /// The node's answer; `None` if it has ended.
+    /// The node's answer; `None` if it has stopped.
     async fn answer(&self, ask: ClientRequest) -> Option<RequestResult> {
         let (sender, receiver) = oneshot::channel();
-        // If the node has ended, the receiver learns of it.
+        // If the node has stopped, the receiver learns of it.
         self.inbox.put(NodeEvent::Call(ClientCall { ask, answer: sender }));
         receiver.await.ok()
     }
@@ -262,10 +262,10 @@ impl Server {
     }
 
     async fn status(&self, query: Option<&str>) -> Answer {
-        if let Some(guest) = &self.config.guest {
+        if let Some(foreign_status) = &self.config.foreign_status {
             let (sender, receiver) = oneshot::channel();
-            // If the node has ended, the receiver learns of it.
-            let _ = guest.send(sender);
+            // If the node has stopped, the receiver learns of it.
+            let _ = foreign_status.send(sender);
             let Ok(mut status) = receiver.await else { return respond::unknown("this node is stopping") };
             status["messages"] = messages::status(&self.config.gate);
             return respond::object(StatusCode::OK, &status);

@@ -27,7 +27,7 @@ async fn server(limits: HttpTimeouts) -> (std::net::SocketAddr, Arrivals) {
 
 fn config(limits: HttpTimeouts) -> HttpConfig {
     HttpConfig {
-        guest: None,
+        foreign_status: None,
         addresses: AddressBook::new(0, []),
         boot: 1,
         body_max: 1 << 20,

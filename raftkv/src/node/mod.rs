@@ -125,7 +125,8 @@ impl Node {
     /// Recovers the node's state and starts its threads.
     pub fn start(args: Args) -> Result<Self, NodeError> {
         let node = PreparedNode::new(args, new_runtime()?)?;
-        let (client_address, inbox) = (node.client_address, node.inbox.clone());
+        let client_address = node.client_address;
+        let inbox = node.inbox.clone();
         let thread = spawn("node", move || node.run())?;
         Ok(Self { client_address, inbox, thread: Some(thread) })
     }
@@ -143,7 +144,7 @@ impl Node {
     fn shut_down(&mut self) -> Result<(), NodeError> {
         // A held thread could not finish what it does.
         failpoints::registry().disarm(None);
-        // A driver that has ended does not listen any more.
+        // A driver that has stopped does not listen any more.
         self.inbox.put(NodeEvent::Stop);
         match self.thread.take().map(JoinHandle::join) {
             None => Ok(()),
@@ -241,7 +242,8 @@ impl PreparedNode {
             let address = SocketAddr::new(args.bind.unwrap_or(parts.cluster.own.ip()), port);
             TcpListener::bind(address).map_err(io_error(format!("listen on {address}")))
         };
-        let (client_listener, peer_listener) = (listen(args.client_port)?, listen(args.peer_port)?);
+        let client_listener = listen(args.client_port)?;
+        let peer_listener = listen(args.peer_port)?;
         let client_address = client_listener.local_addr().map_err(io_error("look at the client port"))?;
         // Tasks that are spawned here begin to run when the runtime runs.
         let entered = runtime.enter();
@@ -249,7 +251,7 @@ impl PreparedNode {
         let (jobs, jobs_received) = channel::<WriteJob>();
 
         let others = peer_addresses(&args.members, args.id, args.peer_port);
-        let patience = match parts.raft.flow_control() {
+        let queue_limit = match parts.raft.flow_control() {
             Toggle::On => QueueLimit::Bounded,
             Toggle::Off => QueueLimit::Endless,
         };
@@ -265,7 +267,7 @@ impl PreparedNode {
             at: SocketAddr::new(parts.cluster.own.ip(), args.peer_port),
             cluster,
             others,
-            patience,
+            queue_limit,
             incarnation,
             known_peers: parts.known_peers,
             rules: parts.rules.clone(),
@@ -277,7 +279,7 @@ impl PreparedNode {
         let first = parts.cluster.members.iter().map(|(&id, address)| (id, address.ip()));
         let addresses = AddressBook::new(args.client_port, first);
         let http_config = HttpConfig {
-            guest: None,
+            foreign_status: None,
             addresses: addresses.clone(),
             boot: parts.boot,
             body_max: BODY_MAX.max(parts.raft.max_entry_bytes()),
@@ -326,7 +328,7 @@ impl PreparedNode {
         })
     }
 
-    /// Runs the node in this thread until it ends.
+    /// Runs the node in this thread until it stops.
     fn run(self) -> Result<(), NodeError> {
         let result = self.runtime.block_on(drive(self.driver, self.arrivals, self.writer_ended));
         let ended = self.disk.map(JoinHandle::join);

@@ -26,14 +26,14 @@ pub(super) fn new_runtime() -> Result<Runtime, NodeError> {
     builder.enable_io().enable_time().build().map_err(io_error("start the runtime"))
 }
 
-/// Starts the writer's thread, and tells when it has ended.
+/// Starts the writer's thread, and reports when it has exited.
 pub(super) fn run_writer(
     writer: WalWriter,
     jobs: Receiver<WriteJob>,
     inbox: Inbox,
     data_dir: Arc<DataDir>,
 ) -> Result<(JoinHandle<()>, oneshot::Receiver<()>), NodeError> {
-    let (tell_end, ended) = oneshot::channel();
+    let (report_exit, ended) = oneshot::channel();
     let thread = spawn(WRITER, move || {
         writer.run(&jobs, |report| {
             // Nobody listens once the driver has ended.
@@ -41,13 +41,13 @@ pub(super) fn run_writer(
         });
         // The directory is free only when nothing writes to it any more.
         drop(data_dir);
-        // The node's thread may have ended by a panic.
-        let _ = tell_end.send(());
+        // The node's thread may have panicked.
+        let _ = report_exit.send(());
     })?;
     Ok((thread, ended))
 }
 
-/// Starts the thread of snapshots. It ends when the driver has, and what it was asked for is done.
+/// Starts the thread of snapshots. It exits after the driver, once its pending work is done.
 pub(super) fn run_snapshots(
     worker: snapshot::Worker,
     jobs: Receiver<snapshot::SnapshotJob>,

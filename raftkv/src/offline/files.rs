@@ -74,7 +74,7 @@ pub enum Flip {
         /// The bit, 0 is the lowest.
         bit: u8,
     },
-    /// So many bits of the written part, drawn from this seed.
+    /// This many bits of the written part, drawn from this seed.
     Drawn {
         count: u32,
         /// Where the drawing begins.
@@ -186,7 +186,8 @@ fn copy_files(from: &Path, to: &Path) -> Result<usize, EditError> {
         files(from)?.into_iter().partition(|file| file == Path::new(IDENTITY));
     files.extend(identity);
     for file in &files {
-        let (source, target) = (from.join(file), to.join(file));
+        let source = from.join(file);
+        let target = to.join(file);
         let parent = target.parent().unwrap_or(to);
         fs::create_dir_all(parent).map_err(failed("create", parent))?;
         fs::copy(&source, &target).map_err(failed("copy", &source))?;
@@ -220,7 +221,8 @@ mod tests {
 
     #[test]
     fn a_copy_comes_back_as_it_was() {
-        let (dir, place) = (stopped_node(), tempfile::tempdir().unwrap());
+        let dir = stopped_node();
+        let place = tempfile::tempdir().unwrap();
         let copied = place.path().join("older");
         copy(dir.path(), &copied).unwrap();
         assert!(copy(dir.path(), &copied).unwrap_err().to_string().contains("exists already"));
@@ -240,7 +242,8 @@ mod tests {
 
     #[test]
     fn no_node_starts_on_half_a_copy() {
-        let (dir, place) = (stopped_node(), tempfile::tempdir().unwrap());
+        let dir = stopped_node();
+        let place = tempfile::tempdir().unwrap();
         // No file can be made where a directory of its name stands, so the copy ends there.
         let to = place.path().join("copy");
         fs::create_dir_all(to.join(segment(&dir)).join("x")).unwrap();
@@ -251,7 +254,8 @@ mod tests {
 
     #[test]
     fn a_running_node_is_refused() {
-        let (dir, other) = (stopped_node(), stopped_node());
+        let dir = stopped_node();
+        let other = stopped_node();
         let file = segment(&dir);
         let _held = DataDir::open_stopped(dir.path()).unwrap();
         let flip = Flip::At { offset: 0, bit: 0 };

@@ -77,7 +77,7 @@ pub fn seed_log(data_dir: &Path, seeds: &[Seed]) -> Result<String, EditError> {
 
 /// The terms in one line; long rows of the same are counted.
 fn terms(seeds: &[Seed]) -> String {
-    /// A row of so many is still written out.
+    /// A run of up to this many is written out in full.
     const WRITTEN_OUT: usize = 4;
     let rows = seeds.chunk_by(|one, next| one.term == next.term).map(|row| match row.len() {
         long if long > WRITTEN_OUT => format!("{} ({long} times)", row[0].term),
@@ -104,7 +104,7 @@ pub enum Term {
     Keep,
     /// Make it this one.
     Set(u64),
-    /// Make it so many later.
+    /// Raise it by this much.
     Raise(u64),
 }
 

@@ -11,7 +11,7 @@
 //! * Without rules it costs one relaxed load per message.
 //! * Messages that one order lets through arrive together, in the order in which they came, with none between them.
 //!
-//! Left out on purpose: links (the network itself makes cuts and bad lines), and randomness that cannot be repeated.
+//! Left out on purpose: links (the network itself cuts and shapes them), and randomness that cannot be repeated.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use super::{Backlog, Deliver, size};
 use crate::raft::io::NodeId;
-use crate::raft::message::{Ballot, GuestKind, Message};
+use crate::raft::message::{Ballot, ForeignKind, Message};
 use crate::task;
 
 /// How many messages are held and recorded at most, and their bytes.
@@ -98,7 +98,7 @@ pub enum GateAction {
     Drop,
     /// It arrives twice.
     Duplicate,
-    /// It arrives so much later.
+    /// It is delayed by this much.
     Delay(Duration),
     /// It passes, and a copy is kept.
     Record,
@@ -109,9 +109,9 @@ pub enum GateAction {
 pub struct GateRule {
     pub action: GateAction,
     pub filter: GateFilter,
-    /// So many that match pass first.
+    /// This many matching messages pass first.
     pub skip: u64,
-    /// After so many the rule is over: it does nothing more, and its count stays until it is disarmed.
+    /// After this many matches the rule does nothing more. Its count stays until it is disarmed.
     pub count: Option<u64>,
     /// The share of those that it is done to, in parts of a million.
     pub share_ppm: u32,
@@ -124,7 +124,7 @@ pub enum GateOrder {
     Arm(GateRule),
     /// Forget the rules with exactly this filter, or all.
     Disarm(Option<GateFilter>),
-    /// Let the first so many held ones that match through, or all of them. They are recorded.
+    /// Let this many of the matching held messages through, oldest first, or all of them. They are recorded.
     Release(GateFilter, Option<u64>),
     /// Lose them instead.
     Discard(GateFilter, Option<u64>),
@@ -236,7 +236,7 @@ impl Gate {
         }
     }
 
-    /// Does what it is told. Returns how many messages, or rules, it concerned; `Err` if there were none, and nothing was
+    /// Carries out an order. Returns how many messages, or rules, it concerned; `Err` if there were none, and nothing was
     /// done. All that is held may be nothing; a number of held messages has to be there.
     pub fn order(&self, order: GateOrder) -> Result<u64, String> {
         let mut contents = self.lock();
@@ -349,7 +349,8 @@ impl Contents {
         let decides = |armed: &&mut Armed| armed.is_in_force() && armed.rule.filter.matches(&summary);
         let Some(armed) = self.rules.iter_mut().find(decides) else { return Decision::Pass };
         armed.hits += 1;
-        let (hit, rule) = (armed.hits, armed.rule.clone());
+        let hit = armed.hits;
+        let rule = armed.rule.clone();
         if hit <= rule.skip {
             return Decision::Pass;
         }
@@ -412,10 +413,11 @@ impl Contents {
         self.held.len() + self.recorded.len() < KEPT_MAX && self.bytes + size(message) <= KEPT_BYTES_MAX
     }
 
-    /// Takes the first so many held messages that match.
+    /// Takes the first `count` held messages that match.
     fn take(&mut self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let mut left = count.unwrap_or(u64::MAX);
-        let (mut taken, mut stay) = (Vec::new(), VecDeque::new());
+        let mut taken = Vec::new();
+        let mut stay = VecDeque::new();
         for (summary, message) in std::mem::take(&mut self.held) {
             if left > 0 && filter.matches(&summary) {
                 left -= 1;
@@ -429,7 +431,7 @@ impl Contents {
         taken
     }
 
-    /// Copies the first so many recorded messages that match.
+    /// Copies the first `count` recorded messages that match.
     fn copies(&self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let count = count.map_or(usize::MAX, |count| usize::try_from(count).unwrap_or(usize::MAX));
         self.recorded.iter().filter(|(summary, _)| filter.matches(summary)).take(count).cloned().collect()
@@ -475,9 +477,9 @@ impl MessageSummary {
             Message::InstallReply(_) => MessageType::InstallReply,
             Message::ReadIndex(_) => MessageType::ReadIndex,
             Message::ReadIndexReply(_) => MessageType::ReadIndexReply,
-            Message::Guest(GuestKind::Question, _) => MessageType::Probe,
-            Message::Guest(GuestKind::Write, _) => MessageType::AppendEntries,
-            Message::Guest(GuestKind::Answer, _) => MessageType::AppendReply,
+            Message::Guest(ForeignKind::Question, _) => MessageType::Probe,
+            Message::Guest(ForeignKind::Write, _) => MessageType::AppendEntries,
+            Message::Guest(ForeignKind::Answer, _) => MessageType::AppendReply,
         };
         let entries = match message {
             Message::AppendEntries(append) => append

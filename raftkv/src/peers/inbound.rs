@@ -144,7 +144,7 @@ impl Receiver {
     }
 
     /// Whether `node` is a member, as far as this node knows or can tell. One that is to join comes before it is added, again and
-    /// again, and is silent; it is not remembered, so that it may still begin anew. A node that speaks does so as a member.
+    /// again, and is silent; it is not remembered, so that it may still begin from scratch. A node that speaks does so as a member.
     async fn is_member(&self, reader: &mut Reader, node: NodeId) -> Result<(), Closed> {
         if self.outbox.knows(node) {
             return Ok(());
@@ -158,7 +158,8 @@ impl Receiver {
 
     /// Whether the other side is the member that this node knows under that name; if not, why.
     async fn recognise(&self, hello: &Hello) -> Result<(), String> {
-        let (node, incarnation) = (hello.from, hello.incarnation.clone());
+        let node = hello.from;
+        let incarnation = hello.incarnation.clone();
         let known_peers = self.outbox.config.known_peers.clone();
         match known_peers.judge(node, &incarnation) {
             PeerAdmission::Known => Ok(()),

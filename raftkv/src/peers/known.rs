@@ -1,5 +1,5 @@
-//! The last known identity of each other member: how a wiped, cloned or restored node is told from the one that made
-//! the promises.
+//! The last known identity of each other member: how a wiped, cloned or restored node is distinguished from the one that
+//! made the promises.
 //!
 //! Invariants:
 //! * A data directory draws a number of its own when it is made ([`Incarnation::directory`]), and counts its starts. Both
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn wiped_cloned_and_restored_nodes_are_told_from_the_one_that_was_heard() {
+    fn wiped_cloned_and_restored_nodes_are_distinguished_from_the_original() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("peers.json");
         let n2 = NodeId(2);

@@ -48,7 +48,7 @@ pub struct PeersConfig {
     /// The other members that are known from the start, and their peer addresses.
     pub others: BTreeMap<NodeId, SocketAddr>,
     /// How much may wait for a slow one.
-    pub patience: QueueLimit,
+    pub queue_limit: QueueLimit,
     /// Which start of which data directory this node is.
     pub incarnation: Incarnation,
     /// The earlier identities of the peers.
@@ -59,7 +59,7 @@ pub struct PeersConfig {
 /// How much may wait for a peer that takes its messages slowly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum QueueLimit {
-    /// So many messages and bytes; what is older is dropped, and the core sends it again.
+    /// A bounded number of messages and bytes. Older ones are dropped, and the core sends them again.
     #[default]
     Bounded,
     /// Everything: the experiment of a leader without flow control.
@@ -152,7 +152,7 @@ impl Outbox {
         if id == self.config.id || known.is_some_and(|queue| queue.is_for(address)) {
             return;
         }
-        let queue = known.cloned().unwrap_or_else(|| Arc::new(Queue::new(self.config.patience)));
+        let queue = known.cloned().unwrap_or_else(|| Arc::new(Queue::new(self.config.queue_limit)));
         let hello = codec::Hello {
             protocol: codec::PROTOCOL,
             cluster: self.config.cluster.clone(),

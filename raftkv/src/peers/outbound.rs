@@ -23,7 +23,7 @@ const PAUSE_MAX: Duration = Duration::from_millis(100);
 const ATTEMPT_MAX: Duration = Duration::from_secs(2);
 /// How often a connection is looked at.
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
-/// The kernel gives a connection up when sent bytes were not acknowledged for so long.
+/// The kernel gives a connection up when sent bytes were not acknowledged for this long.
 const USER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Keeps a connection to one peer and sends what is queued for it, for ever.

@@ -59,7 +59,7 @@ fn start(id: u16, listener: TcpListener, other: (u16, SocketAddr)) -> (Running, 
         at: listener.local_addr().unwrap(),
         cluster: "c".into(),
         others,
-        patience: QueueLimit::Bounded,
+        queue_limit: QueueLimit::Bounded,
         incarnation: Incarnation { boot: 1, ..Incarnation::default() },
         known_peers: KnownPeers::default(),
         rules: Rules::default(),
@@ -69,7 +69,8 @@ fn start(id: u16, listener: TcpListener, other: (u16, SocketAddr)) -> (Running, 
     let peers = Peers::spawn(config, listener, deliver).unwrap();
     drop(entered);
     let stop = Arc::new(Notify::new());
-    let (stopped, handle) = (stop.clone(), runtime.handle().clone());
+    let stopped = stop.clone();
+    let handle = runtime.handle().clone();
     let thread = std::thread::spawn(move || runtime.block_on(stopped.notified()));
     (Running { peers, runtime: handle, stop, thread: Some(thread) }, received)
 }
@@ -91,7 +92,8 @@ fn send_until_received(from: &Running, to: u16, received: &Receiver<(NodeId, Mes
 
 #[test]
 fn messages_go_both_ways_in_order() {
-    let ((a_listener, a_address), (b_listener, b_address)) = (listener(), listener());
+    let (a_listener, a_address) = listener();
+    let (b_listener, b_address) = listener();
     let (a, at_a) = start(1, a_listener, (2, b_address));
     let (b, at_b) = start(2, b_listener, (1, a_address));
     send_until_received(&a, 2, &at_b);
@@ -110,7 +112,8 @@ fn messages_go_both_ways_in_order() {
 
 #[test]
 fn a_restarted_peer_is_found_again() {
-    let ((a_listener, a_address), (b_listener, b_address)) = (listener(), listener());
+    let (a_listener, a_address) = listener();
+    let (b_listener, b_address) = listener();
     let (a, _at_a) = start(1, a_listener, (2, b_address));
     let (b, at_b) = start(2, b_listener, (1, a_address));
     send_until_received(&a, 2, &at_b);
@@ -122,7 +125,8 @@ fn a_restarted_peer_is_found_again() {
 
 #[test]
 fn a_peer_that_has_moved_is_sent_everything_at_its_new_address() {
-    let ((a_listener, a_address), (old_listener, old_address)) = (listener(), listener());
+    let (a_listener, a_address) = listener();
+    let (old_listener, old_address) = listener();
     let (a, _at_a) = start(1, a_listener, (2, old_address));
     let (old, at_old) = start(2, old_listener, (1, a_address));
     send_until_received(&a, 2, &at_old);
@@ -143,8 +147,9 @@ fn a_peer_that_has_moved_is_sent_everything_at_its_new_address() {
 }
 
 #[test]
-fn who_speaks_as_a_member_is_answered_although_nobody_has_told_of_it() {
-    let ((new_listener, new_address), (away_listener, away_address)) = (listener(), listener());
+fn an_unknown_node_that_speaks_as_a_member_is_answered() {
+    let (new_listener, new_address) = listener();
+    let (away_listener, away_address) = listener();
     let (_, nobody) = listener();
     let (away, at_away) = start(2, away_listener, (1, nobody));
     // Before it was added, it began with another directory.
@@ -189,7 +194,8 @@ fn is_closed_after(address: SocketAddr, bytes: &[u8]) -> Option<codec::RefusalFr
 
 #[test]
 fn a_node_of_another_release_is_told_what_this_one_speaks() {
-    let ((_, nobody), (listener, address)) = (listener(), listener());
+    let (_, nobody) = listener();
+    let (listener, address) = listener();
     let (_peers, _received) = start(2, listener, (1, nobody));
     let mut newer = Vec::new();
     // The beginning of a hello of any release, and something that this one knows nothing about.
@@ -216,7 +222,8 @@ fn a_refusal_reaches_the_node_that_is_refused() {
 
 #[test]
 fn strangers_and_garbage_are_cut_off_and_disturb_nobody() {
-    let ((a_listener, a_address), (b_listener, b_address)) = (listener(), listener());
+    let (a_listener, a_address) = listener();
+    let (b_listener, b_address) = listener();
     let (a, _at_a) = start(1, a_listener, (2, b_address));
     let (_b, at_b) = start(2, b_listener, (1, a_address));
     send_until_received(&a, 2, &at_b);
@@ -262,8 +269,8 @@ fn an_unreachable_peer_costs_nothing() {
 fn a_slow_peer_costs_a_bounded_amount_unless_nothing_bounds_it() {
     use crate::raft::log::{Entry, Payload};
     use crate::raft::message::AppendEntries;
-    let filled = |patience| {
-        let queue = Queue::new(patience);
+    let filled = |queue_limit| {
+        let queue = Queue::new(queue_limit);
         queue.set_connected(Connected::Yes);
         for index in 1..100 {
             let entries = vec![Entry { index, term: 1, payload: Payload::Command(vec![0; 1 << 20].into()) }];
@@ -341,7 +348,8 @@ fn first_heartbeat(stream: &mut TcpStream) -> u64 {
 #[ignore = "some hosts keep socket filters from ordinary users"]
 fn after_a_partition_a_fresh_connection_takes_over() {
     use std::os::fd::AsFd;
-    let ((a_listener, _), (b_listener, b_address)) = (listener(), listener());
+    let (a_listener, _) = listener();
+    let (b_listener, b_address) = listener();
     let (a, _at_a) = start(1, a_listener, (2, b_address));
     let outbox = a.outbox();
     let (stop, stopped) = channel::<()>();

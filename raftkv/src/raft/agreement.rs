@@ -41,7 +41,7 @@ impl Agreement {
 }
 
 impl Raft {
-    /// Takes the hashes of this node's state after entries that it has applied, in their order. Every driver tells them.
+    /// Takes the hashes of this node's state after entries that it has applied, in their order. Every driver supplies them.
     pub fn note_states(&mut self, states: &[(u64, u64)]) {
         let own = &mut self.agreement.own;
         for &state in states {

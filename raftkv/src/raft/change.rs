@@ -22,14 +22,14 @@ use super::quorum::Configuration;
 use super::rules::{Membership, PromoteCheck, RuleValue, StepDownWhenRemoved, Witness};
 use super::trace::Role;
 
-/// A learner gets so many rounds to catch up (thesis, section 4.2.1).
+/// A learner gets this many rounds to catch up (thesis, section 4.2.1).
 const ROUNDS_MAX: u32 = 10;
 
-/// A learner that has not answered for so many of the longest election timeouts is given up.
+/// A learner that has not answered for this many of the longest election timeouts is given up.
 const SILENT_TIMEOUTS_MAX: u64 = 10;
 
-/// A learner that answers and gets no further for so many is given up too: its disk is full, or a snapshot does not arrive whole. Other
-/// changes wait meanwhile, also the one that would remove it. It takes a while to verify a large snapshot.
+/// A learner that answers but makes no progress for this many timeouts is given up too: its disk is full, or a snapshot does not arrive
+/// whole. Other changes wait meanwhile, also the one that would remove it. It takes a while to verify a large snapshot.
 const STUCK_TIMEOUTS_MAX: u64 = 100;
 
 /// A learner on its way to the end of the log. A round copies what the leader had when the round began.
@@ -353,7 +353,8 @@ impl Raft {
 
     /// Sees how far a learner is. Its round ends when it has what the leader had at the beginning.
     fn check_catch_up(&mut self, now: Micros, learner: NodeId, ongoing: &mut Ongoing) -> Result<(), String> {
-        let (timeout, last_index) = (self.election_timeout.range, self.log.last_index());
+        let timeout = self.election_timeout.range;
+        let last_index = self.log.last_index();
         let Some(leading) = &mut self.leading else { return Ok(()) };
         let Some(progress) = leading.progress.get(&learner) else { return Ok(()) };
         let reached = progress.reached();

@@ -300,7 +300,8 @@ mod tests {
     use super::*;
 
     fn all(hard_state: HardState) -> RequiredOnDisk {
-        let (entries, flush) = (Entries::Written, Flush::Now);
+        let entries = Entries::Written;
+        let flush = Flush::Now;
         RequiredOnDisk { hard_state, cached: hard_state, commit: None, entries, flush }
     }
 

@@ -86,7 +86,7 @@ impl Raft {
 
 /// Elections.
 impl Raft {
-    /// The node's patience has ended, or it was told to: it tries to become leader.
+    /// Starts an election, after the election timeout or on an order.
     pub(super) fn campaign(&mut self, now: Micros, occasion: CampaignReason) {
         if self.role == Role::Leader {
             return;
@@ -360,8 +360,8 @@ impl Raft {
         }
         self.lead(now);
         self.reset_vote_on(VoteReset::Elected);
-        // Correct rule: a new leader commits a blank entry, because it cannot count the replicas of older
-        // entries (section 5.4.2) and does not know the commit index until then (section 8 of the paper).
+        // Correct rule: a new leader commits a no-op entry, because it cannot count the replicas of older entries
+        // (section 5.4.2) and does not know the commit index until then (section 8 of the paper).
         if self.rules.commit.noop_on_election {
             self.append_own(Payload::Noop);
         }

@@ -65,10 +65,11 @@ impl Raft {
         let skip = base.index.checked_sub(append.prev_index).filter(|&skip| skip > 0)?;
         let (covered, new) = append.entries.split_at(append.entries.len().min(skip as usize));
         // If the message contains the leader's entry at the base, the term of that entry is compared.
-        let told = covered.last().filter(|last| last.index == base.index).map_or(base.term, |last| last.term);
+        let prev_term_sent =
+            covered.last().filter(|last| last.index == base.index).map_or(base.term, |last| last.term);
         Some(AppendEntries {
             prev_index: base.index,
-            prev_term: told,
+            prev_term: prev_term_sent,
             entries: new.to_vec(),
             ..append.clone()
         })
@@ -159,7 +160,8 @@ impl Raft {
 /// Whether the indices of the entries count up from `prev_index` and their terms never fall or exceed the
 /// sender's.
 fn is_contiguous(append: &AppendEntries) -> bool {
-    let (mut index, mut term) = (append.prev_index, append.prev_term);
+    let mut index = append.prev_index;
+    let mut term = append.prev_term;
     let mut follows = |entry: &Entry| {
         let fits = index.checked_add(1) == Some(entry.index) && entry.term >= term;
         (index, term) = (entry.index, entry.term);

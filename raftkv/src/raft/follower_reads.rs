@@ -16,7 +16,7 @@ use super::reads::ReadRequester;
 use super::rules::{ReadMode, Toggle};
 use super::{Raft, Random};
 
-/// A question without an answer for so long was lost.
+/// A question that has no answer after this long counts as lost.
 const ASK_AGAIN_AFTER_MS: u64 = 100;
 
 /// Reads for which one index is asked.
@@ -173,7 +173,9 @@ impl Raft {
     /// When the first question is asked again, should no answer arrive.
     pub(super) fn question_due(&self) -> Option<Micros> {
         // Without a leader there is nobody to ask; a node that gets to know one asks at once.
-        self.leader.filter(|_| self.leading.is_none())?;
+        if self.leader.is_none() || self.leading.is_some() {
+            return None;
+        }
         let asked = self.follower_reads.questions.iter().filter_map(|question| question.asked);
         asked.map(|(_, at)| at.plus_millis(ASK_AGAIN_AFTER_MS)).min()
     }

@@ -24,14 +24,14 @@ use super::trace::{EventKind, Role, SnapshotState};
 /// Parts that may be under way to one follower.
 const WINDOW: u64 = 4;
 
-/// After so long without getting on, parts are taken as lost and the follower is asked how far it is. A part takes a
-/// while on a slow link, and the last one until the follower's disk has all of it.
-const PATIENCE_MS: u64 = 200;
+/// After this long without progress, chunks count as lost and the follower is asked how far it is. A part takes a while
+/// on a slow link, and the last one until the follower's disk has all of it.
+const STALL_TIMEOUT_MS: u64 = 200;
 
-/// A transfer to a follower that has been silent for so many of the longest election timeouts is given up.
+/// A transfer to a follower that has been silent for this many of the longest election timeouts is given up.
 const SILENT_TIMEOUTS_MAX: u64 = 100;
 
-/// The pause after a snapshot that arrived in vain begins with [`PATIENCE_MS`] and doubles so often: up to 6.4 s.
+/// The pause after a snapshot that arrived in vain begins with [`STALL_TIMEOUT_MS`] and doubles this many times: up to 6.4 s.
 const FAILURE_DOUBLINGS_MAX: u32 = 5;
 
 /// A snapshot on its way to a follower.
@@ -73,7 +73,7 @@ impl Sending {
     }
 
     fn has_stalled(&self, now: Micros) -> bool {
-        now.millis_since(self.moved) >= PATIENCE_MS
+        now.millis_since(self.moved) >= STALL_TIMEOUT_MS
     }
 
     /// The follower wants the bytes from `offset` on.
@@ -121,7 +121,7 @@ pub(super) struct FailedInstalls {
 
 impl FailedInstalls {
     fn add(&mut self, now: Micros) {
-        self.pause_until = Some(now.plus_millis(PATIENCE_MS << self.count));
+        self.pause_until = Some(now.plus_millis(STALL_TIMEOUT_MS << self.count));
         self.count = (self.count + 1).min(FAILURE_DOUBLINGS_MAX);
     }
 
@@ -305,7 +305,8 @@ impl Raft {
                 (next.then_some(Receiving { offset: end, ..receiving }), Verification::Whole)
             }
             SnapshotTransfer::ChunkedNaive => {
-                (Some(Receiving { offset: end, ..fresh }).filter(|_| end > offset), Verification::None)
+                let receiving = if end > offset { Some(Receiving { offset: end, ..fresh }) } else { None };
+                (receiving, Verification::None)
             }
         };
         let receiving = taken.unwrap_or(receiving);

@@ -101,7 +101,7 @@ pub enum Flush {
     /// Before it is reported as [`Input::Persisted`].
     #[default]
     Now,
-    /// At the latest so many milliseconds after that.
+    /// At the latest this many milliseconds after that.
     Within(u64),
     /// Whenever the operating system does it.
     Never,
@@ -202,7 +202,7 @@ pub struct Effects {
     /// Writes whose entry at this index is neither committed nor applied, and that are answered anyway:
     /// what `ack_at` weakens. Each comes again in `applied`, unless this node is deposed before.
     pub acknowledged: Vec<(RequestId, u64)>,
-    /// Before anything else is applied, the state of this snapshot, of which [`SnapshotReport::Received`] told,
+    /// Before anything else is applied, the state of this snapshot, which [`SnapshotReport::Received`] announced,
     /// replaces the state machine's.
     pub restore: Option<SnapshotId>,
     /// Entries to apply, in order: committed (or not even that, under `apply_at: append`), never handed out

@@ -17,7 +17,7 @@ use super::ids::Micros;
 use super::rules::{LeaseDuration, Millis, ReadMode};
 use super::trace::Role;
 
-/// So many rounds without an answer are remembered.
+/// This many rounds without an answer are remembered.
 const ROUNDS_MAX: usize = 1024;
 
 /// The state that every node keeps for leases.
@@ -69,7 +69,7 @@ impl Raft {
 
     /// The end of the lease, for `/status`. `None` where voters promise nothing.
     pub(super) fn lease_until(&self) -> Option<Micros> {
-        self.lease_end().filter(|_| self.uses_leases())
+        if self.uses_leases() { self.lease_end() } else { None }
     }
 
     /// How long a lease lasts.

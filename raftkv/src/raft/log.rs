@@ -169,9 +169,9 @@ impl fmt::Display for Position {
 /// How much of the log one message may carry.
 #[derive(Clone, Copy, Debug)]
 pub struct SliceLimit {
-    /// At most so many entries.
+    /// At most this many entries.
     pub entries: usize,
-    /// No further entry once so many bytes are in; the first entry is always taken, whatever its size.
+    /// No further entry once this many bytes are in; the first entry is always taken, whatever its size.
     pub bytes: usize,
 }
 
@@ -319,7 +319,10 @@ impl Log {
     /// Forgets the entries up to `index`, as far as the log has them; the last of them becomes the base.
     pub fn compact(&mut self, index: u64) {
         let index = index.min(self.last_index());
-        let Some(term) = self.term(index).filter(|_| index > self.base.index) else { return };
+        if index <= self.base.index {
+            return;
+        }
+        let Some(term) = self.term(index) else { return };
         self.entries.drain(..(index - self.base.index) as usize);
         // A log that was long once does not keep its room.
         self.entries.shrink_to(self.entries.len() * 2);

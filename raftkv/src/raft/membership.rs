@@ -243,15 +243,17 @@ impl Raft {
         }
         let mut members = self.configurations.members_since(self.commit);
         members.retain(|member| *member != self.id);
-        let (settled, election_timeout) = (view.1, self.election_timeout.range.max);
+        let settled = view.1;
+        let election_timeout = self.election_timeout.range.max;
         let Some(leading) = &mut self.leading else { return };
         let leaving = leading.progress.iter().filter(|(peer, _)| !members.contains(peer));
-        let (told, open): (Vec<_>, Vec<_>) = leaving.partition(|(_, at)| at.match_index >= settled);
+        let (informed, open): (Vec<_>, Vec<_>) = leaving.partition(|(_, at)| at.match_index >= settled);
         let open = open
             .into_iter()
             .filter(|(_, at)| now.millis_since(at.heard) <= election_timeout)
             .map(|(id, _)| *id);
-        let (says_farewell, open): (bool, Vec<NodeId>) = (!told.is_empty(), open.collect());
+        let says_farewell: bool = !informed.is_empty();
+        let open: Vec<NodeId> = open.collect();
         if says_farewell {
             // It names the commit index, and with it the removal.
             self.send_heartbeats();
@@ -329,7 +331,8 @@ impl Raft {
 
     /// Why a cluster of these members can never have a quorum, if it cannot.
     pub(super) fn impossible_quorum(&self, configuration: &Configuration) -> Option<String> {
-        let (needed, members) = (self.quorum_sizes().largest(), configuration.smallest_group());
+        let needed = self.quorum_sizes().largest();
+        let members = configuration.smallest_group();
         (needed > members && !configuration.is_empty()).then(|| {
             format!("a quorum of {needed} is impossible with {members} voters; change the rule quorum")
         })

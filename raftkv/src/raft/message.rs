@@ -39,12 +39,12 @@ pub enum Message {
     /// The answer to it, once the leader is confirmed.
     ReadIndexReply(ReadIndexReply),
     /// A message of another design that uses this transport. A Raft node never sends it, and ignores it.
-    Guest(GuestKind, #[serde(with = "bytes")] Vec<u8>),
+    Guest(ForeignKind, #[serde(with = "bytes")] Vec<u8>),
 }
 
 /// The purpose of a [`Message::Guest`], so that experiments can hold back one phase of a protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum GuestKind {
+pub enum ForeignKind {
     /// It asks for state or for a promise. Experiments call it `probe`.
     Question,
     /// It carries data to store. Experiments call it `append-entries`.
@@ -324,3 +324,7 @@ pub(super) enum TermCheck {
 #[deprecated(note = "renamed to `CampaignReason`")]
 #[doc(hidden)]
 pub use self::CampaignReason as Occasion;
+
+#[deprecated(note = "renamed to `ForeignKind`")]
+#[doc(hidden)]
+pub use self::ForeignKind as GuestKind;

@@ -23,7 +23,7 @@
 //! | what must be on disk before something may be said | `durability` |
 //! | what a restarted node makes of what it found | `recovery` |
 //! | what a node does while its disk is full or slow | `disk` |
-//! | what is told of it all, for the checks and for people | `trace`, `status` |
+//! | what is reported, for the checks and for people | `trace`, `status` |
 //! | which rules can be switched off, and how that is written | `rules`, `switch` |
 //!
 //! Invariant: [`Raft::steps`] is a function of the node's state, the time and the inputs. A node never panics
@@ -110,11 +110,11 @@ pub struct Config {
     pub standing: RecoveryStatus,
     /// How many bytes of a snapshot go into one message.
     pub chunk_bytes: usize,
-    /// At most so many entries are handed out to be applied in a step. After a restart there may be millions: all at once they
+    /// At most this many entries are handed out to be applied in a step. After a restart there may be millions: all at once they
     /// would keep a node from its heartbeats, and take memory only to be forgotten again.
     pub apply_max: usize,
-    /// Where its random timeouts start, and by what voters tell this start from others. Nodes of one cluster need different
-    /// ones, and so do the starts of a node.
+    /// The seed of its random timeouts, by which voters also distinguish this start from others. Nodes of one cluster need
+    /// different ones, and so do the starts of a node.
     pub seed: u64,
 }
 
@@ -157,7 +157,7 @@ pub struct Raft {
     follower_reads: FollowerReads,
     tally: VoteTally,
     own_vote: OwnVote,
-    /// Tells this start of the node from every other, in what it asks of voters.
+    /// Distinguishes this start of the node from every other, in what it asks of voters.
     asker: u64,
     /// The role to take up with the first input.
     starts_as: Option<StartRole>,
@@ -275,7 +275,7 @@ impl Raft {
         [self.role_deadline(), self.transfers.due()].into_iter().chain(reads).flatten().min()
     }
 
-    /// When a leader's next heartbeat is due, or another's patience ends.
+    /// When a leader's next heartbeat is due, or another node's election timeout expires.
     fn role_deadline(&self) -> Option<Micros> {
         match (&self.leading, self.election_timeout.timer) {
             (Some(leading), _) => Some(leading.heartbeat_due),

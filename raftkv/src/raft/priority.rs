@@ -11,9 +11,9 @@
 use super::Raft;
 use super::ids::{Micros, NodeId};
 
-/// A leader offers its place again after so many of the longest election timeouts.
+/// A leader offers its place again after this many of the longest election timeouts.
 const OFFER_EVERY_TIMEOUTS: u64 = 10;
-/// The pause doubles with each offer that led to nothing, so many times at most: to three minutes with the default timeouts.
+/// The pause doubles with each offer that led to nothing, this many times at most: to three minutes with the default timeouts.
 const DOUBLINGS_MAX: u32 = 6;
 
 /// The record of how a node has given way to nodes with a higher priority.

@@ -247,23 +247,23 @@ impl Progress {
         }
     }
 
-    /// A heartbeat was answered by a follower whose log ends at `last_index`. Whatever has not moved for
-    /// `patience_ms` is taken as lost.
-    pub(super) fn answered_heartbeat(&mut self, now: Micros, last_index: u64, patience_ms: u64) {
+    /// A heartbeat was answered by a follower whose log ends at `last_index`. Whatever has not moved for `timeout_ms`
+    /// is taken as lost.
+    pub(super) fn answered_heartbeat(&mut self, now: Micros, last_index: u64, timeout_ms: u64) {
         if last_index < self.match_index {
             self.probe_from(last_index + 1);
-        } else if now.millis_since(self.moved) >= patience_ms
+        } else if now.millis_since(self.moved) >= timeout_ms
             && self.mode == ReplicationMode::Probe(ProbeState::Sent)
         {
             self.mode = ReplicationMode::Probe(ProbeState::Again);
         }
     }
 
-    /// Whether messages seem to be lost: entries are open, and nothing has moved for `patience_ms`.
-    pub(super) fn has_stalled(&self, now: Micros, patience_ms: u64) -> bool {
+    /// Whether messages seem to be lost: entries are open, and nothing has moved for `timeout_ms`.
+    pub(super) fn has_stalled(&self, now: Micros, timeout_ms: u64) -> bool {
         self.mode == ReplicationMode::Pipeline
             && self.match_index + 1 < self.next_index
-            && now.millis_since(self.moved) >= patience_ms
+            && now.millis_since(self.moved) >= timeout_ms
     }
 }
 

@@ -218,7 +218,7 @@ impl Configuration {
         self.groups().next().is_some() && self.groups().all(wins)
     }
 
-    /// The largest value that so many members have reached in each group, given the value of each.
+    /// The largest value that a quorum of `size` has reached in each group, given the value of each.
     pub fn reached<T: Ord + Copy>(&self, size: QuorumSize, value_of: impl Fn(NodeId) -> T) -> Option<T> {
         let reached = |group: &[NodeId]| {
             let mut values: Vec<T> = group.iter().map(|&node| value_of(node)).collect();

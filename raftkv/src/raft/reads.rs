@@ -72,7 +72,8 @@ impl Raft {
             self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
             return;
         }
-        let (mode, client) = (ask.mode.unwrap_or(self.read_mode()), ReadRequester::Client(request));
+        let mode = ask.mode.unwrap_or(self.read_mode());
+        let client = ReadRequester::Client(request);
         match mode {
             ReadMode::Log => self.append_for(request, RequestKind::Read, Payload::Noop),
             ReadMode::Local => self.read_what_is_here(now, request, "local", ask.seen),
@@ -96,7 +97,7 @@ impl Raft {
 
     /// Answers from this node's own state, which may lag behind.
     fn read_what_is_here(&mut self, now: Micros, request: RequestId, mode: &'static str, seen: u64) {
-        // Correct rule: such reads are serializable at best. Time never goes backwards for a client that tells "the latest
+        // Correct rule: such reads are serializable at best. Time never goes backwards for a client that sends "the latest
         // index corresponding to results" that it has seen, if the server waits for that (thesis, section 6.4.1).
         let needed = match self.rules.read.session_index {
             Toggle::On => seen,
@@ -123,7 +124,7 @@ impl Raft {
         if matches!(asker, ReadRequester::Follower(..)) && waiting.len() >= QUESTIONS_MAX {
             return;
         }
-        let latest = waiting.back().filter(|_| !shares).map_or(0, |read| read.round);
+        let latest = if shares { 0 } else { waiting.back().map_or(0, |read| read.round) };
         let round = leading.round.max(latest) + 1;
         waiting.push_back(Waiting { asker, mode, arrived, index, round });
     }
@@ -200,7 +201,8 @@ impl Raft {
         if !self.waits_for_confirmation() {
             return Round::NotNeeded;
         }
-        let (confirmed, shares) = (self.confirmed_round(), self.read_batch() == Toggle::On);
+        let confirmed = self.confirmed_round();
+        let shares = self.read_batch() == Toggle::On;
         let mut begun = Round::NotNeeded;
         while let Some(leading) = &self.leading
             && leading.reads.waiting.back().is_some_and(|read| read.round > leading.round)

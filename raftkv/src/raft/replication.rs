@@ -33,13 +33,13 @@ const APPEND_BYTES_MAX: usize = 1 << 20;
 const UNCOMMITTED_ENTRIES_MAX: u64 = 1 << 16;
 /// A leader that cannot commit takes no more bytes than these.
 const UNCOMMITTED_BYTES_MAX: usize = 64 << 20;
-/// A leader takes no more entries while so many bytes wait for its own disk.
+/// A leader takes no more entries while this many bytes wait for its own disk.
 const UNWRITTEN_BYTES_MAX: usize = 64 << 20;
 
-/// No further message with entries goes to a follower that has so many bytes to answer for.
+/// No further message with entries goes to a follower that has this many bytes to answer for.
 const INFLIGHT_BYTES_MAX: usize = 8 << 20;
 
-/// After so long without a sign, entries are taken as lost on the way and asked about. A slow follower
+/// After this long without an answer, entries count as lost and the follower is asked about them. A slow follower
 /// answers too.
 const RESEND_AFTER_MS: u64 = 40;
 
@@ -130,7 +130,8 @@ impl LeaderState {
 
 impl Raft {
     pub(super) fn propose(&mut self, request: RequestId, command: Vec<u8>) {
-        let (bytes, max) = (command.len(), self.max_entry_bytes());
+        let bytes = command.len();
+        let max = self.max_entry_bytes();
         if bytes > max {
             self.out.refused.push((request, Refusal::TooLarge { bytes, max }));
             return;
@@ -184,7 +185,8 @@ impl Raft {
     /// Appends an entry of this leader's term. It is sent at the end of the step.
     pub(super) fn append_own(&mut self, payload: Payload) -> u64 {
         let entry = self.log.push(self.term, payload);
-        let (index, bytes) = (entry.index, entry.size_bytes());
+        let index = entry.index;
+        let bytes = entry.size_bytes();
         let mark = (self.detail == Detail::Everything).then(|| EntryMark::from(entry));
         let configuration = matches!(entry.payload, Payload::Configuration(_)).then(|| entry.clone());
         if let Some(leading) = &mut self.leading {
@@ -202,7 +204,8 @@ impl Raft {
 
     /// Sends every follower what it can take now.
     pub(super) fn send_appends(&mut self, now: Micros) {
-        let (bounds, limit) = (self.bounds(), self.message_limit());
+        let bounds = self.bounds();
+        let limit = self.message_limit();
         let Some(leading) = &mut self.leading else { return };
         // Correct rule: a leader's own disk is one of the copies that are counted and need not be the first, so it
         // writes while its followers do (thesis, section 10.2.1). To write first is as safe and takes longer.

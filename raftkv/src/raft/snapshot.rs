@@ -1,12 +1,11 @@
 //! Snapshots: when one is taken, what it holds, and what of the log may go after it.
 //!
 //! Invariant: whatever is not in the log any more is in a durable snapshot. Under the correct rules a snapshot holds
-//! exactly the applied entries up to its place, with the configuration in force there, so it can take the place of
-//! the log before it: nothing in it can ever be overwritten. Each node decides for itself when to take one; only
-//! which follower *needs* one is its leader's decision (`install`).
-//! Deliberately without files: the driver is told what to do ([`SnapshotWork`]) and tells how it went
-//! ([`SnapshotReport`]).
-//! Reference: section 7 of the paper, chapter 5 of the thesis.
+//! exactly the applied entries up to its place, with the configuration in force there, so it can take the place of the
+//! log before it: nothing in it can ever be overwritten. Each node decides for itself when to take one; only which
+//! follower *needs* one is its leader's decision (`install`). Deliberately without files: the driver is told what to do
+//! ([`SnapshotWork`]) and reports how it went ([`SnapshotReport`]). Reference: section 7 of the paper, chapter 5 of the
+//! thesis.
 
 use super::Raft;
 use super::control::OrderOutcome;
@@ -84,7 +83,7 @@ impl Snapshots {
     }
 }
 
-/// While a follower is being sent a snapshot, at most so many entries after it are kept for it,
+/// While a follower is being sent a snapshot, at most this many entries after it are kept for it,
 const KEPT_FOR_TRANSFERS_MAX: usize = 1 << 16;
 /// and no more bytes of entries than these, until the transfer is given up.
 const KEPT_FOR_TRANSFERS_BYTES_MAX: usize = 64 << 20;
@@ -144,7 +143,10 @@ impl Raft {
             SnapshotAt::Applied => self.applied,
             SnapshotAt::LastLog => self.log.last_index(),
         };
-        let term = self.log.term(index).filter(|_| index > self.snapshots.index())?;
+        if index <= self.snapshots.index() {
+            return None;
+        }
+        let term = self.log.term(index)?;
         let (at, configuration) = self.configurations.at(index);
         let configuration = Some((at, configuration.clone()));
         let take = SnapshotRequest {

@@ -31,8 +31,8 @@ pub struct SnapshotMeta {
 pub enum SnapshotWork {
     /// Take a snapshot of the state machine as it is now. Answered by [`SnapshotReport::Taken`].
     Take(SnapshotRequest),
-    /// Keep a part of a snapshot that a leader sends; at offset 0 a new one begins. Of a failure
-    /// [`SnapshotReport::NotReceived`] tells.
+    /// Keep a part of a snapshot that a leader sends; at offset 0 a new one begins. A failure is reported as
+    /// [`SnapshotReport::NotReceived`].
     Store(Chunk),
     /// All parts are there: make them a snapshot. Answered by [`SnapshotReport::Received`].
     Complete(SnapshotId, Verification),

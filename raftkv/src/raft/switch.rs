@@ -126,7 +126,8 @@ impl RuleValue for MillisRange {
     fn parse(text: &str) -> Option<Self> {
         let (min, max) =
             text.split_once("..").or_else(|| text.split_once('-')).or_else(|| text.split_once('–'))?;
-        let (min, max) = (Millis::parse(min.trim())?.0, Millis::parse(max.trim())?.0);
+        let min = Millis::parse(min.trim())?.0;
+        let max = Millis::parse(max.trim())?.0;
         (min <= max).then_some(Self { min, max })
     }
     fn text(&self) -> String {

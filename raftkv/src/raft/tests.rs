@@ -78,9 +78,9 @@ fn an_acknowledgement_shares_no_write_with_what_may_begin_another_term() {
     let apart = [written(None, (1, 1)), written(Some(2), (1, 2))];
     assert_eq!(writes(vec![append(2, 1, 1), append(3, 2, 2)]), apart, "a message of the next term");
     let order = Input::Order { request: RequestId(1), order: AdminCommand::Campaign };
-    let told = Message::TimeoutNow(TimeoutNow { term: 1 });
+    let timeout_now = Message::TimeoutNow(TimeoutNow { term: 1 });
     for (input, what) in [
-        (Input::Message { from: NodeId(2), message: told }, "its leader lets it stand"),
+        (Input::Message { from: NodeId(2), message: timeout_now }, "its leader lets it stand"),
         (order, "an operator lets it stand"),
     ] {
         let writes = writes(vec![append(2, 1, 1), input, append(3, 2, 2)]);
@@ -125,7 +125,7 @@ fn what_is_kept_for_a_stalled_transfer_is_bounded_in_bytes() {
 }
 
 #[test]
-fn the_trace_tells_when_a_snapshot_brings_other_members_for_the_same_index() {
+fn the_trace_shows_when_a_snapshot_brings_other_members_for_the_same_index() {
     let members = |ids: [u16; 2]| Configuration::new(ids.map(NodeId).to_vec());
     let traced = |of_snapshot| {
         let payload = Payload::Configuration(Box::new(members([1, 2])));
@@ -174,7 +174,8 @@ fn a_leader_that_still_applies_an_old_log_answers_no_read_from_half_of_it() {
     let mut effects = raft.step(NOW, Input::Persisted(vote.id));
     let read = Input::Read { request: RequestId(2), ask: ReadAsk::default() };
     raft.step(NOW, read);
-    let (mut applied, mut answered) = (0, None);
+    let mut applied = 0;
+    let mut answered = None;
     for _ in 0..10 {
         let next = effects.persist.map_or(Input::Tick, |persist| Input::Persisted(persist.id));
         effects = raft.step(NOW, next);
@@ -234,7 +235,9 @@ fn a_vote_for_a_copy_of_a_node_makes_only_the_copy_a_leader() {
         let start = |id, seed| {
             Raft::new(Config { id: NodeId(id), seed, ..config(&rules, None, Vec::new()) }, NOW).unwrap()
         };
-        let (mut original, mut copy, mut voter) = (start(1, 7), start(1, 8), start(2, 9));
+        let mut original = start(1, 7);
+        let mut copy = start(1, 8);
+        let mut voter = start(2, 9);
         stand(&mut original);
         let (_, request) = stand(&mut copy).into_iter().find(|(to, _)| *to == NodeId(2)).unwrap();
         let voted = voter.step(NOW, Input::Message { from: NodeId(1), message: request });

@@ -6,7 +6,7 @@ use super::rules::{ElectionTimer, Millis, MillisRange, Rules};
 /// Whether elections start by themselves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// When a follower's patience ends.
+    /// When a follower's election timeout expires.
     Armed,
     /// Only by order.
     Manual,

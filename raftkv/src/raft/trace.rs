@@ -303,7 +303,8 @@ impl fmt::Display for Line<'_> {
 /// Empty parts of a configuration are left out.
 fn write_config(f: &mut fmt::Formatter<'_>, config: &ConfigEvent) -> fmt::Result {
     let ConfigEvent { index, configuration, state } = config;
-    let (members, state) = (Nodes(configuration.voters()), state.as_str());
+    let members = Nodes(configuration.voters());
+    let state = state.as_str();
     write!(f, "config\",\"index\":{index},\"members\":{members},\"state\":\"{state}\"")?;
     let lists = [
         ("outgoing", configuration.outgoing()),

@@ -159,7 +159,7 @@ impl Raft {
         }
     }
 
-    /// Somebody leads: so much for a handover.
+    /// A leader is known, so a handover in progress is over.
     pub(super) fn end_transfer_with(&mut self, leader: NodeId) {
         match self.transfers.target() {
             Some(target) if target == leader => self.end_transfer(Ok(())),

@@ -107,10 +107,10 @@ impl Raft {
     /// A witness that leads hands leadership to a voter with a state machine, as soon as one is there and has all that is
     /// committed; to another one if the last that was chosen did not take over.
     pub(super) fn hand_over_as_witness(&mut self, now: Micros) {
-        let Some(leading) = self.leading.as_ref().filter(|_| self.retention() != EntryRetention::Everything)
-        else {
+        let Some(leading) = self.leading.as_ref() else { return };
+        if self.retention() == EntryRetention::Everything {
             return;
-        };
+        }
         let configuration = self.configuration();
         let has_all = |node: &&NodeId| {
             let Some(progress) = leading.progress.get(node) else { return false };

@@ -1,9 +1,9 @@
 //! Clients with sessions, and the real state machine of each node with a clock of its own.
 //!
-//! Each client counts with a counter that nobody else touches: its command number `k` must be answered with `k`, however
-//! often it was sent, to whichever node. Other writes set keys, some of which end by themselves, so that the states of the
-//! nodes depend on everything that could make them differ.
-//! Invariant: what a node applies is judged by `invariants`; here only the answers are.
+//! Each client counts with a counter that nobody else touches: its command number `k` must be answered with `k`, however often
+//! it was sent, to whichever node. Other writes set keys, some of which expire, so that the states of the nodes depend on
+//! everything that could make them differ. Invariant: what a node applies is judged by `invariants`; here only the answers
+//! are.
 
 use std::sync::Arc;
 
@@ -20,8 +20,8 @@ use crate::store::{Command, CommandReply, Local, Proposal};
 
 /// How many clients count.
 const CLIENTS: usize = 6;
-/// A client sends its command again after so long.
-const PATIENCE_MS: u64 = 120;
+/// A client sends its command again after this long.
+const RESEND_AFTER_MS: u64 = 120;
 /// How far the nodes' clocks are apart at most.
 const CLOCKS_APART_MS: u64 = 3_000;
 
@@ -106,7 +106,7 @@ impl SimClients {
         let client = self
             .all
             .get_mut(turn)
-            .filter(|client| client.answered || now.millis_since(client.sent) >= PATIENCE_MS);
+            .filter(|client| client.answered || now.millis_since(client.sent) >= RESEND_AFTER_MS);
         let (session, command) = match client {
             Some(client) => {
                 client.sequence += u64::from(client.answered);
@@ -115,7 +115,8 @@ impl SimClients {
                 (Some(call), Command::Increment(format!("c{}", client.session), 1))
             }
             None => {
-                let (key, value) = (format!("k{}", turn % 4), Arc::from(request.0.to_string()));
+                let key = format!("k{}", turn % 4);
+                let value = Arc::from(request.0.to_string());
                 let ends = random.random_range(0..4) == 0;
                 (None, if ends { Command::PutFor(key, value, 40) } else { Command::Put(key, value) })
             }

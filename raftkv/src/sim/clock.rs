@@ -65,7 +65,7 @@ impl SimClocks {
         self.rate_permille = rate_permille.max(1);
     }
 
-    /// The machine is suspended from `at` on, for so long.
+    /// Suspends the machine from `at` on, for `micros`.
     pub fn suspend(&mut self, at: Micros, micros: u64) {
         self.shown = self.monotonic(at).0;
         self.since = self.since.max(at.0) + micros;
@@ -84,7 +84,7 @@ impl SimClocks {
         self.since = self.since.min(at.0);
     }
 
-    /// Somebody sets the time of day by so many microseconds.
+    /// Somebody shifts the time of day by `micros`.
     pub fn set_by(&mut self, micros: i64) {
         self.set = self.set.saturating_add(micros);
     }

@@ -22,7 +22,7 @@ pub(super) struct SimWrite {
     pub(super) messages: Vec<(NodeId, Message)>,
 }
 
-/// How a node ends.
+/// How a node crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Crash {
     /// kill -9: the kernel keeps what was written.
@@ -149,7 +149,7 @@ impl SimDisk {
         }
     }
 
-    /// A write that may wait for so long has waited.
+    /// Syncs the writes whose permitted delay has passed.
     fn sync_what_is_due(&mut self, now: Micros) {
         if self.cached.iter().any(|(_, due)| due.is_some_and(|due| due <= now)) {
             self.sync();

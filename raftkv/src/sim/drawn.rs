@@ -6,7 +6,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::Scenario;
-use super::storms::Storm;
+use super::fault_patterns::FaultPattern;
 use crate::raft::io::NodeId;
 use crate::raft::rules::Rules;
 
@@ -66,11 +66,15 @@ pub(super) fn rules(
     drawn
 }
 
-/// Storms about leases need them, where they are safe and the caller did not choose.
-pub(super) fn prefer_leases(storm: Storm, chosen: &Rules, drawn: &mut Vec<(&'static str, &'static str)>) {
-    let is_about_leases = matches!(storm, Storm::Leases | Storm::Restarts);
+/// Fault patterns about leases need leases, where those are safe and the caller did not choose.
+pub(super) fn prefer_leases(
+    pattern: FaultPattern,
+    chosen: &Rules,
+    drawn: &mut Vec<(&'static str, &'static str)>,
+) {
+    let is_about_leases = matches!(pattern, FaultPattern::Leases | FaultPattern::Restarts);
     if is_about_leases {
-        prefer_short_patience(chosen, drawn);
+        prefer_short_timeouts(chosen, drawn);
     }
     if is_about_leases && chosen.read == Rules::default().read && leases_are_safe(chosen) {
         drawn.retain(|(rule, _)| *rule != "read_mode");
@@ -78,17 +82,18 @@ pub(super) fn prefer_leases(storm: Storm, chosen: &Rules, drawn: &mut Vec<(&'sta
     }
 }
 
-/// An election is close to the end of a lease only if patience is always close to its minimum.
-fn prefer_short_patience(chosen: &Rules, drawn: &mut Vec<(&'static str, &'static str)>) {
-    let (chosen, honest) = (&chosen.vote, &Rules::default().vote);
+/// An election is close to the end of a lease only if the election timeout is always close to its minimum.
+fn prefer_short_timeouts(chosen: &Rules, drawn: &mut Vec<(&'static str, &'static str)>) {
+    let chosen = &chosen.vote;
+    let honest = &Rules::default().vote;
     if chosen.election_timeout == honest.election_timeout && chosen.election_timer == honest.election_timer {
         drawn.push(("election_timeout", "150ms..170ms"));
     }
 }
 
-/// A storm of leaders is about entries that arrive before those that follow them.
-pub(super) fn prefer_one_at_a_time(storm: Storm, shape: &mut Scenario) {
-    if storm == Storm::Leaders && !shape.rules.iter().any(|(rule, _)| SLOW.contains(rule)) {
+/// The fault pattern for leaders is about entries that arrive before those that follow them.
+pub(super) fn prefer_one_at_a_time(pattern: FaultPattern, shape: &mut Scenario) {
+    if pattern == FaultPattern::Leaders && !shape.rules.iter().any(|(rule, _)| SLOW.contains(rule)) {
         shape.entries_per_append = 1;
     }
 }

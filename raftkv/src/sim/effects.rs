@@ -5,10 +5,10 @@
 use rand::RngExt;
 
 use super::disk::{Crash, WriteResult, votes};
+use super::fault_patterns::longest_write;
 use super::invariants::Invariant;
 use super::network::arrivals;
 use super::snapshot::{WorkResult, store_of};
-use super::storms::longest_write;
 use super::world::{AwaitedReply, SimEvent, SimNode, World};
 use crate::raft::Raft;
 use crate::raft::control::OrderOutcome;
@@ -48,7 +48,7 @@ impl World {
         let done = Micros(self.now.0 + fsync);
         self.node(id).disk.submit(&mut effects, done);
         self.post(id, effects.send);
-        self.storm_state.has_sent();
+        self.pattern_state.has_sent();
     }
 
     /// Replaces the state of a node by that of a snapshot that it received.
@@ -106,7 +106,8 @@ impl World {
             self.node(id).state.push(EntryMark::from(entry));
         }
         self.acknowledge_early(id, &effects.acknowledged);
-        let (now, position) = (self.now, id.0 as usize - 1);
+        let now = self.now;
+        let position = id.0 as usize - 1;
         if let Err(reason) = self.nodes[position].host.apply(now, &effects.apply, effects.commit) {
             return self.found(Invariant::Progress, format!("{id} stops: {reason}"));
         }
@@ -252,7 +253,7 @@ impl World {
 
     pub(super) fn post(&mut self, from: NodeId, messages: Vec<(NodeId, Message)>) {
         for (to, message) in messages {
-            if let Some(at) = self.storm_state.late_arrival(from, &message) {
+            if let Some(at) = self.pattern_state.late_arrival(from, &message) {
                 self.schedule_at(at, SimEvent::Deliver { from, to, message });
                 continue;
             }

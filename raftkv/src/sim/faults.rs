@@ -9,7 +9,7 @@ use super::world::{SimEvent, World};
 use crate::raft::control::AdminCommand;
 use crate::raft::io::NodeId;
 
-/// For so long after it lost everybody, a deserted leader is asked for reads only: about an election.
+/// For this long after it lost everybody, about one election, a deserted leader gets only reads.
 const LULL_MS: u64 = 700;
 
 impl World {
@@ -77,7 +77,8 @@ impl World {
                 }
             }
             SimFault::Desert(millis, rest) => {
-                let (leaders, ids) = (self.leaders(), self.ids());
+                let leaders = self.leaders();
+                let ids = self.ids();
                 if let (Some(leader), Some(other)) = (self.any(&leaders), self.any(&ids)) {
                     self.network.cut(leader, other);
                     self.network.cut(other, leader);

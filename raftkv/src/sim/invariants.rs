@@ -64,13 +64,13 @@ pub enum Invariant {
 
 /// An invariant that did not hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
+pub struct InvariantViolation {
     pub at: Micros,
     pub invariant: Invariant,
     pub detail: String,
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for InvariantViolation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} at {} ms: {}", self.invariant, self.at.0 / 1000, self.detail)
     }
@@ -94,7 +94,7 @@ pub(super) struct InvariantChecker {
     applied: HashMap<u64, EntryMark>,
     states: HashMap<u64, u64>,
     acknowledged: HashMap<u64, EntryMark>,
-    /// The log of each running node from its beginning: as its trace tells it, and what its snapshot stands for.
+    /// The log of each running node from its beginning: as its trace shows it, and what its snapshot stands for.
     logs: HashMap<NodeId, BTreeMap<u64, EntryMark>>,
     /// The highest index that a client knows of.
     pub(super) known_to_clients: u64,
@@ -316,3 +316,7 @@ impl InvariantChecker {
         Ok(())
     }
 }
+
+#[deprecated(note = "renamed to `InvariantViolation`")]
+#[doc(hidden)]
+pub type Finding = InvariantViolation;

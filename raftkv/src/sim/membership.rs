@@ -11,7 +11,7 @@ use std::fmt;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::storms::Storm;
+use super::fault_patterns::FaultPattern;
 use super::world::{SimEvent, World};
 use crate::raft::Raft;
 use crate::raft::control::{AdminCommand, MemberKind, MembershipChange};
@@ -57,7 +57,7 @@ pub(super) struct Members {
 
 impl Members {
     /// Draws who comes and goes in a cluster of `nodes`. Rules of which every value is safe are drawn with it.
-    pub(super) fn draw(seed: u64, nodes: u16, storm: Storm, rules: &mut Rules) -> Self {
+    pub(super) fn draw(seed: u64, nodes: u16, pattern: FaultPattern, rules: &mut Rules) -> Self {
         let mut random = ChaCha8Rng::seed_from_u64(seed ^ 0x6d65_6d62_6572_7321);
         let has_witness = rules.membership.witness != Witness::None;
         // A smaller cluster could never have such a quorum, or would have nobody but its witness.
@@ -68,21 +68,22 @@ impl Members {
             first = first.with_witness(NodeId(nodes));
         }
         let every_ms = [0, 0, 0, 15, 60, 200][random.random_range(0..6)];
-        let is_storm = storm == Storm::Members;
-        // In a storm of members most orders come at elections.
-        let every_ms = if is_storm { every_ms.max(60) * 5 } else { every_ms };
+        let is_about_members = pattern == FaultPattern::Members;
+        // In the fault pattern for members, most orders come during elections.
+        let every_ms = if is_about_members { every_ms.max(60) * 5 } else { every_ms };
         let coming = (every_ms > 0 && !has_witness).then(|| {
             // Clusters of even size have changes whose majorities do not meet (Ongaro, 2015).
-            let sizes = if is_storm { [nodes, 4, 4, 4, 4] } else { [nodes, nodes, 2, 4, 4] };
+            let sizes = if is_about_members { [nodes, 4, 4, 4, 4] } else { [nodes, nodes, 2, 4, 4] };
             let size = sizes[random.random_range(0..5)].max(least as u16);
             first = Configuration::new((1..=size).map(NodeId).collect());
             if rules.membership.membership == Membership::Single
-                && random.random_range(0..if is_storm { 4 } else { 2 }) == 0
+                && random.random_range(0..if is_about_members { 4 } else { 2 }) == 0
             {
                 rules.membership.membership = Membership::Joint;
             }
-            rules.membership.learners &= random.random_range(0..3) > if is_storm { 1 } else { 0 };
-            let (way, learners) = (rules.membership.membership, rules.membership.learners);
+            rules.membership.learners &= random.random_range(0..3) > if is_about_members { 1 } else { 0 };
+            let way = rules.membership.membership;
+            let learners = rules.membership.learners;
             MembershipPlan { spares: random.random_range(1..=2), every_ms, way, learners }
         });
         Self { random, agreed: (0, first.clone()), first, coming }
@@ -118,7 +119,8 @@ impl Members {
     pub(super) fn draw_change(&mut self, latest: &Configuration, all: &[NodeId]) -> MembershipChange {
         let mut any = |nodes: &[NodeId]| nodes[self.random.random_range(0..nodes.len())];
         let strangers: Vec<NodeId> = all.iter().copied().filter(|&node| !latest.contains(node)).collect();
-        let (one, member) = (any(all), any(&latest.members()));
+        let one = any(all);
+        let member = any(&latest.members());
         match self.random.random_range(0..10) {
             0..3 if !strangers.is_empty() => {
                 let node = strangers[self.random.random_range(0..strangers.len())];

@@ -15,6 +15,7 @@ mod clients;
 pub(crate) mod disk;
 mod drawn;
 mod effects;
+mod fault_patterns;
 mod faults;
 mod membership;
 mod nemesis;
@@ -23,7 +24,6 @@ mod overlap;
 pub(crate) mod pool;
 mod recovery;
 mod snapshot;
-mod storms;
 mod trace;
 mod world;
 
@@ -31,9 +31,9 @@ use std::fmt;
 
 use crate::raft::rules::Rules;
 pub use crate::raft::rules::UNSAFE_RULES;
-pub use invariants::{Finding, Invariant};
+pub use fault_patterns::FaultPattern;
+pub use invariants::{Invariant, InvariantViolation};
 pub use membership::MembershipPlan;
-pub use storms::Storm;
 
 /// How a run ended.
 #[derive(Clone, Debug)]
@@ -61,7 +61,7 @@ pub struct SimReport {
     /// Changes of the members that were completed.
     pub changes: u64,
     /// The first invariant that did not hold.
-    pub finding: Option<Finding>,
+    pub finding: Option<InvariantViolation>,
 }
 
 /// The scenario that the seed gives before the run.
@@ -93,8 +93,8 @@ pub struct Scenario {
     pub apply_max: usize,
     /// For how long a node lets its inputs gather, in microseconds; 0: it takes each on its own.
     pub batch_us_max: u64,
-    /// At which moments faults strike.
-    pub storm: Storm,
+    /// At which moments faults are injected.
+    pub storm: FaultPattern,
     /// Whose disk is slow.
     pub slow_disk: Option<u16>,
     /// How late a repeated message may be, in microseconds; 0: as late as any other.
@@ -168,7 +168,7 @@ pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (SimReport, String) {
 
 /// Looks for the first seed from `first` on at which `rules` break an invariant: how many were played, and
 /// what broke.
-pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, Finding)> {
+pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, InvariantViolation)> {
     let mut changed = Rules::preset(preset).ok()?;
     for rule in rules.split_whitespace() {
         let (name, value) = rule.split_once('=')?;
@@ -195,3 +195,11 @@ pub type Report = SimReport;
 #[deprecated(note = "renamed to `Scenario`")]
 #[doc(hidden)]
 pub type Shape = Scenario;
+
+#[deprecated(note = "renamed to `FaultPattern`")]
+#[doc(hidden)]
+pub use self::FaultPattern as Storm;
+
+#[deprecated(note = "renamed to `InvariantViolation`")]
+#[doc(hidden)]
+pub type Finding = InvariantViolation;

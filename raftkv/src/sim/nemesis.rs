@@ -10,13 +10,13 @@ use super::disk::Crash;
 /// A fault, or the end of one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SimFault {
-    /// A random node crashes and comes back after so many milliseconds.
+    /// A random node crashes and comes back after this many milliseconds.
     Crash(Crash, u64),
-    /// A leader crashes, if there is one, and comes back after so many milliseconds.
+    /// A leader crashes, if there is one, and comes back after this many milliseconds.
     CrashLeader(Crash, u64),
     /// All nodes lose power and come back.
     PowerFailure,
-    /// The disk of a random node is full for so many milliseconds.
+    /// The disk of a random node is full for this many milliseconds.
     DiskFull(u64),
     /// The next sync of a random node fails.
     SyncError,
@@ -26,15 +26,15 @@ pub(super) enum SimFault {
     IsolateLeader,
     /// One direction between two nodes is cut.
     CutOneWay,
-    /// A random node is not scheduled for so many milliseconds.
+    /// A random node is not scheduled for this many milliseconds.
     Pause(u64),
-    /// The machine of a leader, if there is one, is suspended for so many milliseconds, while some others go on without it.
+    /// The machine of a leader, if there is one, is suspended for this many milliseconds, while some others go on without it.
     Suspend(u64),
-    /// A random node's time of day is set by so many milliseconds.
+    /// A random node's time of day is set by this many milliseconds.
     SetClock(i64),
     /// A leader, if there is one, is told to hand over.
     Transfer,
-    /// A leader, if there is one, and one other node no longer reach each other. After so many milliseconds the leader is cut
+    /// A leader, if there is one, and one other node no longer reach each other. After this many milliseconds the leader is cut
     /// off altogether, and then the rest may restart: what they promised it is all that is left.
     Desert(u64, AfterDesertion),
     /// All links work again.
@@ -46,12 +46,12 @@ pub(super) enum SimFault {
 pub(super) enum AfterDesertion {
     /// They go on.
     Stays,
-    /// They crash and come back after so many milliseconds.
+    /// They crash and come back after this many milliseconds.
     Restarts(u64),
 }
 
 pub(super) fn draw(random: &mut ChaCha8Rng) -> SimFault {
-    // Short outages come before the followers' patience ends, long ones after it.
+    // Short outages are over before the followers' election timeout, and long ones after it.
     let outage = if random.random_range(0..2) == 0 { 5..60 } else { 60..900 };
     let outage = random.random_range(outage);
     let crash = if random.random_range(0..2) == 0 { Crash::Process } else { Crash::Power };

@@ -162,7 +162,8 @@ impl World {
     /// "A server always uses the latest configuration in its log" (section 6 of the paper), so none that was removed from it.
     fn saw_latest(&self, id: NodeId) -> Judged {
         let Some(raft) = &self.nodes[id.0 as usize - 1].raft else { return Ok(()) };
-        let (index, log) = (raft.latest_index(), raft.log());
+        let index = raft.latest_index();
+        let log = raft.log();
         let entry = log.get(index).map(|entry| &entry.payload);
         let stands_there =
             matches!(entry, Some(Payload::Configuration(configuration)) if **configuration == *raft.latest());
@@ -244,7 +245,9 @@ mod tests {
     #[test]
     fn one_voter_more_or_less_and_joint_configurations_overlap_and_others_do_not() {
         let sizes = QuorumSizes::MAJORITIES;
-        let (three, four, other) = (of(&[1, 2, 3]), of(&[1, 2, 3, 4]), of(&[3, 4, 5]));
+        let three = of(&[1, 2, 3]);
+        let four = of(&[1, 2, 3, 4]);
+        let other = of(&[3, 4, 5]);
         assert_eq!(disjoint(&three, &four, sizes), None);
         assert_eq!(disjoint(&four, &three, sizes), None);
         assert!(disjoint(&three, &other, sizes).is_some());

@@ -19,14 +19,14 @@ use crate::raft::rules::Rules;
 use crate::raft::trace::EntryMark;
 use crate::raft::{Config, Raft};
 
-/// So many messages are kept; the oldest go first.
+/// This many messages are kept; the oldest go first.
 const MESSAGES_MAX: usize = 2_000;
 
 #[derive(Clone, Debug)]
 pub(crate) enum PoolAction {
     /// The message so far back, counted from the latest, arrives; it stays in the pool.
     Deliver(usize),
-    /// So many milliseconds pass, and a node looks at its timers.
+    /// This many milliseconds pass, and a node looks at its timers.
     Pass(NodeId, u64),
     /// A client writes this byte.
     Write(NodeId, u8),
@@ -38,7 +38,7 @@ pub(crate) enum PoolAction {
     Sync(NodeId),
     /// The next work on a node's snapshots ends.
     Snapshot(NodeId),
-    /// A node ends and starts again; so many of the writes at stake are kept.
+    /// A node crashes and restarts. This many of its unsynced writes survive.
     Restart(NodeId, Crash, usize),
 }
 
@@ -59,7 +59,7 @@ pub(crate) struct Pool {
 }
 
 impl Pool {
-    /// A cluster of so many members and one node more, which knows of none.
+    /// A cluster of `members` members, and one more node that knows none of them.
     pub(crate) fn new(rules: &Rules, members: u16) -> Option<Self> {
         let first = Configuration::new((1..=members).map(NodeId).collect());
         let mut pool = Self {

@@ -1,4 +1,4 @@
-//! The end of a run: everything is mended, and the cluster has to work again.
+//! The end of a run: all faults are healed, and the cluster has to work again.
 //!
 //! Invariant: what is demanded holds for every cluster that keeps the correct rules: it takes a write, and all its members
 //! end with the same log.
@@ -15,23 +15,23 @@ use crate::raft::io::{DiskSpace, Input, Micros};
 use crate::raft::rules::PreVote;
 use crate::raft::trace::Role;
 
-/// After the faults the cluster gets so long to converge.
+/// After the faults the cluster gets this long to converge.
 const RECOVERY_MS: u64 = 8_000;
-/// An election in a mended network takes less, even if nodes let their inputs gather.
+/// An election in a healed network takes less, even if nodes let their inputs gather.
 const TURN_MS: u64 = 100;
 
 impl World {
-    /// Mends everything and waits until a write was acknowledged and all nodes have applied the same.
+    /// Heals all faults and waits until a write was acknowledged and all nodes have applied the same.
     pub(super) fn demand_progress(&mut self) {
         self.network.heal();
-        self.storm_state.calm_down();
+        self.pattern_state.calm_down();
         self.report.shape.slow_disk = None;
         self.report.shape.echo_us_max = 0;
         self.report.shape.overtaken_us_max = 0;
         self.report.shape.votes_us_max = 0;
         self.report.shape.loss_permille = 0;
         self.report.shape.straggler_permille = 0;
-        // A mended network keeps messages in order, as the connections of real nodes do.
+        // A healed network keeps messages in order, as the connections of real nodes do.
         self.report.shape.latency_us_max = network::LATENCY_US_MIN;
         self.report.shape.fsync_us_max = self.report.shape.fsync_us_max.min(2_000);
         self.queue.retain(|Reverse(scheduled)| {
@@ -39,7 +39,7 @@ impl World {
                 scheduled.event,
                 SimEvent::Fault
                     | SimEvent::Desert { .. }
-                    | SimEvent::CrashPointHit(_)
+                    | SimEvent::PatternAction(_)
                     | SimEvent::Change
                     | SimEvent::Restart(_)
                     | SimEvent::Room(_)
@@ -82,7 +82,7 @@ impl World {
         }
     }
 
-    /// Whether clients have more than so many writes acknowledged in time, and all nodes reach the same index after them.
+    /// Whether clients have more than this many writes acknowledged in time, and all nodes reach the same index after them.
     fn works_again(&mut self, writes: u64) -> bool {
         let end = self.now.plus_millis(RECOVERY_MS);
         self.run_until(end, |world| world.report.writes > writes);

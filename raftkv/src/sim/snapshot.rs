@@ -117,8 +117,8 @@ pub(super) struct SimSnapshots {
 }
 
 impl SimSnapshots {
-    /// Takes work that is done `at` the given time, and never before earlier work.
-    /// Of a snapshot that is taken it tells the name.
+    /// Takes work that is done `at` the given time, and never before earlier work. Returns the name of a snapshot that
+    /// is taken.
     pub(super) fn submit(
         &mut self,
         work: SnapshotWork,
@@ -184,7 +184,8 @@ impl SimSnapshots {
     }
 
     fn store(&mut self, chunk: Chunk) {
-        let (from, to) = (chunk.offset as usize, chunk.offset as usize + chunk.data.len());
+        let from = chunk.offset as usize;
+        let to = chunk.offset as usize + chunk.data.len();
         if from == 0 {
             self.received.clear();
         }
@@ -228,7 +229,7 @@ impl SimSnapshots {
         self.lose_work();
     }
 
-    /// The node ends: what was under way is lost, what has a name stays.
+    /// The node crashes: what was under way is lost, what has a name stays.
     pub(super) fn lose_work(&mut self) {
         self.work.clear();
         (self.before, self.loaded, self.unsynced) = (None, None, false);

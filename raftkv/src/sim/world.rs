@@ -12,13 +12,13 @@ use super::clients::{Host, SentCommand, SimClients};
 use super::clock::SimClocks;
 use super::disk::{Crash, SimDisk};
 use super::drawn;
-use super::invariants::{Finding, Invariant, InvariantChecker};
+use super::fault_patterns::{FaultPattern, PatternAction, PatternState};
+use super::invariants::{Invariant, InvariantChecker, InvariantViolation};
 use super::membership::Members;
 use super::nemesis::AfterDesertion;
 use super::network::SimNetwork;
 use super::overlap::LatestConfigs;
 use super::snapshot::AppliedState;
-use super::storms::{Storm, StormAction, StormState};
 use super::trace::SimTrace;
 use super::{Demand, Scenario, SimReport};
 use crate::raft::control::AdminCommand;
@@ -41,7 +41,7 @@ pub(super) enum SimEvent {
     Fault,
     Change,
     Desert { leader: NodeId, other: NodeId, rest: AfterDesertion },
-    CrashPointHit(StormAction),
+    PatternAction(PatternAction),
 }
 
 #[derive(Debug)]
@@ -110,7 +110,7 @@ pub(super) struct World {
     pub(super) witness: InvariantChecker,
     pub(super) clients: SimClients,
     pub(super) members: Members,
-    pub(super) storm_state: StormState,
+    pub(super) pattern_state: PatternState,
     pub(super) latest: LatestConfigs,
     /// Once in a run: until then nobody writes at this leader that some node no longer hears, and nothing else goes wrong. Else
     /// that node's log is soon too old for it to be elected, and the leader is safe by accident.
@@ -137,7 +137,7 @@ fn draw_shape(random: &mut ChaCha8Rng, rules: &Rules) -> Scenario {
         chunk_bytes: pick(&[256, 4_096, 65_536]) as usize,
         apply_max: usize::MAX,
         batch_us_max: pick(&[0, 0, 500, 10_000]),
-        storm: Storm::None,
+        storm: FaultPattern::None,
         slow_disk: None,
         echo_us_max: 0,
         overtaken_us_max: 0,
@@ -157,10 +157,10 @@ impl World {
         let mut shape = draw_shape(&mut random, rules);
         let mut rules = rules.clone();
         shape.apply_max = drawn::apply_max(seed);
-        let storm_state = StormState::draw(seed, &mut shape);
-        drawn::prefer_leases(storm_state.storm, &rules, &mut shape.rules);
-        drawn::prefer_one_at_a_time(storm_state.storm, &mut shape);
-        let members = Members::draw(seed, shape.nodes, storm_state.storm, &mut rules);
+        let pattern_state = PatternState::draw(seed, &mut shape);
+        drawn::prefer_leases(pattern_state.pattern, &rules, &mut shape.rules);
+        drawn::prefer_one_at_a_time(pattern_state.pattern, &mut shape);
+        let members = Members::draw(seed, shape.nodes, pattern_state.pattern, &mut rules);
         (shape.nodes, shape.coming) = (members.first(), members.coming().cloned());
         let everybody = shape.nodes + shape.coming.as_ref().map_or(0, |coming| coming.spares);
         shape.clocks_permille.resize(everybody as usize, 1000);
@@ -209,7 +209,7 @@ impl World {
             witness: InvariantChecker::default(),
             clients: SimClients::new(),
             members,
-            storm_state,
+            pattern_state,
             latest: LatestConfigs::default(),
             lull: None,
             tidy: false,
@@ -304,7 +304,7 @@ impl World {
             SimEvent::Operation => self.begin_operation(),
             SimEvent::Fault => self.begin_fault(),
             SimEvent::Change => self.begin_change(),
-            SimEvent::CrashPointHit(strike) => self.inject_at_point(strike),
+            SimEvent::PatternAction(action) => self.perform_action(action),
             SimEvent::Desert { leader, other, rest } => self.desert(leader, other, rest),
         }
     }
@@ -410,23 +410,24 @@ impl World {
         self.waiting.retain(|_, (at, _)| *at != id);
     }
 
-    /// Tells a node something. It takes it in at once, or together with what else arrives within a while.
+    /// Gives a node an input. It takes it in at once, or together with what else arrives within a while.
     pub(super) fn step(&mut self, id: NodeId, input: Input) {
-        let patience = self.report.shape.batch_us_max;
-        let wakes =
-            Micros(self.now.0 + if patience == 0 { 0 } else { self.random.random_range(0..=patience) });
+        let batch_us_max = self.report.shape.batch_us_max;
+        let wakes = Micros(
+            self.now.0 + if batch_us_max == 0 { 0 } else { self.random.random_range(0..=batch_us_max) },
+        );
         let node = self.node(id);
         if node.raft.is_none() {
             return;
         }
         node.inbox.push_back(input);
         node.wakes.get_or_insert(wakes);
-        if patience == 0 {
+        if batch_us_max == 0 {
             self.work(id);
         }
     }
 
-    /// Lets a node take in what it was told, and carries out what follows.
+    /// Lets a node take in its inputs, and carries out what follows.
     pub(super) fn work(&mut self, id: NodeId) {
         let now = self.clocks_of(id);
         let mut inputs = std::mem::take(&mut self.node(id).inbox);
@@ -449,7 +450,7 @@ impl World {
     }
 
     pub(super) fn found(&mut self, invariant: Invariant, detail: String) {
-        let finding = Finding { at: self.now, invariant, detail };
+        let finding = InvariantViolation { at: self.now, invariant, detail };
         self.report.finding.get_or_insert(finding);
     }
 
@@ -483,7 +484,8 @@ impl World {
         self.requests += 1;
         let request = RequestId(self.requests);
         let node = &self.nodes[id.0 as usize - 1];
-        let (now, clock_ms) = (self.now, node.host.clock_ms(self.now));
+        let now = self.now;
+        let clock_ms = node.host.clock_ms(self.now);
         let sent = self.clients.next(&mut self.random, now, clock_ms, request);
         let term = node.raft.as_ref().map_or(0, Raft::term);
         if let Some(known) = sent.session.and_then(|call| node.host.memory.answer(term, call)) {

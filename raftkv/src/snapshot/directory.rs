@@ -44,7 +44,7 @@ pub(super) enum SaveStep {
     Removed(PathBuf),
 }
 
-/// A callback that is told of each step.
+/// A callback that is called at each step.
 #[cfg(test)]
 pub(super) type SaveObserver = Box<dyn FnMut(&SaveStep) + Send>;
 

@@ -87,7 +87,8 @@ pub(super) fn write(
 ) -> io::Result<(u32, u64)> {
     let mut out = BlockWriter { inner: out, hasher: crc32fast::Hasher::new(), size: 0 };
     out.put(MAGIC)?;
-    let (mut buffer, mut pieces) = (Vec::with_capacity(2 * BLOCK), 0);
+    let mut buffer = Vec::with_capacity(2 * BLOCK);
+    let mut pieces = 0;
     encode(header, &mut buffer);
     out.block(&buffer)?;
     wrote();
@@ -177,7 +178,8 @@ impl<R: Read> BlockReader<R> {
 
     fn block(&mut self) -> Result<Vec<u8>, SnapshotReadError> {
         let at = self.size;
-        let (len, crc) = (self.number()? as usize, self.number()?);
+        let len = self.number()? as usize;
+        let crc = self.number()?;
         if len == 0 {
             return Err(damaged(format!("at byte {at} stands an empty block")));
         }
@@ -215,7 +217,8 @@ pub(super) fn read(
         _ => return Err(damaged("it begins like none that a release has written")),
     }
     let header: Header = postcard::from_bytes(&header).map_err(|_| damaged("its header is malformed"))?;
-    let (mut state, mut pieces) = (ImageBuilder::new(rules), 0);
+    let mut state = ImageBuilder::new(rules);
+    let mut pieces = 0;
     let end = loop {
         let block = from.block()?;
         if from.left == 0 {
@@ -243,7 +246,9 @@ pub(super) fn read(
 
 /// The checksum and size of a file, whatever it is.
 pub(super) fn sum(mut from: impl Read) -> io::Result<(u32, u64)> {
-    let (mut hasher, mut size, mut buffer) = (crc32fast::Hasher::new(), 0, vec![0; BLOCK]);
+    let mut hasher = crc32fast::Hasher::new();
+    let mut size = 0;
+    let mut buffer = vec![0; BLOCK];
     loop {
         match from.read(&mut buffer)? {
             0 => return Ok((hasher.finalize(), size)),

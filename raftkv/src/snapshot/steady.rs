@@ -7,7 +7,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::AsRawFd;
 
-/// About so many bytes are in the disk's queue at a time.
+/// About this many bytes are in the disk's queue at a time.
 const PART: i64 = 128 << 10;
 
 /// A new file, written from its start.

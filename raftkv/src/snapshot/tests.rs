@@ -146,7 +146,9 @@ fn crashes(write: &str) -> (HashSet<String>, HashSet<String>) {
     directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
     let synced: HashSet<PathBuf> = HashSet::from([directory.newest().unwrap().unwrap()]);
     let outcomes = Arc::new(Mutex::new((HashSet::new(), HashSet::new())));
-    let (from, seen, mut synced) = (dir.path().to_owned(), outcomes.clone(), synced);
+    let from = dir.path().to_owned();
+    let seen = outcomes.clone();
+    let mut synced = synced;
     directory.watch = Some(Box::new(move |step| {
         match step {
             SaveStep::Wrote(path) | SaveStep::Whole(path) => drop(synced.remove(path)),
@@ -158,7 +160,8 @@ fn crashes(write: &str) -> (HashSet<String>, HashSet<String>) {
             }
             SaveStep::SyncedNames | SaveStep::Removed(_) => {}
         }
-        let (killed, unpowered) = (TempDir::new().unwrap(), TempDir::new().unwrap());
+        let killed = TempDir::new().unwrap();
+        let unpowered = TempDir::new().unwrap();
         for entry in fs::read_dir(&from).unwrap() {
             let (path, name) = entry.map(|entry| (entry.path(), entry.file_name())).unwrap();
             let bytes = fs::read(&path).unwrap();
@@ -215,11 +218,13 @@ fn parts(worker: &mut Worker, id: SnapshotId, total: u64) -> Vec<Chunk> {
 
 #[test]
 fn a_snapshot_travels_in_parts_and_is_what_was_sent() {
-    let (here, there) = (TempDir::new().unwrap(), TempDir::new().unwrap());
+    let here = TempDir::new().unwrap();
+    let there = TempDir::new().unwrap();
     let worker = |dir: &TempDir, rules: &Rules| {
         Worker::new(Directory::open(dir.path(), rules).unwrap(), None).unwrap()
     };
-    let (mut leader, mut follower) = (worker(&here, &Rules::default()), worker(&there, &Rules::default()));
+    let mut leader = worker(&here, &Rules::default());
+    let mut follower = worker(&there, &Rules::default());
     let job = |take, store: Store| SnapshotJob::Take(Box::new(take), Box::new(store.frozen()), None);
     let (SnapshotReport::Taken(meta), None) =
         report(leader.work(job(take(1001, SnapshotSessions::Kept), state("a"))))

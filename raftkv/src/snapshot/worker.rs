@@ -71,10 +71,10 @@ impl Worker {
     }
 
     /// Works until no job can come any more.
-    pub(crate) fn run(mut self, jobs: &Receiver<SnapshotJob>, tell: impl Fn(SnapshotResult)) {
+    pub(crate) fn run(mut self, jobs: &Receiver<SnapshotJob>, notify: impl Fn(SnapshotResult)) {
         while let Ok(job) = jobs.recv() {
             if let Some(done) = self.work(job) {
-                tell(done);
+                notify(done);
             }
         }
     }

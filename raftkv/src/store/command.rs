@@ -27,7 +27,7 @@ pub enum Command {
     Append(String, #[serde(deserialize_with = "shared")] Arc<str>),
     /// Add an element to the set under a key.
     Add(String, #[serde(deserialize_with = "shared")] Arc<str>),
-    /// Bind a key to a text that ends by itself after so many milliseconds.
+    /// Bind a key to a text that expires after this many milliseconds.
     PutFor(String, #[serde(deserialize_with = "shared")] Arc<str>, u64),
     /// Add to the number under a key, 0 if there is none.
     Increment(String, i64),
@@ -100,7 +100,7 @@ pub struct Lock {
     pub key: String,
     /// The client that wants it. Who has it already gets the same token again.
     pub owner: Arc<str>,
-    /// After how many milliseconds it ends by itself; `None`: never.
+    /// After how many milliseconds it expires; `None`: never.
     pub ttl_ms: Option<u64>,
 }
 

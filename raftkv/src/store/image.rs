@@ -124,7 +124,8 @@ impl Frozen {
             let mut cells: Vec<_> = part.iter().collect();
             cells.sort_unstable_by_key(|&(key, _)| key);
             for (key, cell) in cells {
-                let (key, value) = (Cow::Borrowed(key.as_str()), Cow::Borrowed(&cell.value));
+                let key = Cow::Borrowed(key.as_str());
+                let value = Cow::Borrowed(&cell.value);
                 visit(&Piece::Key(key, value, cell.version, cell.ends_ms))?;
             }
         }
@@ -135,7 +136,8 @@ impl Frozen {
 impl Store {
     /// The state as it is now.
     pub(crate) fn frozen(&self) -> Frozen {
-        let (sessions, map) = (self.sessions.frozen(), self.map.clone());
+        let sessions = self.sessions.frozen();
+        let map = self.map.clone();
         Frozen { log_time_ms: self.log_time_ms, sessions, map, hash: self.hash }
     }
 
@@ -158,7 +160,8 @@ impl Store {
         match version {
             VERSION => {}
             found if found > VERSION => {
-                let (found, known) = (found.into(), VERSION.into());
+                let found = found.into();
+                let known = VERSION.into();
                 let newer = Newer { what: "the state of the store", found, known, release: None };
                 return Err(ImageError::Newer(newer));
             }

@@ -1,11 +1,10 @@
 //! The state machine: a map of keys to texts, lists, sets and locks, driven by the log alone.
 //!
-//! Invariant: under the correct rules `apply` is a function of the state, the index and the bytes of the command: no clock,
-//! no randomness, no node identity, and no panic for the bytes of any client. Time is what proposers wrote into their
-//! commands, made to never go back. A command that does not fit changes nothing and says so, on every replica. What
-//! [`Local`] tells of this process is used only where a weakened rule says so.
-//! Deliberately without knowledge of terms, leaders and durability.
-//! Reference: section 2 of the paper (replicated state machines), section 6.3 of the thesis (sessions, time in the log).
+//! Invariant: under the correct rules `apply` is a function of the state, the index and the bytes of the command: no clock, no
+//! randomness, no node identity, and no panic for the bytes of any client. Time is what proposers wrote into their commands,
+//! made to never go back. A command that does not fit changes nothing and says so, on every replica. [`Local`] is used only
+//! where a weakened rule says so. Deliberately without knowledge of terms, leaders and durability. Reference: section 2 of the
+//! paper (replicated state machines), section 6.3 of the thesis (sessions, time in the log).
 
 mod command;
 mod digest;
@@ -54,7 +53,7 @@ struct Cell {
     value: StoredValue,
     /// The index of the entry that bound or changed it.
     version: u64,
-    /// When it ends, if it does by itself.
+    /// When it expires, if it does.
     ends_ms: Option<u64>,
     /// The hash of its contents: of a list in order, of a set as a sum.
     contents: u64,
@@ -104,7 +103,7 @@ pub struct Store {
     rules: Rules,
     local: Local,
     map: Shards<String, Cell>,
-    /// The keys that end by themselves, by when they do.
+    /// The keys that expire, ordered by their time.
     ends: BTreeSet<(u64, String)>,
     sessions: Sessions,
     /// The latest clock reading in the log.
@@ -133,7 +132,7 @@ impl Store {
         }
     }
 
-    /// Tells the store about its process, before it is asked anything.
+    /// Informs the store of its process, before it is asked anything.
     pub fn observe(&mut self, local: Local) {
         self.local = local;
     }
@@ -255,7 +254,7 @@ impl Store {
         let named = Cell::named(&key);
         self.hash = self.hash.wrapping_add(cell.hash(named));
         let ends = cell.ends_ms;
-        // Few stores have keys that end; the others are spared the copy of the key.
+        // Few stores have keys that expire; the others are spared the copy of the key.
         let ending = (ends.is_some() || !self.ends.is_empty()).then(|| key.clone());
         let before = self.map.insert(key, cell);
         if let Some(before) = &before {

@@ -1,4 +1,4 @@
-//! The blank file for the next segment. It is zeroed in small parts, in step with the log.
+//! The preallocated file for the next segment. It is zeroed in small parts, in step with the log.
 //!
 //! The syncs of the log queue behind all other work of the disk. Zeroing a segment at once delays many of them, and so does
 //! freeing one. So the zeros are spread over the life of the present segment, and a covered segment is used again.
@@ -12,9 +12,9 @@ use std::path::{Path, PathBuf};
 
 use super::{Wal, WalError, disk, segment};
 
-/// So many bytes are zeroed at a time.
+/// This many bytes are zeroed at a time.
 const PART: u64 = 64 << 10;
-/// At most so many covered segments wait for their next use. One snapshot may cover two at once.
+/// At most this many covered segments wait for their next use. One snapshot may cover two at once.
 const SPARES_MAX: usize = 2;
 
 /// The files that will be segments.
@@ -40,7 +40,7 @@ struct Blank {
     file: File,
     path: PathBuf,
     size: u64,
-    /// The file is blank up to here. It is durable when this reaches the size.
+    /// The file is zeroed up to here. It is durable when this reaches the size.
     zeroed: u64,
 }
 
@@ -48,7 +48,8 @@ impl Blank {
     /// Zeroes the file up to `due` bytes. If that is not the end, it waits until a whole part is due.
     fn advance(&mut self, due: u64) -> std::io::Result<()> {
         let part = PART.min(self.size.div_ceil(4));
-        let (from, to) = (self.zeroed, if due >= self.size { self.size } else { due - due % part });
+        let from = self.zeroed;
+        let to = if due >= self.size { self.size } else { due - due % part };
         if to <= from {
             return Ok(());
         }
@@ -66,14 +67,15 @@ impl Wal {
     /// Zeroes the part of the next segment that is due. Call it after a write, when nobody waits for that write any more.
     pub(crate) fn prepare_next(&mut self) {
         // A short log needs no second segment. A long one has it ready before the present one is full.
-        let (begin, end) = (self.sizes.first.min(self.capacity) / 2, self.capacity - self.capacity / 8);
+        let begin = self.sizes.first.min(self.capacity) / 2;
+        let end = self.capacity - self.capacity / 8;
         if self.offset > begin {
             let share = (self.offset - begin) as f64 / (end - begin) as f64;
             self.zero_next((self.next_size() as f64 * share) as u64);
         }
     }
 
-    /// The blank file for the next segment, unless it could not be made or has less than `size` bytes.
+    /// The preallocated file for the next segment, unless it could not be made or has less than `size` bytes.
     pub(super) fn take_blank(&mut self, size: u64) -> Option<File> {
         if self.next_size() >= size {
             self.zero_next(u64::MAX);
@@ -122,7 +124,8 @@ impl Wal {
     }
 
     fn begin_blank(&mut self) -> Option<Blank> {
-        let (path, size) = (segment::temporary_path(&self.directory, self.sequence + 1), self.next_size());
+        let path = segment::temporary_path(&self.directory, self.sequence + 1);
+        let size = self.next_size();
         let file = match self.blanks.spares.pop_if(|_| size == self.sizes.max) {
             Some(spare) => disk::rename(&spare, &path).ok().and_then(|()| disk::open(&path).ok())?,
             None => disk::create(&path).ok()?,

@@ -128,7 +128,8 @@ mod tests {
     fn covered_segments_wait_for_their_next_use_unless_they_have_another_name() {
         let (dir, mut wal) = long_log();
         let backup = TempDir::new().unwrap();
-        let (first, link) = (segment::path(dir.path(), 1), backup.path().join("link"));
+        let first = segment::path(dir.path(), 1);
+        let link = backup.path().join("link");
         fs::hard_link(&first, &link).unwrap();
         wal.compact(40).unwrap();
         let spares = || [1, 2, 3, 4].map(|sequence| segment::temporary_path(dir.path(), sequence).exists());

@@ -144,8 +144,10 @@ impl Machine {
             Op::Sync(path) => {
                 let file = &mut self.files[self.cached[path]];
                 // A failed sync leaves the pages clean: nothing will ever write them, unless they change again.
-                for (offset, bytes) in file.dirty.drain(..).filter(|_| worked) {
-                    overwrite(&mut file.synced, offset, &bytes);
+                for (offset, bytes) in file.dirty.drain(..) {
+                    if worked {
+                        overwrite(&mut file.synced, offset, &bytes);
+                    }
                 }
             }
             Op::Rename(from, to) => {
@@ -236,7 +238,7 @@ fn moments(played: &Played, mut look: impl FnMut(&Machine, usize)) {
     for (position, (op, worked)) in played.calls.iter().enumerate() {
         if position >= played.durable[0].0 {
             if let Op::Write { path, offset, bytes } = op {
-                // The blank space of a new segment has no name yet.
+                // The preallocated space of a new segment has no name yet.
                 let step = if bytes.len() > 1000 { bytes.len() } else { 1 };
                 for cut in (1..bytes.len()).step_by(step) {
                     let mut torn = machine.clone();
@@ -353,7 +355,8 @@ fn the_next_segment_is_zeroed_in_small_parts_before_it_is_needed() {
 fn broken(changes: &str, spared: Spared) -> (usize, usize) {
     let rules = rules(changes);
     let (_dir, played) = play(&rules);
-    let (mut lost, mut refused) = (0, 0);
+    let mut lost = 0;
+    let mut refused = 0;
     moments(&played, |machine, calls| {
         let dir = machine.after_power_failure(spared);
         let (durable, next) = promised(&played, calls);
@@ -504,7 +507,8 @@ fn fill(rules: &Rules, dir: &Path) -> (Wal, Model, Result<(), WalError>) {
     for number in 0.. {
         let batch = batch(&Draft { vote: Some((1, None)), remove: None, add: vec![200] }, number, &model);
         wal.stage(&batch);
-        let (before, offset) = (calls(), wal.offset);
+        let before = calls();
+        let offset = wal.offset;
         let result = wal.commit();
         model.apply(&batch);
         if result.is_err() || (calls() > before && wal.offset == offset) {
@@ -576,7 +580,8 @@ fn five_entries(dir: &TempDir) -> (Vec<u8>, Vec<usize>) {
     }
     drop(wal);
     let bytes = fs::read(segment::path(dir.path(), 1)).unwrap();
-    let (mut starts, mut at) = (Vec::new(), 0);
+    let mut starts = Vec::new();
+    let mut at = 0;
     while let frame::FrameScan::Frame { end, .. } = frame::read(&Rules::default(), &bytes, at) {
         starts.push(at);
         at = end;

@@ -89,7 +89,9 @@ fn frames(segment: &[u8]) -> Vec<(usize, &[u8])> {
     let honest = Rules::default();
     let mut trusting = Rules::default();
     trusting.storage.wal_checksum = false;
-    let (mut frames, mut at, mut next) = (Vec::new(), 0, None);
+    let mut frames = Vec::new();
+    let mut at = 0;
+    let mut next = None;
     loop {
         let whole_behind = |ordinal| frame::proof_of(&honest, segment, at, ordinal);
         let (ordinal, payload, end) = match frame::read(&honest, segment, at) {

@@ -14,7 +14,7 @@ use std::path::Path;
 use super::WalError;
 use crate::raft::rules::Rules;
 
-/// Tells the tests of a call; they may let it fail.
+/// Reports a call to the tests, which may let it fail.
 macro_rules! note {
     ($($op:tt)*) => {
         #[cfg(test)]
@@ -41,7 +41,8 @@ pub(super) fn write(file: &File, path: &Path, bytes: &[u8], offset: u64) -> io::
 
 /// Lets the disk begin with these bytes now. It promises nothing, and the next sync of the file reports any error.
 pub(super) fn begin_writing_out(file: &File, bytes: Range<u64>) {
-    let (from, length) = (bytes.start as i64, (bytes.end - bytes.start) as i64);
+    let from = bytes.start as i64;
+    let length = (bytes.end - bytes.start) as i64;
     // SAFETY: the call takes no pointer, and the descriptor is open.
     unsafe { libc::sync_file_range(file.as_raw_fd(), from, length, libc::SYNC_FILE_RANGE_WRITE) };
 }

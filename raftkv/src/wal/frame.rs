@@ -87,7 +87,8 @@ fn head_at(segment: &[u8], offset: usize) -> Option<Head> {
     let number = |range: std::ops::Range<usize>| {
         header[range].iter().rev().fold(0u64, |number, &byte| number << 8 | u64::from(byte))
     };
-    let (len, crc) = (number(0..4) as usize, number(4..8) as u32);
+    let len = number(0..4) as usize;
+    let crc = number(4..8) as u32;
     (len > 0 && len <= MAX_PAYLOAD).then(|| Head { len, crc, ordinal: number(8..16), synced: number(16..24) })
 }
 
@@ -98,7 +99,8 @@ fn frame_at<'a>(rules: &Rules, segment: &'a [u8], offset: usize) -> Option<(Head
     // Correct rule: disks return what they were not given, silently (Bairavasundaram et al., "An Analysis of Data
     // Corruption in the Storage Stack", FAST 2008). What is read is checked before it is believed.
     let intact = checksum(frame) == head.crc || !rules.storage.wal_checksum;
-    let (payload, end) = (&frame[HEADER..HEADER + head.len], offset + frame.len());
+    let payload = &frame[HEADER..HEADER + head.len];
+    let end = offset + frame.len();
     intact.then_some((head, payload, end))
 }
 

@@ -1,8 +1,8 @@
 //! Term and vote in a file of their own that is overwritten, as `hard_state_write=in_place` wants it.
 //!
-//! Invariant: none, and that is the point. The old value is gone before the new one is there, and no checksum tells half a
-//! value from a whole one: what a crash leaves is read as far as it goes. A correct node has term and vote as records of
-//! its log, in checksummed frames, and never has this file.
+//! Invariant: none, and that is the point. The old value is gone before the new one is there, and no checksum distinguishes
+//! half a value from a whole one: what a crash leaves is read as far as it goes. A correct node has term and vote as records
+//! of its log, in checksummed frames, and never has this file.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

@@ -10,10 +10,10 @@
 //!   from fsync failures?", ATC 2020). The node has to stop.
 //! * Only the tail can be torn; a damaged frame with a whole one after it is corruption, and the node refuses to start.
 //!
-//! Left out on purpose: any way to write less than it was told. A rule that promises more than it keeps is the
-//! core's business, which then does not hand the write out. Damage to the last frame of all cannot be told from a torn
-//! write, here as in any log without a second copy; it is told once another frame stands after it, which is after the
-//! next start at the latest. Nor can a file that was cut off exactly between two frames be told from a whole one.
+//! Left out on purpose: any way to write less than it was given. A rule that promises more than it keeps is the core's
+//! business, which then does not hand the write out. Damage to the last frame of all cannot be distinguished from a torn
+//! write, here as in any log without a second copy; it is detected once another frame stands after it, which is after the
+//! next start at the latest. Nor can a file that was cut off exactly between two frames be distinguished from a whole one.
 
 mod blank;
 mod compact;
@@ -160,7 +160,7 @@ pub struct Wal {
 }
 
 impl Wal {
-    /// Opens the log in `directory`, creating it if there is none, repairs a torn tail, and tells what it holds.
+    /// Opens the log in `directory`, creating it if there is none, repairs a torn tail, and returns what it holds.
     pub fn open(directory: &Path, sizes: Sizes) -> Result<(Self, Recovered), WalError> {
         Self::open_under(&Rules::default(), directory, sizes)
     }

@@ -16,14 +16,14 @@ use crate::raft::log::{Entry, Position};
 use crate::raft::rules::{Rules, WalTailRepair};
 use crate::versions::Newer;
 
-/// No log has so many frames, so the next one can always be counted.
+/// No log has this many frames, so the next ordinal never overflows.
 const ORDINAL_MAX: u64 = 1 << 62;
 
 /// The content of a log.
 #[derive(Debug, Default)]
 pub struct Recovered {
     pub hard_state: HardState,
-    /// The place before the first entry; `None` if the front of the log was removed, so that only the first entry tells
+    /// The place before the first entry; `None` if the front of the log was removed, so that only the first entry shows
     /// where it begins.
     pub base: Option<Position>,
     /// The entries, with consecutive indexes.
@@ -42,7 +42,7 @@ impl Recovered {
         Self { base: Some(Position::default()), ..Self::default() }
     }
 
-    /// Where the first entry that is there, or comes next, stands; `None` if the log does not tell.
+    /// Where the first entry that is there, or comes next, stands; `None` if the log does not show it.
     pub fn first_index(&self) -> Option<u64> {
         let begins = self.entries.first().map(|entry| entry.index);
         begins.or(self.base.map(|base| base.index.saturating_add(1)))
@@ -122,7 +122,8 @@ pub(super) fn create(rules: &Rules, directory: &Path, size: u64) -> Result<Write
     disk::write(&file, &path, &head, 0).map_err(|e| WalError::io("write", &path, e))?;
     disk::sync(&file, &path).map_err(|e| WalError::io("sync", &path, e))?;
     segment::publish(rules, directory, sequence)?;
-    let (capacity, offset) = (size.max(head.len() as u64), head.len() as u64);
+    let capacity = size.max(head.len() as u64);
+    let offset = head.len() as u64;
     Ok(WritePosition { file, sequence, capacity, offset, last: 0, ordinal: 2, spans: Spans::default() })
 }
 
@@ -201,7 +202,8 @@ fn replay_from(
     let file =
         OpenOptions::new().read(true).write(true).open(&path).map_err(|e| WalError::io("open", &path, e))?;
     let ordinal = replay.ordinal.expect("a segment has at least one frame") + 1;
-    let (last, spans) = (replay.last, replay.spans);
+    let last = replay.last;
+    let spans = replay.spans;
     Ok((replay.recovered, WritePosition { file, sequence, capacity, offset, last, ordinal, spans }))
 }
 
@@ -273,7 +275,8 @@ impl Replay<'_> {
             return Err(WalError::corrupt(path, offset as u64, reason));
         }
         let written = bytes.iter().rposition(|&byte| byte != 0).map_or(offset, |at| at + 1);
-        let (bytes, later) = ((written - offset) as u64, Vec::new());
+        let bytes = (written - offset) as u64;
+        let later = Vec::new();
         self.recovered.torn = Some(TornTail { path: path.into(), offset: offset as u64, bytes, later });
         Ok(())
     }

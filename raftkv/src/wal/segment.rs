@@ -1,8 +1,8 @@
-//! Segment files: names, creation, blank space.
+//! Segment files: names, creation, preallocation.
 //!
 //! Invariant: a file with a segment's final name is complete: zeroed to its full size, with its first frame durable and its
-//! name durable in the directory. Blank space is written out as zeros and synced beforehand, because an `fdatasync` that
-//! has to allocate blocks or change the file size costs a journal commit more.
+//! name durable in the directory. Free space is written out as zeros and synced beforehand, because an `fdatasync` that has to
+//! allocate blocks or change the file size costs a journal commit more.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -44,7 +44,7 @@ pub(super) fn list(directory: &Path) -> Result<Vec<u64>, WalError> {
     Ok(sequences)
 }
 
-/// Makes a blank temporary file of `size` bytes whose blocks are allocated and durable.
+/// Makes a zeroed temporary file of `size` bytes whose blocks are allocated and durable.
 pub(super) fn create_blank(directory: &Path, sequence: u64, size: u64) -> Result<File, WalError> {
     let path = temporary_path(directory, sequence);
     let file = disk::create(&path).map_err(|e| WalError::io("create", &path, e))?;

@@ -8,7 +8,7 @@ use super::frame::{self, FrameScan};
 use super::{TornTail, WalError, segment};
 use crate::raft::rules::Rules;
 
-/// Zeroes the last frame of the log after its first `kept` bytes. Tells where the frame began and how long it was.
+/// Zeroes the last frame of the log after its first `kept` bytes. Returns where the frame began and how long it was.
 pub fn tear_last(directory: &Path, kept: u64) -> Result<TornTail, WalError> {
     let sequences = segment::list(directory)?;
     let Some(&sequence) = sequences.last() else {

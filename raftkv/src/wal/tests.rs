@@ -18,7 +18,7 @@ pub(super) fn scratch() -> TempDir {
     tempfile::tempdir_in("/dev/shm").or_else(|_| TempDir::new()).unwrap()
 }
 
-/// The dumb twin: what the log holds, without any file.
+/// The reference model: what the log holds, without any file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Model {
     pub(super) hard_state: HardState,
@@ -176,7 +176,8 @@ impl Script {
         let dir = scratch();
         let (mut wal, _) = Wal::open(dir.path(), sizes).unwrap();
         let mut model = Model::default();
-        let (mut ends, mut states) = (vec![wal.offset as usize], vec![model.clone()]);
+        let mut ends = vec![wal.offset as usize];
+        let mut states = vec![model.clone()];
         model.boot = wal.begin_boot().unwrap();
         let mut note = |wal: &Wal, model: &Model| {
             ends.push(wal.offset as usize);
@@ -245,7 +246,8 @@ fn a_crash_at_every_byte_leaves_the_last_whole_frame() {
     for cut in 0..=written {
         for torn in [Torn::Zeros, Torn::Garbage, Torn::Reordered] {
             let mut bytes = script.bytes.clone();
-            let (frame_end, start) = (script.frame_end(cut), script.frame_start(cut));
+            let frame_end = script.frame_end(cut);
+            let start = script.frame_start(cut);
             bytes[frame_end..].fill(0);
             match torn {
                 Torn::Zeros => bytes[cut..].fill(0),
@@ -296,7 +298,8 @@ fn a_missing_or_swapped_segment_is_refused() {
     drop(wal);
     assert!(last >= 4, "the log spans segments");
     assert_eq!(recovered(dir.path()), model);
-    let (second, third) = (segment::path(dir.path(), 2), segment::path(dir.path(), 3));
+    let second = segment::path(dir.path(), 2);
+    let third = segment::path(dir.path(), 3);
     let aside = dir.path().join("aside");
 
     fs::rename(&third, &aside).unwrap();
@@ -425,7 +428,8 @@ fn start_of_tomorrow() -> Vec<u8> {
 fn a_newer_format_is_no_damage_and_is_left_alone() {
     let dir = scratch();
     drop(Wal::open(dir.path(), SMALL).unwrap());
-    let (first, second) = (dir.path().join(segment_name(1)), dir.path().join(segment_name(2)));
+    let first = dir.path().join(segment_name(1));
+    let second = dir.path().join(segment_name(2));
     let old = fs::read(&first).unwrap();
     let mut new = start_of_tomorrow();
     new.resize(1024, 0);
@@ -440,7 +444,8 @@ fn a_newer_format_is_no_damage_and_is_left_alone() {
 #[test]
 fn a_file_that_was_cut_off_is_no_torn_write() {
     let script = Script::write(ROOMY);
-    let (dir, ends) = (scratch(), &script.ends);
+    let dir = scratch();
+    let ends = &script.ends;
     for length in 1..=*ends.last().unwrap() {
         fs::write(dir.path().join(segment_name(1)), &script.bytes[..length]).unwrap();
         let found = read(dir.path());

@@ -24,7 +24,7 @@ const BLOCK: u32 = 16;
 pub(crate) struct Addresses {
     first: u32,
     count: u8,
-    /// Holds the block: nobody else can listen there. The kernel lets it go when the process ends, however that does.
+    /// Holds the block: nobody else can listen there. The kernel lets it go when the process exits, for whatever reason.
     _claim: TcpListener,
 }
 
@@ -33,7 +33,8 @@ impl Addresses {
     pub(crate) fn new(count: u8) -> Self {
         assert!(u32::from(count) < BLOCK);
         // From 127.64.0.0 to 127.191.255.255. Processes begin to look at different places.
-        let (lowest, blocks) = (u32::from(Ipv4Addr::new(127, 64, 0, 0)), (1 << 23) / BLOCK);
+        let lowest = u32::from(Ipv4Addr::new(127, 64, 0, 0));
+        let blocks = (1 << 23) / BLOCK;
         let begin = std::process::id().wrapping_mul(0x9e37_79b9) % blocks;
         let claims = (0..blocks).map(|tried| lowest + (begin + tried) % blocks * BLOCK);
         let claim = |first| Some((first, TcpListener::bind((Ipv4Addr::from(first), 7000)).ok()?));
@@ -82,7 +83,7 @@ impl Cluster {
         }
     }
 
-    /// All nodes run, with these further arguments, which are parted by blanks.
+    /// All nodes run, with these further arguments, which are separated by spaces.
     pub(crate) fn started(count: u8, extra: &str) -> Self {
         let mut cluster = Self::new(count);
         cluster.extra = extra.split_whitespace().map(str::to_owned).collect();
@@ -184,7 +185,7 @@ impl Cluster {
         assert_eq!(unsafe { libc::kill(self.process_id(id) as i32, libc::SIGSTOP) }, 0);
     }
 
-    /// Waits until a node ends by itself.
+    /// Waits until a node exits by itself.
     pub(crate) fn wait(&mut self, id: u8) -> ExitStatus {
         let mut child = self.take(id);
         until("the node ends", || child.try_wait().unwrap())
@@ -232,7 +233,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         for child in self.children.iter_mut().flatten() {
-            // It may have ended by itself.
+            // It may have exited by itself.
             let _ = child.kill();
             let _ = child.wait();
         }

@@ -285,7 +285,7 @@ fn a_held_leader_is_replaced_and_steps_down_when_it_is_released() {
     until("it follows", || cluster.status(leader).filter(|status| status["role"] == "follower"));
     assert_eq!(value(&cluster, "a"), json!("1"));
 
-    // A node that is held ends anyway when it is told to.
+    // A node that is held still exits when it is told to.
     let follower = cluster.ids().find(|&id| id != cluster.leader()).unwrap();
     arm(&cluster, follower, json!({ "point": "mid_apply", "action": "hold" }));
     assert_eq!(put(&cluster, cluster.leader(), "b").unwrap().status, 200);

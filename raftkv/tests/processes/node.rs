@@ -69,7 +69,7 @@ fn what_was_acknowledged_survives_the_kill_of_everybody() {
     for number in 0..20 {
         assert_eq!(get(&cluster, &format!("k{number}")), json!({ "value": number.to_string() }));
     }
-    // The trace tells of both starts, and every line of it is whole.
+    // The trace shows both starts, and every line of it is whole.
     let trace = std::fs::read_to_string(cluster.trace(1)).unwrap();
     let lines: Vec<Value> = trace.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let boots: Vec<&Value> =
@@ -121,7 +121,8 @@ fn append_numbers(addresses: &[std::net::SocketAddr], stop: &std::sync::atomic::
     let mut number = 0;
     while !stop.load(std::sync::atomic::Ordering::Relaxed) {
         number += 1;
-        let (sequence, element) = (number.to_string(), number.to_string());
+        let sequence = number.to_string();
+        let element = number.to_string();
         let headers = [("raft-session", "5"), ("raft-seq", sequence.as_str())];
         until("an append is acknowledged", || {
             addresses.iter().find_map(|&address| {
@@ -280,7 +281,7 @@ fn sigterm_ends_a_node_in_order() {
 
 /// Stops the leader in order; the handovers in its trace.
 fn handovers_of_a_stopped_leader(rules: &str) -> Vec<String> {
-    // Patient followers, so that a busy machine elects nobody else meanwhile.
+    // Long election timeouts, so that a busy machine elects nobody else meanwhile.
     let mut cluster = Cluster::started(3, &format!("--rule election_timeout=500ms..1s {rules}"));
     put(&cluster, "a", "1");
     let leader = cluster.leader();

@@ -25,7 +25,7 @@ fn value(number: u64) -> Value {
     json!({ "value": number.to_string() })
 }
 
-/// How many reads of this mode the traces of all nodes tell of.
+/// How many reads of this mode the traces of all nodes show.
 fn reads_by(cluster: &Cluster, mode: &str) -> usize {
     let lines = cluster.ids().flat_map(|id| {
         let trace = std::fs::read_to_string(cluster.trace(id)).unwrap_or_default();
@@ -78,7 +78,7 @@ fn a_session_index_makes_a_follower_wait() {
 }
 
 #[test]
-fn a_leader_answers_by_its_lease_and_tells_how_long_it_lasts() {
+fn a_leader_answers_by_its_lease_and_reports_how_long_it_lasts() {
     let cluster = Cluster::started(3, "--rule read_mode=lease");
     put(&cluster, 7);
     let left = until("there is a lease", || cluster.status(cluster.leader())?["lease_left_ms"].as_f64());

@@ -62,7 +62,8 @@ fn nodes_go_on_from_what_earlier_releases_have_stored() {
 
 /// A message of every kind, with every kind of entry and outcome.
 fn messages() -> Vec<Message> {
-    let (term, at) = (7, Position { index: 300, term: 6 });
+    let term = 7;
+    let at = Position { index: 300, term: 6 };
     let id = SnapshotId { last: at, checksum: 0xdead_beef };
     let vote = VoteRequest {
         term,
@@ -174,7 +175,8 @@ fn a_lost_log_and_a_newer_directory_are_refused_with_advice() {
         assert_eq!(cluster.wait(1).code(), Some(1));
         assert!(cluster.log(1).contains(reason), "{}", cluster.log(1));
     };
-    let (wal, away) = (cluster.data_dir(1).join("wal"), cluster.data_dir(1).join("away"));
+    let wal = cluster.data_dir(1).join("wal");
+    let away = cluster.data_dir(1).join("away");
     std::fs::rename(&wal, &away).unwrap();
     refuses(&mut cluster, "the log was removed, and with it the term and the vote");
     std::fs::remove_dir_all(&wal).unwrap();

@@ -10,7 +10,8 @@ const BEGIN: &str = "<!-- rules: begin -->\n";
 const END: &str = "<!-- rules: end -->\n";
 
 fn reference() -> String {
-    let (mut text, mut group) = (String::new(), "");
+    let mut text = String::new();
+    let mut group = "";
     for rule in Rules::describe() {
         if rule.group != group {
             group = rule.group;

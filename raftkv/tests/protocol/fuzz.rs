@@ -134,7 +134,7 @@ fn snapshot_blocks() -> Vec<Vec<u8>> {
 fn pool_script(kind: u8) -> Vec<u8> {
     let mut script = vec![2, kind, 1, kind, 1, kind, 2];
     let mut random = ChaCha8Rng::seed_from_u64(u64::from(kind));
-    // Patience ends at one node; then messages, syncs and writes in turn.
+    // The election timeout expires at one node; then messages, syncs and writes in turn.
     script.extend([13, 0, 200]);
     for _ in 0..400 {
         let act = [0, 0, 0, 5, 13, 16, 16, 20, 20, 27, 19, 30][random.random_range(0..12)];
@@ -143,7 +143,7 @@ fn pool_script(kind: u8) -> Vec<u8> {
     script
 }
 
-/// A segment file without its blank space, and the same as payloads after their lengths.
+/// A segment file without its zeroed tail, and the same as payloads after their lengths.
 fn segment() -> (Vec<u8>, Vec<u8>) {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("wal");
@@ -168,7 +168,8 @@ fn segment() -> (Vec<u8>, Vec<u8>) {
     let written = file.iter().rposition(|&byte| byte != 0).unwrap() + 1;
     file.truncate(written.next_multiple_of(8));
     // A frame begins with its length; its header and its payload fill a multiple of 8.
-    let (mut payloads, mut at) = (Vec::new(), 0);
+    let mut payloads = Vec::new();
+    let mut at = 0;
     while at < file.len() {
         let len = u32::from_le_bytes(file[at..at + 4].try_into().unwrap()) as usize;
         payloads.push(u8::try_from(len).unwrap());

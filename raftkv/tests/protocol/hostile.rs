@@ -164,7 +164,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: testkit::rounds(400), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_node_survives_everything_that_it_is_told(
+    fn a_node_survives_every_message(
         rules in rules(),
         size in 1_u16..=4,
         inputs in proptest::collection::vec((input(), 0_u64..100_000), 1..120),
@@ -176,7 +176,8 @@ proptest! {
             prop_assert!(size < 3);
             return Ok(());
         };
-        let (mut now, mut applied) = (0, 0);
+        let mut now = 0;
+        let mut applied = 0;
         for (input, pause) in inputs {
             now += pause;
             let effects = raft.step(Micros(now), input);

@@ -75,8 +75,10 @@ fn every_value_is_shown_by_a_script_or_a_test() {
     let ends =
         |text: &str, at: usize| !text[at..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_');
     let shown = |name: &str, value: &str| {
-        let (plain, call) = (format!("{name}={value}"), format!("\"{name}\", \"{value}\""));
-        let (interpolated, quoted) = (format!("{name}={{"), format!("\"{value}\""));
+        let plain = format!("{name}={value}");
+        let call = format!("\"{name}\", \"{value}\"");
+        let interpolated = format!("{name}={{");
+        let quoted = format!("\"{value}\"");
         texts.iter().any(|text| {
             text.match_indices(&plain).any(|(at, _)| ends(text, at + plain.len()))
                 || text.contains(&call)

@@ -15,7 +15,10 @@ fn nothing_breaks(preset: &str, seeds: u32) {
     let mut rules = Rules::preset(preset).unwrap();
     // A preset without sessions does not promise that a command which its client sent again takes effect once.
     rules.set("dedup_sessions", "replicated").unwrap();
-    let (mut elections, mut writes, mut reads, mut crashes) = (0, 0, 0, 0);
+    let mut elections = 0;
+    let mut writes = 0;
+    let mut reads = 0;
+    let mut crashes = 0;
     for seed in (first_seed()..).take(seeds as usize) {
         let report = sim::run(seed, &rules, Demand::Progress);
         elections += report.elections;

@@ -21,7 +21,8 @@ const WINDOW: Duration = Duration::from_secs(2);
 pub(super) fn main() -> io::Result<Exit> {
     let mut turns = vec![Vec::new(); ROWS.len()];
     for row in (0..ROWS.len()).cycle().take(TURNS * ROWS.len()) {
-        turns[row].push(measure(ROWS[row])?);
+        let (groups, shard, balance) = ROWS[row];
+        turns[row].push(measure(groups, shard, balance)?);
     }
     stdout::print(
         "| groups | shard | balance | puts/s | syncs/s | idle messages/s | leaders after two kills |\n|---|---|---|---|---|---|---|\n",
@@ -53,7 +54,7 @@ fn address(node: usize) -> Ipv4Addr {
 }
 
 /// The puts in a second, and the other cells of the row.
-fn measure((groups, shard, balance): (u64, &str, &str)) -> io::Result<(u64, String)> {
+fn measure(groups: u64, shard: &str, balance: &str) -> io::Result<(u64, String)> {
     let folder = tempfile::tempdir()?;
     let start = |node: usize| {
         Command::new(std::env::current_exe()?)
@@ -79,7 +80,8 @@ fn measure((groups, shard, balance): (u64, &str, &str)) -> io::Result<(u64, Stri
     let clients: Vec<_> =
         (0..CLIENTS).map(|client| std::thread::spawn(move || put_until(client, end))).collect();
     let puts: u64 = clients.into_iter().flat_map(|client| client.join()).sum::<io::Result<_>>()?;
-    let (syncs, sent) = (total("syncs").saturating_sub(syncs), total("sent"));
+    let syncs = total("syncs").saturating_sub(syncs);
+    let sent = total("sent");
     std::thread::sleep(WINDOW);
     let sent = total("sent").saturating_sub(sent);
     for node in [1, 2] {
@@ -88,7 +90,8 @@ fn measure((groups, shard, balance): (u64, &str, &str)) -> io::Result<(u64, Stri
         nodes[node] = Some(start(node)?);
     }
     std::thread::sleep(WINDOW);
-    let (seconds, leaders) = (WINDOW.as_secs(), counts("groups_led").map(|count| count.to_string()));
+    let seconds = WINDOW.as_secs();
+    let leaders = counts("groups_led").map(|count| count.to_string());
     Ok((puts / seconds, format!("{} | {} | {}", syncs / seconds, sent / seconds, leaders.join(", "))))
 }
 
@@ -101,8 +104,11 @@ fn counts(field: &str) -> [u64; 3] {
 
 /// Writes one key again and again, at the leader of its group. Returns the number of acknowledged puts.
 fn put_until(client: usize, end: Instant) -> io::Result<u64> {
-    let (request, value) = (format!("PUT /kv/user{client}"), "x".repeat(256));
-    let (mut connections, mut node, mut puts) = ([connect(0)?, connect(1)?, connect(2)?], 0, 0);
+    let request = format!("PUT /kv/user{client}");
+    let value = "x".repeat(256);
+    let mut connections = [connect(0)?, connect(1)?, connect(2)?];
+    let mut node = 0;
+    let mut puts = 0;
     while Instant::now() < end {
         match call(&mut connections[node], &request, &value)?.get("error") {
             None => puts += 1,

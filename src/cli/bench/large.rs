@@ -93,7 +93,8 @@ fn measure(case: &Case, repeat: u32) -> Result<Measured, Failure> {
     let file_mb = file.metadata()?.len() as f64 / 1e6;
     let mut judge: Vec<&OsStr> = vec![OsStr::new("check"), file.as_os_str()];
     judge.extend(case.judge.iter().map(OsStr::new));
-    let (mut times, mut verdict) = (Vec::new(), "");
+    let mut times = Vec::new();
+    let mut verdict = "";
     for _ in 0..repeat {
         let begun = Instant::now();
         let ended = child::run(&judge, StderrMode::Dropped)?.status;
@@ -111,7 +112,8 @@ fn measure(case: &Case, repeat: u32) -> Result<Measured, Failure> {
     times.sort_by(f64::total_cmp);
     // Of all children so far: the files grow from case to case.
     let peak = getrusage(UsageWho::RUSAGE_CHILDREN).map_err(Failure::harness)?.max_rss();
-    let (median_s, memory_mb) = (times[times.len() / 2], peak as f64 * 1024.0 / 1e6);
+    let median_s = times[times.len() / 2];
+    let memory_mb = peak as f64 * 1024.0 / 1e6;
     Ok(Measured {
         case: case.name,
         file_mb,

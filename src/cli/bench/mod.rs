@@ -187,9 +187,11 @@ fn rows(samples: &[Sample]) -> Vec<Row> {
         let mut values: Vec<f64> =
             samples.iter().filter(|sample| sample.figure == figure).map(|sample| sample.value).collect();
         values.sort_by(f64::total_cmp);
-        let (min, max) = (*values.first()?, *values.last()?);
+        let min = *values.first()?;
+        let max = *values.last()?;
         let median = values[values.len() / 2];
-        let (bar, met) = (bar.words(), bar.met(median));
+        let met = bar.met(median);
+        let bar = bar.words();
         Some(Row { figure, unit, bar, met, median, min, max, samples: values.len() })
     };
     FIGURES.iter().filter_map(row).collect()

@@ -1,5 +1,5 @@
-//! The cost of the two networks, measured from sockets inside the hosts: round trips, one TCP stream, and how long after a cut
-//! was asked for its victim still hears something.
+//! The cost of the two networks, measured from sockets inside the hosts: round trips, one TCP stream, and how long after a cut was
+//! asked for its victim still receives something.
 //!
 //! Invariant: the networks are measured in turns, so that a machine that grows busy does not favour one of them.
 
@@ -112,7 +112,8 @@ fn stream_gigabits(kind: NetworkKind) -> io::Result<f64> {
     let (mut near, mut far) = connection(&hosts)?;
     let begun = Instant::now();
     let receiver = std::thread::spawn(move || -> io::Result<usize> {
-        let (mut chunk, mut all) = (vec![0; CHUNK], 0);
+        let mut chunk = vec![0; CHUNK];
+        let mut all = 0;
         loop {
             match far.read(&mut chunk)? {
                 0 => return Ok(all),
@@ -136,7 +137,8 @@ fn seen_cuts_us(kind: NetworkKind) -> io::Result<Vec<f64>> {
     let victim = on(&hosts, TO, || UdpSocket::bind(address()))?;
     victim.set_read_timeout(Some(LISTENING))?;
     let begun = Instant::now();
-    let (heard, over) = (AtomicU64::new(0), AtomicBool::new(false));
+    let heard = AtomicU64::new(0);
+    let over = AtomicBool::new(false);
     std::thread::scope(|scope| {
         scope.spawn(|| {
             while !over.load(Ordering::Relaxed) {

@@ -38,7 +38,8 @@ pub(super) fn main(source: &Path, repeat: u32) -> io::Result<()> {
         let history = case.history();
         let Some(input) = input(&history) else { continue };
         fs::write(folder.join("input.json"), input)?;
-        let (mut own, mut other) = (Vec::new(), Vec::new());
+        let mut own = Vec::new();
+        let mut other = Vec::new();
         for _ in 0..repeat {
             if !own.contains(&None) {
                 own.push(raftcheck(&history));
@@ -87,7 +88,9 @@ fn input(history: &History) -> Option<String> {
             (Op::Read { .. }, Some(Reply::Value(seen))) => (Some(seen), None, None),
             (Op::Write { value, .. }, _) => (None, None, Some(value)),
             (Op::Delete { .. }, _) => (None, None, Some(&Value::Nil)),
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(told))) => (told.as_ref(), Some(expected), None),
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(reported))) => {
+                (reported.as_ref(), Some(expected), None)
+            }
             (Op::Cas { expected, new, .. }, _) => (Some(expected), None, Some(new)),
             _ => return None,
         };

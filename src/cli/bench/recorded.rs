@@ -72,7 +72,8 @@ fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
         CasFailure::Mismatch => FailedCas::Observe,
     };
     let recording = &recorded.recording;
-    let (mut times, mut verdict) = (Vec::new(), "");
+    let mut times = Vec::new();
+    let mut verdict = "";
     for _ in 0..repeat {
         let begun = Instant::now();
         let expired = || begun.elapsed() > TIME;
@@ -123,7 +124,7 @@ fn show(found: &Measured, json: bool) {
     if json {
         return print(&format!("{}\n", serde_json::to_string(found).unwrap_or_default()));
     }
-    // The end of a path tells one file from the other.
+    // The end of a path distinguishes one file from the other.
     let begins = found.file.char_indices().rev().nth(47).map_or(0, |(at, _)| at);
     print(&format!(
         "{:48} {:>10} {:>10} {:>10} {:>10}  {:>11}  {}\n",

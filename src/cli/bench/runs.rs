@@ -55,9 +55,11 @@ pub(super) fn measure() -> Result<Vec<Sample>, Failure> {
 }
 
 fn with_faults() -> Result<Vec<Sample>, Failure> {
-    let (begun, spent) = (now(), processor_ns());
+    let begun = now();
+    let spent = processor_ns();
     let Measured { judged, dir, _out } = run(FAULTS)?;
-    let (ended, judging_ns) = (now(), processor_ns() - spent);
+    let ended = now();
+    let judging_ns = processor_ns() - spent;
     let started = dir.started()?;
     let record = dir.record()?;
     let leader = first_leader(&dir, &started)?;

@@ -1,6 +1,6 @@
 //! A program that watches its own clock, and how soon it sees a change of it.
 //!
-//! Invariant: when it saw the change is told by CLOCK_MONOTONIC_RAW, which nobody changes, on both sides.
+//! Invariant: both sides take their times from CLOCK_MONOTONIC_RAW, which nobody changes.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -26,9 +26,9 @@ const CHANGE_NS: i128 = STEP_NS as i128 / 2;
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Between two changes.
 const APART: Duration = Duration::from_millis(30);
-const LOOK_INTERVAL: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
-/// The victim: prints a line when it begins and at each change, with the raw time at which it saw it. It never ends by itself.
+/// The victim: prints a line when it begins and at each change, with the raw time at which it saw it. It never exits by itself.
 pub(super) fn main() -> Exit {
     let difference = || {
         let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -78,7 +78,7 @@ async fn changes(clock: &NodeClock, output: &Path) -> Result<Vec<f64>, Failure> 
     line(output, 0).await?;
     let mut found = Vec::new();
     for change in 1..=CHANGES {
-        // A clock changes again only after a tick of its coarse twin, and what is measured is one change.
+        // A clock changes again only after a tick of its coarse variant, and what is measured is one change.
         tokio::time::sleep(APART).await;
         let asked = raw_now();
         clock.set(ClockFamily::Wall, &later).map_err(Failure::harness)?;
@@ -103,6 +103,6 @@ async fn line(output: &Path, number: usize) -> Result<u64, Failure> {
                 "a program did not see change {number} of its clock within {TIMEOUT:?}"
             )));
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -25,7 +25,7 @@ expect: safe
 pub(super) fn measure() -> Result<Vec<Sample>, Failure> {
     let switch = median_us("switch")?;
     let mut samples = vec![Sample::new(WRITE, switch)];
-    // A host without the bridge has no such figure; `doctor` says why. A trial needs a sandbox of its own: the run tells.
+    // A host without the bridge has no such figure; `doctor` says why. A trial needs a sandbox of its own: the run will show it.
     if let Ok(kernel) = median_us("kernel") {
         samples.push(Sample::new(WRITE_RATIO, (switch / kernel - 1.0) * 100.0));
     }

@@ -167,7 +167,7 @@ mod tests {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/answers")
     }
 
-    /// `RAFTCHECK_BLESS=1` writes the pages anew, as `raftcheck book` does.
+    /// `RAFTCHECK_BLESS=1` rewrites the pages, as `raftcheck book` does.
     #[test]
     fn the_book_is_what_is_written_from_its_results_and_these_are_not_older_than_the_suites() {
         let catalogue = Catalogue::get().unwrap();

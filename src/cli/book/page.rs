@@ -227,7 +227,8 @@ fn result(
     situation: &dyn Fn(&str) -> String,
     language: Language,
 ) -> String {
-    let Some(suite) = suite.filter(|_| cell.as_expected == cell.runs) else {
+    let suite = if cell.as_expected == cell.runs { suite } else { None };
+    let Some(suite) = suite else {
         let verdicts = cell.verdicts.iter().map(|(verdict, times)| format!("{times} x {verdict}"));
         return verdicts.collect::<Vec<_>>().join("; ");
     };

@@ -1,7 +1,7 @@
 //! The last guard of `--timeout`.
 //!
-//! The checker looks at its budget often, and then says how far it came. But a pipe may stay silent, and a single step may be long. So
-//! the work runs in a thread that nobody waits for beyond the deadline. Such a thread ends with the process.
+//! The checker checks its budget often, and then says how far it came. But a pipe may stay silent, and a single step may be long. So the
+//! work runs in a thread that nobody waits for beyond the deadline. Such a thread ends with the process.
 
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
@@ -27,7 +27,8 @@ impl Deadline {
         work: impl Fn() -> T + Send + Sync + 'static,
     ) -> Option<T> {
         let Some(deadline) = self.0 else { return Some(work()) };
-        let (work, (sender, result)) = (Arc::new(work), mpsc::channel());
+        let work = Arc::new(work);
+        let (sender, result) = mpsc::channel();
         let shared = Arc::clone(&work);
         let Ok(thread) = std::thread::Builder::new().stack_size(STACK).spawn(move || sender.send(shared()))
         else {

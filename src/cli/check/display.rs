@@ -91,7 +91,8 @@ pub(super) fn of_operations(
 pub(super) fn of_transactions(
     file: &str,
     level: &str,
-    (recorded, objects): (&RecordedTransactions, Objects),
+    recorded: &RecordedTransactions,
+    objects: Objects,
     verdict: &Verdict,
     exit: Exit,
     display: &DisplayOptions,
@@ -99,7 +100,8 @@ pub(super) fn of_transactions(
     if !display.is_wanted() {
         return Ok(String::new());
     }
-    let (none, room) = (Recording::default(), 0);
+    let none = Recording::default();
+    let room = 0;
     let context = ExplainContext {
         recording: &none,
         specification: Specification::Append,
@@ -108,7 +110,8 @@ pub(super) fn of_transactions(
         origin: LineMapping::default(),
         room,
     };
-    let (all, names) = (&recorded.transactions, ProcessNames(&recorded.names));
+    let all = &recorded.transactions;
+    let names = ProcessNames(&recorded.names);
     let mut explanation = explain::explain(level, verdict, &context);
     let draw = || html::picture_of_transactions(all, objects, &explanation.actors, recorded.clock);
     let drawn = display.html.is_some().then(draw);

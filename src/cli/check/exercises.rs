@@ -19,12 +19,15 @@ pub(super) fn check(
     cost: &Cost<'_>,
     options: &Options,
 ) -> Option<RenderedHistory> {
-    let exercise =
-        RecordedExercise::detect(&recorded.recording).filter(|_| options.specification().is_none())?;
+    if options.specification().is_some() {
+        return None;
+    }
+    let exercise = RecordedExercise::detect(&recorded.recording)?;
     let mut verdict = exercise.judge(&recorded.recording, &cost.budget);
     ProcessNames(&recorded.names).in_verdict(&mut verdict);
-    let (property, calls, took) =
-        (exercise.property().name, recorded.recording.counts().all(), cost.begun.elapsed());
+    let property = exercise.property().name;
+    let calls = recorded.recording.counts().all();
+    let took = cost.begun.elapsed();
     let exit = match verdict {
         Verdict::Violated(_) => Exit::Differs,
         _ if calls.ok == 0 => Exit::Vacuous,

@@ -92,7 +92,8 @@ fn check_in_time(
     options: &Options,
     input_count: InputCount,
 ) -> Result<RenderedHistory, Failure> {
-    let (begun, limits) = (Instant::now(), options.limits());
+    let begun = Instant::now();
+    let limits = options.limits();
     let unexplained = Arc::new(OnceLock::new());
     let own = (file.to_owned(), options.clone(), Arc::clone(&unexplained));
     let work = move || {
@@ -125,7 +126,8 @@ fn check_in_time(
 /// The typed options, and those that follow from a test of Maelstrom.
 fn completed(options: &Options, test: &MaelstromTest, input: &HistoryInput) -> Result<Options, Failure> {
     let mut options = options.clone();
-    let (name, head) = (&input.name, &input.head);
+    let name = &input.name;
+    let head = &input.head;
     // Other tests may have that name too, so the values must be pairs.
     let has_pairs = |format| {
         let lines = &head[..head.iter().rposition(|byte| *byte == b'\n').unwrap_or(0)];
@@ -155,10 +157,8 @@ fn check(
     let options = &if is_own { options.clone() } else { completed(options, &test, &input)? };
     let advice = encoding::advice(&input.head).unwrap_or_default();
     let with_advice = |failure: Failure| Failure::new(failure.exit, failure.message + advice);
-    if let Some(objects) =
-        options.objects(|| checker::transactions::objects_in(&input.head)).filter(|_| !is_own)
-    {
-        return transactions::check(name, (&mut input.into_text(), objects), (&cost, input_count), options)
+    if !is_own && let Some(objects) = options.objects(|| checker::transactions::objects_in(&input.head)) {
+        return transactions::check(name, &mut input.into_text(), objects, &cost, input_count, options)
             .map_err(with_advice);
     }
     let format = options
@@ -172,9 +172,7 @@ fn check(
         }
         Err(error) => return Err(with_advice(unreadable(&name, &error))),
     };
-    if let Some(judged) =
-        is_own.then(|| transactions::check_own(&name, &recorded, (&cost, input_count), options)).flatten()
-    {
+    if is_own && let Some(judged) = transactions::check_own(&name, &recorded, &cost, input_count, options) {
         return judged;
     }
     if options.model == Some(ModelOption::ListAppend) {
@@ -208,7 +206,7 @@ fn check(
     let settings = JudgeSettings { format, specification, reading, initial, cost };
     let mut judged = judge(name, &mut recorded, settings, options)?;
     if input_count == InputCount::One {
-        // The process ends now. That frees a million operations sooner than their destructors do.
+        // The process exits now. That frees a million operations sooner than their destructors do.
         std::mem::forget(recorded);
     }
     judged.remarks.extend(left_out);
@@ -269,8 +267,10 @@ fn judge(
     calls.ok -= initial_writes.writes;
     initial_writes.take_out(&mut verdict);
     let detected = options.specification().is_none();
-    let mut remarks: Vec<String> =
-        specification.stricter().filter(|_| detected).map(str::to_owned).into_iter().collect();
+    let mut remarks: Vec<String> = Vec::new();
+    if detected {
+        remarks.extend(specification.stricter().map(str::to_owned));
+    }
     remarks.extend(show::remarks(recorded.cut_off, recorded.times_back));
     if finals_only {
         remarks.push(format!(

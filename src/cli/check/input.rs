@@ -11,7 +11,7 @@ use util::exit::Failure;
 
 use super::encoding;
 
-/// So many bytes tell what a history is written in.
+/// This many bytes are enough to detect the format of a history.
 const HEAD: u64 = 1 << 20;
 
 /// An opened history.
@@ -26,7 +26,8 @@ pub(super) struct HistoryInput {
 impl HistoryInput {
     /// Opens a file, or standard input if it is called `-`. A failure names it.
     pub(super) fn open(file: &Path) -> Result<HistoryInput, Failure> {
-        let (name, is_stdin) = (name(file), file.as_os_str() == "-");
+        let name = name(file);
+        let is_stdin = file.as_os_str() == "-";
         let open = || -> io::Result<(Vec<u8>, Box<dyn Read + Send>)> {
             let bytes = unpacked(if is_stdin { Box::new(io::stdin()) } else { Box::new(File::open(file)?) })?;
             let mut rest = encoding::text(bytes)?;

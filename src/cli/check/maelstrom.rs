@@ -10,7 +10,7 @@ use std::path::Path;
 use checker::transactions::Isolation;
 use stores::facts::Exercise;
 
-/// Jepsen logs the options of a test within so many bytes.
+/// Jepsen logs the options of a test within this many bytes.
 const LOG_HEAD: u64 = 64 << 10;
 
 /// The workload of Maelstrom with this name.
@@ -50,7 +50,7 @@ impl MaelstromTest {
     pub(super) fn level(&self) -> Result<Option<Isolation>, &str> {
         let has_transactions =
             matches!(self.workload, Some(Exercise::TxnListAppend | Exercise::TxnRwRegister));
-        let name = option(&self.log, "consistency-models").filter(|_| has_transactions);
+        let name = if has_transactions { option(&self.log, "consistency-models") } else { None };
         name.map(|name| Isolation::named(name).ok_or(name)).transpose()
     }
 }

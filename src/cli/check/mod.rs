@@ -119,7 +119,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let Found { runs, histories } = found;
     if let (Some(run), Some(history)) = (runs.first(), histories.first()) {
-        let (run, history) = (run.display(), history.display());
+        let run = run.display();
+        let history = history.display();
         return Err(Failure::usage(format!(
             "{history} is a history and {run} is taken for a run directory: judge them one after the other"
         )));
@@ -179,7 +180,8 @@ fn check_run(
         let why = "this run is still going on, and is judged when it ends. To judge it now, check a copy of the directory";
         return Err(failed(Exit::Inconclusive, why));
     }
-    let (limits, path) = (options.limits_of_run(), directory.to_owned());
+    let limits = options.limits_of_run();
+    let path = directory.to_owned();
     let deadline = Deadline::after(limits.timeout);
     let too_late = |what: &str| failed(Exit::Inconclusive, &format!("the --timeout ended before {what}"));
     let judgement = deadline
@@ -188,7 +190,8 @@ fn check_run(
         .map_err(|error| failed(Exit::Usage, &error.to_string()))?;
     reporter.judged(&judgement.judged);
     all.push(judgement.judged.clone());
-    let (exit, display) = (judgement.judged.exit, options.display.clone());
+    let exit = judgement.judged.exit;
+    let display = options.display.clone();
     if !display.is_wanted() {
         return Ok(exit);
     }

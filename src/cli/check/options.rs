@@ -230,7 +230,7 @@ impl Options {
         JudgeLimits::of(self.budget.memory, self.budget.timeout)
     }
 
-    /// The format, if the text need not tell it: `detected` is what it looks like.
+    /// The format from the options, or else `detected`, which is what the text looks like.
     pub(super) fn format(&self, detected: Option<Format>) -> Option<Format> {
         match self.input_format.unwrap_or(InputFormat::Auto) {
             InputFormat::Auto => detected,

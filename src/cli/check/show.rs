@@ -163,8 +163,11 @@ pub(super) fn times(clock: Clock) -> &'static str {
 /// A verdict for programs, with the times that the file has.
 pub(super) fn result(verdict: &Verdict, clock: Clock) -> serde_json::Value {
     let mut value = json!(verdict);
+    if clock.told(0) == 0 {
+        return value;
+    }
     let evidence = value.get_mut("evidence").and_then(serde_json::Value::as_array_mut);
-    for operation in evidence.into_iter().flatten().filter(|_| clock.told(0) != 0) {
+    for operation in evidence.into_iter().flatten() {
         for name in ["start", "end"] {
             if let Some(time) = operation[name].as_u64() {
                 operation[name] = json!(clock.told(time));

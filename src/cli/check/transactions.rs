@@ -19,13 +19,15 @@ use super::show::{self, RenderedHistory};
 /// Judges the history in `text`.
 pub(super) fn check(
     name: String,
-    (text, objects): (&mut (dyn Read + Send), Objects),
-    (cost, input_count): (&Cost<'_>, InputCount),
+    text: &mut (dyn Read + Send),
+    objects: Objects,
+    cost: &Cost<'_>,
+    input_count: InputCount,
     options: &Options,
 ) -> Result<RenderedHistory, Failure> {
     let left_out = left_out(&name, input_count, options)?;
     match objects.read_from(text, &cost.budget) {
-        Ok(recorded) => judge(&name, (&recorded, objects), left_out, cost, options),
+        Ok(recorded) => judge(&name, &recorded, objects, left_out, cost, options),
         Err(ReadError::Spent(cause)) => Ok(show::unread(&name, options.level().name(), cause, cost, options)),
         Err(error) => Err(unreadable(&name, &error)),
     }
@@ -35,7 +37,8 @@ pub(super) fn check(
 pub(super) fn check_own(
     name: &str,
     recorded: &Recorded,
-    (cost, input_count): (&Cost<'_>, InputCount),
+    cost: &Cost<'_>,
+    input_count: InputCount,
     options: &Options,
 ) -> Option<Result<RenderedHistory, Failure>> {
     let (transactions, found) =
@@ -46,7 +49,7 @@ pub(super) fn check_own(
         RecordedTransactions { transactions, clock, cut_off, times_back, names: recorded.names.clone() };
     Some(
         left_out(name, input_count, options)
-            .and_then(|left_out| judge(name, (&recorded, objects), left_out, cost, options)),
+            .and_then(|left_out| judge(name, &recorded, objects, left_out, cost, options)),
     )
 }
 
@@ -58,7 +61,8 @@ fn left_out(name: &str, input_count: InputCount, options: &Options) -> Result<Op
 
 fn judge(
     name: &str,
-    (recorded, objects): (&RecordedTransactions, Objects),
+    recorded: &RecordedTransactions,
+    objects: Objects,
     left_out: Option<String>,
     cost: &Cost<'_>,
     options: &Options,
@@ -66,32 +70,30 @@ fn judge(
     let memory_bytes = cost.budget.memory_bytes.saturating_sub(recorded.transactions.bytes());
     let budget = Budget { memory_bytes, ..cost.budget };
     let verdict = transactions::check_at(&recorded.transactions, objects, options.level(), &budget);
-    let mut rendered = render(name, (recorded, objects), (&verdict, left_out), options, cost);
+    let mut rendered = render(name, recorded, objects, &verdict, left_out, options, cost);
     (cost.keep)(&rendered);
     let level = options.level().name();
-    let explained = display::of_transactions(
-        name,
-        level,
-        (recorded, objects),
-        &verdict,
-        rendered.exit,
-        &options.display,
-    )?;
+    let explained =
+        display::of_transactions(name, level, recorded, objects, &verdict, rendered.exit, &options.display)?;
     rendered.human.push_str(&explained);
     Ok(rendered)
 }
 
 fn render(
     name: &str,
-    (recorded, objects): (&RecordedTransactions, Objects),
-    (verdict, left_out): (&Verdict, Option<String>),
+    recorded: &RecordedTransactions,
+    objects: Objects,
+    verdict: &Verdict,
+    left_out: Option<String>,
     options: &Options,
     cost: &Cost<'_>,
 ) -> RenderedHistory {
     let took = cost.begun.elapsed();
     let all = &recorded.transactions;
     let count = |fate| all.list.iter().filter(|transaction| transaction.fate == fate).count();
-    let (ok, failed, unknown) = (count(Fate::Committed), count(Fate::Aborted), count(Fate::Unknown));
+    let ok = count(Fate::Committed);
+    let failed = count(Fate::Aborted);
+    let unknown = count(Fate::Unknown);
     let level = options.level().name();
     let mut remarks = show::remarks(recorded.cut_off, recorded.times_back);
     remarks.extend(cost.limits.advice(verdict).into_iter().chain(left_out));

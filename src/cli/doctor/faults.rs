@@ -19,20 +19,20 @@ use nemesis::target::{Effect, Target, before, effect};
 use stores::order::Order;
 use stores::system::{NodeId, Role};
 
-use super::Finding;
+use super::Diagnosis;
 
 /// How long the cluster may take until all nodes answer and one of them leads.
 const CALM_LIMIT: Duration = Duration::from_secs(10);
 /// How long a fault may take until it has done something.
 const EFFECT_LIMIT: Duration = Duration::from_secs(1);
-/// How often a fault is tried that does not come about: somebody else may lead since the cluster was looked at.
+/// How often a skipped fault is tried: the leader may have changed since the cluster was observed.
 const TRIES: u32 = 3;
 /// How long a node may take over an answer about itself, and how old an answer may be.
-const LOOK_LIMIT: Duration = Duration::from_millis(250);
+const VIEW_TIMEOUT: Duration = Duration::from_millis(250);
 const FRESH: Duration = Duration::from_secs(1);
 /// No node has this many bytes in reserve.
 const LARGE_VALUE_BYTES: usize = 900 << 10;
-/// Between two looks.
+/// The polling interval.
 const INTERVAL: Duration = Duration::from_millis(10);
 
 /// One fault of a family.
@@ -67,16 +67,16 @@ const TRIALS: &[Trial] = &[
     },
 ];
 
-/// A node comes to this point when it stands for election.
+/// A node reaches this point when it stands for election.
 const VOTING: &str = "hard_state_mid_write";
 
 /// Tries the families one after the other.
-pub(super) async fn try_all(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> Result<(), String> {
+pub(super) async fn try_all(cluster: &Arc<Cluster>, report: &dyn Fn(&Diagnosis)) -> Result<(), String> {
     let control: Arc<dyn ClusterControl> = cluster.clone();
     let nemesis = Nemesis::new(control, Box::new(std::io::sink())).map_err(|error| error.to_string())?;
     for (number, trial) in (1..).zip(TRIALS) {
         let result = trial.run(FaultId(number), cluster, &nemesis).await;
-        report(&Finding::new(&format!("{} ({})", trial.family, trial.fault), false, result));
+        report(&Diagnosis::new(&format!("{} ({})", trial.family, trial.fault), false, result));
     }
     Ok(())
 }
@@ -84,7 +84,7 @@ pub(super) async fn try_all(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -
 enum Attempt {
     /// The proof of what the fault did.
     Worked(String),
-    /// It did not come about, or nobody knows, for this reason. Nothing of it is left.
+    /// It was not injected, or its effect is unknown, for this reason. Nothing of it is left.
     Missed(String),
 }
 
@@ -141,8 +141,8 @@ async fn provoke(target: &Target, snapshot: &ClusterSnapshot, cluster: &Cluster)
         let value = Value::Text(".".repeat(LARGE_VALUE_BYTES).into());
         let write = Op::Write { key: Key::new("doctor"), value };
         for node in &limited.nodes {
-            // A node that ends of it gives no answer.
-            let _ = cluster.connect(*node, LOOK_LIMIT).call(ProcessId(0), &write).await;
+            // A node that it crashes gives no answer.
+            let _ = cluster.connect(*node, VIEW_TIMEOUT).call(ProcessId(0), &write).await;
         }
     }
     if let (Target::Armed(armed), Some(leader)) = (target, snapshot.leader()) {
@@ -157,7 +157,7 @@ async fn calm_snapshot(cluster: &Cluster) -> Result<ClusterSnapshot, String> {
     loop {
         let mut views = Vec::new();
         for node in cluster.nodes() {
-            views.extend(cluster.look(node, LOOK_LIMIT).await.map(|view| (node, view)));
+            views.extend(cluster.look(node, VIEW_TIMEOUT).await.map(|view| (node, view)));
         }
         let seen = |node: NodeId| {
             let view = views.iter().find(|(of, _)| *of == node).map(|(_, view)| view.clone());

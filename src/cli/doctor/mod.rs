@@ -43,7 +43,7 @@ const HERE: &str = "disk for run directories";
 const STORE: &str = "system ";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Finding {
+struct Diagnosis {
     what: String,
     works: bool,
     /// Whether runs of the bundled node need it.
@@ -51,7 +51,7 @@ struct Finding {
     detail: String,
 }
 
-impl Finding {
+impl Diagnosis {
     fn new(what: &str, needed: bool, result: Result<String, String>) -> Self {
         let works = result.is_ok();
         let detail = result.unwrap_or_else(|error| error);
@@ -66,76 +66,80 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     interrupt::watch()?;
     let _busy = terminal::busy("trying each kind of fault on a small cluster");
-    let mut findings = match findings_inside() {
+    let mut diagnoses = match findings_inside() {
         _ if interrupt::interrupted() => return Ok(Exit::Interrupted),
-        Ok(findings) => findings,
-        Err(error) => vec![Finding::new("sandbox", true, Err(error.to_string()))],
+        Ok(diagnoses) => diagnoses,
+        Err(error) => vec![Diagnosis::new("sandbox", true, Err(error.to_string()))],
     };
-    findings.push(Finding::new(HERE, false, fsync(Path::new("."))));
-    findings.push(Finding::new("open files", true, open_files()));
+    diagnoses.push(Diagnosis::new(HERE, false, fsync(Path::new("."))));
+    diagnoses.push(Diagnosis::new("open files", true, open_files()));
     for kind in registry() {
         let _busy = terminal::busy(&format!("looking for {}", kind.name));
         let built = (kind.build)(&SystemOptions::default());
         let probe = built.and_then(|system| system.probe().map_err(|error| error.to_string()));
-        findings.push(Finding::new(&format!("{STORE}{}", kind.name), kind.name == BUNDLED.name, probe));
+        diagnoses.push(Diagnosis::new(&format!("{STORE}{}", kind.name), kind.name == BUNDLED.name, probe));
     }
     match (args.rows.is_json(), args.all_checks) {
-        (true, _) => stdout::print(&lines(&findings)),
-        (false, true) => terminal::print(&show::all(&findings)),
-        (false, false) => terminal::print(&show::problems(&findings)),
+        (true, _) => stdout::print(&lines(&diagnoses)),
+        (false, true) => terminal::print(&show::all(&diagnoses)),
+        (false, false) => terminal::print(&show::problems(&diagnoses)),
     }
-    let missing = findings.iter().any(|finding| finding.needed && !finding.works);
+    let missing = diagnoses.iter().any(|diagnosis| diagnosis.needed && !diagnosis.works);
     Ok(if missing { Exit::Unavailable } else { Exit::AsExpected })
 }
 
-fn lines(findings: &[Finding]) -> String {
-    findings.iter().map(|finding| serde_json::to_string(finding).unwrap_or_default() + "\n").collect()
+fn lines(diagnoses: &[Diagnosis]) -> String {
+    diagnoses.iter().map(|diagnosis| serde_json::to_string(diagnosis).unwrap_or_default() + "\n").collect()
 }
 
 /// Starts this program again, since entering a sandbox cannot be taken back, and reads what it finds.
-fn findings_inside() -> io::Result<Vec<Finding>> {
+fn findings_inside() -> io::Result<Vec<Diagnosis>> {
     let output = child::run(&["doctor", "--inside"], StderrMode::Shown)?;
     let text = String::from_utf8_lossy(&output.stdout);
-    let findings: Vec<Finding> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-    if findings.is_empty() {
+    let diagnoses: Vec<Diagnosis> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+    if diagnoses.is_empty() {
         return Err(io::Error::other(format!(
             "the trial process ended without any findings ({})",
             output.status
         )));
     }
-    Ok(findings)
+    Ok(diagnoses)
 }
 
 fn inside() -> Exit {
     let begun = Instant::now();
-    let report = |finding: &Finding| println!("{}", serde_json::to_string(finding).unwrap_or_default());
+    let report = |diagnosis: &Diagnosis| println!("{}", serde_json::to_string(diagnosis).unwrap_or_default());
     match sandbox::enter() {
         Ok(Entered::Inside) => {}
         Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
         Err(error) => {
-            report(&Finding::new("sandbox (user, net, mount, pid namespaces)", true, Err(error.to_string())));
+            report(&Diagnosis::new(
+                "sandbox (user, net, mount, pid namespaces)",
+                true,
+                Err(error.to_string()),
+            ));
             return Exit::AsExpected;
         }
     }
     let entered = Ok(format!("entered in {:.1?}", begun.elapsed()));
-    report(&Finding::new("sandbox (user, net, mount, pid namespaces)", true, entered));
-    report(&Finding::new("disks that fail (FUSE in memory)", false, failing_disk()));
-    report(&Finding::new("syncs that wait or fail without FUSE (seccomp)", false, watched_syncs()));
+    report(&Diagnosis::new("sandbox (user, net, mount, pid namespaces)", true, entered));
+    report(&Diagnosis::new("disks that fail (FUSE in memory)", false, failing_disk()));
+    report(&Diagnosis::new("syncs that wait or fail without FUSE (seccomp)", false, watched_syncs()));
     let bridge = cluster::bridge::trial().map(|trial| trial.to_string());
-    report(&Finding::new("network of the kernel (bridge, nftables)", false, bridge));
+    report(&Diagnosis::new("network of the kernel (bridge, nftables)", false, bridge));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let result = match runtime {
         Ok(runtime) => runtime.block_on(cluster_trial(&report)),
         Err(error) => Err(error.to_string()),
     };
     if let Err(error) = result {
-        report(&Finding::new("a cluster of three nodes", true, Err(error)));
+        report(&Diagnosis::new("a cluster of three nodes", true, Err(error)));
     }
     Exit::AsExpected
 }
 
 /// Starts a small cluster, tries the controls that every run needs, and tries a fault of each family.
-async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
+async fn cluster_trial(report: &dyn Fn(&Diagnosis)) -> Result<(), String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let begun = Instant::now();
     let options = ClusterOptions {
@@ -154,11 +158,11 @@ async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
     let (cluster, _exits) = Cluster::start(options).await.map_err(|error| error.to_string())?;
     let ready =
         format!("three nodes on hosts of their own, data in memory, answer after {:.1?}", begun.elapsed());
-    report(&Finding::new("hosts (netns, veth), packet switch, tmpfs, nodes", true, Ok(ready)));
-    report(&Finding::new("network cuts", true, cut(&cluster).await));
-    report(&Finding::new("pause and resume", true, pause(&cluster).await));
-    report(&Finding::new("kill and restart", true, kill(&cluster).await));
-    report(&Finding::new("clocks of a node's own (ptrace, vDSO, seccomp)", false, clocks()));
+    report(&Diagnosis::new("hosts (netns, veth), packet switch, tmpfs, nodes", true, Ok(ready)));
+    report(&Diagnosis::new("network cuts", true, cut(&cluster).await));
+    report(&Diagnosis::new("pause and resume", true, pause(&cluster).await));
+    report(&Diagnosis::new("kill and restart", true, kill(&cluster).await));
+    report(&Diagnosis::new("clocks of a node's own (ptrace, vDSO, seccomp)", false, clocks()));
     let tried = faults::try_all(&cluster, report).await;
     cluster.stop_all(Duration::from_secs(1)).await;
     tried
@@ -218,7 +222,8 @@ async fn kill(cluster: &Cluster) -> Result<String, String> {
 fn failing_disk() -> Result<String, String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let trial = cluster::disk::trial(directory.path(), 200)?;
-    let (median, failure) = (trial.syncs[trial.syncs.len() / 2], trial.power_failure);
+    let median = trial.syncs[trial.syncs.len() / 2];
+    let failure = trial.power_failure;
     Ok(format!("a write and fdatasync take {median:.1?} (median of 200), a power failure {failure:.1?}"))
 }
 

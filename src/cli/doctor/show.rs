@@ -7,45 +7,45 @@ use std::io;
 use checker::verdict::counted;
 use report::Style;
 
-use super::{Finding, HERE, STORE};
+use super::{Diagnosis, HERE, STORE};
 
 /// The conclusion, and what does not work.
-pub(super) fn problems(findings: &[Finding]) -> String {
-    let (working, missing): (Vec<&Finding>, Vec<&Finding>) =
-        findings.iter().partition(|finding| finding.works);
+pub(super) fn problems(diagnoses: &[Diagnosis]) -> String {
+    let (working, missing): (Vec<&Diagnosis>, Vec<&Diagnosis>) =
+        diagnoses.iter().partition(|diagnosis| diagnosis.works);
     let rows: String = missing.into_iter().map(row).collect();
     let others = counted(working.len() as u64, "checks");
-    format!("{}\n\n{rows}{others} passed (--all-checks shows each)\n", conclusion(findings))
+    format!("{}\n\n{rows}{others} passed (--all-checks shows each)\n", conclusion(diagnoses))
 }
 
 /// The conclusion, and every finding.
-pub(super) fn all(findings: &[Finding]) -> String {
-    format!("{}\n\n{}", conclusion(findings), findings.iter().map(row).collect::<String>())
+pub(super) fn all(diagnoses: &[Diagnosis]) -> String {
+    format!("{}\n\n{}", conclusion(diagnoses), diagnoses.iter().map(row).collect::<String>())
 }
 
-fn row(finding: &Finding) -> String {
+fn row(diagnosis: &Diagnosis) -> String {
     let style = Style::of(&io::stdout());
-    let mark = match (finding.works, finding.needed) {
+    let mark = match (diagnosis.works, diagnosis.needed) {
         (true, _) => style.good("works  "),
         (false, true) => style.bad("MISSING"),
         (false, false) => style.warn("missing"),
     };
-    let detail: Vec<&str> = finding.detail.lines().map(str::trim_start).collect();
-    format!("  {mark}  {}: {}\n", name(finding), detail.join("\n           "))
+    let detail: Vec<&str> = diagnosis.detail.lines().map(str::trim_start).collect();
+    format!("  {mark}  {}: {}\n", name(diagnosis), detail.join("\n           "))
 }
 
-fn name(finding: &Finding) -> String {
-    finding
+fn name(diagnosis: &Diagnosis) -> String {
+    diagnosis
         .what
         .strip_prefix(STORE)
-        .map_or_else(|| finding.what.clone(), |store| format!("the store {store}"))
+        .map_or_else(|| diagnosis.what.clone(), |store| format!("the store {store}"))
 }
 
 /// The conclusion for a user who wants to run suites on this host.
-fn conclusion(findings: &[Finding]) -> String {
+fn conclusion(diagnoses: &[Diagnosis]) -> String {
     let lacks = |needed: bool| {
-        let of_host = findings.iter().filter(|finding| finding.what != HERE);
-        let lacking = of_host.filter(|finding| !finding.works && finding.needed == needed);
+        let of_host = diagnoses.iter().filter(|diagnosis| diagnosis.what != HERE);
+        let lacking = of_host.filter(|diagnosis| !diagnosis.works && diagnosis.needed == needed);
         lacking.map(name).collect::<Vec<_>>().join(", ")
     };
     let host = match (lacks(true).as_str(), lacks(false).as_str()) {
@@ -55,16 +55,16 @@ fn conclusion(findings: &[Finding]) -> String {
         }
         (needed, _) => format!("This host cannot run anything yet. It needs: {needed}."),
     };
-    let here = findings.iter().all(|finding| finding.works || finding.what != HERE);
+    let here = diagnoses.iter().all(|diagnosis| diagnosis.works || diagnosis.what != HERE);
     if here { host } else { host + " You cannot keep runs in this directory, so use --out DIR." }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Finding, all, conclusion, problems};
+    use super::{Diagnosis, all, conclusion, problems};
 
-    fn finding(what: &str, needed: bool, works: bool) -> Finding {
-        Finding::new(
+    fn diagnosis(what: &str, needed: bool, works: bool) -> Diagnosis {
+        Diagnosis::new(
             what,
             needed,
             if works { Ok(String::new()) } else { Err("no\n  to fix it: ask".to_owned()) },
@@ -73,26 +73,26 @@ mod tests {
 
     #[test]
     fn the_conclusion_says_what_can_be_run() {
-        let mut findings = vec![finding("sandbox", true, true), finding("system etcd", false, true)];
-        assert_eq!(conclusion(&findings), "This host can run everything.");
-        findings.push(finding("a bridge", false, false));
-        assert!(conclusion(&findings).ends_with("every suite that does not need: a bridge."));
-        findings.push(finding(super::HERE, false, false));
-        assert!(conclusion(&findings).contains("need: a bridge. You cannot keep runs"));
-        findings.pop();
-        findings.push(finding("hosts", true, false));
-        assert_eq!(conclusion(&findings), "This host cannot run anything yet. It needs: hosts.");
+        let mut diagnoses = vec![diagnosis("sandbox", true, true), diagnosis("system etcd", false, true)];
+        assert_eq!(conclusion(&diagnoses), "This host can run everything.");
+        diagnoses.push(diagnosis("a bridge", false, false));
+        assert!(conclusion(&diagnoses).ends_with("every suite that does not need: a bridge."));
+        diagnoses.push(diagnosis(super::HERE, false, false));
+        assert!(conclusion(&diagnoses).contains("need: a bridge. You cannot keep runs"));
+        diagnoses.pop();
+        diagnoses.push(diagnosis("hosts", true, false));
+        assert_eq!(conclusion(&diagnoses), "This host cannot run anything yet. It needs: hosts.");
     }
 
     #[test]
     fn the_conclusion_comes_first_and_only_problems_follow() {
-        let findings = [finding("sandbox", true, true), finding("system etcd", false, false)];
-        let short = problems(&findings);
+        let diagnoses = [diagnosis("sandbox", true, true), diagnosis("system etcd", false, false)];
+        let short = problems(&diagnoses);
         assert!(short.starts_with("This host can run") && !short.contains("sandbox"), "{short}");
         assert!(
             short.contains("the store etcd: no\n") && short.contains("to fix it: ask\n1 check passed"),
             "{short}"
         );
-        assert!(all(&findings).contains("sandbox"));
+        assert!(all(&diagnoses).contains("sandbox"));
     }
 }

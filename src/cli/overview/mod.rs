@@ -62,7 +62,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
-/// Writes the overview of an `--out` folder after its runs, and tells its path. A failure here changes no verdict.
+/// Writes the overview of an `--out` folder after its runs, and prints its path. A failure here changes no verdict.
 pub(super) fn announce(out: &Path) {
     // A run lies in SUITE/CELL/RUN, and `--out .` may have a large tree beside that.
     let Ok(results) = Results::within(out, 3) else { return };

@@ -16,7 +16,8 @@ pub(super) fn duration(text: &str) -> Result<u64, String> {
 }
 
 pub(super) fn replace(args: &Args, one: &mut LoadedSuite) -> Result<(), Failure> {
-    let (suite, file) = (&mut one.suite, &one.file);
+    let suite = &mut one.suite;
+    let file = &one.file;
     if let Some(duration_ns) = args.duration_ns {
         if suite.script.is_some() {
             return Err(Failure::usage(format!("{file} ends when its steps have ended: leave --for out")));
@@ -26,8 +27,8 @@ pub(super) fn replace(args: &Args, one: &mut LoadedSuite) -> Result<(), Failure>
         suite.duration_ns = duration_ns;
     }
     if let Some(clients) = args.clients.map(|clients| clients as usize) {
-        let Some(kind) = workloads::find(&suite.workload.kind).filter(|_| suite.workload.kind != SCRIPTED)
-        else {
+        let kind = if suite.workload.kind == SCRIPTED { None } else { workloads::find(&suite.workload.kind) };
+        let Some(kind) = kind else {
             return Err(Failure::usage(format!("{file} has no workload: leave --clients out")));
         };
         (kind.build)(&suite.workload.settings, clients, 0)
@@ -46,7 +47,9 @@ pub(super) fn must_leave_a_fault(args: &Args, jobs: &[Job<'_>]) -> Result<(), Fa
             .plan()
             .is_ok_and(|plan| plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps())
     };
-    match args.duration_ns.filter(|_| !jobs.is_empty() && jobs.iter().all(is_idle)) {
+    let all_are_idle = !jobs.is_empty() && jobs.iter().all(is_idle);
+    let unused = if all_are_idle { args.duration_ns } else { None };
+    match unused {
         Some(ns) => Err(Failure::usage(format!(
             "no fault fits into {}: give --for more time",
             units::duration_text(ns)

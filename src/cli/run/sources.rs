@@ -1,6 +1,6 @@
 //! Which suites are meant: files, those of directories, and those that the program carries.
 //!
-//! Invariant: a file or directory wins over a suite of that name in the program. Every problem of every suite is told before
+//! Invariant: a file or directory wins over a suite of that name in the program. Every problem of every suite is reported before
 //! anything is run.
 
 use std::collections::BTreeSet;
@@ -55,7 +55,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
             files.extend(found.into_iter().map(Source::File));
             continue;
         }
-        let carried = path.to_str().filter(|_| is_absent(path)).and_then(builtin_suites::find);
+        let carried = if is_absent(path) { path.to_str().and_then(builtin_suites::find) } else { None };
         files.push(carried.map_or_else(|| Source::File(path.clone()), Source::BuiltinSuite));
     }
     let mut seen = BTreeSet::new();
@@ -147,7 +147,8 @@ fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Resu
 fn with_store_option(store: &str, sources: usize) -> String {
     let mut words: Vec<String> = std::env::args_os().skip(1).map(shell::quote).collect();
     let has_store = words.iter().any(|word| word == "--store" || word.starts_with("--store="));
-    match words.iter().position(|word| word == store).filter(|_| !has_store) {
+    let position = if has_store { None } else { words.iter().position(|word| word == store) };
+    match position {
         Some(at) if sources == 1 => words[at] = format!("partition --store {store}"),
         Some(at) => words[at] = format!("--store {store}"),
         None => return format!("raftcheck run partition --store {store}"),
@@ -168,7 +169,8 @@ pub(in crate::cli) fn load(
         vocabulary = stores::with_file(vocabulary, path, name)?;
     }
     let replaced = Replaced { store: store_name.as_deref(), ..replaced };
-    let (mut loaded, mut exit) = (Vec::new(), Exit::AsExpected);
+    let mut loaded = Vec::new();
+    let mut exit = Exit::AsExpected;
     for source in sources {
         match load_one(source, sources.len(), sets, replaced, &vocabulary) {
             Ok(suites) => loaded.extend(suites),
@@ -186,7 +188,9 @@ fn load_one(
     replaced: Replaced<'_>,
     vocabulary: &Vocabulary,
 ) -> Result<Vec<LoadedSuite>, Failure> {
-    let (bytes, file, word) = (source.read()?, source.name(), source.word());
+    let bytes = source.read()?;
+    let file = source.name();
+    let word = source.word();
     if let Source::File(path) = source
         && let Some(run) = super::resolved::run_of(path)
     {

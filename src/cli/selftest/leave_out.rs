@@ -58,7 +58,9 @@ fn question(
     let source = |line: usize| {
         runs.text.lines().nth(line.saturating_sub(1)).unwrap_or_default().trim_start_matches([' ', '-'])
     };
-    let (mut count, mut exit, mut decisive) = (0, Exit::AsExpected, BTreeSet::new());
+    let mut count = 0;
+    let mut exit = Exit::AsExpected;
+    let mut decisive = BTreeSet::new();
     let mut unnoticed: BTreeMap<usize, Vec<&str>> = BTreeMap::new();
     // A comparison of two measurements has no decisive step.
     for suite in runs.suite.suites.iter().filter(|suite| suite.control().is_none()) {
@@ -68,7 +70,8 @@ fn question(
             continue;
         }
         let (sample, whole) = cell_runner.once(entry, runs, suite);
-        let Some(whole) = whole.filter(|_| sample.exit == Exit::AsExpected) else {
+        let whole = if sample.exit == Exit::AsExpected { whole } else { None };
+        let Some(whole) = whole else {
             say(format!("{}: not as expected with all steps: {}\n", suite.title(), sample.headline));
             exit = Exit::Inconclusive;
             continue;
@@ -111,7 +114,7 @@ fn acting_lines(suite: &Suite) -> BTreeSet<usize> {
     lines
 }
 
-/// The suite with a step that does nothing in the place of that of a line. Its label stays.
+/// The suite in which the step of one line is replaced by one that does nothing. Its label stays.
 fn without(suite: &Suite, line: usize) -> Suite {
     let mut suite = suite.clone();
     if let Some(script) = &mut suite.script {

@@ -1,6 +1,7 @@
 //! A run with a guest beside it: the prompt, or a command whose exit code is a check.
 //!
-//! Invariant: the guest begins when the nodes are up, and has ended when the run returns. The terminal is the guest's for so long.
+//! Invariant: the guest begins when the nodes are up, and has ended when the run returns. The terminal belongs to the guest during that
+//! time.
 
 use std::ffi::OsString;
 use std::io;
@@ -29,9 +30,9 @@ use crate::interrupt::{interrupted, runner};
 
 /// How long a command may take to end after SIGTERM.
 const GRACE: Duration = Duration::from_secs(5);
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Where a run goes, and who hears of it.
+/// Where a run is stored, and who gets its events.
 pub(in crate::cli) struct Host<'a> {
     pub(in crate::cli) out: &'a Path,
     pub(in crate::cli) reporter: &'a dyn Reporter,
@@ -70,8 +71,11 @@ impl Host<'_> {
         guests: Guests<'_>,
         guest: impl FnOnce(&mut Visit<'_>) + Send,
     ) -> Result<Judged, Failure> {
-        let (place, (opened, is_open)) = (Place::new()?, channel());
-        let (socket, is_over, is_gone) = (&place.socket(), &AtomicBool::new(false), &AtomicBool::new(false));
+        let place = Place::new()?;
+        let (opened, is_open) = channel();
+        let socket = &place.socket();
+        let is_over = &AtomicBool::new(false);
+        let is_gone = &AtomicBool::new(false);
         let system = &request.suite.system;
         let starting = terminal::busy(&format!("starting {} nodes of {}", system.nodes, system.system));
         let request = RunRequest { guests: Some(Guests { socket: Some(socket), ..guests }), ..request };
@@ -86,7 +90,7 @@ impl Host<'_> {
                     guest(&mut visit);
                     drop(quiet);
                     if guests.is_live && !interrupted() {
-                        // Somebody else may have ended it.
+                        // Somebody else may have stopped it.
                         let _ = visit.connection.ask(&json!({ "op": "leave" }));
                     }
                 }
@@ -102,7 +106,7 @@ impl Host<'_> {
     }
 }
 
-/// A connection that the run has begun to hear. A run that cannot be reached would wait for ever, so it is ended.
+/// A connection that the run has begun to serve. A run that cannot be reached would wait forever, so it is stopped.
 fn welcomed(socket: &Path) -> Option<Connection> {
     let mut connection = Connection::open(socket)
         .inspect_err(|failure| {
@@ -113,7 +117,7 @@ fn welcomed(socket: &Path) -> Option<Connection> {
     connection.ask(&json!({ "op": "status" })).ok().map(|_| connection)
 }
 
-/// The exit code of the command; `None` if it did not end by itself.
+/// The exit code of the command; `None` if it did not exit by itself.
 fn run_command(visit: &mut Visit<'_>, words: &[OsString], format: OutputFormat) -> io::Result<Option<i32>> {
     let mut command = program::command(&mut visit.connection, words)?;
     if format != OutputFormat::Human {
@@ -125,7 +129,7 @@ fn run_command(visit: &mut Visit<'_>, words: &[OsString], format: OutputFormat) 
             // Ctrl-C may reach the command before it reaches this process.
             return Ok(Some(code).filter(|code| *code != 128 + Signal::SIGINT as i32 && !interrupted()));
         }
-        std::thread::sleep(LOOK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
     end(&mut child).map(|()| None)
 }
@@ -138,7 +142,7 @@ fn end(child: &mut Child) -> io::Result<()> {
         if begun.elapsed() > GRACE {
             child.kill()?;
         }
-        std::thread::sleep(LOOK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
     Ok(())
 }
@@ -149,7 +153,7 @@ struct Gate<'a> {
     opened: Sender<()>,
     is_gone: &'a AtomicBool,
     is_live: bool,
-    /// The last phase that the reporter has not heard of.
+    /// The last phase that the reporter has not been given.
     phase: Mutex<Option<RunEvent>>,
 }
 

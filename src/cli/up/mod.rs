@@ -147,11 +147,17 @@ fn command_line(args: &Args) -> String {
     }
     let mut line = format!("raftcheck up {}", shell::path(&args.store));
     line.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
-    line.extend((args.spares > 0).then(|| format!(" --spares {}", args.spares)));
+    if args.spares > 0 {
+        line += &format!(" --spares {}", args.spares);
+    }
     line.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
     line.extend(args.checks.iter().map(|check| format!(" --checks {}", shell::quote(check))));
-    line.extend(args.disks.then_some(" --disks"));
-    line.extend(args.clocks.then_some(" --clocks"));
+    if args.disks {
+        line += " --disks";
+    }
+    if args.clocks {
+        line += " --clocks";
+    }
     line
 }
 

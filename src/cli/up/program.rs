@@ -55,7 +55,8 @@ pub(super) fn command(connection: &mut Connection, words: &[OsString]) -> io::Re
         command.env_remove(proxy).env_remove(proxy.to_uppercase());
     }
     let namespace = |kind: &str| File::open(format!("/proc/{}/ns/{kind}", connection.recorder));
-    let (user, network) = (namespace("user")?, namespace("net")?);
+    let user = namespace("user")?;
+    let network = namespace("net")?;
     let maps = (!geteuid().is_root()).then(|| (format!("{} 0 1", geteuid()), format!("{} 0 1", getegid())));
     let covers = resolver_files(&format!("/proc/{}/root", connection.recorder))?;
     let enter = move || -> io::Result<()> {
@@ -109,7 +110,7 @@ fn write(path: &CStr, text: &str) -> nix::Result<()> {
         .map(drop)
 }
 
-/// The exit code, as a shell tells it.
+/// The exit code, as a shell reports it.
 pub(super) fn code(status: ExitStatus) -> i32 {
     status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default())
 }

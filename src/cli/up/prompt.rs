@@ -63,7 +63,8 @@ impl<'a> Prompt<'a> {
             self.take("status");
             eprintln!("Try `put x 1`, `isolate leader`, `get x`, `heal`. There is `help`, and `quit`.");
         }
-        let (mut editor, mut outcome) = (Editor::default(), Line::Done);
+        let mut editor = Editor::default();
+        let mut outcome = Line::Done;
         while outcome != Line::Quit
             && !interrupted()
             && let Some(line) = editor.read("up> ", &mut || self.roles.news())
@@ -109,7 +110,8 @@ impl<'a> Prompt<'a> {
     }
 
     fn ask(&mut self, request: &Value) -> Result<Value, String> {
-        let (roles, mut ticks) = (&mut self.roles, 0);
+        let roles = &mut self.roles;
+        let mut ticks = 0;
         let mut meanwhile = || {
             ticks += 1;
             eprint!("{}", roles.news().unwrap_or_default());
@@ -202,7 +204,7 @@ impl Roles {
         let seconds = self.begun.elapsed().as_secs_f64();
         let changed = nodes(&status).filter_map(|(name, node)| {
             let state = state(node);
-            // Some stores tell a term that grows with each write.
+            // Some stores report a term that grows with each write.
             let role = state.split(',').next().unwrap_or_default();
             let before = self.known.insert(name.to_owned(), role.to_owned());
             (before.as_deref() != Some(role)).then(|| format!("  [{seconds:.1}s] {name}: {state}\n"))

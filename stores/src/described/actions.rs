@@ -25,8 +25,8 @@ use crate::view::Role;
 
 /// Between two questions whether an action is complete.
 const DONE_INTERVAL: Duration = Duration::from_millis(50);
-/// How long a node may take to tell of itself.
-const LOOK_LIMIT: Duration = Duration::from_secs(1);
+/// How long a node may take to report its status.
+const VIEW_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How many bytes of a success are shown.
 const SHOWN_MAX: usize = 48;
@@ -92,9 +92,11 @@ impl Described {
         }
         let change = if let Order::Members(change) = order { Some(change) } else { None };
         change.inspect(|change| self.note_change(node, change, false));
-        let done = self.perform(action, (asked, target), node, false).await;
+        let done = self.perform(action, asked, target, node, false).await;
         let may_have = !done.as_ref().is_err_and(ControlError::did_nothing);
-        change.filter(|_| may_have).inspect(|change| self.note_change(node, change, true));
+        if may_have && let Some(change) = &change {
+            self.note_change(node, change, true);
+        }
         done
     }
 
@@ -103,7 +105,7 @@ impl Described {
         let action = self.description.of(node.id).actions.iter().find(|action| action.name == call.name);
         let action = action
             .ok_or_else(|| ControlError::Unsupported(format!("{} has no action `{}`", node.id, call.name)))?;
-        self.perform(action, (node.id, call.target), node, call.is_undo).await
+        self.perform(action, node.id, call.target, node, call.is_undo).await
     }
 
     /// Notes that a change is about to be ordered, or that it may have taken effect.
@@ -125,7 +127,7 @@ impl Described {
         let group = |node| (self.description.role_name(node), self.shard(node));
         let mut found = Vec::new();
         for (host, _) in beside.hosts.iter().filter(|(host, _)| group(*host) == group(beside.id)) {
-            let view = self.observe(&spec_of(*host, beside)?, LOOK_LIMIT / 4).await;
+            let view = self.observe(&spec_of(*host, beside)?, VIEW_TIMEOUT / 4).await;
             found.extend(view.filter(|view| view.role == Some(role)).map(|view| (*host, view.term)));
         }
         let none = || ControlError::WrongState(format!("no {} is known", format!("{role:?}").to_lowercase()));
@@ -135,15 +137,17 @@ impl Described {
     async fn perform(
         &self,
         action: &Action,
-        (asked, target): (NodeId, NodeId),
+        asked: NodeId,
+        target: NodeId,
         known: &NodeSpec,
         is_undo: bool,
     ) -> Result<String, ControlError> {
-        let (at, target) = (spec_of(asked, known)?, spec_of(target, known)?);
+        let at = spec_of(asked, known)?;
+        let target = spec_of(target, known)?;
         let deadline = Instant::now() + Duration::from_nanos(action.within_ns);
         // A member that has come back may have a new id.
         if action.names_target {
-            self.watcher.members(&self.subject(&at), Instant::now() + LOOK_LIMIT).await;
+            self.watcher.members(&self.subject(&at), Instant::now() + VIEW_TIMEOUT).await;
         }
         let mut values = self.node_placeholders(&at);
         let of_target = self.member_placeholders(target.id, target.address);
@@ -182,7 +186,8 @@ fn prefixed(name: &str, error: ControlError) -> ControlError {
 impl Doing<'_> {
     /// Makes these requests, and returns the last answer in words.
     async fn all(&mut self, steps: &[CallStep]) -> Result<String, ControlError> {
-        let (mut last, mut has_changed) = (String::new(), false);
+        let mut last = String::new();
+        let mut has_changed = false;
         for step in steps {
             last = self
                 .one(step)
@@ -266,7 +271,7 @@ impl Doing<'_> {
                     Err(error) if why.is_empty() => why = format!("`done` got no answer: {error}"),
                     Err(_) => {}
                 },
-                None => match self.store.observe(target, LOOK_LIMIT).await {
+                None => match self.store.observe(target, VIEW_TIMEOUT).await {
                     Some(view) if view.role == Some(Role::Leader) => return Ok(()),
                     _ => why = format!("{} does not lead", target.id),
                 },

@@ -46,7 +46,7 @@ enum Ending {
     Reply(Reply),
     /// It changed nothing, and never will. Another node may do it.
     NoEffect(String),
-    /// It changed nothing, and the answer names the node for it. With `ASK`, that node must be told `ASKING` first.
+    /// It changed nothing, and the answer names the node for it. With `ASK`, that node must be sent `ASKING` first.
     Redirect {
         to: NodeId,
         is_ask: bool,
@@ -98,7 +98,7 @@ impl TemplateClient {
         loop {
             let node = Some(call_route.node());
             let outcome =
-                match self.at((call_route.node(), std::mem::take(&mut is_asked)), call, op, deadline).await {
+                match self.at(call_route.node(), std::mem::take(&mut is_asked), call, op, deadline).await {
                     Ending::Redirect { to, is_ask, .. } if call_route.follow(to) => {
                         is_asked = is_ask;
                         continue;
@@ -151,25 +151,27 @@ impl TemplateClient {
     /// Carries a call out at one node, to which an `ASK` may have sent it.
     async fn at(
         &self,
-        (id, is_asked): (NodeId, bool),
+        id: NodeId,
+        is_asked: bool,
         call: &CallTemplate,
         op: &Op,
         deadline: Instant,
     ) -> Ending {
         let address = self.addresses.iter().find(|(node, _)| *node == id).map(|(_, address)| *address);
         let Some(address) = address else { return Ending::NoEffect(format!("{id} has no address")) };
-        let (node, mut values) =
-            (SocketAddr::new(address, self.description.of(id).client.port), self.placeholders(op));
+        let node = SocketAddr::new(address, self.description.of(id).client.port);
+        let mut values = self.placeholders(op);
         if let (Some(revision), [step]) = (watched_revision(op), &call.steps[..]) {
             fill_own(step, &mut values);
-            return match Watch::open(&self.wire, (id, node), (step, &values), revision, deadline).await {
+            return match Watch::open(&self.wire, id, node, step, &values, revision, deadline).await {
                 Ok(watch) => {
                     self.watch(watch, step, op, deadline).await.map_or_else(Ending::Refused, Ending::Reply)
                 }
                 Err(why) => Ending::NoEffect(why),
             };
         }
-        let (mut session, mut done) = (Session::default(), None);
+        let mut session = Session::default();
+        let mut done = None;
         let deciding = steps::deciding(&call.steps);
         for (at, step) in call.steps.iter().enumerate() {
             let turn = Turn { node, step, op, order: at.cmp(&deciding), deadline };
@@ -197,7 +199,9 @@ impl TemplateClient {
                 | (Err(HttpError::Unclear(why)), Ordering::Less) => return Ending::NoEffect(why),
                 (Err(HttpError::NotSent(why) | HttpError::Unclear(why)), _) => return Ending::Unclear(why),
             };
-            if let Some(redirect) = self.redirect(&answer).filter(|_| turn.order != Ordering::Greater) {
+            if turn.order != Ordering::Greater
+                && let Some(redirect) = self.redirect(&answer)
+            {
                 return redirect;
             }
             match turn.order {
@@ -461,7 +465,8 @@ fn has_an_object(json: &Json) -> bool {
 
 /// The store's own words, and what its protocol says about them.
 pub(super) fn said(answer: &StoreAnswer) -> String {
-    let (code, text) = (answer.code.as_str(), short(&answer.text));
+    let code = answer.code.as_str();
+    let text = short(&answer.text);
     let words = match code {
         _ if text.starts_with(code) => text,
         _ if text.is_empty() => code.to_owned(),
@@ -484,7 +489,7 @@ pub(super) fn said(answer: &StoreAnswer) -> String {
     }
 }
 
-/// The first line, no longer than a reader has patience for.
+/// The first line, cut to a readable length.
 fn short(text: &str) -> String {
     text.trim().lines().next().unwrap_or_default().chars().take(120).collect()
 }

@@ -74,7 +74,7 @@ pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Re
     }
 }
 
-/// The cure for a node that has ended, if its last words miss a file that lies beside the store file.
+/// The hint for a node whose crash message says that a file is missing which lies beside the store file.
 pub(super) fn misses_folder(store: &Description, said: &str) -> Option<String> {
     const SIGNS: [&str; 9] = [
         "no such file",
@@ -147,23 +147,23 @@ mod tests {
 
     #[test]
     fn a_node_that_misses_a_file_of_the_folder_is_told_where_it_runs() {
-        let cure = |start: &str, said: &str| {
+        let hint = |start: &str, said: &str| {
             let start = start.split(' ').map(str::to_owned).collect();
             let store =
                 Description { folder: env!("CARGO_MANIFEST_DIR").into(), start, ..Description::default() };
             misses_folder(&store, said).unwrap_or_default()
         };
         let module = "Error while finding module specification for 'kv.main' (ModuleNotFoundError: No module named 'kv')";
-        assert!(cure("python3 -m kv.main", module).contains("PYTHONPATH"));
+        assert!(hint("python3 -m kv.main", module).contains("PYTHONPATH"));
         let file = "open ./src/lib.rs: no such file or directory";
-        assert!(cure("kv --config=./src/lib.rs", file).contains("`{folder}/src/lib.rs`"));
+        assert!(hint("kv --config=./src/lib.rs", file).contains("`{folder}/src/lib.rs`"));
         let whole = "python3: can't open file '/runs/nodes/n2/build.rs': [Errno 2]";
-        assert!(cure("sh -c x", whole).contains("`{folder}/build.rs`"));
+        assert!(hint("sh -c x", whole).contains("`{folder}/build.rs`"));
         assert!(
-            cure("java -cp . Main", "Error: Could not find or load main class Main").contains("{folder}")
+            hint("java -cp . Main", "Error: Could not find or load main class Main").contains("{folder}")
         );
         for said in ["No module named 'yaml'", "open /etc/passwd: no such file", "src is full"] {
-            assert_eq!(cure("python3 -m kv.main", said), "", "{said}");
+            assert_eq!(hint("python3 -m kv.main", said), "", "{said}");
         }
     }
 }

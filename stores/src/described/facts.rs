@@ -76,7 +76,8 @@ impl Description {
 
     fn role_facts(&self) -> RoleFacts {
         let is_command = |how: &Transport| matches!(how, Transport::Run(_));
-        let (term, commit) = (self.asks_for(StatusField::Term), self.asks_for(StatusField::Commit));
+        let term = self.asks_for(StatusField::Term);
+        let commit = self.asks_for(StatusField::Commit);
         let own = self.actions.iter().filter(|action| KnownAction::named(&action.name).is_none());
         let facts = |action: &super::Action| ActionFacts {
             name: action.name.clone(),
@@ -132,7 +133,7 @@ impl Description {
             recovery: stated(self.recovery_ns).map(Duration::from_nanos),
             isolation: self.isolation.clone(),
             exercise: self.maelstrom,
-            node_names: self.first_node.note().filter(|_| self.maelstrom.is_some()),
+            node_names: if self.maelstrom.is_some() { self.first_node.note() } else { None },
             has_registers: self.has("write") && self.has("read"),
             // A store file may work with three nodes only.
             search: SearchProfile { sizes: &[3], ..SearchProfile::default() },

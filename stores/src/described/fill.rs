@@ -83,7 +83,7 @@ pub(super) fn fill(text: &str, values: &PlaceholderValues, escaping: Escaping) -
 }
 
 /// The words of a command, filled in. In the script of a shell, a path stays one word. Settings and lists are the author's own
-/// text, which the shell splits at its blanks.
+/// text, which the shell splits at its spaces.
 pub(super) fn fill_all(words: &[String], values: &PlaceholderValues) -> Vec<String> {
     let fill_word = |(index, word): (usize, &String)| {
         replace(word, values, |placeholder, value, filled| {

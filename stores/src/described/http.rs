@@ -18,7 +18,8 @@ use crate::drivers::http::{HttpError, HttpRequest, HttpResponse};
 
 pub(super) fn request(
     node: SocketAddr,
-    (method, path): (&str, &str),
+    method: &str,
+    path: &str,
     body: &str,
     headers: &[(String, String)],
     values: &PlaceholderValues,
@@ -86,7 +87,9 @@ fn body(response: &HttpResponse, text: &str) -> Body {
     // Some servers name a character set here, which changes no byte.
     let coding =
         codings.find(|word| !["identity", "chunked", "none", "utf-8", "utf8", ""].contains(&word.as_str()));
-    if let Some(coding) = coding.filter(|_| !text.is_empty()) {
+    if let Some(coding) = coding
+        && !text.is_empty()
+    {
         return Body::Encoded(coding);
     }
     let has_an_end = match words(fields, TRANSFER_ENCODING).last() {
@@ -118,7 +121,7 @@ mod tests {
         let values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
         let headers: Vec<_> =
             headers.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        request(([127, 0, 0, 1], 1).into(), ("PUT", "/"), body, &headers, &values).unwrap()
+        request(([127, 0, 0, 1], 1).into(), "PUT", "/", body, &headers, &values).unwrap()
     }
 
     #[test]

@@ -44,7 +44,9 @@ pub(super) fn with_program(mut command: NodeCommand, program: &Path) -> NodeComm
         let first = own.map_or(0, |own| own + 1);
         let is_wrapper =
             command.args.get(first).is_some_and(|word| WRAPPERS.iter().any(|wrapper| word == wrapper));
-        match command.args.iter().skip(first).position(|word| word == "--").filter(|_| is_wrapper) {
+        let separator =
+            if is_wrapper { command.args.iter().skip(first).position(|word| word == "--") } else { None };
+        match separator {
             Some(end) => own = Some(first + end + 1),
             None => break,
         }
@@ -79,8 +81,8 @@ impl Described {
             (&self.description.folder, "move the store file to another folder"),
         ];
         match paths.into_iter().find(|(path, _)| has_syntax(&path.to_string_lossy())) {
-            Some((path, cure)) => {
-                Err(io::Error::other(format!("a node could split the path {path:?}: {cure}")))
+            Some((path, hint)) => {
+                Err(io::Error::other(format!("a node could split the path {path:?}: {hint}")))
             }
             None => Ok(()),
         }
@@ -98,7 +100,8 @@ impl Described {
             let run = home.ancestors().nth(2).unwrap_or(home);
             self.tls.lay_out(
                 &home.join("tls"),
-                (&node.id.to_string(), node.address),
+                &node.id.to_string(),
+                node.address,
                 &run.join("client-tls"),
             )?;
         }
@@ -121,8 +124,9 @@ impl Described {
     }
 
     pub(super) fn start_command(&self, node: &NodeSpec) -> NodeCommand {
-        let (part, home, values) =
-            (self.description.of(node.id), home_of(node), self.node_placeholders(node));
+        let part = self.description.of(node.id);
+        let home = home_of(node);
+        let values = self.node_placeholders(node);
         let filled = |variables: &[(String, String)]| -> Vec<(String, String)> {
             variables
                 .iter()
@@ -147,7 +151,8 @@ impl Described {
                     &[&part.environment[..], &service.environment].concat(),
                     &values,
                 );
-                let (name, environment) = (service.name.clone(), filled(&service.environment));
+                let name = service.name.clone();
+                let environment = filled(&service.environment);
                 headers.push(services::Header {
                     name,
                     restart: service.restart,
@@ -191,7 +196,8 @@ impl Described {
         environment: &[(String, String)],
         values: &PlaceholderValues,
     ) -> Vec<String> {
-        let (part, folder) = (self.description.of(node.id), &self.description.folder);
+        let part = self.description.of(node.id);
+        let folder = &self.description.folder;
         let words = match () {
             () if !join.is_empty() && self.joins(node) => join,
             () if !first.is_empty() && self.is_new(node) => first,

@@ -56,22 +56,28 @@ impl Roster {
         hosts: &[(NodeId, IpAddr)],
     ) -> Option<Membership> {
         let whole = || question.value.is_empty().then(|| Json::from(answer.text.as_str()));
-        let entries = match answer.part(&question.value).or_else(whole).filter(|_| answer.good)? {
+        if !answer.good {
+            return None;
+        }
+        let entries = match answer.part(&question.value).or_else(whole)? {
             Json::Array(entries) => entries,
             Json::Object(entries) => {
                 entries.into_iter().map(|(key, entry)| format!("{key} {entry}").into()).collect()
             }
             text => text_of(&text).split(['\n', '}']).map(Json::from).collect(),
         };
-        let (mut voters, mut learners) = (BTreeSet::new(), BTreeSet::new());
+        let mut voters = BTreeSet::new();
+        let mut learners = BTreeSet::new();
         for entry in &entries {
             let text = text_of(entry);
             let Some(node) = self.named_in(&text, hosts) else { continue };
             let is_learner = !question.learner.is_empty() && text.contains(&question.learner);
             if is_learner { &mut learners } else { &mut voters }.insert(node);
-            self.ids.extend(
-                entry.pointer(&question.id).filter(|_| !question.id.is_empty()).map(|id| (node, text_of(id))),
-            );
+            if !question.id.is_empty()
+                && let Some(id) = entry.pointer(&question.id)
+            {
+                self.ids.insert(node, text_of(id));
+            }
         }
         (!voters.is_empty()).then(|| membership(Vec::from_iter(voters), Vec::from_iter(learners)))
     }

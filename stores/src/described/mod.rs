@@ -216,8 +216,8 @@ pub struct Probe {
     /// A text that a yes does not have.
     #[serde(default)]
     pub lacks: Option<String>,
-    /// Where the answer tells the term: a pointer into its JSON (`/term`), or the text before the number. Of two nodes that say
-    /// that they lead, the one with the higher term counts.
+    /// Where the answer has the term: a pointer into its JSON (`/term`), or the text before the number. Of two nodes that say that
+    /// they lead, the one with the higher term counts.
     pub term: String,
 }
 
@@ -345,7 +345,7 @@ pub struct Paging {
     pub first: String,
     /// Where an answer has the next value. It is the last page if that is absent, empty, or the first value again.
     pub next: String,
-    /// Where an answer says whether more pages follow. Empty: `next` alone tells.
+    /// Where an answer says whether more pages follow. Empty: `next` alone decides.
     pub more: String,
 }
 

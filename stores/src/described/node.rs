@@ -62,10 +62,12 @@ impl Described {
             }
             settings.insert(name.clone(), value.clone());
         }
-        let (capabilities, tls) = (description.capabilities(), Arc::<Tls>::default());
+        let capabilities = description.capabilities();
+        let tls = Arc::<Tls>::default();
         let maelstrom =
             description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
-        let (description, watcher) = (Arc::new(description), Watcher::new(Arc::clone(&tls)));
+        let description = Arc::new(description);
+        let watcher = Watcher::new(Arc::clone(&tls));
         Ok(Self { description, settings, capabilities, watcher, maelstrom, tls, starts: AtomicU64::new(0) })
     }
 
@@ -147,8 +149,8 @@ impl Described {
 
     pub(super) fn subject<'a>(&'a self, node: &'a NodeSpec) -> Subject<'a> {
         let store = self.description.of(node.id);
-        let (address, role) =
-            (SocketAddr::new(node.address, store.client.port), self.description.role_name(node.id));
+        let address = SocketAddr::new(node.address, store.client.port);
+        let role = self.description.role_name(node.id);
         let first_members = self.first_members(node).map(|(member, _)| member).collect();
         Subject {
             store,
@@ -279,8 +281,9 @@ impl System for Described {
         if !self.description.client.program.is_empty() {
             return Arc::new(self.program_client(members, home, op_timeout));
         }
-        let (description, settings, tls) =
-            (Arc::clone(&self.description), self.settings.clone(), Arc::clone(&self.tls));
+        let description = Arc::clone(&self.description);
+        let settings = self.settings.clone();
+        let tls = Arc::clone(&self.tls);
         Arc::new(TemplateClient::new((description, tls), settings, &self.serving(members), home, op_timeout))
     }
 

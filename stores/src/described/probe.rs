@@ -119,7 +119,8 @@ fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl Watcher {
     pub(super) fn new(tls: Arc<Tls>) -> Self {
-        let (wire, roster) = (Wire::for_observer(CONTROL.into(), tls), Mutex::default());
+        let wire = Wire::for_observer(CONTROL.into(), tls);
+        let roster = Mutex::default();
         Self {
             wire,
             commands: Mutex::default(),
@@ -148,8 +149,8 @@ impl Watcher {
             return obstacle::of_sockets(subject.node, subject.address, listens);
         };
         let target = subject.target(&probe.request);
-        if let Some(deaf) = target.and_then(|target| obstacle::of_sockets(subject.node, target, listens)) {
-            return Some(self.ready_elsewhere(&subject, probe, listens, &deaf).await.unwrap_or(deaf));
+        if let Some(unbound) = target.and_then(|target| obstacle::of_sockets(subject.node, target, listens)) {
+            return Some(self.ready_elsewhere(&subject, probe, listens, &unbound).await.unwrap_or(unbound));
         }
         let heard = self.ask(&subject, &probe.request, Instant::now() + EXPLAIN_LIMIT).await?;
         if heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, &subject.names)) {
@@ -158,7 +159,9 @@ impl Watcher {
         let mut obstacle = subject.question("ready", probe).obstacle(&heard);
         // A server that answers another path at this port has its routes.
         let beside = subject.store.leader.as_ref().filter(|other| subject.target(&other.request) == target);
-        if let Some(other) = beside.filter(|_| heard.is_ok_and(|answer| answer.code == "404")) {
+        if let Some(other) = beside
+            && heard.is_ok_and(|answer| answer.code == "404")
+        {
             let heard = self.ask(&subject, &other.request, Instant::now() + EXPLAIN_LIMIT).await;
             if obstacle.outlook == Outlook::Doubtful
                 && heard.is_some_and(|heard| heard.is_ok_and(|answer| answer.good))
@@ -176,9 +179,9 @@ impl Watcher {
         subject: &Subject<'_>,
         probe: &Probe,
         listens: &[SocketAddr],
-        deaf: &Obstacle,
+        unbound: &Obstacle,
     ) -> Option<Obstacle> {
-        if deaf.outlook != Outlook::Doubtful || subject.store.startup_ns > 0 {
+        if unbound.outlook != Outlook::Doubtful || subject.store.startup_ns > 0 {
             return None;
         }
         let deadline = Instant::now() + EXPLAIN_LIMIT;
@@ -188,8 +191,8 @@ impl Watcher {
             let turn = deadline.min(Instant::now() + EXPLAIN_LIMIT / 3);
             let heard = self.ask(subject, &request, turn).await?;
             if heard.is_ok_and(|answer| says_yes(probe, &answer, &subject.names)) {
-                let cure = format!("the node answers `ready` at {port}: write `port: {port}`");
-                return Some(Obstacle::new(&deaf.cause, (Outlook::Lasting, cure)));
+                let hint = format!("the node answers `ready` at {port}: write `port: {port}`");
+                return Some(Obstacle::new(&unbound.cause, (Outlook::Lasting, hint)));
             }
         }
         None
@@ -202,9 +205,9 @@ impl Watcher {
             if !heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, names)) {
                 return question.obstacle(heard);
             }
-            let cure = "give `has:` of `leader` a text that only the answer of the leader has. `value: /pointer` looks at \
+            let hint = "give `has:` of `leader` a text that only the answer of the leader has. `value: /pointer` looks at \
                         one part of an answer";
-            Obstacle::new(question.outcome(heard), (Outlook::MayPass, cure))
+            Obstacle::new(question.outcome(heard), (Outlook::MayPass, hint))
         };
         let mut all: Vec<Obstacle> = locked(&self.leads).iter().map(explain).collect();
         // The answer that nearly fits is that of the leader.
@@ -237,10 +240,11 @@ impl Watcher {
                 return Ok(());
             }
             let mut obstacle = subject.question("prepare", probe).obstacle(&heard);
-            obstacle.cause.push_str(&crate::printed::last_words_of_client());
+            obstacle.cause.push_str(&crate::printed::last_output_of_client());
             if Instant::now() + PREPARE_INTERVAL >= deadline {
                 // The last request may have had no time left, which says less than the answer before it.
-                let obstacle = self.why_unprepared().filter(|_| heard.is_err()).unwrap_or(obstacle);
+                let obstacle =
+                    if heard.is_err() { self.why_unprepared().unwrap_or(obstacle) } else { obstacle };
                 return Err(format!("the new cluster could not be prepared: {obstacle}"));
             }
             *locked(&self.unprepared) = Some(obstacle);
@@ -274,8 +278,8 @@ impl Watcher {
         deadline: Instant,
     ) -> ProbeResult {
         let Transport::Run(words) = &request.how else { return self.send(subject, request, deadline).await };
-        let (invocation, limit) =
-            (subject.command(words, self.hosts()), deadline.saturating_duration_since(Instant::now()));
+        let invocation = subject.command(words, self.hosts());
+        let limit = deadline.saturating_duration_since(Instant::now());
         let ran = tokio::task::spawn_blocking(move || command::run(&invocation, limit)).await;
         ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
     }
@@ -309,11 +313,11 @@ impl Watcher {
         let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
         let mut seen = locked(&slot);
         if !seen.running && seen.renewed_until < Some(Instant::now()) {
-            let told = Arc::clone(&slot);
+            let shared = Arc::clone(&slot);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
                 let answer = command::run(&invocation, command::LIMIT);
-                let mut last = locked(&told);
+                let mut last = locked(&shared);
                 last.running = false;
                 // Otherwise a fresh look has asked later.
                 if last.answer.is_none() || last.renewed_until < Some(Instant::now()) {
@@ -365,7 +369,10 @@ fn word(place: &str, answer: &StoreAnswer) -> Option<String> {
 
 /// The term of `leader`, which may be hexadecimal.
 fn term(place: &str, answer: &StoreAnswer) -> Option<u64> {
-    crate::logs::number(&word(place, answer).filter(|_| !place.is_empty())?)
+    if place.is_empty() {
+        return None;
+    }
+    crate::logs::number(&word(place, answer)?)
 }
 
 #[cfg(test)]

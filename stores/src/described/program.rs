@@ -81,8 +81,8 @@ impl Running {
         let (Some(input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
             return Err(std::io::ErrorKind::BrokenPipe.into());
         };
-        let (input, output) =
-            (pipe::Sender::from_owned_fd(input.into())?, pipe::Receiver::from_owned_fd(output.into())?);
+        let input = pipe::Sender::from_owned_fd(input.into())?;
+        let output = pipe::Receiver::from_owned_fd(output.into())?;
         let greeting = Some(format!("{greeting}\n"));
         Ok(Self {
             child: Some(child),
@@ -102,13 +102,13 @@ impl Running {
         child.wait().ok()
     }
 
-    /// How a program ended that has closed its pipes, with its last words.
+    /// How a program that has closed its pipes exited, with its last log lines.
     async fn ending(&mut self, when: &str) -> String {
         let deadline = Instant::now() + GRACE;
         while !self.errors.is_complete() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
-        self.errors.remember_as_last_words();
+        self.errors.remember_as_last_output();
         let status = self.stop().map(|status| format!(" ({status})")).unwrap_or_default();
         // After the error, some runtimes print a stack, or their version.
         let lines = self.errors.last_lines(usize::MAX);
@@ -173,7 +173,7 @@ impl ProgramClient {
         Self { launch, greeting, home, op_timeout, running: Mutex::default() }
     }
 
-    /// Tells the program these files, if there are any.
+    /// Passes these files to the program, if there are any.
     pub(super) fn with_certificates(mut self, files: &PlaceholderValues) -> Self {
         if !files.is_empty() {
             self.greeting["tls"] = json!(files);

@@ -1,7 +1,7 @@
 //! The first process of a node that has several services. It starts them, and treats the end of each as the store file says.
 //!
-//! Invariant: a service that is not restarted ends the node, with its own exit code or signal. So the harness sees one node, as for
-//! a single program. Signals reach all processes of a node, so none is passed on here.
+//! Invariant: a service that is not restarted stops the node, with its own exit code or signal. So the harness sees one node, as for a
+//! single program. Signals reach all processes of a node, so none is passed on here.
 
 use std::io::{self, Write};
 use std::os::unix::process::ExitStatusExt;
@@ -34,7 +34,7 @@ pub(super) struct Header {
 struct Supervised<'w> {
     header: Header,
     command: &'w [String],
-    /// `None` once it has ended for good.
+    /// `None` once it has exited for good.
     process: Option<u32>,
     starts: u64,
     started: Instant,

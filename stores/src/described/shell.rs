@@ -87,7 +87,8 @@ pub(super) fn place_of(words: &[String]) -> Option<Vec<Quotes>> {
         return script.is_none_or(|at| !Script::read(&words[at]).splits_a_variable).then(Vec::new);
     }
     let script = Script::read(&words[index]);
-    let (quotes, command) = (script.quotes_at_mark?, script.marked_command);
+    let quotes = script.quotes_at_mark?;
+    let command = script.marked_command;
     let sets_a_variable = |word: &String| {
         matches!(word.as_str(), "for" | "set")
             || (word.contains(MARK) && word.contains('=') && !word.starts_with('-'))
@@ -130,7 +131,9 @@ impl Open {
 
 impl Script {
     fn read(text: &str) -> Self {
-        let (mut script, mut open, mut outer) = (Self::default(), Open::default(), Vec::new());
+        let mut script = Self::default();
+        let mut open = Open::default();
+        let mut outer = Vec::new();
         // After a backtick, a here-document, `$'` or a `${` with more than a name, quotes follow other rules.
         let mut is_followed = true;
         let mut rest = text.chars();
@@ -239,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_and_settings_are_split_at_their_blanks_only() {
+    fn lists_and_settings_are_split_at_their_spaces_only() {
         assert_eq!(
             printed(&["sh", "-c", r#"printf [%s] {all} "{all}" {peers} '{peers}' {log}"#]),
             "[a:1][b:2][a:1 b:2][a;b][a;b]"

@@ -85,12 +85,7 @@ impl Tls {
     }
 
     /// Writes the files of a node into `own`, and those of the clients into `clients`, unless they are there.
-    pub(super) fn lay_out(
-        &self,
-        own: &Path,
-        (name, address): (&str, IpAddr),
-        clients: &Path,
-    ) -> io::Result<()> {
+    pub(super) fn lay_out(&self, own: &Path, name: &str, address: IpAddr, clients: &Path) -> io::Result<()> {
         self.write(own, name, &[address.to_string(), "127.0.0.1".to_owned(), "localhost".to_owned()])?;
         self.write(self.of_clients.get_or_init(|| clients.to_owned()), "client", &[])
     }
@@ -101,7 +96,8 @@ impl Tls {
         }
         let issuer = &self.authority()?.issuer;
         let (certificate, key) = issue(issuer, name, addresses).map_err(io::Error::other)?;
-        let (certificate, key) = (certificate.pem(), key.serialize_pem());
+        let certificate = certificate.pem();
+        let key = key.serialize_pem();
         fs::create_dir_all(folder)?;
         for ((_, file), text) in
             TLS_FILES.iter().zip([&issuer.pem(), &certificate, &key, &format!("{key}{certificate}")])

@@ -26,7 +26,7 @@ use crate::obstacle::{ANSWER_HAS_NO, NO_ANSWER_IN_TIME};
 
 /// How long a call waits for the first event of a stream. It waits as long again on a stream that it has just opened.
 const QUIET: Duration = Duration::from_millis(50);
-/// A stream that has had no event for so long is opened anew, perhaps at another node.
+/// A stream that has had no event for this long is reopened, perhaps at another node.
 const STALE: Duration = Duration::from_secs(20);
 /// The most streams that one client keeps open, and the longest line.
 const STREAMS_MAX: usize = 8;
@@ -45,7 +45,7 @@ pub(super) struct Watch {
     /// The revision that it stands at.
     next: i64,
     last_event: Instant,
-    patience: Duration,
+    next_wait: Duration,
 }
 
 impl Watches {
@@ -59,7 +59,11 @@ impl Watches {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         all.extend(watch.body.is_some().then(|| (key.to_owned(), watch)));
         let oldest = all.iter().min_by_key(|(_, watch)| watch.last_event).map(|(key, _)| key.clone());
-        oldest.filter(|_| all.len() > STREAMS_MAX).map(|key| all.remove(&key));
+        if all.len() > STREAMS_MAX
+            && let Some(key) = oldest
+        {
+            all.remove(&key);
+        }
     }
 }
 
@@ -67,8 +71,10 @@ impl Watch {
     /// Asks a node for the events from `revision` on. `Err` says why it gives none.
     pub(super) async fn open(
         wire: &Wire,
-        (node, address): (NodeId, SocketAddr),
-        (step, values): (&CallStep, &PlaceholderValues),
+        node: NodeId,
+        address: SocketAddr,
+        step: &CallStep,
+        values: &PlaceholderValues,
         revision: i64,
         deadline: Instant,
     ) -> Result<Self, String> {
@@ -79,7 +85,8 @@ impl Watch {
                     &exchange::whole(response).await?,
                 ))));
             }
-            let (body, last_event) = (Some(response.into_body()), Instant::now());
+            let body = Some(response.into_body());
+            let last_event = Instant::now();
             Ok(Self {
                 node,
                 _exchange: exchange,
@@ -87,7 +94,7 @@ impl Watch {
                 unread: Vec::new(),
                 next: revision,
                 last_event,
-                patience: 2 * QUIET,
+                next_wait: 2 * QUIET,
             })
         };
         let opened = tokio::time::timeout_at(deadline.into(), opening)
@@ -103,7 +110,7 @@ impl Watch {
         values: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<Vec<Value>, String> {
-        let mut until = deadline.min(Instant::now() + std::mem::replace(&mut self.patience, QUIET));
+        let mut until = deadline.min(Instant::now() + std::mem::replace(&mut self.next_wait, QUIET));
         let mut events = Vec::new();
         while let Some(body) = &mut self.body {
             let Ok(frame) = tokio::time::timeout_at(until.into(), body.frame()).await else { break };

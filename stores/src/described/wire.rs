@@ -197,10 +197,11 @@ impl Wire {
         values: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
-        let (node, is_secure) = (address(node, request), request.tls == Some(true));
+        let node = address(node, request);
+        let is_secure = request.tls == Some(true);
         match &request.how {
             Transport::Http { method, path, body, headers } => {
-                let request = http::request(node, (method, path), body, headers, values)?;
+                let request = http::request(node, method, path, body, headers, values)?;
                 let response = if is_secure {
                     self.https(node, request, deadline).await
                 } else {
@@ -211,7 +212,7 @@ impl Wire {
             Transport::Resp(words) => {
                 let words: Vec<String> =
                     words.iter().map(|word| fill(word, values, Escaping::Plain)).collect();
-                self.resp(session, (node, is_secure), &words, deadline).await
+                self.resp(session, node, is_secure, &words, deadline).await
             }
             Transport::Line(line) => {
                 let line = fill(line, values, Escaping::Plain);
@@ -244,7 +245,7 @@ impl Wire {
         let node = address(node, request);
         let mut exchange =
             Exchange::over(self.open((node, request.tls == Some(true)), deadline).await?).await?;
-        let response = exchange.begin(http::request(node, (method, path), body, headers, values)?).await?;
+        let response = exchange.begin(http::request(node, method, path, body, headers, values)?).await?;
         Ok((exchange, response))
     }
 
@@ -258,9 +259,9 @@ impl Wire {
         let is_open = async { idle.as_mut()?.is_open().await.then_some(()) };
         let is_open =
             tokio::time::timeout_at(deadline.into(), is_open).await.is_ok_and(|open| open.is_some());
-        let mut exchange = match idle.filter(|_| is_open) {
-            Some(exchange) => exchange,
-            None => Exchange::over(self.open((node, true), deadline).await?).await?,
+        let mut exchange = match idle {
+            Some(exchange) if is_open => exchange,
+            _ => Exchange::over(self.open((node, true), deadline).await?).await?,
         };
         let whole = async { exchange::whole(exchange.begin(request).await?).await };
         let response = tokio::time::timeout_at(deadline.into(), whole).await;
@@ -308,7 +309,8 @@ impl Wire {
     async fn resp(
         &self,
         session: &mut Session,
-        (node, is_secure): (SocketAddr, bool),
+        node: SocketAddr,
+        is_secure: bool,
         words: &[String],
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {

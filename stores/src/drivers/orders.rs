@@ -14,7 +14,10 @@ pub(crate) fn own_url(node: &NodeSpec, port: u16) -> String {
 }
 
 /// The outcome of an order.
-pub(crate) fn told(order: &Order, answer: Result<HttpResponse, HttpError>) -> Result<String, ControlError> {
+pub(crate) fn order_outcome(
+    order: &Order,
+    answer: Result<HttpResponse, HttpError>,
+) -> Result<String, ControlError> {
     match answer {
         Ok(answer) if answer.status == 200 => {
             Ok(format!("told to {order}, which it has begun{}", details(&answer)))
@@ -74,16 +77,22 @@ mod tests {
     #[test]
     fn only_a_refusal_and_a_lost_request_did_nothing() {
         let order = &Order::Transfer { to: Some(NodeId(2)) };
-        assert!(told(order, answer(200, "{}")).unwrap().ends_with("begun"));
-        assert!(told(order, answer(200, r#"{"index":7}"#)).unwrap().ends_with("begun (index 7)"));
-        let refused = told(order, answer(409, r#"{"error":"refused","reason":"n2 lags"}"#));
+        assert!(order_outcome(order, answer(200, "{}")).unwrap().ends_with("begun"));
+        assert!(order_outcome(order, answer(200, r#"{"index":7}"#)).unwrap().ends_with("begun (index 7)"));
+        let refused = order_outcome(order, answer(409, r#"{"error":"refused","reason":"n2 lags"}"#));
         assert!(
             matches!(&refused, Err(ControlError::Refused(why)) if why.contains("n2 lags")),
             "{refused:?}"
         );
-        assert!(matches!(told(order, Err(HttpError::NotSent("x".into()))), Err(ControlError::WrongState(_))));
-        assert!(matches!(told(order, Err(HttpError::Unclear("x".into()))), Err(ControlError::Failed(_))));
-        assert!(matches!(told(order, answer(504, "timeout")), Err(ControlError::Failed(_))));
+        assert!(matches!(
+            order_outcome(order, Err(HttpError::NotSent("x".into()))),
+            Err(ControlError::WrongState(_))
+        ));
+        assert!(matches!(
+            order_outcome(order, Err(HttpError::Unclear("x".into()))),
+            Err(ControlError::Failed(_))
+        ));
+        assert!(matches!(order_outcome(order, answer(504, "timeout")), Err(ControlError::Failed(_))));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Keys and values as text: several stores hold nothing else.
 //!
 //! Invariant: what [`text`] writes, [`value`] reads as the same value. Deliberately lacks lists in a value; a store that has
-//! them tells them as JSON.
+//! them returns them as JSON.
 
 use serde_json::Value as Json;
 use vocabulary::{Key, Value};

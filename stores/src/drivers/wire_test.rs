@@ -27,7 +27,7 @@ pub(crate) enum Act {
 
 /// Servers on addresses of the loopback network, one per node, all on one port.
 pub(crate) struct Servers {
-    /// The members, as a client is told them.
+    /// The members, as a client is given them.
     pub(crate) members: Vec<(NodeId, IpAddr)>,
     /// The port of all servers.
     pub(crate) port: u16,

@@ -56,7 +56,8 @@ impl EtcdClient {
     }
 
     async fn perform(&self, op: &Op) -> Completion {
-        let (call_route, deadline) = (self.route.call_route(), Instant::now() + self.op_timeout);
+        let call_route = self.route.call_route();
+        let deadline = Instant::now() + self.op_timeout;
         let mut call = Call { http: &self.http, call_route, reads: self.reads, deadline };
         let outcome = match call.run(op).await {
             Ok(reply) => Outcome::Ok(reply),

@@ -38,7 +38,8 @@ pub(super) enum GatewayError {
 /// Whether this version serves `/v3/`.
 pub(super) fn speaks_v3(version: &str) -> bool {
     let mut parts = version.split('.').map(|part| part.parse::<u32>().unwrap_or(0));
-    let (major, minor) = (parts.next().unwrap_or(0), parts.next().unwrap_or(0));
+    let major = parts.next().unwrap_or(0);
+    let minor = parts.next().unwrap_or(0);
     (major, minor) >= (3, 4)
 }
 

@@ -31,7 +31,7 @@ use crate::system::{
 use crate::view::ViewField;
 
 use crate::drivers::http::{Http, HttpRequest};
-use crate::drivers::orders::{own_url, said, told};
+use crate::drivers::orders::{order_outcome, own_url, said};
 use crate::registry::{SystemKind, SystemOptions};
 use client::{EtcdClient, EtcdReads};
 
@@ -89,7 +89,7 @@ pub struct Etcd {
     election: Duration,
     pre_vote: Option<bool>,
     observer: Http,
-    /// The members by etcd's own numbers, as far as they have told them.
+    /// The members by etcd's own numbers, as far as they have reported them.
     members: Mutex<BTreeMap<u64, NodeId>>,
 }
 
@@ -145,8 +145,8 @@ impl System for Etcd {
 
     fn facts(&self) -> StoreFacts {
         let logs = logs::shipped::find("etcd-raft").map(LogRules::of).unwrap_or_default();
-        let (orders, judged) =
-            (self.capabilities().orders.to_vec(), JudgedStatus { term: true, commit: true });
+        let orders = self.capabilities().orders.to_vec();
+        let judged = JudgedStatus { term: true, commit: true };
         let role = RoleFacts { tells_leader: true, logs, judged, orders, ..RoleFacts::default() };
         self.capabilities().facts().with_roles(vec![role], KIND.tells)
     }
@@ -262,7 +262,7 @@ impl System for Etcd {
                 let why = format!("told to {order}, it refused: {}", gateway::UNHEALTHY);
                 return Err(ControlError::Refused(why));
             }
-            told(&order, answer)
+            order_outcome(&order, answer)
         })
     }
 }

@@ -17,7 +17,7 @@ const TROUBLE: &str = concat!(
 
 macro_rules! log_events {
     ($($variant:ident $name:literal $kind:ident [$($capture:literal)*] $about:literal,)*) => {
-        /// What a line of a log can tell.
+        /// What a line of a log can report.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[non_exhaustive]
         pub enum LogEvent {
@@ -140,13 +140,17 @@ impl LogRules {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-pub enum Finding {
+pub enum LineMatch {
     Event(LoggedEvent),
     /// It fits a pattern of `never`.
     Never,
     /// It looks like trouble.
     Note,
 }
+
+#[deprecated(note = "renamed to `LineMatch`")]
+#[doc(hidden)]
+pub use self::LineMatch as Finding;
 
 /// An event, with all that its pattern has captured.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -214,16 +218,19 @@ impl LogReader {
         })
     }
 
-    /// All that a line tells.
-    pub fn read(&self, line: &[u8]) -> Vec<Finding> {
+    /// Everything that a line reports.
+    pub fn read(&self, line: &[u8]) -> Vec<LineMatch> {
         let line = &*without_colours(line);
         let fits = |patterns: &[Regex]| patterns.iter().any(|pattern| pattern.is_match(line));
-        let trouble =
-            if fits(&self.never) { Some(Finding::Never) } else { fits(&self.notes).then_some(Finding::Note) };
+        let trouble = if fits(&self.never) {
+            Some(LineMatch::Never)
+        } else {
+            fits(&self.notes).then_some(LineMatch::Note)
+        };
         let fitting = self.events.iter().filter(|(_, _, pattern)| pattern.is_match(line));
         let events = fitting
             .filter_map(|(set, event, pattern)| self.event(*set, *event, &pattern.captures(line)?, line));
-        events.map(Finding::Event).chain(trouble).collect()
+        events.map(LineMatch::Event).chain(trouble).collect()
     }
 
     /// `None` if the node has several groups, and the line names none: it could be of any.

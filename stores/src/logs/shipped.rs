@@ -47,7 +47,7 @@ pub const ALL: &[Shipped] = &[
             (Leader, r"became leader at term (?<term>\d+)"),
             (Follower, r"became follower at term (?<term>\d+)"),
             (Candidate, r"became candidate at term (?<term>\d+)"),
-            // The same line tells of a pre-vote, and only its field `msg type` differs.
+            // The same line reports a pre-vote, and only its field `msg type` differs.
             (Vote, r"cast vote for (?<to>\d+) \[[^\]]*\] at term (?<term>\d+).*\bMsgRequestVote\b"),
             (Transfer, r"(sends|sent) MsgTimeoutNow to"),
             (Truncate, r"found conflict at index (?<index>\d+)"),

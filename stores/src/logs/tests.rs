@@ -14,7 +14,7 @@ fn events(rules: &LogRules, log: &[u8]) -> Vec<LoggedEvent> {
     let reader = LogReader::new(rules).unwrap();
     let findings = log.split(|byte| *byte == b'\n').flat_map(|line| reader.read(line));
     findings
-        .filter_map(|finding| if let Finding::Event(event) = finding { Some(event) } else { None })
+        .filter_map(|finding| if let LineMatch::Event(event) = finding { Some(event) } else { None })
         .collect()
 }
 
@@ -97,14 +97,14 @@ fn other_versions_and_formats_give_the_right_event_and_no_stray_number() {
 
 #[test]
 fn only_patterns_that_matched_with_their_captures_count_as_seen() {
-    let tells_terms = |name: &str, line: &str| {
+    let reports_terms = |name: &str, line: &str| {
         LogRules::of(shipped::find(name).unwrap())
             .seen_in(&[line.as_bytes()])
             .tells(LogEvent::has_own_term, &["term"])
     };
-    assert!(!tells_terms("redis", "* MASTER MODE enabled"));
-    assert!(tells_terms("redis", "* configEpoch set to 3 after successful failover"));
-    assert!(!tells_terms("hashicorp-raft", "election won: tally=2"));
+    assert!(!reports_terms("redis", "* MASTER MODE enabled"));
+    assert!(reports_terms("redis", "* configEpoch set to 3 after successful failover"));
+    assert!(!reports_terms("hashicorp-raft", "election won: tally=2"));
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn panics_and_reports_of_sanitizers_are_notes_in_any_store() {
         "==1==ERROR: AddressSanitizer: heap-use-after-free",
         "a: a.c:1: f: Assertion `x' failed.",
     ] {
-        assert_eq!(reader.read(line.as_bytes()), [Finding::Note], "{line}");
+        assert_eq!(reader.read(line.as_bytes()), [LineMatch::Note], "{line}");
     }
     assert_eq!(reader.read(b"DEBUG: nothing to panic about"), []);
 }

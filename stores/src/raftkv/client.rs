@@ -144,14 +144,15 @@ impl RaftKvClient {
     /// Performs a call. A write keeps its number when it goes on to another node.
     async fn perform(&self, op: &Op, number: Option<RequestNumber>) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
-        let Some(patience) = self.resend_after.filter(|_| number.is_some()) else {
+        let resend_after = if number.is_some() { self.resend_after } else { None };
+        let Some(resend_after) = resend_after else {
             return self.attempt(op, number, deadline).await;
         };
-        let mut due = deadline.min(Instant::now() + patience);
+        let mut due = deadline.min(Instant::now() + resend_after);
         let first = self.attempt(op, number, due).await;
         while matches!(first.outcome, Outcome::Unknown(_)) && due < deadline {
             tokio::time::sleep_until(due.into()).await;
-            due = deadline.min(Instant::now() + patience);
+            due = deadline.min(Instant::now() + resend_after);
             let again = self.attempt(op, number, due).await;
             // A refusal says nothing about the attempts before it.
             if matches!(again.outcome, Outcome::Ok(_)) {

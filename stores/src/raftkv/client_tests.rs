@@ -188,7 +188,7 @@ async fn no_two_processes_share_a_session_and_each_begins_with_one() {
 }
 
 #[tokio::test]
-async fn a_cas_swaps_or_tells_what_it_found() {
+async fn a_cas_swaps_or_reports_what_it_found() {
     let acts = vec![
         ok(r#"{"swapped":true}"#),
         Act::Answer(409, r#"{"swapped":false,"actual":"5"}"#.into()),
@@ -306,7 +306,7 @@ async fn reads_go_home_every_time_where_followers_answer_them() {
 }
 
 #[tokio::test]
-async fn a_read_tells_the_highest_index_that_its_client_has_seen() {
+async fn a_read_sends_the_highest_index_that_its_client_has_seen() {
     let value = || r#"{"value":null}"#.to_owned();
     let acts = vec![
         Act::Indexed(200, 7, "{}".into()),
@@ -319,12 +319,12 @@ async fn a_read_tells_the_highest_index_that_its_client_has_seen() {
     calls(&servers, &[write(), read(), read(), read()]).await;
     let requests = servers.requests();
     assert!(!requests[0].1.contains("raft-session-index"), "{}", requests[0].1);
-    let told = [1, 2, 3].map(|n| header(&requests[n].1, "raft-session-index: "));
-    assert_eq!(told, [7, 7, 7]);
+    let sent = [1, 2, 3].map(|n| header(&requests[n].1, "raft-session-index: "));
+    assert_eq!(sent, [7, 7, 7]);
 }
 
 #[tokio::test]
-async fn a_client_that_goes_on_for_another_one_tells_what_that_has_seen() {
+async fn a_client_that_takes_over_sends_what_the_other_has_seen() {
     let value = || r#"{"value":null}"#.to_owned();
     let servers = serve(&[Some(vec![Act::Indexed(200, 7, "{}".into())]), Some(vec![ok(&value())])]).await;
     let first = client(&servers);

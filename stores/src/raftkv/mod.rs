@@ -33,7 +33,7 @@ use crate::system::{
 use crate::view::ViewField;
 
 use crate::drivers::http::{Http, HttpRequest};
-use crate::drivers::orders::{own_url, told};
+use crate::drivers::orders::{order_outcome, own_url};
 use crate::registry::{SystemKind, SystemOptions};
 use client::{RaftKvClient, reading};
 use view::node_named;
@@ -67,7 +67,7 @@ pub const KIND: SystemKind = SystemKind {
 
 /// Where a node serves clients; its peers have another port.
 const CLIENT_PORT: u16 = 7001;
-/// Where a node takes orders and tells its state, also while it is held.
+/// Where a node takes orders and reports its state, also while it is held.
 const CONTROL_PORT: u16 = 7003;
 const PRESET: &str = "preset";
 const RESEND_AFTER: &str = "resend-after";
@@ -191,7 +191,7 @@ impl System for RaftKv {
         for failpoint in &node.start.failpoints {
             flag("--failpoint", orders::argument(failpoint).into());
         }
-        // A member listens on its own address by itself. One that joins, and a twin, have to be told theirs.
+        // A member listens on its own address by itself. One that joins, and a twin, have to be given theirs.
         if !node.members.contains(&(node.id, node.address)) {
             flag("--bind", node.address.to_string().into());
         }
@@ -243,7 +243,7 @@ impl System for RaftKv {
             let request = HttpRequest::new(Method::GET, url, Vec::new());
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
             let status: view::Status = serde_json::from_slice(&answer.body).ok()?;
-            // 503: its core is held, and only what lies outside of that can be told.
+            // 503: its core is held, and only what lies outside of that can be reported.
             let is_usable = answer.status == 200 || (answer.status == 503 && status.names_held_threads());
             is_usable.then(|| view::view(&status))
         })
@@ -260,7 +260,7 @@ impl System for RaftKv {
             let url = format!("{}/control/{}", own_url(node, CONTROL_PORT), control.path);
             let body = if control.body.is_null() { String::new() } else { control.body.to_string() };
             let request = HttpRequest::new(control.method, url, body);
-            told(&order, self.observer.send(request, Instant::now() + timeout).await)
+            order_outcome(&order, self.observer.send(request, Instant::now() + timeout).await)
         })
     }
 }

@@ -1,4 +1,4 @@
-//! How the bundled node is told an order: the request of its control interface for each.
+//! How the bundled node is given an order: the request of its control interface for each.
 //!
 //! Invariant: names and values are those of the node's own table (its documentation, "Control"); what cannot be said there
 //! is refused here.

@@ -1,4 +1,4 @@
-//! Data that the store gets before a run. With it, snapshots have several parts, and keys expire while faults strike.
+//! Data that the store gets before a run. With it, snapshots have several parts, and keys expire while faults are injected.
 
 use std::time::{Duration, Instant};
 
@@ -16,7 +16,7 @@ const CALL_LIMIT: Duration = Duration::from_secs(1);
 /// The pause after a write that no leader took.
 const RETRY: Duration = Duration::from_millis(10);
 
-/// Writes so many bytes. `Err` if the cluster has not taken them by `deadline`.
+/// Writes this many bytes. `Err` if the cluster has not taken them by `deadline`.
 pub(super) async fn write(nodes: &[NodeSpec], bytes: u64, deadline: Instant) -> Result<(), String> {
     let Some(first) = nodes.first() else { return Ok(()) };
     let count = bytes.div_ceil(VALUE_BYTES);

@@ -87,7 +87,7 @@ pub(super) fn view(Status { log: entries, fields: status }: &Status) -> View {
         durable_index: number("durable_index"),
         snapshot_index: number("snapshot_index"),
         log: entries.as_deref().and_then(log),
-        progress: status.get("progress").filter(|_| role == Some(Role::Leader)).and_then(progress),
+        progress: if role == Some(Role::Leader) { status.get("progress").and_then(progress) } else { None },
         config: membership(status),
         transfer: node("transfer_to"),
         lease: lease(status),
@@ -134,7 +134,7 @@ fn membership(status: &Map<String, Json>) -> Option<Membership> {
     })
 }
 
-/// A lease that has run out is told as `null` or as nothing left.
+/// A lease that has run out is reported as `null` or as nothing left.
 fn lease(status: &Map<String, Json>) -> Option<Lease> {
     let left_ms = status.get("lease_left_ms")?.as_f64().unwrap_or(0.0);
     let us = (left_ms * 1000.0) as u64;
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_told_is_absent() {
+    fn what_is_not_reported_is_absent() {
         let follower = view(&json!({ "role": "follower", "voted_for": null, "progress": [] }));
         assert_eq!((follower.voted_for, follower.progress), (Some(Vote::Nobody), None));
         assert_eq!(view(&json!({ "role": "pre_candidate" })).role, Some(Role::PreCandidate));

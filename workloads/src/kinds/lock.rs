@@ -5,9 +5,9 @@
 //! ```
 //!
 //! An acquire answers a fencing token. The holder writes the register `<lock>-data` twice, with `hold` between the writes. A
-//! `fenced-write` carries `[lock, token, value]`, so that the store can refuse a holder whose lock has ended.
-//! Each attempt has a new owner, so a release that arrives late cannot end a later turn. A fault can leave a lock taken for ever.
-//! Such a lock is replaced after `ops-per-key` attempts.
+//! `fenced-write` carries `[lock, token, value]`, so that the store can refuse a holder whose lock has ended. Each attempt has a new
+//! owner, so a release that arrives late cannot end a later turn. A fault can leave a lock taken forever. Such a lock is replaced
+//! after `ops-per-key` attempts.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -86,7 +86,8 @@ enum Next {
 
 impl Lock {
     fn write(&mut self, client: usize, lock: &Key, token: i64) -> Next {
-        let (key, value) = (Key::new(format!("{}-data", lock.0)), self.values.fresh(client));
+        let key = Key::new(format!("{}-data", lock.0));
+        let value = self.values.fresh(client);
         if !self.fenced {
             return Next::Call(Op::Write { key, value });
         }

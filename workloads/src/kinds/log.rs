@@ -47,11 +47,11 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
 const WORDS: [&str; 5] = ["send", "poll", "poll-keys", "commit-offsets", "list-offsets"];
 /// With `from: newest`, a poll begins less than this many offsets before the newest one.
 const OVERLAP: u32 = 8;
-/// With `from: own`, one poll of so many begins at 0 again, as a new consumer does.
+/// With `from: own`, one poll in this many begins at 0 again, as a new consumer does.
 const REWIND_EVERY: u32 = 8;
-/// A call names so many logs at most.
+/// A call names at most this many logs.
 const LOGS_MAX: usize = 4;
-/// Final polls are repeated so often at one offset, at all nodes together.
+/// Final polls are repeated this often at one offset, at all nodes together.
 const REPEATS_MAX: u32 = 32;
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
@@ -91,7 +91,8 @@ impl Log {
     fn start(&self, client: usize, key: &Key, pick: u32) -> i64 {
         let Some(log) = self.logs.get(key) else { return 0 };
         let last = match self.from_own {
-            true => log.polled.get(&client).copied().filter(|_| !pick.is_multiple_of(REWIND_EVERY)),
+            true if pick.is_multiple_of(REWIND_EVERY) => None,
+            true => log.polled.get(&client).copied(),
             false => log.polled.values().max().map(|newest| newest.saturating_sub((pick % OVERLAP).into())),
         };
         last.map_or(0, |last| last.saturating_add(1).max(0))

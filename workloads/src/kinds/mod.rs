@@ -20,7 +20,7 @@ use vocabulary::{Key, Op, Value};
 
 use crate::step::Workload;
 
-/// Makes a workload from its settings, for so many clients and a seed.
+/// Makes a workload from its settings, the number of clients and a seed.
 pub type WorkloadBuilder = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
 
 #[derive(Clone, Copy)]
@@ -41,7 +41,7 @@ pub struct WorkloadKind {
     pub model: &'static str,
     /// The checks of client histories, by name, that make sense for it.
     pub checks: &'static [&'static str],
-    /// Builds it for so many clients.
+    /// Builds it for a number of clients.
     pub build: WorkloadBuilder,
 }
 

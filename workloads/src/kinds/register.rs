@@ -57,7 +57,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
 
 const WORDS: [&str; 4] = ["read", "write", "cas", "delete"];
 
-/// Of 4 compare-and-sets, so many expect the newest value that any client knows.
+/// This many of 4 compare-and-sets expect the newest value that any client knows.
 const NEWEST_IN_4: u32 = 3;
 
 fn functions(params: &Params) -> Vec<&'static str> {

@@ -38,7 +38,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
 };
 
 const WORDS: [&str; 3] = ["change", "erase", "watch"];
-/// One watch in so many goes back, by at most [`REMEMBERED`] changes of its key.
+/// One watch in this many goes back, by at most [`REMEMBERED`] changes of its key.
 const GOES_BACK: u32 = 16;
 const REMEMBERED: usize = 64;
 
@@ -76,11 +76,8 @@ impl Workload for Watch {
         Step::Call(match (WORDS[draw.function], known) {
             ("erase", _) => call("erase", key, Value::Nil),
             ("watch", Some(known)) => {
-                let from = self
-                    .next
-                    .remove(&(cx.client, key.clone()))
-                    .filter(|_| !draw.pick.is_multiple_of(GOES_BACK))
-                    .unwrap_or(*known);
+                let next = self.next.remove(&(cx.client, key.clone()));
+                let from = if draw.pick.is_multiple_of(GOES_BACK) { *known } else { next.unwrap_or(*known) };
                 self.watchers.insert(cx.process, cx.client);
                 call("watch", key, Value::Int(from))
             }

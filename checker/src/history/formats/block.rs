@@ -127,7 +127,7 @@ impl<'a> Block<'a> {
                 continue;
             }
             let step = step(&mut reader, text, StreamState::Plain);
-            if reader.starved() {
+            if reader.needs_input() {
                 return Ok(mark);
             }
             let StreamStep::Entry(entry, offset) = step? else { break };
@@ -255,7 +255,8 @@ mod tests {
 
     #[test]
     fn lines_are_read_by_their_layout_as_they_are_read_without() {
-        let (mut by_layout, mut all) = (0, 0);
+        let mut by_layout = 0;
+        let mut all = 0;
         for seed in 0..20_000 {
             let mut random = Random::new(seed);
             // The window of a gap needs something after it.

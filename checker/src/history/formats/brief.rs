@@ -72,7 +72,7 @@ pub(crate) enum Atom {
     R,
     /// `:append`
     Append,
-    /// A list, which consists of so many of the parts that follow, those of the lists within it included.
+    /// A list that consists of the next parts. Their number includes the parts of nested lists.
     List(u32),
 }
 

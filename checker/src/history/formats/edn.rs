@@ -1,7 +1,7 @@
 //! EDN, and what Clojure prints beside it: regular expressions, vars, maps of one namespace, objects without a reader.
 //!
-//! Invariant: any input gives a value or an error with its place, and a text that ends too early is told from one that is
-//! wrong ([`EdnReader::starved`]). Two scalars that Clojure calls equal are the same value here, and no others are. Metadata are
+//! Invariant: any input gives a value or an error with its place, and a text that ends too early is distinguished from one that is
+//! wrong ([`EdnReader::needs_input`]). Two scalars that Clojure calls equal are the same value here, and no others are. Metadata are
 //! skipped, and so are the tags of collections. Reference: github.com/edn-format/edn.
 
 mod rare;
@@ -54,12 +54,12 @@ pub(crate) struct EdnReader<'a> {
     /// How many values are open within each other, discarded ones too.
     depth: usize,
     /// Whether it looked for a byte after the last one.
-    starved: bool,
+    needs_input: bool,
 }
 
 impl<'a> EdnReader<'a> {
     pub(crate) fn new(text: &'a [u8]) -> Self {
-        EdnReader { text, at: 0, depth: 0, starved: false }
+        EdnReader { text, at: 0, depth: 0, needs_input: false }
     }
 
     pub(crate) fn offset(&self) -> usize {
@@ -72,8 +72,8 @@ impl<'a> EdnReader<'a> {
     }
 
     /// Whether more text could have changed what was read so far.
-    pub(crate) fn starved(&self) -> bool {
-        self.starved
+    pub(crate) fn needs_input(&self) -> bool {
+        self.needs_input
     }
 
     /// The next byte.
@@ -83,7 +83,7 @@ impl<'a> EdnReader<'a> {
 
     fn peek_at(&mut self, ahead: usize) -> Option<u8> {
         let byte = self.text.get(self.at + ahead).copied();
-        self.starved |= byte.is_none();
+        self.needs_input |= byte.is_none();
         byte
     }
 
@@ -96,7 +96,7 @@ impl<'a> EdnReader<'a> {
         }
     }
 
-    /// Skips white space, and nothing else; whether anything is left. It never starves.
+    /// Skips white space, and nothing else; whether anything is left. It never asks for more input.
     pub(crate) fn space(&mut self) -> bool {
         let space = |byte: &u8| matches!(byte, b' ' | b'\t' | b'\r' | b'\n' | b',' | 0x0c);
         self.at += self.text[self.at..].iter().take_while(|byte| space(byte)).count();
@@ -265,7 +265,8 @@ impl<'a> EdnReader<'a> {
 
     /// A number of a few digits and nothing else, which most words of a history are.
     fn digits(&mut self) -> Option<i64> {
-        let (mut at, mut number) = (self.at, 0);
+        let mut at = self.at;
+        let mut number = 0;
         while let Some(&byte) = self.text.get(at) {
             match byte {
                 b'0'..=b'9' if at - self.at < 18 => number = number * 10 + i64::from(byte - b'0'),
@@ -322,7 +323,7 @@ impl<'a> EdnReader<'a> {
         let length = match rest.iter().position(|&byte| ENDS[byte as usize]) {
             Some(length) => length,
             None => {
-                self.starved = true;
+                self.needs_input = true;
                 rest.len()
             }
         };

@@ -75,7 +75,8 @@ impl Recorded {
 
     /// The keys whose final reads do not all give the same answer.
     pub fn keys_with_different_finals(&self) -> Vec<&Key> {
-        let (mut firsts, mut keys) = (FxHashMap::default(), Vec::new());
+        let mut firsts = FxHashMap::default();
+        let mut keys = Vec::new();
         for read in self.finals.iter().map(|at| self.recording.operation(*at)) {
             let state = match read.reply() {
                 Some(Reply::Value(Value::List(members))) if !members.is_empty() => {

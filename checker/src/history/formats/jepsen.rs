@@ -171,7 +171,7 @@ impl Sink for Builder<'_> {
             _ => None,
         };
         match kind {
-            "invoke" => self.invoke((time, process, node), entry, position),
+            "invoke" => self.invoke(time, process, node, entry, position),
             "ok" | "fail" | "info" => {
                 let Some(op) = self.recorder.open(process) else {
                     let who = self.processes.called(process);
@@ -185,7 +185,7 @@ impl Sink for Builder<'_> {
                     op if op.is_read() => Asked::Read,
                     _ => Asked::Other,
                 };
-                let outcome = self.outcome(kind, (process, asked), entry)?;
+                let outcome = self.outcome(kind, process, asked, entry)?;
                 self.note_final(process, entry);
                 let done = self.recorder.complete(time, process, node, outcome);
                 done.map_err(|malformed| malformed.problem.to_string())
@@ -210,7 +210,9 @@ impl Sink for Builder<'_> {
 impl Builder<'_> {
     fn invoke(
         &mut self,
-        (time, process, node): (u64, ProcessId, Option<&str>),
+        time: u64,
+        process: ProcessId,
+        node: Option<&str>,
         entry: &HistoryEntry<'_>,
         position: TextPosition,
     ) -> Result<(), String> {
@@ -286,7 +288,8 @@ impl Builder<'_> {
     fn outcome(
         &mut self,
         kind: &str,
-        (process, asked): (ProcessId, Asked),
+        process: ProcessId,
+        asked: Asked,
         entry: &HistoryEntry<'_>,
     ) -> Result<Outcome, String> {
         let why = || match entry.get(Field::Error) {
@@ -311,8 +314,8 @@ impl Builder<'_> {
                 }
             }
             "ok" if asked == Asked::WithAnswer => {
-                let (_, told) = self.key_and_value(entry)?;
-                Outcome::Ok(Reply::Value(told.value()))
+                let (_, returned) = self.key_and_value(entry)?;
+                Outcome::Ok(Reply::Value(returned.value()))
             }
             "ok" => Outcome::Ok(Reply::Done),
             "fail" => match (asked, self.reading.cas_failure) {

@@ -4,7 +4,7 @@
 //! values are read.
 //!
 //! Invariant: a line is read as [`EdnReader`] reads it, or not at all. The way of that reader from one value to the next
-//! depends only on the gap. This holds if the byte after the gap begins a value and the gap ends in a blank, so that no
+//! depends only on the gap. This holds if the byte after the gap begins a value and the gap ends in white space, so that no
 //! word continues.
 //!
 //! Left out on purpose: values that are not [`Atom`]s.
@@ -85,13 +85,15 @@ struct Layout {
 
 impl Layout {
     fn of(text: &[u8]) -> Option<Layout> {
-        let (mut values, mut behind, mut usable) = (Vec::new(), 0, true);
+        let mut values = Vec::new();
+        let mut behind = 0;
+        let mut usable = true;
         let mut reader = EdnReader::new(text);
         let is_map = reader.fields(|field, _, range| {
             let known = values.iter().any(|(_, known)| field.is_some() && *known == field);
             let gap = Gap::of(&text[behind..range.start]);
             behind = range.end;
-            match gap.filter(|gap| gap.ends_blank() && !known) {
+            match gap.filter(|gap| gap.ends_in_space() && !known) {
                 Some(gap) => values.push((gap, field)),
                 None => usable = false,
             }
@@ -112,8 +114,11 @@ impl Layout {
         atoms: &mut Vec<Atom>,
     ) -> Option<(Line, usize)> {
         let from = atoms.len();
-        let (mut process, mut time, mut index) = (0, None, None);
-        let (mut kind, mut call) = (BriefKind::Invoke, BriefCall::Read);
+        let mut process = 0;
+        let mut time = None;
+        let mut index = None;
+        let mut kind = BriefKind::Invoke;
+        let mut call = BriefCall::Read;
         for (gap, field) in &self.values {
             at = gap.pass(text, at)?;
             at = match field {
@@ -171,13 +176,14 @@ impl Gap {
         if text.len() > LONGEST || text.contains(&b'\n') {
             return None;
         }
-        let (mut bytes, mut mask) = ([0; LONGEST], [0; LONGEST]);
+        let mut bytes = [0; LONGEST];
+        let mut mask = [0; LONGEST];
         bytes[..text.len()].copy_from_slice(text);
         mask[..text.len()].fill(0xff);
         Some(Gap { bytes: halves(&bytes), mask: halves(&mask), length: text.len() })
     }
 
-    fn ends_blank(&self) -> bool {
+    fn ends_in_space(&self) -> bool {
         let last = self.length.checked_sub(1).map(|last| self.bytes[last / 16].to_le_bytes()[last % 16]);
         matches!(last, Some(b' ' | b'\t' | b','))
     }
@@ -243,7 +249,8 @@ struct ShortKeyword {
 
 impl ShortKeyword {
     const fn of(name: &str) -> Self {
-        let (mut bytes, length) = ([0; 8], name.len() + 1);
+        let mut bytes = [0; 8];
+        let length = name.len() + 1;
         bytes[0] = b':';
         bytes.split_at_mut(length).0.split_at_mut(1).1.copy_from_slice(name.as_bytes());
         Self { bytes: u64::from_le_bytes(bytes), mask: (1 << (8 * length)) - 1, length }
@@ -253,7 +260,8 @@ impl ShortKeyword {
 /// The keywords of `$kind::ALL`, in that order.
 macro_rules! keywords {
     ($kind:ident) => {{
-        let (mut keywords, mut at) = ([ShortKeyword::of(""); $kind::ALL.len()], 0);
+        let mut keywords = [ShortKeyword::of(""); $kind::ALL.len()];
+        let mut at = 0;
         while at < keywords.len() {
             keywords[at] = ShortKeyword::of($kind::ALL[at].name());
             at += 1;
@@ -270,7 +278,8 @@ const CALLS: [ShortKeyword; BriefCall::ALL.len()] = keywords!(BriefCall);
 #[inline]
 fn one_of<const N: usize>(keywords: &[ShortKeyword; N], text: &[u8], at: usize) -> Option<(usize, usize)> {
     let bytes: &[u8; 8] = text.get(at..)?.first_chunk()?;
-    let (mut which, mut length) = (N, 0);
+    let mut which = N;
+    let mut length = 0;
     for (position, keyword) in keywords.iter().enumerate() {
         let fits = u64::from_le_bytes(*bytes) & keyword.mask == keyword.bytes;
         which = select_unpredictable(fits, position, which);

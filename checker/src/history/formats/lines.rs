@@ -7,8 +7,8 @@
 //! 2026-01-02 03:04:05,678 INFO [jepsen worker 2] jepsen.util: 2   :info   :write  4
 //! ```
 //!
-//! Between the fields are tabs, or blanks where somebody has pasted the lines. An error is a text like any other: it may go on
-//! in the next lines, up to one that begins like an operation.
+//! Between the fields are tabs, or spaces where somebody has pasted the lines. An error is a text like any other: it may go on in
+//! the next lines, up to one that begins like an operation.
 
 use super::edn::{Edn, EdnReader};
 use super::entry::{Field, HistoryEntry};
@@ -42,7 +42,8 @@ const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 pub(super) fn scan<'a>(
     others: OtherLines,
     state: &mut StreamState,
-    (text, more): (&'a [u8], MoreInput),
+    text: &'a [u8],
+    more: MoreInput,
     out: EntrySink<'_, 'a>,
 ) -> Result<usize, Stop> {
     if *state == StreamState::Before {
@@ -106,7 +107,7 @@ fn looks_like(line: &str) -> bool {
     fields(&line[column..]).is_some_and(|[_, kind, ..]| TYPES.contains(&kind))
 }
 
-/// The format of a text with this line, if it tells.
+/// The format of a text with this line, if the line shows it.
 pub(super) fn format(line: &str) -> Option<Format> {
     match message(line) {
         Some((_, Format::PorcupineEtcd)) => Some(Format::PorcupineEtcd),
@@ -124,13 +125,13 @@ fn begins_like_one(line: &str) -> bool {
     words.next().is_some_and(is_number_or_keyword) && words.next().is_none_or(|kind| kind.starts_with(':'))
 }
 
-/// The first word of a text, and what follows the blanks after it.
+/// The first word of a text, and what follows the spaces after it.
 fn word(text: &str) -> (&str, &str) {
     let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
     (word, rest.trim_start())
 }
 
-/// Process, type, function, and whatever follows. A process may be called anything, blanks included, if a tab follows.
+/// Process, type, function, and whatever follows. A process may be called anything, spaces included, if a tab follows.
 fn fields(line: &str) -> Option<[&str; 4]> {
     let line = line.trim();
     let keyword = |word: &str| word.len() > 1 && word.starts_with(':');
@@ -158,7 +159,7 @@ fn entry<'a>([process, kind, f, rest]: [&'a str; 4]) -> Result<(HistoryEntry<'a>
     entry.put(Field::Function, Edn::Keyword(&f[1..]));
     let answered = matches!(kind, ":invoke" | ":ok");
     let (value, error) = match value(rest) {
-        Ok(told) => told,
+        Ok(detected) => detected,
         // Of what nobody called the value is of no account, and without an answer the reason can stand in its place.
         Err(_) if !answered || !is_called => (None, rest),
         Err(problem) => return Err(problem),

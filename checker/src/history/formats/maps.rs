@@ -25,7 +25,8 @@ pub(super) fn specification(
     if recorded.recording.outcomes().iter().all(|outcome| map_of(Some(outcome)).is_none()) {
         return Ok(otherwise);
     }
-    let (mut written, mut entries): (FxHashSet<&Value>, FxHashSet<&(Value, Value)>) = Default::default();
+    let mut written: FxHashSet<&Value> = FxHashSet::default();
+    let mut entries: FxHashSet<&(Value, Value)> = FxHashSet::default();
     for operation in recorded.recording.operations() {
         if let Op::Write { value, .. } | Op::Cas { new: value, .. } = operation.op {
             written.insert(value);

@@ -17,8 +17,8 @@ impl<'b> Meter<'b> {
         Meter { budget, read: 0 }
     }
 
-    /// So many bytes of text are about to be taken; so many bytes are held of those before. Fails where the budget is
-    /// over.
+    /// Accounts for the text that is about to be read, and for the memory that earlier text still holds. Fails where the
+    /// budget is over.
     pub(crate) fn take(&mut self, text: usize, held: usize) -> Result<(), ReadError> {
         let reached = |what: &str| format!("{} of the text were read{what}", megabytes(self.read));
         if (self.budget.expired)() {

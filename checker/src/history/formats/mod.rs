@@ -94,7 +94,7 @@ pub enum Keys {
     Independent,
 }
 
-/// How to understand a recorded history. The text itself does not tell.
+/// How to understand a recorded history. The text itself does not say.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Reading {
     /// The meaning of `:fail` for a CAS.

@@ -66,7 +66,8 @@ fn take_apart(seen: &Value, pieces: &[Value]) -> Vec<Value> {
         // Nobody wrote it.
         other => return vec![other.clone()],
     };
-    let (mut rest, mut list) = (&**text, Vec::new());
+    let mut rest = &**text;
+    let mut list = Vec::new();
     while !rest.is_empty() {
         // The last piece that does not sort after the rest is the only one that can begin it.
         let at = pieces.partition_point(|piece| matches!(piece, Value::Text(piece) if **piece <= *rest));

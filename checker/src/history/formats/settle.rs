@@ -29,8 +29,10 @@ pub(super) fn settle(
             if specification.holds_lists(&recorded.functions) {
                 absent_if_empty(&mut recorded.recording);
             }
-            let seen = recorded.recording.outcomes_mut().iter();
-            let set = seen.filter(|_| specification == S::Append).find_map(|outcome| match outcome {
+            if specification != S::Append {
+                return Ok(());
+            }
+            let set = recorded.recording.outcomes_mut().iter().find_map(|outcome| match outcome {
                 Outcome::Ok(Reply::Value(value @ Value::Set(_))) => Some(value),
                 _ => None,
             });
@@ -261,11 +263,11 @@ fn expand_drains(events: &mut Vec<Event>) -> Result<(), Unmodelled> {
         let taken: Vec<Option<Value>> = match outcome {
             Some(Outcome::Failed(_)) => Vec::new(),
             Some(Outcome::Ok(Reply::Done | Reply::Value(Value::Nil) | Reply::Mismatch(_))) => Vec::new(),
-            Some(Outcome::Ok(Reply::Value(told))) => match items(told) {
+            Some(Outcome::Ok(Reply::Value(returned))) => match items(returned) {
                 Some(items) => items.into_iter().map(Some).collect(),
                 None => {
                     let why = format!(
-                        "a drain answers the elements that it took, such as [1 2], or nil for none, and not {told}"
+                        "a drain answers the elements that it took, such as [1 2], or nil for none, and not {returned}"
                     );
                     return Err(Unmodelled { function: "drain".to_owned(), why });
                 }
@@ -315,15 +317,15 @@ fn owned(op: &Op, process: ProcessId) -> Result<Op, String> {
 
 /// The token of an acquire: an integer, or the `:fence` of a map.
 fn fence(reply: Reply) -> Result<Outcome, String> {
-    let told = match reply {
-        Reply::Value(told) => told,
+    let returned = match reply {
+        Reply::Value(returned) => returned,
         _ => Value::Nil,
     };
-    let of_map = |told: &Value| {
-        let mut entries = entries(told)?.into_iter();
+    let of_map = |returned: &Value| {
+        let mut entries = entries(returned)?.into_iter();
         entries.find(|(name, _)| word(name) == Some("fence")).map(|entry| entry.1)
     };
-    match of_map(&told).unwrap_or(told) {
+    match of_map(&returned).unwrap_or(returned) {
         token @ Value::Int(_) => Ok(Outcome::Ok(Reply::Value(token))),
         Value::Nil => Ok(Outcome::Ok(Reply::Done)),
         other => Err(format!("a fenced lock answers a token, which is an integer, and not {other}")),
@@ -390,8 +392,8 @@ fn has_step(steps: &Value, name: &str) -> bool {
 }
 
 /// Whether an answer shows registers.
-pub(super) fn reads(told: &Value) -> bool {
-    has_step(told, "r")
+pub(super) fn reads(returned: &Value) -> bool {
+    has_step(returned, "r")
 }
 
 /// Whether a transaction takes effect only if registers hold what it says.
@@ -442,21 +444,23 @@ fn no_step(value: &Value) -> String {
 }
 
 fn transacted(op: &Op, reply: Reply, nil_reads: NilReads) -> Result<Outcome, String> {
-    let told = match reply {
+    let returned = match reply {
         Reply::Value(Value::Nil) | Reply::Done => return Ok(Outcome::Ok(Reply::Done)),
-        // Which of the registers differed is not told.
+        // The history does not say which of the registers differed.
         Reply::Mismatch(_) => return Ok(Outcome::Failed("refused".to_owned())),
-        Reply::Value(told) => told,
+        Reply::Value(returned) => returned,
     };
     // A `:read` may be answered by pairs [register value]. Among the steps of a transaction, a pair is a read without its answer.
-    let items = if let Value::List(items) = &told { &items[..] } else { &[] };
+    let items = if let Value::List(items) = &returned { &items[..] } else { &[] };
     let has_steps = matches!(op, Op::Other { argument, .. } if are_steps(argument));
     let is_unanswered =
         |step: &&Value| matches!(step, Value::List(parts) if parts.len() == 2) && read_step(step).is_some();
-    if let Some(step) = items.iter().find(is_unanswered).filter(|_| has_steps || entries(&told).is_none()) {
+    if (has_steps || entries(&returned).is_none())
+        && let Some(step) = items.iter().find(is_unanswered)
+    {
         return Err(format!("a read of a committed transaction needs its answer, and {step} has none"));
     }
-    let mut steps = match (entries(&told), &told) {
+    let mut steps = match (entries(&returned), &returned) {
         (Some(entries), _) => {
             entries.into_iter().map(|(register, value)| step("r", register, value)).collect()
         }

@@ -1,7 +1,7 @@
 //! The models by name, and the functions that each knows.
 //!
 //! Invariant: a history and a specification that do not fit are an error that names both, never a verdict. Where functions
-//! alone do not tell the model, the weakest one that they allow is taken, which accuses nobody falsely, and the output
+//! alone do not determine the model, the weakest one that they allow is taken, which accuses nobody falsely, and the output
 //! says which stricter ones there are.
 
 use std::fmt;
@@ -186,7 +186,8 @@ impl Specification {
                 "enqueue" | "add" => false,
                 // It read something, or compared something that it then replaced.
                 "txn" => {
-                    settle::compares(argument) || matches!(reply, Reply::Value(told) if settle::reads(told))
+                    settle::compares(argument)
+                        || matches!(reply, Reply::Value(returned) if settle::reads(returned))
                 }
                 _ => true,
             },
@@ -302,14 +303,14 @@ fn has_steps(recorded: &Recorded) -> bool {
         if first.is_some_and(|(index, _)| index < operation.invoked.index) {
             break;
         }
-        let told = match (operation.op, operation.completed, operation.outcome) {
+        let returned = match (operation.op, operation.completed, operation.outcome) {
             (Op::Write { value, .. }, ..) => Some((operation.invoked.index, value)),
             (_, Some(end), Some(Outcome::Ok(Reply::Value(value @ Value::List(_))))) => {
                 Some((end.index, value))
             }
             _ => None,
         };
-        first = first.into_iter().chain(told).min_by_key(|(index, _)| *index);
+        first = first.into_iter().chain(returned).min_by_key(|(index, _)| *index);
     }
     first.is_some_and(|(_, value)| settle::are_steps(value))
 }

@@ -26,7 +26,7 @@ pub(super) enum Notation {
     Lines,
     /// One operation a line, among the other lines of a log.
     Log,
-    /// EDN, JSON or lines; the first bytes will tell.
+    /// EDN, JSON or lines; the first bytes decide.
     Any,
 }
 
@@ -43,8 +43,8 @@ impl Notation {
             _ => {
                 let whole = |line: &&[u8]| more == MoreInput::Never || line.ends_with(b"\n");
                 let mut lines = text.split_inclusive(|&byte| byte == b'\n').filter(whole);
-                let told = lines.find_map(|line| lines::format(std::str::from_utf8(line).ok()?));
-                match told {
+                let detected = lines.find_map(|line| lines::format(std::str::from_utf8(line).ok()?));
+                match detected {
                     Some(Format::JepsenText) => Some(Notation::Lines),
                     Some(_) => Some(Notation::Log),
                     None => (more == MoreInput::Never).then_some(Notation::Edn),
@@ -134,10 +134,13 @@ impl Stream {
                     self.pending = text;
                     return self.bounded();
                 }
-                told => self.notation = told.unwrap_or(Notation::Edn),
+                detected => self.notation = detected.unwrap_or(Notation::Edn),
             }
         }
-        let (base, mut position, mut seen, mut entries) = (self.position, self.position, 0, false);
+        let base = self.position;
+        let mut position = self.position;
+        let mut seen = 0;
+        let mut entries = false;
         let consumed = scan(self.notation, &mut self.state, &text, more, &mut |entry, offset| {
             position = position.behind(&text[seen..offset]);
             (seen, entries) = (offset, true);
@@ -241,8 +244,8 @@ pub(super) fn scan<'a>(
 ) -> Result<usize, Stop> {
     match notation {
         Notation::Json => json::scan(state, text, more, out),
-        Notation::Lines => lines::scan(OtherLines::Refused, state, (text, more), out),
-        Notation::Log => lines::scan(OtherLines::Skipped, state, (text, more), out),
+        Notation::Lines => lines::scan(OtherLines::Refused, state, text, more, out),
+        Notation::Log => lines::scan(OtherLines::Skipped, state, text, more, out),
         Notation::Edn | Notation::Any => edn(state, text, more, out),
     }
 }
@@ -273,7 +276,7 @@ fn edn<'a>(
         let mark = reader.offset();
         let step = step(&mut reader, text, *state);
         let is_cut = || step.is_err() && is_cut(*state, &text[mark..]);
-        if reader.starved() && (more == MoreInput::Comes || is_cut()) {
+        if reader.needs_input() && (more == MoreInput::Comes || is_cut()) {
             return Ok(mark);
         }
         match step.map_err(|error| Stop::Here(unfinished(text, mark, error)))? {

@@ -46,24 +46,27 @@ impl Times {
             Some(Edn::Int(number)) => Some(*number),
             _ => None,
         };
-        let (time, index) = (number(Field::Time), number(Field::Index));
+        let time = number(Field::Time);
+        let index = number(Field::Index);
         let clock = if time.is_some() { Clock::Nanoseconds } else { Clock::Lines };
         self.clock.get_or_insert(clock);
-        self.known((time, index), side, position).unwrap_or_default()
+        self.known(time, index, side, position).unwrap_or_default()
     }
 
     /// The time of a brief entry; `None` until it is known what the times are.
     #[inline]
     pub(crate) fn brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Option<u64> {
         let side = if brief.kind == BriefKind::Invoke { CallSide::Call } else { CallSide::End };
-        let (time, index) = (brief.time.map(|time| time as i64), brief.index.map(|index| index as i64));
-        self.known((time, index), side, position)
+        let time = brief.time.map(|time| time as i64);
+        let index = brief.index.map(|index| index as i64);
+        self.known(time, index, side, position)
     }
 
     #[inline]
     fn known(
         &mut self,
-        (time, index): (Option<i64>, Option<i64>),
+        time: Option<i64>,
+        index: Option<i64>,
         side: CallSide,
         position: TextPosition,
     ) -> Option<u64> {

@@ -272,8 +272,8 @@ fn outcome(number: usize, kind: Type, op: &Op, line: &Line<'_>) -> Result<Outcom
             Outcome::Ok(line.value.as_ref().map_or(Reply::Done, |value| Reply::Value(value.0.clone())))
         }
         Type::Ok | Type::Invoke => Outcome::Ok(match (&line.mismatch, op.is_read()) {
-            (Some(CasFound::Told(value)), false) => Reply::Mismatch(Some(value.0.clone())),
-            (Some(CasFound::Untold), false) => Reply::Mismatch(None),
+            (Some(CasFound::Reported(value)), false) => Reply::Mismatch(Some(value.0.clone())),
+            (Some(CasFound::Unreported), false) => Reply::Mismatch(None),
             (_, true) => match &line.value {
                 Some(value) => Reply::Value(value.0.clone()),
                 None => return Err(missing(number, "an ok read needs the \"value\" that it saw")),

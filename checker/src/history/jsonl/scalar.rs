@@ -8,7 +8,7 @@ use serde::de::{self, MapAccess, SeqAccess, Visitor};
 
 use crate::history::Value;
 
-/// Tells `"value":null` (nil) from no `value` at all, which `Option` alone does not.
+/// Distinguishes `"value":null` (nil) from no `value` at all, which `Option` alone does not.
 pub(super) fn present<'de, D: de::Deserializer<'de>, T: Deserialize<'de>>(
     from: D,
 ) -> Result<Option<T>, D::Error> {
@@ -55,14 +55,14 @@ impl<'de> Visitor<'de> for NameVisitor {
     }
 }
 
-/// A value in JSON. Of a CAS that found one, `true` is told apart by [`CasFound`].
+/// A value in JSON. For a CAS that found a value, [`CasFound`] handles `true`.
 #[derive(Clone)]
 pub(super) struct JsonScalar(pub(super) Value);
 
 /// The value that a CAS found.
 pub(super) enum CasFound {
-    Told(JsonScalar),
-    Untold,
+    Reported(JsonScalar),
+    Unreported,
 }
 
 impl<'de> Deserialize<'de> for JsonScalar {
@@ -156,30 +156,30 @@ impl<'de> Visitor<'de> for CasFoundVisitor {
         f.write_str("true, or the value that was found")
     }
 
-    fn visit_bool<E: de::Error>(self, told: bool) -> Result<CasFound, E> {
-        Ok(if told { CasFound::Untold } else { CasFound::Told(JsonScalar(Value::boolean(false))) })
+    fn visit_bool<E: de::Error>(self, flag: bool) -> Result<CasFound, E> {
+        Ok(if flag { CasFound::Unreported } else { CasFound::Reported(JsonScalar(Value::boolean(false))) })
     }
 
     fn visit_unit<E: de::Error>(self) -> Result<CasFound, E> {
-        ValueVisitor.visit_unit().map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_unit().map(JsonScalar).map(CasFound::Reported)
     }
 
     fn visit_i64<E: de::Error>(self, n: i64) -> Result<CasFound, E> {
-        ValueVisitor.visit_i64(n).map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_i64(n).map(JsonScalar).map(CasFound::Reported)
     }
 
     fn visit_u64<E: de::Error>(self, n: u64) -> Result<CasFound, E> {
-        ValueVisitor.visit_u64(n).map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_u64(n).map(JsonScalar).map(CasFound::Reported)
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<CasFound, E> {
-        ValueVisitor.visit_str(text).map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_str(text).map(JsonScalar).map(CasFound::Reported)
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<CasFound, A::Error> {
-        ValueVisitor.visit_seq(items).map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_seq(items).map(JsonScalar).map(CasFound::Reported)
     }
     fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<CasFound, A::Error> {
-        ValueVisitor.visit_map(fields).map(JsonScalar).map(CasFound::Told)
+        ValueVisitor.visit_map(fields).map(JsonScalar).map(CasFound::Reported)
     }
 }

@@ -73,7 +73,8 @@ fn histories() -> impl Strategy<Value = History> {
 }
 
 fn written(history: &History) -> String {
-    let (mut writer, mut text) = (Writer::new(), String::new());
+    let mut writer = Writer::new();
+    let mut text = String::new();
     writer.header(&mut text);
     history.events.iter().for_each(|event| writer.event(event, &mut text));
     text

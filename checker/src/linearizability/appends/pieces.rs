@@ -56,7 +56,7 @@ pub(super) struct Append<'h> {
     pub(super) element: &'h Value,
 }
 
-/// How a state came about.
+/// How a state was produced.
 pub(super) enum StateOrigin<'h> {
     /// The key was empty at first, or something removed what was there.
     Empty,
@@ -69,7 +69,7 @@ pub(super) enum StateOrigin<'h> {
     Unclear,
 }
 
-/// How the beginning of a state can have come about.
+/// How a prefix of a state can have been produced.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum PrefixOrigin {
     No,
@@ -89,14 +89,14 @@ pub(super) struct Pieces<'h> {
     ends: Vec<usize>,
     put: FxHashMap<KeyContent<'h>, &'h Value>,
     put_lengths: FxHashSet<usize>,
-    /// The last state that was taken apart, and how each of its beginnings can have come about, by their lengths. States mostly
-    /// go on from one another, and then only what is new is looked at.
+    /// The last state that was parsed, and for each length how that prefix can have been produced. States mostly go on from one
+    /// another, and then only what is new is looked at.
     state: KeyContent<'h>,
     prefix_origins: Vec<PrefixOrigin>,
 }
 
 impl<'h> Pieces<'h> {
-    /// Gathers what was appended and put; `None` where that cannot be told from each other.
+    /// Gathers what was appended and put; `None` if the pieces cannot be told apart.
     pub(super) fn of(calls: &[Call<'h>]) -> Option<Self> {
         let all = || calls.iter().flat_map(|call| call.puts().into_iter().chain(call.observes()));
         let texts = all().all(|value| matches!(value, Value::Text(_) | Value::Nil));
@@ -125,7 +125,7 @@ impl<'h> Pieces<'h> {
                     }
                     known.ends.push(content.len());
                 }
-                // A store may tell an empty text from an absent key.
+                // A store may distinguish an empty text from an absent key.
                 _ if is_empty && texts && *value != Value::Nil => return None,
                 _ if is_empty => {}
                 _ => {
@@ -153,7 +153,7 @@ impl<'h> Pieces<'h> {
         self.put.get(&self.content(value)).copied().unwrap_or(NIL)
     }
 
-    /// How a state came about, if it ever was.
+    /// How a state was produced, if it can have been.
     pub(super) fn origin(&mut self, state: KeyContent<'h>) -> StateOrigin<'h> {
         self.take_apart(state);
         let len = state.len();
@@ -184,7 +184,7 @@ impl<'h> Pieces<'h> {
         }
     }
 
-    /// Finds out how the beginnings of a state can have come about.
+    /// Works out how the prefixes of a state can have been produced.
     fn take_apart(&mut self, state: KeyContent<'h>) {
         let common = self.state.common(state);
         if common == state.len() {

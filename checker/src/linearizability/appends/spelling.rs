@@ -3,8 +3,8 @@
 //! A state is named by what was put, or by what was appended last. An append that somebody saw is a CAS from the state before it,
 //! one that nobody saw is a write of something that nobody looks for.
 //!
-//! Invariant: an order of the key is one of the register, as long as the register is told no more than is certain
-//! ([`ToldStates::Certain`]). What only a refused CAS, or one of unknown outcome, speaks of may never have been there.
+//! Invariant: an order of the key is one of the register, as long as the register is given no more than is certain
+//! ([`IncludedStates::Certain`]). What only a refused CAS, or one of unknown outcome, speaks of may never have been there.
 
 use rustc_hash::FxHashMap;
 
@@ -39,7 +39,7 @@ enum Name<'h> {
 
 /// The assumptions that the register gets about states that may never have existed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ToldStates {
+pub(super) enum IncludedStates {
     /// No refused CAS found these states, whatever was before, and no CAS of unknown outcome did. An order of this
     /// register mostly is one of the key.
     Guesses,
@@ -62,7 +62,10 @@ impl<'h> Spelling<'h> {
         let swaps = spelling.swaps_of_unknown_outcome(calls);
         let mut open: Vec<usize> = (0..calls.len()).rev().filter(|&at| calls[at].ret != OPEN).collect();
         while let Some(at) = open.pop() {
-            let Some(seen) = calls[at].observes().filter(|_| spelling.names[at].is_none()) else { continue };
+            if spelling.names[at].is_some() {
+                continue;
+            }
+            let Some(seen) = calls[at].observes() else { continue };
             let name = spelling.name(calls, seen, at)?;
             spelling.names[at] = Some(name);
             // A CAS whose value somebody saw did happen.
@@ -90,7 +93,8 @@ impl<'h> Spelling<'h> {
 
     /// The name of a state that somebody saw; on the way it learns where all that was appended belongs.
     fn name(&mut self, calls: &[Call<'h>], seen: &'h Value, by: usize) -> Result<&'h Value, Unclear> {
-        let (mut state, mut named) = (self.pieces.content(seen), None);
+        let mut state = self.pieces.content(seen);
+        let mut named = None;
         // The append whose state before it is looked at.
         let mut above: Option<usize> = None;
         loop {
@@ -99,7 +103,7 @@ impl<'h> Spelling<'h> {
                 StateOrigin::Put(value) => (value, None),
                 StateOrigin::Appended(append, before) => match self.seen.get(&append.at) {
                     Some(known) if known.left == state => (append.element, None),
-                    Some(known) => return Err(disagree(calls, (by, known.by), append)),
+                    Some(known) => return Err(disagree(calls, by, known.by, append)),
                     None => (append.element, Some((append.at, before))),
                 },
                 StateOrigin::Unclear => return Err(Unclear::NotCovered),
@@ -120,11 +124,11 @@ impl<'h> Spelling<'h> {
         }
     }
 
-    /// The calls in the words of a register, in their places. Without guesses there is only one way to tell them.
-    pub(super) fn translated(&mut self, calls: &[Call<'h>], told: ToldStates) -> RegisterCalls {
+    /// The calls in the words of a register, in their places. Without guesses there is only one way to translate them.
+    pub(super) fn translated(&mut self, calls: &[Call<'h>], included: IncludedStates) -> RegisterCalls {
         let mut translated = RegisterCalls { operations: Vec::with_capacity(calls.len()), guesses: false };
         for (at, call) in calls.iter().enumerate() {
-            let operation = self.translate(at, call, told, &mut translated.guesses);
+            let operation = self.translate(at, call, included, &mut translated.guesses);
             translated.operations.push(operation);
         }
         translated
@@ -134,7 +138,7 @@ impl<'h> Spelling<'h> {
         &mut self,
         at: usize,
         call: &Call<'h>,
-        told: ToldStates,
+        included: IncludedStates,
         guesses: &mut bool,
     ) -> (Op, Option<Reply>) {
         let key = call.op.key().clone();
@@ -149,12 +153,12 @@ impl<'h> Spelling<'h> {
             (Op::Write { .. }, ..) => (Op::Write { key, value: put() }, reply),
             (Op::Cas { expected, new, .. }, name, Some(Reply::Mismatch(_))) => {
                 let expected = match self.name_of(expected) {
-                    // A store may tell an absent key from an empty text.
+                    // A store may distinguish an absent key from an empty text.
                     Name::Is(Value::Nil) if *expected != Value::Nil => nothing(expected),
                     Name::Is(name) => name.clone(),
                     Name::Perhaps(name) => {
                         *guesses = true;
-                        if told == ToldStates::Guesses { name.clone() } else { nothing(expected) }
+                        if included == IncludedStates::Guesses { name.clone() } else { nothing(expected) }
                     }
                     Name::None => nothing(expected),
                 };
@@ -165,7 +169,9 @@ impl<'h> Spelling<'h> {
                 let new = put();
                 match self.name_of(expected) {
                     Name::Is(name) => (Op::Cas { key, expected: name.clone(), new }, reply),
-                    Name::Perhaps(_) if told == ToldStates::Certain => (Op::Write { key, value: new }, reply),
+                    Name::Perhaps(_) if included == IncludedStates::Certain => {
+                        (Op::Write { key, value: new }, reply)
+                    }
                     name => {
                         *guesses |= matches!(name, Name::Perhaps(_));
                         (Op::Cas { key, expected: nothing(expected), new }, reply)
@@ -199,8 +205,10 @@ fn nothing(value: &Value) -> Value {
     Value::List(vec![Value::List(vec![value.clone()])])
 }
 
-fn disagree(calls: &[Call<'_>], (a, b): (usize, usize), append: Append<'_>) -> Unclear {
-    let (first, second, element) = (&calls[a.min(b)], &calls[a.max(b)], append.element);
+fn disagree(calls: &[Call<'_>], a: usize, b: usize, append: Append<'_>) -> Unclear {
+    let first = &calls[a.min(b)];
+    let second = &calls[a.max(b)];
+    let element = append.element;
     let why = match a == b {
         true => format!("{first} shows {element} twice, and it was appended once"),
         false => format!("{first} and {second} disagree on the elements before {element}"),
@@ -212,7 +220,7 @@ fn disagree(calls: &[Call<'_>], (a, b): (usize, usize), append: Append<'_>) -> U
 pub(super) struct RegisterCalls {
     /// By position of the call.
     operations: Vec<(Op, Option<Reply>)>,
-    /// Whether it may have been told of states that were never there, or not be told of some that were.
+    /// Whether the register may have been given states that never existed, or may lack some that did.
     pub(super) guesses: bool,
 }
 
@@ -240,7 +248,8 @@ impl RegisterCalls {
 
 /// A sentence in which calls have other names.
 fn reworded(why: &str, names: &[(String, String)]) -> String {
-    let (mut told, mut rest) = (String::new(), why);
+    let mut included = String::new();
+    let mut rest = why;
     while let Some(first) = rest.chars().next() {
         let begins = names.iter().filter(|(from, _)| rest.starts_with(from.as_str()));
         // One name may be the beginning of another.
@@ -248,8 +257,8 @@ fn reworded(why: &str, names: &[(String, String)]) -> String {
             Some((from, to)) => (from.len(), to.as_str()),
             None => (first.len_utf8(), &rest[..first.len_utf8()]),
         };
-        told.push_str(to);
+        included.push_str(to);
         rest = &rest[from..];
     }
-    told
+    included
 }

@@ -69,7 +69,7 @@ fn an_append_after_a_delete_stands_alone() {
 }
 
 #[test]
-fn a_violation_is_told_in_the_words_of_the_key() {
+fn a_violation_is_explained_in_the_words_of_the_key() {
     let stale = [put("a.", 1, 2), append("b.", 3, 4), put("c.", 5, 6), get(text("a.b."), 7, 8)];
     let why = why(&stale);
     assert!(why.contains("read x -> \"a.b.\"") && !why.contains("cas"), "{why}");
@@ -93,7 +93,8 @@ fn a_piece_from_nowhere_and_two_pasts_are_named() {
 #[test]
 fn numbered_pieces_need_no_search() {
     let mut owned: Vec<Owned> = (0..30).map(|n| append(&format!("{n}."), 1, OPEN)).collect();
-    let (mut seen, mut now) = (String::new(), 2);
+    let mut seen = String::new();
+    let mut now = 2;
     for n in (0..30).rev() {
         seen += &format!("{n}.");
         owned.push(get(text(&seen), now, now + 1));
@@ -113,7 +114,7 @@ fn ambiguous_pieces_are_searched() {
     assert!(held("aaa") && held("aa") && !held("aaaa") && !held("a"));
 }
 
-/// So many times may the judgement look at its budget, which does not depend on the machine.
+/// The limit counts checks of the budget, so it does not depend on the machine.
 #[test]
 fn ten_thousand_puts_and_appends_are_decided_soon() {
     let Some(bar) = BARS.iter().find(|bar: &&BenchCase| bar.name.starts_with("put, append")) else {

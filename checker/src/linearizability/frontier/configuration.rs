@@ -82,7 +82,8 @@ impl<const W: usize> SearchState<W> {
     /// reads, has all the writes left that the other has, can hide what it has beyond that, and used no more unknown
     /// calls of any kind.
     fn dominates(&self, other: &Self, open: &OpenCalls<W>) -> bool {
-        let (left, left_there) = (open.writes & !self.placed, open.writes & !other.placed);
+        let left = open.writes & !self.placed;
+        let left_there = open.writes & !other.placed;
         let must_hide = (other.hideable & left_there) | (left & !left_there);
         (other.placed & open.reads & !self.placed).is_empty()
             && (left_there & !left).is_empty()

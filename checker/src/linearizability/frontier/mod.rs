@@ -1,7 +1,7 @@
 //! Decides registers whose values repeat: instant by instant, with the ways in which things may stand.
 //!
 //! Calls take effect as late as possible: when one returns, or when an open call needs what another one makes. What
-//! keeps the set of configurations small (each rule is compared with the dumb twin, and the twin notices when one of
+//! keeps the set of configurations small (each rule is compared with the brute-force oracle, which notices when one of
 //! the [`Condition`]s is left out):
 //!
 //! * A read that is legal takes effect at once.
@@ -134,7 +134,7 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
     let facts = Facts::of_one(calls);
     let tight = facts.tightened(calls).unwrap_or_else(|| ShortestCalls::loose(calls));
     let plan = SweepPlan::new(&tight.calls, &facts)?;
-    match by_width!(plan, by_beam((calls, &tight), &plan, budget), None) {
+    match by_width!(plan, by_beam(calls, &tight, &plan, budget), None) {
         None | Some(Decided::Undecided(Cause::Memory { .. })) => {}
         decided => return decided,
     }
@@ -147,7 +147,7 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
             (Ended::Arrived(order), _) if witness::replay(calls, &Register, &order) => {
                 Some(Decided::Holds(order))
             }
-            (Ended::NoWay, at) => Some(located((calls, &tight), &plan, at, budget)),
+            (Ended::NoWay, at) => Some(located(calls, &tight, &plan, at, budget)),
             (Ended::Spent(cause), _) => Some(Decided::Undecided(cause)),
             (Ended::Arrived(_) | Ended::Overdrawn | Ended::Lost, _) => None,
         };
@@ -161,7 +161,8 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
 /// The beam; wherever it is lost for the second and the last time, the stretch before is asked whether it is a
 /// contradiction. `None` if neither knows.
 fn by_beam<'h, const W: usize>(
-    (calls, tight): (&[Call<'h>], &ShortestCalls<'h>),
+    calls: &[Call<'h>],
+    tight: &ShortestCalls<'h>,
     plan: &SweepPlan,
     budget: &Budget<'_>,
 ) -> Option<Decided<'h>> {
@@ -172,7 +173,7 @@ fn by_beam<'h, const W: usize>(
                 return Some(Decided::Holds(order));
             }
             Ended::Arrived(_) | Ended::Overdrawn => return None,
-            Ended::NoWay => return Some(located((calls, tight), plan, beam.happened(), budget)),
+            Ended::NoWay => return Some(located(calls, tight, plan, beam.happened(), budget)),
             Ended::Spent(cause) => return Some(Decided::Undecided(cause)),
             Ended::Lost => {}
         }
@@ -189,7 +190,8 @@ fn by_beam<'h, const W: usize>(
 
 /// The calls up to the event at which there was no way any more; fewer, where a stretch is enough.
 fn located<'h>(
-    (calls, tight): (&[Call<'h>], &ShortestCalls<'h>),
+    calls: &[Call<'h>],
+    tight: &ShortestCalls<'h>,
     plan: &SweepPlan,
     at: usize,
     budget: &Budget<'_>,

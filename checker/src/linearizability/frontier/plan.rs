@@ -130,7 +130,8 @@ impl SweepPlan {
 /// Gives every completed call a slot that no other has while it is open.
 fn assign_slots(events: &[(u32, CallEvent, usize)], calls: &[Call<'_>]) -> (Vec<u32>, usize) {
     let mut slot_of = vec![0; calls.len()];
-    let (mut free, mut width) = (Vec::new(), 0);
+    let mut free = Vec::new();
+    let mut width = 0;
     for &(_, event, at) in events.iter().filter(|event| calls[event.2].ret != OPEN) {
         match event {
             CallEvent::Begins => {
@@ -180,11 +181,13 @@ impl<'h> Numbers<'h> {
                 RegisterEffect::Differs(self.of(expected))
             }
             // It says that it found what it did not find: a value that nobody makes.
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(told)))) if told == expected => {
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(reported)))) if reported == expected => {
                 self.next += 1;
                 RegisterEffect::Read(self.next - 1)
             }
-            (Op::Cas { .. }, Some(Reply::Mismatch(Some(told)))) => RegisterEffect::Read(self.of(told)),
+            (Op::Cas { .. }, Some(Reply::Mismatch(Some(reported)))) => {
+                RegisterEffect::Read(self.of(reported))
+            }
             (Op::Write { value, .. }, None | Some(Reply::Done)) => RegisterEffect::Write(self.put(value)),
             (Op::Delete { .. }, None | Some(Reply::Done)) => RegisterEffect::Write(self.put(NOTHING)),
             (Op::Cas { expected, new, .. }, None | Some(Reply::Done)) if expected == new => {

@@ -103,7 +103,7 @@ impl<'p, const W: usize> SharedFacts<'p, W> {
         self.pass(event, at, TimeDirection::On);
     }
 
-    /// Goes back to where so many events had happened.
+    /// Rewinds to the state after `happened` events.
     pub(super) fn go_back(&mut self, happened: usize) {
         while self.happened > happened {
             self.happened -= 1;

@@ -13,7 +13,7 @@ use crate::linearizability::search::Unknowns;
 use crate::sort;
 use crate::verdict::{Budget, Cause};
 
-/// How much work is done between two looks at the clock. The unit is a comparison of two configurations.
+/// How much work is done between two checks of the clock. The unit is a comparison of two configurations.
 const STRIDE: u64 = 1 << 14;
 /// The work of extending one configuration, in comparisons.
 const EXTENSION: u64 = 64;
@@ -160,7 +160,8 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             Width::Whole => (usize::MAX, usize::MAX),
             Width::Beam(width, _) => (width * READY, width * EXTENDED),
         };
-        let (mut level, mut extended) = (0, 0);
+        let mut level = 0;
+        let mut extended = 0;
         while level < levels.len() {
             let mut next = 0;
             while let Some(configuration) = levels[level].get(next).cloned() {
@@ -215,7 +216,8 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         }
         let open = self.shared.open;
         sort::by_key(&mut self.live, |c| {
-            let (gone, left) = ((c.placed & open.writes).len(), (open.reads & !c.placed).len());
+            let gone = (c.placed & open.writes).len();
+            let left = (open.reads & !c.placed).len();
             let uses = c.used.total();
             let first = if preference == Preference::FewWrites { uses + gone } else { uses };
             (first, gone, left, c.state, c.placed)

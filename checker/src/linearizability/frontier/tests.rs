@@ -1,5 +1,5 @@
-//! The frontier, every manner of it alone and the whole, against the dumb twin; and the twin against a frontier that
-//! lacks one of its conditions.
+//! Compares each mode of the frontier search, and the whole, with the brute-force oracle. Also checks that the oracle
+//! catches a search that lacks one of its conditions.
 
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -58,7 +58,7 @@ fn crowded(rng: &mut ChaCha8Rng, mix: Mix) -> Vec<Owned> {
         owned.extend(equals(rng));
         if rng.random_bool(0.5) {
             owned.drain(..3.min(owned.len() - 5));
-            tell_a_story(rng, &mut owned);
+            answer_legally(rng, &mut owned);
         }
     }
     owned.sort_by_key(|o| o.call);
@@ -87,7 +87,7 @@ fn equals(rng: &mut ChaCha8Rng) -> Vec<Owned> {
 }
 
 /// Lets every call take effect at some instant of its interval, and most of them see what is there then.
-fn tell_a_story(rng: &mut ChaCha8Rng, owned: &mut [Owned]) {
+fn answer_legally(rng: &mut ChaCha8Rng, owned: &mut [Owned]) {
     let mut points: Vec<(u32, usize)> =
         owned.iter().enumerate().map(|(at, o)| (rng.random_range(o.call..=o.ret), at)).collect();
     points.sort_unstable();
@@ -111,7 +111,7 @@ fn tell_a_story(rng: &mut ChaCha8Rng, owned: &mut [Owned]) {
 
 const EXACT: SweepOptions = SweepOptions { width: Width::Whole, unknowns: Unknowns::Counted, lacking: None };
 
-/// Compares every kind of sweep with the twin. Returns whether the calls are linearizable.
+/// Compares every kind of sweep with the oracle. Returns whether the calls are linearizable.
 fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
     let calls = view(owned);
     let truth = brute::linearizable(&calls, &Register);
@@ -165,26 +165,26 @@ fn compare_many(next: impl Fn(&mut ChaCha8Rng) -> Vec<Owned>) {
 }
 
 #[test]
-fn registers_agree_with_the_dumb_twin() {
+fn registers_agree_with_the_oracle() {
     compare_many(|rng| generate(rng, Flavour::Register));
 }
 
 #[test]
-fn crowded_swaps_agree_with_the_dumb_twin() {
+fn crowded_swaps_agree_with_the_oracle() {
     compare_many(|rng| crowded(rng, Mix::Swaps));
 }
 
 #[test]
-fn crowded_refusals_agree_with_the_dumb_twin() {
+fn crowded_refusals_agree_with_the_oracle() {
     compare_many(|rng| crowded(rng, Mix::Refusals));
 }
 
 #[test]
-fn crowded_equals_agree_with_the_dumb_twin() {
+fn crowded_equals_agree_with_the_oracle() {
     compare_many(|rng| crowded(rng, Mix::Equals));
 }
 
-/// Without the condition the frontier must go wrong somewhere, and the twin must see it.
+/// Without the condition the frontier must go wrong somewhere, and the oracle must see it.
 fn assert_needed(condition: Condition, mix: Mix) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed());
     let lacking = SweepOptions { lacking: Some(condition), ..EXACT };
@@ -192,7 +192,7 @@ fn assert_needed(condition: Condition, mix: Mix) {
         let owned = crowded(&mut rng, mix);
         let calls = view(&owned);
         let plan = SweepPlan::new(&calls, &Facts::of_one(&calls)).expect("a register");
-        // Only where the two frontiers differ can the twin see a mistake, and it is the slower one.
+        // Only where the two frontiers differ can the oracle see a mistake, and it is the slower one.
         let sound =
             matches!(sweep_all(&plan, EXACT, InitialValue::Initially, &unlimited()).0, Ended::Arrived(_));
         let found =

@@ -1,4 +1,4 @@
-//! How configurations came about: a forest whose leaves they are, so that none carries its own history.
+//! How configurations were reached: a forest whose leaves they are, so that none carries its own history.
 
 /// A step of a trail: a call that took effect.
 #[derive(Clone, Copy, Debug)]

@@ -16,8 +16,8 @@ use crate::verdict::Budget;
 
 /// How many events the stretches have, the smallest first.
 const LENGTHS: [usize; 4] = [32, 128, 512, 2048];
-/// How often the judgement of one stretch may look at the budget.
-const LOOKS: u64 = 24;
+/// How often the judgement of one stretch may check the budget.
+const BUDGET_CHECKS: u64 = 24;
 
 /// The shortest stretch up to the event of this number that is a contradiction.
 pub(super) fn find<'h>(
@@ -41,7 +41,7 @@ pub(in crate::linearizability) fn is_contradiction(stretch: &[KeptCall<'_>], bud
     let all_options = [free, SweepOptions { unknowns: Unknowns::Counted, ..free }];
     let needed = if plan.kinds.is_empty() { 1 } else { 2 };
     all_options.into_iter().take(needed).any(|options| {
-        with_sub_budget(budget, LOOKS, |budget| {
+        with_sub_budget(budget, BUDGET_CHECKS, |budget| {
             matches!(sweep_all(&plan, options, InitialValue::Whatever, budget), (Ended::NoWay, _))
         })
     })
@@ -62,7 +62,7 @@ pub(in crate::linearizability) fn cut<'h>(calls: &[Call<'h>], from: u32, until: 
         .collect()
 }
 
-/// The instant of the last return among so many events.
+/// The instant of the last return among the first `happened` events.
 pub(super) fn last_return(plan: &SweepPlan, happened: usize) -> Option<u32> {
     let until = plan.events.get(..=happened).unwrap_or(&plan.events);
     until.iter().rev().find(|event| event.1 == CallEvent::Returns).map(|event| event.0)

@@ -77,7 +77,7 @@ fn events(settings: &Settings) -> Vec<Event> {
     events
 }
 
-/// Judged with so many looks at the budget, which do not depend on the machine.
+/// Judges with a fixed number of budget checks, which does not depend on the machine.
 fn judged(events: Vec<Event>) -> Verdict {
     let looks = AtomicUsize::new(0);
     let expired = || looks.fetch_add(1, Ordering::Relaxed) > 2_000;

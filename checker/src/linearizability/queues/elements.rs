@@ -66,7 +66,8 @@ impl<'c, 'h> Elements<'c, 'h> {
     /// Sorts the calls; refuses what the rule does not cover.
     pub(super) fn collect(calls: &'c [Call<'h>]) -> Result<Self, KeyResult> {
         let mut sides: FxHashMap<&Value, (Vec<usize>, Vec<usize>)> = FxHashMap::default();
-        let (mut empty, mut unseen) = (Vec::new(), Vec::new());
+        let mut empty = Vec::new();
+        let mut unseen = Vec::new();
         for (at, call) in calls.iter().enumerate() {
             match Passing::of(call.op, call.reply) {
                 Some(Passing::Enqueue(value)) => sides.entry(value).or_default().0.push(at),
@@ -237,7 +238,8 @@ impl<'c, 'h> Elements<'c, 'h> {
 
     /// The first instant from this one on at which nothing is there for certain, and what is there until then.
     fn gap(spans: &[(u64, u64, usize)], furthest: &[usize], from: u64) -> (u64, Vec<usize>) {
-        let (mut at, mut cover) = (from, Vec::new());
+        let mut at = from;
+        let mut cover = Vec::new();
         loop {
             let before = spans.partition_point(|span| span.0 < at);
             let longest = before.checked_sub(1).map(|last| spans[furthest[last]]);
@@ -333,7 +335,8 @@ impl<'c, 'h> Elements<'c, 'h> {
         // At one instant: takes, then who finds nothing, then what comes and goes, then puts.
         let mut moves: Vec<(u64, u8, usize, usize)> = Vec::new();
         for (at, element) in self.known.iter().enumerate() {
-            let (put, take) = (element.put.by.unwrap_or(at), element.take.by);
+            let put = element.put.by.unwrap_or(at);
+            let take = element.take.by;
             match (element.put.ret < element.take.call, take) {
                 (true, take) => {
                     moves.push((element.put.ret, 3, at, put));

@@ -11,7 +11,8 @@ pub(super) fn order(elements: &[QueueElement]) -> Option<Vec<usize>> {
     let mut sides = [Waiting::new(elements, |e| e.put), Waiting::new(elements, |e| e.take)];
     let mut allowed = vec![0; elements.len()];
     let mut gone = vec![false; elements.len()];
-    let (mut ready, mut order) = (Vec::new(), Vec::with_capacity(elements.len()));
+    let mut ready = Vec::new();
+    let mut order = Vec::with_capacity(elements.len());
     while order.len() < elements.len() {
         for side in &mut sides {
             for at in side.admitted(&gone) {
@@ -46,7 +47,8 @@ impl Waiting {
             all.sort_unstable();
             all
         };
-        let (calls, returns) = (sorted(&|e| side(e).call), sorted(&|e| side(e).ret));
+        let calls = sorted(&|e| side(e).call);
+        let returns = sorted(&|e| side(e).ret);
         Waiting { calls, next_call: 0, returns, next_return: 0 }
     }
 
@@ -66,7 +68,8 @@ impl Waiting {
 pub(super) fn merge(elements: &[QueueElement], order: &[usize]) -> Option<Vec<usize>> {
     let puts = earliest_returns(elements, order, |e| e.put);
     let takes = earliest_returns(elements, order, |e| e.take);
-    let (mut put, mut take) = (0, 0);
+    let mut put = 0;
+    let mut take = 0;
     let mut merged = Vec::with_capacity(order.len() * 2);
     while take < order.len() {
         let leaving = &elements[order[take]];

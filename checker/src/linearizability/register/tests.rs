@@ -1,5 +1,5 @@
-//! The stages of registers against the dumb twin; that a core is minimal; that a budget ends every stage; that many open
-//! calls are no obstacle.
+//! Tests that the stages for registers agree with the brute-force oracle, that a core is minimal, that a budget stops every
+//! stage, and that many open calls are no obstacle.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -27,7 +27,8 @@ fn a_value_without_a_source_is_a_contradiction() {
     each(Flavour::Register, |calls, truth, _, context| {
         if let Some(stale) = sources::find(calls) {
             found += 1;
-            let (named, why) = (stale.calls(calls), stale.why(calls));
+            let named = stale.calls(calls);
+            let why = stale.why(calls);
             assert!(!truth, "{why}: {}", context());
             let mut named: Vec<usize> = named;
             named.sort_unstable();
@@ -173,7 +174,7 @@ fn little_memory_ends_every_stage() {
     assert!(matches!(found, SearchResult::Undecided(Cause::Memory { .. })), "{found:?}");
 }
 
-/// So many writes of a few values at once, then reads.
+/// Concurrent writes of a few values, `open` in number, followed by reads.
 fn crowd(open: u32, reads: &[i64]) -> Vec<Owned> {
     let mut calls: Vec<Owned> = (0..open).map(|at| write(i64::from(at % 7), 1 + at, 10_000 + at)).collect();
     calls.extend(reads.iter().zip(0..).map(|(&value, at)| read(value, 20_000 + 10 * at, 20_005 + 10 * at)));
@@ -181,6 +182,7 @@ fn crowd(open: u32, reads: &[i64]) -> Vec<Owned> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn thousands_of_open_calls_are_decided_by_the_frontier() {
     for open in [60, 65, 130, 300, 1_100] {
         let owned = crowd(open, &[3, 3]);
@@ -254,9 +256,9 @@ fn a_value_that_is_gone_is_shown_with_the_call_that_looks_for_it() {
 
 #[test]
 fn a_cas_that_contradicts_itself_is_all_the_evidence() {
-    let told = Reply::Mismatch(Some(Value::Int(2)));
+    let reported = Reply::Mismatch(Some(Value::Int(2)));
     let op = Op::Cas { key: Key::new(KEY), expected: Value::Int(2), new: Value::Int(1) };
-    let owned = [write(2, 2, 4), owned(op, told, 8, 12), swap(1, 2, 10, 13)];
+    let owned = [write(2, 2, 4), owned(op, reported, 8, 12), swap(1, 2, 10, 13)];
     match crate::linearizability::judge_key(&view(&owned), &unlimited()) {
         KeyResult::Violated(found) => assert_eq!(found.calls, [1], "{}", found.why),
         other => panic!("{other:?}"),

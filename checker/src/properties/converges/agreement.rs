@@ -43,7 +43,8 @@ pub(super) fn judge(calls: &KeyCalls<'_, '_>, within_ns: u64) -> Result<(), Verd
             if is_same(calls.data_type, one.last.seen, other.last.seen) {
                 continue;
             }
-            let (nodes, key) = (format!("{} and {}", one.node(), other.node()), one.last.call.op.key());
+            let nodes = format!("{} and {}", one.node(), other.node());
+            let key = one.last.call.op.key();
             if let Some(proof) = lasting_difference(calls, one, other, within_ns) {
                 let how = match calls.data_type {
                     DataType::Counter | DataType::Register => {

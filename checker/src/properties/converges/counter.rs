@@ -1,6 +1,6 @@
 //! The reads of a counter whose replicas may lag.
 //!
-//! Invariant: a sum does not tell which updates it holds. So every bound here allows each choice of updates that could give the sum.
+//! Invariant: a sum does not show which updates it holds. So every bound here allows each choice of updates that could give the sum.
 
 use super::{KeyCalls, Read};
 use crate::history::{Operation, Value};
@@ -40,7 +40,8 @@ struct RunningTotals(Vec<(usize, Totals)>);
 
 impl RunningTotals {
     fn of<'c, 'h: 'c>(updates: impl Iterator<Item = &'c Operation<'h>>) -> Self {
-        let (mut all, mut totals) = (Vec::new(), Totals::default());
+        let mut all = Vec::new();
+        let mut totals = Totals::default();
         for update in updates {
             if let Some(amount) = change(update.op) {
                 totals = totals.with(amount);
@@ -91,7 +92,8 @@ impl<'c, 'h> Increments<'c, 'h> {
                 return None;
             }
             // The final read has the updates of this one, and all that were acknowledged since. It may have any other one too.
-            let (before, all) = (certain.until_end_of(read), certain.all());
+            let before = certain.until_end_of(read);
+            let all = certain.all();
             let least = seen + (all.up - before.up) + possible.down;
             let most = seen + (all.down - before.down) + possible.up;
             if (least..=most).contains(&final_sum) {
@@ -110,7 +112,8 @@ impl<'c, 'h> Increments<'c, 'h> {
 pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
     let increments = Increments::of(calls.updates.iter().copied());
     for read in &calls.earlier {
-        let (seen, Totals { down, up }) = (shown(read)?, increments.possible.until_end_of(read.call));
+        let seen = shown(read)?;
+        let Totals { down, up } = increments.possible.until_end_of(read.call);
         if !(down..=up).contains(&seen) {
             let summary = format!(
                 "{} saw {seen} in {}, but the updates that had begun by then, and did not fail, allow only {down} to {up}",
@@ -130,7 +133,8 @@ pub(super) fn judge_final_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict>
 
 fn fits_updates(calls: &KeyCalls<'_, '_>, read: &Read<'_, '_>) -> Result<(), Verdict> {
     let seen = shown(read)?;
-    let (mut certain, mut unknown) = (0, Totals::default());
+    let mut certain = 0;
+    let mut unknown = Totals::default();
     for update in calls.updates.iter().filter(|update| !update.failed()) {
         let Some(amount) = change(update.op) else { continue };
         if precedes(update, read.call) {
@@ -139,7 +143,8 @@ fn fits_updates(calls: &KeyCalls<'_, '_>, read: &Read<'_, '_>) -> Result<(), Ver
             unknown = unknown.with(amount);
         }
     }
-    let (least, most) = (certain + unknown.down, certain + unknown.up);
+    let least = certain + unknown.down;
+    let most = certain + unknown.up;
     if (least..=most).contains(&seen) {
         return Ok(());
     }

@@ -66,7 +66,8 @@ pub(super) fn first_sightings<'c, 'h>(
     reads: &[Read<'c, 'h>],
 ) -> Result<Vec<(&'h Value, Read<'c, 'h>)>, Verdict> {
     let end = |read: &Read<'_, '_>| read.call.completed.map(|end| end.index);
-    let (mut sightings, mut places) = (Vec::new(), FxHashMap::default());
+    let mut sightings = Vec::new();
+    let mut places = FxHashMap::default();
     for read in reads {
         for element in shown(read)? {
             let place = *places.entry(element).or_insert(sightings.len());
@@ -81,7 +82,8 @@ pub(super) fn first_sightings<'c, 'h>(
 }
 
 pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
-    let (adds, mut observed) = (Adds::of(calls), Vec::new());
+    let adds = Adds::of(calls);
+    let mut observed = Vec::new();
     for (element, read) in first_sightings(&calls.earlier)? {
         observed.push((element, adds.explain(element, &read, "a read")?, read));
     }

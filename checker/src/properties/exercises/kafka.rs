@@ -30,7 +30,7 @@ pub(super) fn has_steps(op: &Op) -> bool {
 /// The state of one process.
 #[derive(Default)]
 struct Consumer {
-    /// The logs that it polls. `None` if the history does not tell.
+    /// The logs that it polls. `None` if the history does not say.
     assigned: Option<BTreeSet<Key>>,
     is_subscribed: bool,
     /// For each log, the offset after the last message that it has polled.
@@ -43,7 +43,8 @@ type Call = (Op, Option<Outcome>);
 /// The history in our calls. The steps of one operation follow one another at its end.
 pub(super) fn translate(recording: &Recording) -> Result<History, Verdict> {
     let mut consumers: FxHashMap<ProcessId, Consumer> = FxHashMap::default();
-    let (mut events, mut logs) = (Vec::new(), BTreeSet::new());
+    let mut events = Vec::new();
+    let mut logs = BTreeSet::new();
     let last_send = recording.operations().filter(|call| matches!(call.op.name(), "send" | "txn"));
     let last_send =
         last_send.filter(|call| steps_of(call).iter().any(is_send)).map(|call| call.invoked.index).max();
@@ -101,7 +102,8 @@ fn call(function: &str, key: Key, argument: Value, outcome: Option<Outcome>) -> 
 impl Consumer {
     /// The calls of one operation. A poll that returns nothing of a log of `silent` is a call, too.
     fn calls(&mut self, operation: &Operation<'_>, silent: &BTreeSet<Key>) -> Option<Vec<Call>> {
-        let (steps, function) = (steps_of(operation), operation.op.name());
+        let steps = steps_of(operation);
+        let function = operation.op.name();
         if !matches!(function, "send" | "poll" | "txn") {
             self.next.clear();
             if matches!(function, "assign" | "subscribe") && operation.reply().is_some() {
@@ -168,7 +170,8 @@ impl Consumer {
 
 /// The verdict if no poll has returned an acknowledged message. It is a violation if its log was polled after it was acknowledged.
 pub(super) fn unseen(calls: &Recording) -> Option<Verdict> {
-    let (mut seen, mut last_polls) = (FxHashSet::default(), FxHashMap::default());
+    let mut seen = FxHashSet::default();
+    let mut last_polls = FxHashMap::default();
     for poll in calls.operations().filter(|call| call.op.name() == "poll") {
         let pairs = answer(&poll).and_then(items).unwrap_or_default();
         seen.extend(pairs.iter().filter_map(|pair| Some((poll.op.key(), items(pair)?.last()?))));

@@ -17,7 +17,7 @@ use crate::verdict::{Coverage, Verdict, counted};
 const SKEW_NS: u64 = 250_000_000;
 /// Takes the place of [`SKEW_NS`] for a node that is known to answer stale reads. Each of its reads may have another age.
 const LAG_NS: u64 = 5_000_000_000;
-/// A node has left if the others have committed so many times for each node since its last commit.
+/// A node has left if the others have committed this many times for each node since its last commit.
 const COMMITS_WITHOUT: usize = 20;
 
 type Node<'r> = Option<&'r str>;
@@ -57,11 +57,13 @@ impl Kept {
 /// Compares the commits with the final reads. The error is the violation.
 pub(super) fn judge(
     run: &PackedRun<'_>,
-    (all, objects): (&Transactions, Objects),
+    all: &Transactions,
+    objects: Objects,
     level: Isolation,
 ) -> Result<Kept, Verdict> {
-    let commits = Commits::of(run, (all, objects), level);
-    let (mut kept, mut lost) = (Kept::default(), Vec::new());
+    let commits = Commits::of(run, all, objects, level);
+    let mut kept = Kept::default();
+    let mut lost = Vec::new();
     for (writer, element) in commits.updates() {
         kept.all += 1;
         let reads = &commits.finals[all.key_of(element) as usize];
@@ -120,7 +122,7 @@ struct Commits<'r> {
 }
 
 impl<'r> Commits<'r> {
-    fn of(run: &PackedRun<'r>, (all, objects): (&'r Transactions, Objects), level: Isolation) -> Self {
+    fn of(run: &PackedRun<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
         let mut writers = vec![None; all.elements.len()];
         for (number, transaction) in all.list.iter().enumerate() {
             updates(transaction).for_each(|element| writers[element.0 as usize] = Some(number));
@@ -205,7 +207,8 @@ impl<'r> Commits<'r> {
     fn is_older(&self, read: &Read<'_>, writer: usize) -> bool {
         let Some(value) = read.seen.first() else { return true };
         self.writers[value.0 as usize].is_some_and(|other| {
-            let (first, second) = (&self.all.list[other], &self.all.list[writer]);
+            let first = &self.all.list[other];
+            let second = &self.all.list[writer];
             let is_comparable = self.is_coordinated() || self.nodes[other] == self.nodes[writer];
             first.fate == Fate::Committed && first.completed < second.invoked && is_comparable
         })
@@ -213,7 +216,9 @@ impl<'r> Commits<'r> {
 
     /// Whether a final read that began after a commit cannot lack it by being stale.
     fn had_to_show(&self, read: &Read<'_>, writer: usize) -> bool {
-        let (commit, node, home) = (&self.all.list[writer], self.nodes[read.by], self.nodes[writer]);
+        let commit = &self.all.list[writer];
+        let node = self.nodes[read.by];
+        let home = self.nodes[writer];
         let lags = self.lagging.contains(&node);
         let settled = commit.times.1.unwrap_or(u64::MAX).saturating_add(if lags { LAG_NS } else { SKEW_NS });
         // The node shows newer commits, so it is past this one.

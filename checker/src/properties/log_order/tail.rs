@@ -56,7 +56,7 @@ impl Tail {
             Self::MayLag => return Ok(()),
             Self::Complete => None,
             Self::AtEachNode => at_nodes.max_by_key(|result| (is_violated(result), result.is_err())),
-            // If each node lacks a message, all polls together tell whether some node has it.
+            // If each node lacks a message, all polls together show whether some node has it.
             Self::AtSomeNode => at_nodes.filter(|result| !is_violated(result)).min_by_key(Result::is_err),
         };
         at_nodes.unwrap_or_else(|| reach_the_end(&finals, None, log))

@@ -8,7 +8,9 @@ use crate::trace::PackedTrace;
 /// and `wait` lets the time to agree pass.
 fn on(calls: &str) -> Verdict {
     const SECOND: u64 = 1_000_000_000;
-    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
+    let mut history = History::default();
+    let mut final_reads_from = None;
+    let mut time = 0;
     for (process, call) in (0..).map(ProcessId).zip(calls.split(';').map(str::trim)) {
         time += SECOND;
         let Some((asked, answer)) = call.split_once(" -> ") else {
@@ -20,7 +22,8 @@ fn on(calls: &str) -> Verdict {
             continue;
         };
         let words: Vec<&str> = asked.split(' ').collect();
-        let (key, value) = (Key::new("k"), words.get(2).map_or(Value::Nil, |word| edn(word)));
+        let key = Key::new("k");
+        let value = words.get(2).map_or(Value::Nil, |word| edn(word));
         let op = match words[1] {
             "write" => Op::Write { key, value },
             "append" => Op::Append { key, value },
@@ -31,7 +34,8 @@ fn on(calls: &str) -> Verdict {
             history.events.push(Event { time, process, node: Some(words[0].to_owned()), body });
         }
     }
-    let (history, trace) = (Recording::of(history).unwrap(), PackedTrace::default());
+    let history = Recording::of(history).unwrap();
+    let trace = PackedTrace::default();
     converges_within(&PackedRun { history: &history, final_reads_from, trace: &trace }, 3 * SECOND, &BUDGET)
 }
 

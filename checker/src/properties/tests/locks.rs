@@ -69,7 +69,7 @@ fn tokens_grow_from_holder_to_holder() {
 
 /// After an unknown outcome a client goes on as another process.
 #[test]
-fn an_owner_may_be_told_its_token_again() {
+fn an_owner_may_get_its_token_again() {
     let again = "1 lock:a l 3 10-20 +
                  1 w k 1 30-40 ?
                  9 lock:a l 3 50-60 +";

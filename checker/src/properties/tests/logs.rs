@@ -137,7 +137,9 @@ fn recorded(calls: &str) -> Verdict {
 fn a_kafka_history_of_jepsen_is_judged_by_the_places_of_its_consumers() {
     let sends = "0 txn [[:send 7 1] [:send 7 2]] -> ok [[:send 7 [0 1]] [:send 7 [2 2]]]; 0 send [[:send 7 3]] -> ok [[:send 7 [5 3]]]";
     let poll = |messages: &str| format!("1 poll [[:poll]] -> ok [[:poll {{7 [{messages}]}}]]");
-    let (all, first, last) = (poll("[0 1] [2 2] [5 3]"), poll("[0 1]"), poll("[5 3]"));
+    let all = poll("[0 1] [2 2] [5 3]");
+    let first = poll("[0 1]");
+    let last = poll("[5 3]");
     let judge = |calls: &[&str]| recorded(&[&[sends], calls].concat().join(";"));
     assert_holds(&judge(&[&all, "1 assign [7 8] -> ok", &first, "1 poll [[:poll]] -> fail", &last]));
     assert_holds(&judge(&["1 subscribe [7] -> ok", &all, &first, &last]));

@@ -93,7 +93,7 @@ fn acknowledged_is_durable() {
         "n2 1 boot boot=2\nn2 1 snapshot state=installed index=7 entry_term=1\nn2 1 ack to=n1 index=7",
         // The leader was not counted, and a follower counts nobody.
         "n1 0 boot boot=1\nn1 1 commit index=1 entry_term=1 acks=n2,n3\nn1 1 commit index=2 entry_term=1",
-        // Acknowledged before the removal, told after it.
+        // Acknowledged before the removal, traced after it.
         "n2 1 boot boot=1 last_index=3 last_term=1\nn2 2 truncate from=3\nn2 1 ack to=n1 index=3",
         // The start was not seen.
         "n2 1 ack to=n1 index=2",

@@ -13,7 +13,8 @@ pub(super) fn history(lines: &str) -> History {
         let [process, function, key, value, times, outcome] = words[..] else { panic!("{line}") };
         let process = ProcessId(process.parse().unwrap());
         let (begin, end) = times.split_once('-').unwrap();
-        let (key, value) = (Key::new(key), edn(value));
+        let key = Key::new(key);
+        let value = edn(value);
         let (op, reply) = match function {
             "w" => (Op::Write { key, value }, Reply::Done),
             "r" => (Op::Read { key }, Reply::Value(value)),

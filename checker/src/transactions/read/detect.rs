@@ -1,6 +1,6 @@
-//! Whether a history is one of transactions, and on what, told by its beginning.
+//! Detects from its beginning whether a history has transactions, and on which objects.
 //!
-//! Reads alone may be of registers as well: the first append or write tells, or the first read that saw something. Where all of
+//! Reads alone may be of registers as well: the first append or write decides, or the first read that saw something. Where all of
 //! them saw nothing it is taken for one of lists.
 
 use crate::history::Value;
@@ -45,7 +45,7 @@ enum Sign {
     Others,
 }
 
-/// Looks for the first sign that tells.
+/// Looks for the first decisive sign.
 #[derive(Default)]
 struct Signs {
     entries: usize,

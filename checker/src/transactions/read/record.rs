@@ -77,9 +77,9 @@ impl Builder {
     fn committed(&mut self, steps: &mut [MicroOp], mut parts: &[Atom]) -> Option<usize> {
         let mut bytes = 0;
         for step in steps {
-            let (told, rest) = BriefStep::first_of(parts)?;
+            let (returned, rest) = BriefStep::first_of(parts)?;
             parts = rest;
-            match (step, told) {
+            match (step, returned) {
                 (MicroOp::Append(element), BriefStep::Append(key, number)) => {
                     let (of, value) = &self.transactions.elements[element.0 as usize];
                     if *value != Value::Int(number) || self.transactions.keys[*of as usize] != Value::Int(key)

@@ -92,7 +92,8 @@ fn writes(all: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Vec<Option<
             let MicroOp::Append(value) = *micro_op else { continue };
             let last = *last.entry(all.key_of(value)).or_insert(value);
             if writes[value.0 as usize].replace(Write { transaction, step, last }).is_some() {
-                let (value, key) = (element(all, value), called(all, all.key_of(value)));
+                let key = called(all, all.key_of(value));
+                let value = element(all, value);
                 let reason = format!(
                     "{value} is written to {key} twice, so a read does not show which transaction wrote it"
                 );
@@ -126,13 +127,14 @@ impl Reader<'_> {
                 MicroOp::Read { key, seen: Some(seen) } => {
                     let seen = seen.first().copied();
                     if let Some(before) = known.insert(*key, seen).filter(|before| *before != seen) {
-                        let (key, seen, before) = (called(all, *key), held(all, seen), held(all, before));
+                        let key = called(all, *key);
+                        let seen = held(all, seen);
+                        let before = held(all, before);
                         self.note(Anomaly::Internal, &[number], || {
                             format!("T1 contradicts itself: it read {key} as {seen}, but after its own earlier steps it is {before}")
                         });
                     }
-                    let version =
-                        seen.map_or(Some(*key as usize), |value| self.source((number, step), value));
+                    let version = seen.map_or(Some(*key as usize), |value| self.source(number, step, value));
                     let versions = read.entry(*key).or_default();
                     versions.extend(version.filter(|version| !versions.contains(version)));
                 }
@@ -146,19 +148,21 @@ impl Reader<'_> {
     fn update(&mut self, number: u32, version: usize) {
         let all = self.all;
         let Version { key, updaters, .. } = &mut self.facts.versions[version];
-        let (key, first) = (*key, updaters.first().copied());
+        let key = *key;
+        let first = updaters.first().copied();
         updaters.push(number);
         if let Some(first) = first.filter(|first| *first != number) {
             let seen = version.checked_sub(all.keys.len()).map(|value| Element(value as u32));
             self.note(Anomaly::LostUpdate, &[first, number], || {
-                let (key, seen) = (called(all, key), held(all, seen));
+                let key = called(all, key);
+                let seen = held(all, seen);
                 format!("T1 and T2 both read {key} as {seen} and then wrote it. Neither saw the write of the other")
             });
         }
     }
 
     /// The version that a step read, if another transaction left it there.
-    fn source(&mut self, (reader, step): (u32, usize), value: Element) -> Option<usize> {
+    fn source(&mut self, reader: u32, step: usize, value: Element) -> Option<usize> {
         let all = self.all;
         let read = |who: &str| {
             format!("{who} read {} and saw {}", called(all, all.key_of(value)), element(all, value))
@@ -167,7 +171,8 @@ impl Reader<'_> {
             self.note(Anomaly::GarbageRead, &[reader], || read("T1") + ", which no transaction wrote there");
             return None;
         };
-        let (pair, fate) = ([write.transaction, reader], all.list[write.transaction as usize].fate);
+        let pair = [write.transaction, reader];
+        let fate = all.list[write.transaction as usize].fate;
         if write.transaction == reader {
             if step < write.step {
                 self.note(Anomaly::FutureRead, &[reader], || {

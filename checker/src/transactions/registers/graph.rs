@@ -59,7 +59,8 @@ impl Acyclic {
         sort::by_counting(&mut order, |&node| ranks[node]);
         let mut places = vec![0; ranks.len()];
         (0..).zip(order).for_each(|(place, node)| places[node] = place);
-        let (outgoing, incoming) = (vec![Vec::new(); ranks.len()], vec![Vec::new(); ranks.len()]);
+        let outgoing = vec![Vec::new(); ranks.len()];
+        let incoming = vec![Vec::new(); ranks.len()];
         Self { places, outgoing, incoming, edges: 0, work: 0 }
     }
 
@@ -93,7 +94,8 @@ impl Acyclic {
 
     /// Adds an edge, or returns a cycle that it would close.
     pub(super) fn add(&mut self, edge: Edge) -> Result<(), Vec<Edge>> {
-        let (after, low) = (self.after(edge)?, self.place(edge.to));
+        let after = self.after(edge)?;
+        let low = self.place(edge.to);
         if !after.is_empty() {
             let before = reach(edge.from, |node| {
                 self.incoming[node as usize].iter().copied().filter(|&next| self.place(next) > low)
@@ -109,8 +111,8 @@ impl Acyclic {
 
     /// Removes an edge if it is there.
     pub(super) fn remove(&mut self, edge: &Edge) {
-        let (outgoing, incoming) =
-            (&mut self.outgoing[edge.from as usize], &mut self.incoming[edge.to as usize]);
+        let outgoing = &mut self.outgoing[edge.from as usize];
+        let incoming = &mut self.incoming[edge.to as usize];
         let at = outgoing.iter().rposition(|other| other == edge);
         if let Some((at, back)) = at.zip(incoming.iter().rposition(|from| *from == edge.from)) {
             outgoing.swap_remove(at);
@@ -119,7 +121,7 @@ impl Acyclic {
         }
     }
 
-    /// Shares out the places of these nodes anew, so that all of `before` come first.
+    /// Reassigns the positions of these nodes, so that all of `before` come first.
     fn exchange(&mut self, mut before: Vec<u32>, mut after: Vec<u32>) {
         sort::by_number(&mut before, |&node| self.place(node));
         sort::by_number(&mut after, |&node| self.place(node));
@@ -165,7 +167,9 @@ impl Acyclic {
 
 /// The nodes that can be reached from this one, and itself.
 fn reach<I: Iterator<Item = u32>>(start: u32, next: impl Fn(u32) -> I) -> Vec<u32> {
-    let (mut nodes, mut seen, mut at) = (vec![start], FxHashSet::from_iter([start]), 0);
+    let mut nodes = vec![start];
+    let mut seen = FxHashSet::from_iter([start]);
+    let mut at = 0;
     while let Some(&node) = nodes.get(at) {
         nodes.extend(next(node).filter(|&other| seen.insert(other)));
         at += 1;

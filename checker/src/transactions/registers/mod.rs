@@ -6,10 +6,10 @@
 //! Consistency", 2019), so the budget may end first.
 //! Invariant: without an anomaly, such an order was found. An anomaly holds in every order of the writes.
 
+mod explain;
 mod facts;
 mod graph;
 mod search;
-mod tell;
 
 use super::anomaly::FoundAnomaly;
 use super::watch::BudgetWatch;
@@ -28,7 +28,7 @@ pub(super) fn look(
     if found.is_empty() {
         watch.begin("the search for an order of the writes")?;
         let conflict = search::conflict(transactions, &facts, level, watch)?;
-        found.extend(conflict.map(|conflict| tell::anomaly(transactions, &facts, &conflict)));
+        found.extend(conflict.map(|conflict| explain::anomaly(transactions, &facts, &conflict)));
     }
     Ok(())
 }

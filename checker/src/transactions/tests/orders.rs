@@ -1,9 +1,9 @@
 //! Random histories against every order of their transactions, at every level of consistency.
 //!
-//! The twin knows no dependencies and no anomalies. It takes the transactions in every order, and asks of each
-//! whether a store of that level could have answered the reads then. The weaker levels are defined by the states
-//! that a read may show, as in Crooks, Pu, Alvisi and Clement, "Seeing is Believing: A Client-Centric Specification
-//! of Database Isolation", PODC 2017.
+//! The oracle knows no dependencies and no anomalies. It takes the transactions in every order, and asks of each
+//! whether a store of that level could have answered the reads then. The weaker levels are defined by the states that a
+//! read may show, as in Crooks, Pu, Alvisi and Clement, "Seeing is Believing: A Client-Centric Specification of
+//! Database Isolation", PODC 2017.
 
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -29,7 +29,7 @@ fn explained(transactions: &Transactions, level: Isolation) -> bool {
     }
 }
 
-/// Where reads may show what was rolled back, only what was committed tells anything.
+/// Where reads may show what was rolled back, only what was committed proves anything.
 fn without_uncommitted(transactions: &Transactions) -> Transactions {
     let mut rest = transactions.clone();
     rest.list.retain(|one| one.fate == Fate::Committed);
@@ -296,7 +296,8 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
     let histories =
         std::env::var("CHECKER_HISTORIES").ok().and_then(|text| text.parse().ok()).unwrap_or(3_000);
     let mut counts = vec![(0, 0); Isolation::ALL.len()];
-    let (mut wrong, mut missed) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut missed = 0;
     for seed in 0..histories {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
         for (level, (held, violated)) in Isolation::ALL.into_iter().zip(&mut counts) {
@@ -309,7 +310,7 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
                 // Of two appends that nobody read either order would be a contradiction: that is not looked for.
                 missed += 1;
             } else if holds != expected {
-                wrong.push(format!("seed {seed}, {name}: {verdict:?}\n{}", told(&transactions)));
+                wrong.push(format!("seed {seed}, {name}: {verdict:?}\n{}", described(&transactions)));
             }
         }
     }
@@ -324,8 +325,8 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
     assert!(counts.iter().all(|&(held, violated)| held.min(violated) > histories / 25), "{counts:?}");
 }
 
-pub(super) fn told(transactions: &Transactions) -> String {
-    let told = transactions.list.iter().map(|one| {
+pub(super) fn described(transactions: &Transactions) -> String {
+    let described = transactions.list.iter().map(|one| {
         format!(
             "{}..{} process {}: {}",
             one.invoked,
@@ -334,5 +335,5 @@ pub(super) fn told(transactions: &Transactions) -> String {
             describe(transactions, one)
         )
     });
-    told.collect::<Vec<_>>().join("\n")
+    described.collect::<Vec<_>>().join("\n")
 }

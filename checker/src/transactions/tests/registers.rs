@@ -5,7 +5,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::super::*;
-use super::orders::{is_ordered, random, told};
+use super::orders::{described, is_ordered, random};
 
 const BUDGET: Budget<'static> = Budget { expired: &|| false, memory_bytes: usize::MAX };
 
@@ -82,7 +82,7 @@ fn explained(all: &Transactions, level: Isolation, order: &mut Vec<usize>, state
         || left.iter().any(|&next| {
             let transaction = &all.list[next];
             let waits = left.iter().any(|&other| is_ordered(level, &all.list[other], transaction));
-            if waits || !may_commit(all, level, transaction, (order, states)) {
+            if waits || !may_commit(all, level, transaction, order, states) {
                 return false;
             }
             let mut state = states[order.len()].clone();
@@ -104,7 +104,8 @@ fn may_commit(
     all: &Transactions,
     level: Isolation,
     one: &Transaction,
-    (order, states): (&[usize], &[State]),
+    order: &[usize],
+    states: &[State],
 ) -> bool {
     let mut reads = one.steps.iter().enumerate().filter_map(|(at, step)| match step {
         MicroOp::Read { key, seen: Some(seen) } => Some((&one.steps[..at], *key, seen.first().copied())),
@@ -164,7 +165,8 @@ fn tangled(chance: &mut ChaCha8Rng) -> Transactions {
     }
     steps.shuffle(chance);
     for (at, steps) in steps.into_iter().enumerate() {
-        let (process, fate) = (ProcessId(at as u64), Fate::Committed);
+        let process = ProcessId(at as u64);
+        let fate = Fate::Committed;
         all.list.push(Transaction {
             process,
             invoked: at,
@@ -182,9 +184,11 @@ fn of_snapshots(chance: &mut ChaCha8Rng, count: usize) -> Transactions {
     let mut all = Transactions { keys: (0..8).map(Value::Int).collect(), ..Transactions::default() };
     let mut states: Vec<State> = vec![vec![None; 8]];
     for at in 0..count {
-        let (mut latest, mut steps) = (states[states.len() - 1].clone(), Vec::new());
+        let mut latest = states[states.len() - 1].clone();
+        let mut steps = Vec::new();
         let mut seen = states[states.len().saturating_sub(chance.random_range(1..5))].clone();
-        let (snapshot, before) = (seen.clone(), latest.clone());
+        let snapshot = seen.clone();
+        let before = latest.clone();
         for _ in 0..chance.random_range(1..5) {
             let key = chance.random_range(0..8);
             if chance.random_bool(0.5) {
@@ -199,8 +203,8 @@ fn of_snapshots(chance: &mut ChaCha8Rng, count: usize) -> Transactions {
         if (0..8).all(|key| latest[key] == before[key] || snapshot[key] == before[key]) {
             states.push(latest);
             // The answers do not come in the order of the commits.
-            let (process, completed) =
-                (ProcessId(at as u64), 100 * (at + chance.random_range(1..9)) + at % 100);
+            let process = ProcessId(at as u64);
+            let completed = 100 * (at + chance.random_range(1..9)) + at % 100;
             all.list.push(Transaction {
                 process,
                 invoked: 100 * at,
@@ -240,7 +244,7 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
                 Verdict::Violated(_) => !expected,
                 Verdict::Inconclusive(_) => false,
             };
-            assert!(agrees, "seed {seed}, {}: {verdict:?}\n{}", level.name(), told(&all));
+            assert!(agrees, "seed {seed}, {}: {verdict:?}\n{}", level.name(), described(&all));
             counts[usize::from(expected)] += 1;
         }
     }

@@ -3,7 +3,7 @@
 use super::*;
 
 /// The sentence, and the transactions by their processes.
-fn told(transactions: &Transactions) -> (String, Vec<String>) {
+fn described(transactions: &Transactions) -> (String, Vec<String>) {
     let Verdict::Violated(found) = judge(transactions, Consistency::StrictSerializable) else {
         panic!("nothing is wrong with {transactions:?}");
     };
@@ -61,7 +61,7 @@ fn a_sentence_names_the_transactions_and_the_elements() {
         ),
     ];
     for (steps, expected) in cases {
-        let (sentence, _) = told(&concurrent(steps));
+        let (sentence, _) = described(&concurrent(steps));
         assert_eq!(sentence.split(" (also").next().unwrap(), *expected, "{steps:?}");
     }
 }
@@ -72,7 +72,7 @@ fn a_read_of_a_failed_append_asks_whether_that_was_a_timeout() {
                 {:process 4 :type :fail :f :txn :value [[:append x 12]] :error :timeout}
                 {:process 5 :type :invoke :f :txn :value [[:r x nil]]}
                 {:process 5 :type :ok :f :txn :value [[:r x [12]]]}";
-    let (sentence, who) = told(&read(text.as_bytes()).unwrap().transactions);
+    let (sentence, who) = described(&read(text.as_bytes()).unwrap().transactions);
     assert_eq!(
         sentence,
         "G1a: T2 read x and saw 12, but T1, which appended 12, was reported as failed. If that was a timeout or a lost \
@@ -92,7 +92,7 @@ fn two_transactions_prove_a_stale_read() {
         "[:r x []]",
         "[:r x [1 2 3 4]]",
     ]);
-    let (sentence, who) = told(&transactions);
+    let (sentence, who) = described(&transactions);
     assert_eq!(
         sentence,
         "G-single-realtime: T1 read x before T2 appended 1 to it. T2 completed before T1 was invoked. So neither can be the \
@@ -113,7 +113,7 @@ fn a_short_proof_by_the_clock_comes_before_a_long_one_without() {
                 {:process 1 :type :ok :f :txn :value [[:r y [1]]]}
                 {:process 1 :type :invoke :f :txn :value [[:r x nil]]}
                 {:process 1 :type :ok :f :txn :value [[:r x []]]}";
-    let (sentence, who) = told(&read(text.as_bytes()).unwrap().transactions);
+    let (sentence, who) = described(&read(text.as_bytes()).unwrap().transactions);
     assert!(
         sentence.starts_with("G-single-realtime: T1 read x before T2 appended 1 to it. T2 completed"),
         "{sentence}"
@@ -131,10 +131,10 @@ fn the_dependencies_of_a_cycle_can_be_read_from_its_sentence() {
         let Verdict::Violated(found) = judge(&transactions, Consistency::StrictSerializable) else {
             panic!()
         };
-        let told = dependencies(&found);
-        assert_eq!(told.iter().map(|one| one.kind).collect::<Vec<_>>(), kinds, "{found:?}");
-        assert_eq!((&told[1].from[..], &told[1].to[..]), ("T2", "T1"));
-        assert!(found.summary.contains(&told[0].why));
+        let described = dependencies(&found);
+        assert_eq!(described.iter().map(|one| one.kind).collect::<Vec<_>>(), kinds, "{found:?}");
+        assert_eq!((&described[1].from[..], &described[1].to[..]), ("T2", "T1"));
+        assert!(found.summary.contains(&described[0].why));
     }
     let Verdict::Violated(found) = judge(&concurrent(&["[:r x [7]]"]), Consistency::StrictSerializable)
     else {

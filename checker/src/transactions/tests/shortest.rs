@@ -30,7 +30,7 @@ fn longest(all: &Transactions, key: u32) -> &[Element] {
 }
 
 /// Why the second transaction comes after the first, straight from the definitions.
-fn reasons(all: &Transactions, (first, second): (&Transaction, &Transaction)) -> Vec<Reason> {
+fn reasons(all: &Transactions, first: &Transaction, second: &Transaction) -> Vec<Reason> {
     let place = |element: &Element| longest(all, all.key_of(*element)).iter().position(|one| one == element);
     let mut reasons = Vec::new();
     for (step, later) in
@@ -95,8 +95,9 @@ fn closes(all: &Transactions, anomaly: Anomaly, cycle: &[usize], so_far: &mut Ve
     if at == cycle.len() {
         return is(anomaly, so_far);
     }
-    let pair = (&all.list[cycle[at]], &all.list[cycle[(at + 1) % cycle.len()]]);
-    reasons(all, pair).into_iter().any(|reason| {
+    let first = &all.list[cycle[at]];
+    let second = &all.list[cycle[(at + 1) % cycle.len()]];
+    reasons(all, first, second).into_iter().any(|reason| {
         so_far.push(reason);
         let found = closes(all, anomaly, cycle, so_far);
         so_far.pop();
@@ -104,7 +105,7 @@ fn closes(all: &Transactions, anomaly: Anomaly, cycle: &[usize], so_far: &mut Ve
     })
 }
 
-/// Whether there is a cycle of this name with so many transactions, which goes on like this.
+/// Whether a cycle of this anomaly and length exists that continues the given path.
 fn exists(all: &Transactions, anomaly: Anomaly, way: &mut Vec<usize>, length: usize) -> bool {
     if way.len() == length {
         return closes(all, anomaly, way, &mut Vec::new());
@@ -142,11 +143,11 @@ fn no_cycle_is_shorter_than_the_one_that_is_shown() {
             }
             lengths[shown.len()] += 1;
             let cycle: Vec<usize> = shown.iter().map(|&number| number as usize).collect();
-            let told = || format!("seed {seed}: {anomaly} of {shown:?}: {why}\n{transactions:?}");
-            assert!(closes(&transactions, anomaly, &cycle, &mut Vec::new()), "is none, {}", told());
+            let described = || format!("seed {seed}: {anomaly} of {shown:?}: {why}\n{transactions:?}");
+            assert!(closes(&transactions, anomaly, &cycle, &mut Vec::new()), "is none, {}", described());
             let shorter =
                 (2..shown.len()).any(|length| exists(&transactions, anomaly, &mut Vec::new(), length));
-            assert!(!shorter, "is long, {}", told());
+            assert!(!shorter, "is long, {}", described());
         }
     }
     println!("cycles by their length: {lengths:?}");

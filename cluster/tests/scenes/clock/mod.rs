@@ -54,7 +54,7 @@ fn raw() -> i64 {
     clock(libc::CLOCK_MONOTONIC_RAW)
 }
 
-/// One line per reading, for ever; or what else it is asked for.
+/// One line per reading, forever; or what else it is asked for.
 pub(crate) fn probe(what: &str) -> ! {
     match what {
         "spin" => spin(),
@@ -65,8 +65,12 @@ pub(crate) fn probe(what: &str) -> ! {
         _ => {}
     }
     loop {
-        let (before, mono, wall) = (raw(), clock(libc::CLOCK_MONOTONIC), clock(libc::CLOCK_REALTIME));
-        let (boot, day, after) = (clock(libc::CLOCK_BOOTTIME), time_of_day(), raw());
+        let before = raw();
+        let mono = clock(libc::CLOCK_MONOTONIC);
+        let wall = clock(libc::CLOCK_REALTIME);
+        let boot = clock(libc::CLOCK_BOOTTIME);
+        let day = time_of_day();
+        let after = raw();
         say(&format!("R {before} {mono} {wall} {boot} {day} {after}"));
         std::thread::sleep(Duration::from_millis(2));
     }
@@ -109,13 +113,15 @@ fn spin() -> ! {
 /// Waits of 200 ms in every way, each with its length by the own clock and by the true one.
 fn waits() -> ! {
     let length = Duration::from_millis(200);
-    let (lock, never) = (Mutex::new(()), Condvar::new());
+    let lock = Mutex::new(());
+    let never = Condvar::new();
     let mut pair = [0; 2];
     // SAFETY: the array has room for two descriptors.
     assert_eq!(unsafe { libc::pipe(pair.as_mut_ptr()) }, 0);
     loop {
         let timed = |name: &str, wait: &dyn Fn()| {
-            let (own, real) = (Instant::now(), raw());
+            let own = Instant::now();
+            let real = raw();
             wait();
             say(&format!("W {name} {} {}", own.elapsed().as_nanos(), raw() - real));
         };
@@ -201,7 +207,7 @@ fn next(directory: &Path, node: NodeId) -> Reading {
     begun_after(directory, node, raw())
 }
 
-/// A reading that was begun at least so many nanoseconds of true time after another, to tell a speed from both.
+/// A reading that began at least this many nanoseconds of true time after another. The two together give a speed.
 fn later(directory: &Path, node: NodeId, than: Reading, by: i64) -> Reading {
     begun_after(directory, node, than.raw + by)
 }
@@ -259,9 +265,11 @@ const CLOSE: Duration = Duration::from_millis(2);
 fn readings_follow(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(probes(PROBE, 2, directory)).await;
-        let (first, other) = (next(directory, N1), next(directory, N2));
-        let (host_wall, host_mono, host_raw) =
-            (clock(libc::CLOCK_REALTIME), clock(libc::CLOCK_MONOTONIC), raw());
+        let first = next(directory, N1);
+        let other = next(directory, N2);
+        let host_wall = clock(libc::CLOCK_REALTIME);
+        let host_mono = clock(libc::CLOCK_MONOTONIC);
+        let host_raw = raw();
         near(first.mono - first.raw, host_mono - host_raw, CLOSE);
         near(first.wall - first.raw, host_wall - host_raw, CLOSE);
         assert!(!cluster.clock(N1, ClockFamily::Wall).unwrap().strobing);
@@ -371,7 +379,7 @@ fn waits_go_by_the_clock(directory: &Path) {
     const WAIT: &str = "touch $1/ready; exec $1/../../../../probe --probe wait";
     block_on(async {
         let (cluster, _exits) = start(probes(WAIT, 1, directory)).await;
-        // Lengths go by the monotonic clock, whatever the wall clock does.
+        // Lengths follow the monotonic clock, whatever the wall clock does.
         for (speed, wall) in [(1.0, 1.0), (2.0, 1.0), (0.5, 1.0), (1.0, 2.0)] {
             set(&cluster, N1, ClockFamily::Wall, setting(ClockShift::None, wall));
             set(&cluster, N1, ClockFamily::Monotonic, setting(ClockShift::None, speed));
@@ -386,7 +394,8 @@ fn waits_go_by_the_clock(directory: &Path) {
                 println!("    speed {speed}: {line}");
                 let words: Vec<&str> = line.split(' ').collect();
                 let number = |at: usize| words[at].parse::<f64>().unwrap() / 1e6;
-                let (own, real) = (number(2), number(3));
+                let own = number(2);
+                let real = number(3);
                 assert!((195.0..350.0).contains(&own), "at {speed}: {line}");
                 let expected = 200.0 / speed;
                 assert!((expected * 0.95..expected + 150.0).contains(&real), "at {speed}: {line}");

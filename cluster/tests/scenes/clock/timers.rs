@@ -31,7 +31,8 @@ pub(crate) fn wait_in_every_way() -> ! {
     // SAFETY: the handler does nothing, and this process has one thread.
     unsafe { libc::signal(libc::SIGALRM, nothing as *const () as usize) };
     for (name, wait) in WAYS {
-        let (mono, by_raw) = (clock(libc::CLOCK_MONOTONIC), raw());
+        let mono = clock(libc::CLOCK_MONOTONIC);
+        let by_raw = raw();
         // SAFETY: each way hands the kernel only its own local values.
         unsafe { wait() };
         say(&format!("{name} {} {}", clock(libc::CLOCK_MONOTONIC) - mono, raw() - by_raw));
@@ -81,7 +82,7 @@ unsafe fn until_signal(set: impl FnOnce() -> c_long) {
     alarm.thread_unblock().unwrap();
 }
 
-/// Repeats a call that tells the time left, while signals come every 200 ms.
+/// Repeats a call that returns the remaining time, while signals come every 200 ms.
 unsafe fn interrupted(call: impl Fn(*mut timespec) -> c_long) {
     let fifth = libc::timeval { tv_sec: 0, tv_usec: 200_000 };
     let mut left = LENGTH;
@@ -120,7 +121,8 @@ unsafe fn setitimer() {
 }
 
 unsafe fn posix_timer() {
-    let (mut timer, setting) = (0i32, [ZERO, in_a_second()]);
+    let mut timer = 0i32;
+    let setting = [ZERO, in_a_second()];
     // SAFETY: the values are live.
     unsafe {
         syscall(libc::SYS_timer_create, libc::CLOCK_MONOTONIC, null::<u8>(), &raw mut timer);
@@ -130,7 +132,8 @@ unsafe fn posix_timer() {
 
 unsafe fn futex_waitv() {
     const SIZE_U32: u64 = 2;
-    let (word, end) = (0u32, in_a_second());
+    let word = 0u32;
+    let end = in_a_second();
     let waiter = [0, &raw const word as u64, SIZE_U32];
     // SAFETY: the values are live.
     unsafe { syscall(libc::SYS_futex_waitv, &waiter, 1, 0, &end, libc::CLOCK_MONOTONIC) };

@@ -110,7 +110,7 @@ pub enum ActionStatus {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Invocation {
-    /// The number of the operation in the choreography.
+    /// The number of the operation in the scenario.
     pub number: u64,
     /// Under which process to record it.
     pub process: ProcessId,
@@ -130,7 +130,7 @@ pub struct Invocation {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attempt {
-    /// The only one: however it ends, the operation does.
+    /// The only attempt: its outcome is that of the operation.
     Only,
     /// The first of several: without a definite answer, the operation stays open.
     First,
@@ -263,7 +263,9 @@ impl ActionResolver<'_> {
             Some(members) => Some(self.nodes(members)?),
             None => None,
         };
-        let (rules, cluster, program) = (used.rules.clone(), used.cluster.clone(), used.program.clone());
+        let rules = used.rules.clone();
+        let cluster = used.cluster.clone();
+        let program = used.program.clone();
         let bootstrap = used.bootstrap;
         Some(StartAs { rules, bootstrap, cluster, members, twin, program, ..StartAs::default() })
     }
@@ -410,7 +412,8 @@ impl ActionResolver<'_> {
     fn links(&self, ends: &[Ends]) -> Option<Vec<Link>> {
         let mut links = Vec::new();
         for Ends { from, to, way } in ends {
-            let (from, to) = (self.ends(from)?, self.ends(to)?);
+            let from = self.ends(from)?;
+            let to = self.ends(to)?;
             for (a, b) in from.iter().flat_map(|a| to.iter().map(move |b| (*a, *b))) {
                 let there = Link { from: a, to: b };
                 let back = Link { from: b, to: a };
@@ -454,7 +457,7 @@ impl ActionResolver<'_> {
 }
 
 impl Action {
-    /// Nodes that may end by themselves from now on, because a step wants so.
+    /// Nodes that may exit by themselves from now on, because a step expects it.
     pub fn dooms(&self) -> Vec<NodeId> {
         let doom = |(node, order): &(NodeId, Order)| match order {
             Order::Failpoint(Failpoint { action: FailpointAction::Crash, .. }) => Some(*node),
@@ -467,7 +470,7 @@ impl Action {
     }
 }
 
-/// Fills a value with dots until it has so many bytes.
+/// Fills a value with dots until it has this many bytes.
 fn padded(value: Datum, bytes: Option<usize>) -> Datum {
     let Some(bytes) = bytes else { return value };
     let mut text = match value {

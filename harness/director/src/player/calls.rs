@@ -1,4 +1,4 @@
-//! The operations of a choreography: how they begin, who sends them again, and when their steps go on.
+//! The operations of a scenario: how they begin, who sends them again, and when their steps go on.
 
 use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum};
 use rundir::{Nanos, StepStatus};
@@ -27,8 +27,8 @@ impl Player {
     ) -> InstructionResult {
         let resolver = self.resolver(index, step, now);
         let at = called.at.as_ref().map(|at| resolver.context.node(&at.expr));
-        let (op, write_mode) =
-            (resolver.call(&called.call, called.client.as_deref()), resolver.write_mode(&called.write_mode));
+        let op = resolver.call(&called.call, called.client.as_deref());
+        let write_mode = resolver.write_mode(&called.write_mode);
         let (Some(op), Some(write_mode), false) = (op, write_mode, at == Some(None)) else {
             return not_known(self, "what to call, or where");
         };
@@ -40,7 +40,8 @@ impl Player {
         let attempt = if called.retries == Retries::ByHand { Attempt::First } else { Attempt::Only };
         let place = self.place(called.client.as_deref(), number, attempt, &op);
         let timeout_ns = called.timeout_ns.unwrap_or(self.op_timeout_ns);
-        let (client, name) = (called.client.clone(), called.name.clone());
+        let client = called.client.clone();
+        let name = called.name.clone();
         if let Some(name) = &name {
             self.scene.operations.insert(name.clone(), scene::OperationState::default());
         }
@@ -56,7 +57,8 @@ impl Player {
             client: client.clone(),
             attempt,
         }));
-        let (outcome, unanswered) = (None, false);
+        let outcome = None;
+        let unanswered = false;
         let operation = Operation {
             name,
             op,
@@ -103,7 +105,8 @@ impl Player {
         op: &Op,
     ) -> Option<RequestNumber> {
         let named = client.and_then(|client| self.clients.get_mut(client));
-        match named.filter(|_| !op.is_read()) {
+        let writer = if op.is_read() { None } else { named };
+        match writer {
             Some(client) => {
                 client.written += 1;
                 Some(RequestNumber { session: client.session, sequence: client.written })

@@ -1,8 +1,8 @@
 //! Why a node does not lead although a step waits for that, from what is known of the cluster.
 //!
-//! Invariant: every reason is one that this node cannot overcome by standing again. What nobody has told lately is no
-//! reason. Deliberately absent: what a rule of the store makes of it; a leader that is heard stops an election only where
-//! PreVote or stickiness is on, and then nobody votes.
+//! Invariant: every reason is one that this node cannot overcome by standing again. Only recent reports count as a reason.
+//! Deliberately absent: what a rule of the store makes of it; a leader that is heard stops an election only where PreVote or
+//! stickiness is on, and then nobody votes.
 
 use std::collections::BTreeSet;
 
@@ -151,13 +151,13 @@ impl Player {
     /// The state that a node reported recently.
     fn recent(&self, node: NodeId, since: Nanos) -> Option<&View> {
         let seen = self.scene.nodes.get(&node)?;
-        seen.view.as_ref().filter(|_| seen.asked.is_some_and(|asked| asked >= since))
+        if seen.asked.is_some_and(|asked| asked >= since) { seen.view.as_ref() } else { None }
     }
 
-    /// The voters of the latest configuration that a node told of; those of the beginning where none did.
+    /// The voters of the latest configuration that a node has reported, or else the initial ones.
     fn voters(&self, since: Nanos) -> BTreeSet<NodeId> {
-        let told = self.scene.nodes.keys().filter_map(|node| self.recent(*node, since)?.config.as_ref());
-        let latest = told.filter(|config| !config.voters.is_empty()).max_by_key(|config| config.index);
+        let reported = self.scene.nodes.keys().filter_map(|node| self.recent(*node, since)?.config.as_ref());
+        let latest = reported.filter(|config| !config.voters.is_empty()).max_by_key(|config| config.index);
         latest.map_or_else(|| self.scene.members.clone(), |config| config.voters.iter().copied().collect())
     }
 

@@ -1,4 +1,4 @@
-//! The client that comes after the steps of a choreography without a workload.
+//! The client that comes after the steps of a scenario without a workload.
 //!
 //! It writes to a key of its own until that is acknowledged. So the healed cluster shows that it works, and a leader that
 //! commits entries of earlier terms only with one of its own has one: without that, nobody could read the final state.

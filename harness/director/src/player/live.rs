@@ -1,4 +1,4 @@
-//! A choreography whose steps arrive one by one, while it is played.
+//! A scenario whose steps arrive one by one, while it is played.
 //!
 //! Invariant: one step is played at a time, and each is answered by one [`ScriptCommand::Settled`]. A step that is missed ends
 //! nothing but itself.
@@ -60,7 +60,7 @@ impl Player {
         }
     }
 
-    /// Tells that the step has ended, if it has.
+    /// Reports that the step is over, if it is.
     pub(super) fn settle(&mut self, out: &mut Vec<ScriptCommand>) {
         let is_playing = matches!(self.supply, Supply::Busy | Supply::Abandoned);
         if is_playing && (self.missed.is_some() || self.threads[0].is_over()) {

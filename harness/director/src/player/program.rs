@@ -1,4 +1,4 @@
-//! A choreography as a list of instructions, so that any number of threads can stand anywhere in it.
+//! A scenario as a list of instructions, so that any number of threads can stand anywhere in it.
 //!
 //! Invariant: every jump leads to an instruction or just after the last one, which is the end.
 
@@ -9,7 +9,7 @@ use script::model::{Nodes, Script, ScriptStep, Verb};
 /// A position in a program.
 pub(super) type Pc = usize;
 
-/// The title of a step in the story.
+/// The title of a step in the step log.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Title {
     pub(super) line: usize,
@@ -30,7 +30,7 @@ pub(super) struct Instruction {
 pub(super) enum Opcode {
     /// A verb that holds no steps.
     Do(Box<Verb>),
-    /// Goes to `then` at the moment or when the condition has held for so long, and to `otherwise` when the time is over.
+    /// Goes to `then` at the moment or when the condition has held for the given time, and to `otherwise` when the time is over.
     Wait {
         until: Text,
         moment: Option<Moment>,
@@ -89,7 +89,7 @@ pub(super) struct Program {
 }
 
 impl Program {
-    /// Compiles a choreography.
+    /// Compiles a scenario.
     pub(super) fn of(script: &Script) -> Self {
         let mut program = Self::default();
         program.steps(&script.steps);
@@ -100,7 +100,8 @@ impl Program {
 
     /// Adds a step after the end. Returns where it begins.
     pub(super) fn append(&mut self, step: &ScriptStep) -> Pc {
-        let (start, number) = (self.here(), self.titles.len());
+        let start = self.here();
+        let number = self.titles.len();
         self.step(step);
         self.push(number, Opcode::End);
         start

@@ -1,4 +1,4 @@
-//! Choreographies in virtual time: the test plays the cluster.
+//! Scenarios in virtual time: the test plays the cluster.
 
 use checker::history::{Key, Op, Outcome, Reply, Value};
 use cluster::control::ProcessState;
@@ -19,7 +19,7 @@ struct Play {
     player: Player,
     now: Nanos,
     commands: Vec<ScriptCommand>,
-    story: Vec<StepRecord>,
+    step_log: Vec<StepRecord>,
 }
 
 impl Play {
@@ -28,7 +28,7 @@ impl Play {
         let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         let player = Player::new(&suite.script.expect("it has steps"), 3, 0, 1);
-        let mut play = Self { player, now: 0, commands: Vec::new(), story: Vec::new() };
+        let mut play = Self { player, now: 0, commands: Vec::new(), step_log: Vec::new() };
         play.step(|player, now, out| player.tick(now, out));
         play
     }
@@ -38,7 +38,7 @@ impl Play {
         act(&mut self.player, self.now, &mut out);
         for commands in out {
             match commands {
-                ScriptCommand::Tell(line) => self.story.push(line),
+                ScriptCommand::Tell(line) => self.step_log.push(line),
                 other => self.commands.push(other),
             }
         }
@@ -53,7 +53,8 @@ impl Play {
     /// The node says this, asked at `asked`.
     fn says(&mut self, node: u16, asked: Nanos, role: Role, term: u64) -> &mut Self {
         let view = View { role: Some(role), term: Some(term), ..View::default() };
-        let (node, process) = (NodeId(node), ProcessState::Running);
+        let node = NodeId(node);
+        let process = ProcessState::Running;
         let event = ScriptEvent::Seen { node, asked, view: Some(Box::new(view)), process };
         self.step(|player, now, out| player.hear(now, event, out));
         self
@@ -127,7 +128,7 @@ fn what_does_not_come_about_in_time_ends_it_with_everything_that_is_known() {
     assert_eq!((missed.line, missed.step.as_str()), (5, "wait: role(n1) = leader"));
     assert!(missed.why.contains("within 50ms: role(n1) is candidate@3"), "{}", missed.why);
     assert!(missed.views[0].starts_with("n1: candidate@3"), "{:?}", missed.views);
-    assert_eq!(play.story.last().map(|line| line.came), Some(StepStatus::Missed));
+    assert_eq!(play.step_log.last().map(|line| line.came), Some(StepStatus::Missed));
 }
 
 #[test]
@@ -140,7 +141,7 @@ fn a_moment_counts_once_from_the_start_of_the_last_action_and_names_its_actor() 
     play.at(20 * MS).sees(Moment::Elected, 1, 9 * MS);
     play.sees(Moment::Elected, 2, 11 * MS);
     assert_eq!(play.campaigns(), NodeId(2), "the election is over before this order has returned");
-    assert_eq!(play.story.last().map(|line| line.seen.as_str()), Some("at n2"));
+    assert_eq!(play.step_log.last().map(|line| line.seen.as_str()), Some("at n2"));
     assert_eq!(play.player.awaited().collect::<Vec<_>>(), [Moment::Elected]);
     play.sees(Moment::Vote, 1, 20 * MS);
     play.sees(Moment::Elected, 3, 20 * MS);
@@ -205,7 +206,7 @@ fn procedures_bind_their_arguments_and_loops_end() {
         assert!(matches!(play.action(), Action::Signal { nodes, .. } if nodes == [NodeId(node)]));
     }
     assert_eq!(play.player.progress(), ScriptProgress::Done);
-    assert!(play.story.iter().any(|line| line.step == "campaign: n1"), "{:?}", play.story);
+    assert!(play.step_log.iter().any(|line| line.step == "campaign: n1"), "{:?}", play.step_log);
 }
 
 #[test]
@@ -283,7 +284,8 @@ fn a_write_carries_the_token_that_its_lock_operation_was_given() {
 
 #[test]
 fn a_step_that_is_refused_is_missed_unless_that_is_expected() {
-    let (refused, not_done) = (ActionStatus::Refused, ActionStatus::NotDone);
+    let refused = ActionStatus::Refused;
+    let not_done = ActionStatus::NotDone;
     for (steps, outcome, progress) in [
         ("steps:\n  - campaign: n1\n", refused, ScriptProgress::Missed),
         ("steps:\n  - campaign: { node: n1, expect: refused }\n", refused, ScriptProgress::Done),
@@ -333,8 +335,8 @@ fn an_order_in_the_background_lets_its_step_go_on_and_is_known_when_it_has_ended
         assert_eq!(play.player.progress(), ScriptProgress::Going);
         play.executed(ticket, outcome);
         assert_eq!(play.player.progress(), ScriptProgress::Done, "{condition}");
-        let told = play.story.iter().filter(|line| line.step.starts_with("begin:")).count();
-        assert_eq!(told, 2, "when it began and when it ended: {:?}", play.story);
+        let logged = play.step_log.iter().filter(|line| line.step.starts_with("begin:")).count();
+        assert_eq!(logged, 2, "when it began and when it ended: {:?}", play.step_log);
     }
 }
 
@@ -347,7 +349,7 @@ fn a_step_that_holds_steps_begins_with_the_first_of_them() {
         play.at(at * MS);
         play.action();
     }
-    let line = |step: &str| play.story.iter().rev().find(|line| line.step.starts_with(step)).unwrap();
+    let line = |step: &str| play.step_log.iter().rev().find(|line| line.step.starts_with(step)).unwrap();
     assert_eq!((line("repeat").from, line("repeat").t), (0, 6 * MS));
     assert_eq!((line("parallel").from, line("parallel").t), (4 * MS, 6 * MS));
 }
@@ -365,7 +367,7 @@ fn what_is_not_known_yet_takes_another_turn() {
 }
 
 #[test]
-fn a_choreography_that_never_waits_is_stopped() {
+fn a_scenario_that_never_waits_is_stopped() {
     let play = Play::new("steps:\n  - repeat: 1000000\n    do:\n      - let: { x: 1 }\n");
     assert_eq!(play.player.progress(), ScriptProgress::Missed);
 }
@@ -390,7 +392,9 @@ fn why_not_n2(before: &str, said: [(View, ProcessState); 3]) -> String {
     }
     play.now = 10 * MS;
     for (number, (view, process)) in (1..).zip(said) {
-        let (node, asked, view) = (NodeId(number), 10 * MS, Some(Box::new(view)));
+        let node = NodeId(number);
+        let asked = 10 * MS;
+        let view = Some(Box::new(view));
         play.step(|player, now, out| player.hear(now, ScriptEvent::Seen { node, asked, view, process }, out));
     }
     play.at(60 * MS);
@@ -427,15 +431,15 @@ fn an_election_that_cannot_be_won_says_why() {
         ("", [(leads(), Running), (follows(3, 2), Down), (follows(3, 2), Running)], "n2 is down"),
         ("", [(leads(), Running), (follows(3, 2), Paused), (follows(3, 2), Running)], "n2 is paused"),
     ] {
-        let told = why_not_n2(before, said);
-        assert!(told.contains(why), "{told}");
+        let logged = why_not_n2(before, said);
+        assert!(logged.contains(why), "{logged}");
     }
     // Healed links are no reason, and neither is a log that one voter alone has.
-    let told = why_not_n2(
+    let logged = why_not_n2(
         "  - isolate: n2\n  - heal: all\n",
         all(follows(3, 2), follows(3, 2), View { leader: None, ..follows(4, 2) }),
     );
-    assert!(told.ends_with("role(n2) is follower@2"), "{told}");
+    assert!(logged.ends_with("role(n2) is follower@2"), "{logged}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The threads of a choreography: where each stands, what it waits for, and what it does next.
+//! The threads of a scenario: where each stands, what it waits for, and what it does next.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -47,12 +47,12 @@ pub(super) enum ThreadState {
     Doing(u64),
     /// An operation is open.
     Calling(u64),
-    /// So many threads that it started are left.
+    /// This many of the threads that it started are still running.
     Joining(usize),
     Over,
 }
 
-/// After so many turns in a row of which nobody knows whether they were the last, a loop has missed its end.
+/// A loop has missed its end after this many turns in a row for which its condition was unknown.
 const UNKNOWN_TURNS: u64 = 10;
 
 #[derive(Debug)]
@@ -66,13 +66,13 @@ enum Loop {
 }
 
 pub(super) enum InstructionResult {
-    /// Go there at once; the step is done if there is something to tell.
+    /// Go there at once; the step is done if there is a line for the log.
     Go(Pc, Option<(StepStatus, String)>),
     /// Nothing yet.
     Stay,
     /// Wait in this state.
     Enter(ThreadState),
-    /// The choreography has not come about.
+    /// The scenario cannot be played to its end.
     Miss(String),
 }
 
@@ -171,8 +171,8 @@ impl Player {
                 self.threads[index].state = state;
                 matches!(state, ThreadState::Over | ThreadState::Joining(_))
             }
-            InstructionResult::Go(pc, told) => {
-                if let Some((came, seen)) = told {
+            InstructionResult::Go(pc, log_line) => {
+                if let Some((came, seen)) = log_line {
                     self.tell(index, instruction.step, now, came, seen, out);
                 }
                 let thread = &mut self.threads[index];
@@ -213,18 +213,26 @@ impl Player {
             title.text = filled_in(&title.text, bindings);
             filled_in(&seen, bindings)
         };
-        if let Some(label) = title.label.as_ref().filter(|_| came == StepStatus::Done) {
+        if came == StepStatus::Done
+            && let Some(label) = title.label.as_ref()
+        {
             self.scene.labels.insert(label.clone(), now);
         }
-        let (line, step, label, note) = (title.line, title.text, title.label, title.note);
+        let line = title.line;
+        let step = title.text;
+        let label = title.label;
+        let note = title.note;
         out.push(ScriptCommand::Tell(StepRecord { from, t: now, line, step, label, note, seen, came }));
     }
 
     pub(super) fn miss(&mut self, index: usize, now: Nanos, why: String, out: &mut Vec<ScriptCommand>) {
         let step = self.program.instructions[self.threads[index].pc].step;
         self.tell(index, step, now, StepStatus::Missed, why.clone(), out);
-        let (title, bindings) = (self.title(step), &self.threads[index].bindings);
-        let (line, text, why) = (title.line, filled_in(&title.text, bindings), filled_in(&why, bindings));
+        let title = self.title(step);
+        let bindings = &self.threads[index].bindings;
+        let line = title.line;
+        let text = filled_in(&title.text, bindings);
+        let why = filled_in(&why, bindings);
         self.missed = Some(StepFailure { line, step: text, why, views: self.views() });
     }
 
@@ -250,7 +258,8 @@ impl Player {
         out: &mut Vec<ScriptCommand>,
     ) -> InstructionResult {
         let next = self.threads[index].pc + 1;
-        let (number, late) = (instruction.step, self.is_late(index, instruction.step, now));
+        let number = instruction.step;
+        let late = self.is_late(index, instruction.step, now);
         let not_known = |player: &Self, what: &str| {
             let why = format!("within {} it was not known {what}", player.within(number));
             if late { InstructionResult::Miss(why) } else { InstructionResult::Stay }
@@ -261,11 +270,11 @@ impl Player {
                 self.request_action(index, number, verb, now, out, &not_known)
             }
             Opcode::Wait { moment: Some(moment), then, otherwise, .. } => {
-                self.wait_for(index, number, *moment, (*then, *otherwise), now)
+                self.wait_for(index, number, *moment, *then, *otherwise, now)
             }
             Opcode::Wait { until, hold_ns, then, otherwise, .. } => {
                 self.threads[index].moments_from = now;
-                self.wait(index, instruction, (until, *hold_ns), (*then, *otherwise), now)
+                self.wait(index, instruction, until, *hold_ns, (*then, *otherwise), now)
             }
             Opcode::Demand(condition) => match self.context(index, now).holds(&condition.expr) {
                 Some(true) => InstructionResult::Go(
@@ -371,7 +380,8 @@ impl Player {
             }
         }
         let resolver = self.resolver(index, number, now);
-        let (action, filter) = (resolver.action(verb), resolver.filter(verb));
+        let action = resolver.action(verb);
+        let filter = resolver.filter(verb);
         let (Some(action), label) = (action, self.title(number).label.clone()) else {
             return not_known(self, "which nodes this step is about");
         };
@@ -401,7 +411,8 @@ impl Player {
         &mut self,
         index: usize,
         instruction: &Instruction,
-        (until, hold_ns): (&Text, Nanos),
+        until: &Text,
+        hold_ns: Nanos,
         (then, otherwise): (Pc, Option<Pc>),
         now: Nanos,
     ) -> InstructionResult {
@@ -437,10 +448,12 @@ impl Player {
         index: usize,
         step: usize,
         wanted: Moment,
-        (then, otherwise): (Pc, Option<Pc>),
+        then: Pc,
+        otherwise: Option<Pc>,
         now: Nanos,
     ) -> InstructionResult {
-        let (is_late, within) = (self.is_late(index, step, now), self.within(step));
+        let is_late = self.is_late(index, step, now);
+        let within = self.within(step);
         let thread = &mut self.threads[index];
         let seen =
             self.scene.moments.iter().find(|(moment, _, at)| *moment == wanted && *at >= thread.moments_from);
@@ -474,14 +487,14 @@ impl Player {
         let context = self.context(index, now);
         let mut seen: Vec<String> = Vec::new();
         condition.expr.walk(&mut |expr| {
-            let told = match &expr.kind {
+            let log_line = match &expr.kind {
                 ExprKind::Compare(left, _, right) => [left, right].into_iter().find(|side| asks(side)),
                 ExprKind::Call { function, .. } if function.gives() == script::expr::Type::Truth => {
                     return seen.push(shown(condition, expr, &context));
                 }
                 _ => None,
             };
-            if let Some(side) = told {
+            if let Some(side) = log_line {
                 seen.push(shown(condition, side, &context));
             }
         });
@@ -636,7 +649,8 @@ fn about(function: Function, args: &[Expr], context: &EvalContext<'_>) -> Option
 /// A text in which bindings are replaced by what they are bound to: `campaign: node` -> `campaign: n1`.
 pub(super) fn filled_in(text: &str, bindings: &Bindings) -> String {
     let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-    let (mut filled, mut rest) = (String::with_capacity(text.len()), text);
+    let mut filled = String::with_capacity(text.len());
+    let mut rest = text;
     // A word in quotes is text, not a use of a name.
     let mut quotes = 0;
     while let Some(start) = rest.find(is_word) {
@@ -645,9 +659,10 @@ pub(super) fn filled_in(text: &str, bindings: &Bindings) -> String {
         let word = &rest[start..end];
         filled.push_str(&rest[..start]);
         // The key of a map is no use of a name.
-        match bindings.get(word).filter(|_| quotes % 2 == 0 && !rest[end..].starts_with(':')) {
-            Some(value) => filled.push_str(&value.to_string()),
-            None => filled.push_str(word),
+        let is_use = quotes % 2 == 0 && !rest[end..].starts_with(':');
+        match bindings.get(word) {
+            Some(value) if is_use => filled.push_str(&value.to_string()),
+            _ => filled.push_str(word),
         }
         rest = &rest[end..];
     }

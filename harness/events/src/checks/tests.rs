@@ -5,7 +5,8 @@ use super::*;
 use crate::reported::LogLine;
 
 fn facts(has_shards: bool) -> StoreFacts {
-    let (mut facts, mut role) = (StoreFacts::default(), RoleFacts::default());
+    let mut facts = StoreFacts::default();
+    let mut role = RoleFacts::default();
     (role.has_shards, role.judged.term, role.judged.commit) = (has_shards, true, true);
     facts.roles.push(role);
     facts
@@ -28,7 +29,7 @@ fn lines(lines: &[(u16, u64, &str)]) -> Vec<Report> {
     lines.iter().flat_map(reports).collect()
 }
 
-fn status(node: u16, life: (u64, u64), role: Role, (term, commit): (u64, u64), shard: &str) -> Report {
+fn status(node: u16, life: (u64, u64), role: Role, term: u64, commit: u64, shard: &str) -> Report {
     let status = Status {
         role: Some(role),
         term: Some(term),
@@ -45,7 +46,7 @@ fn the_answer_of_a_command_counts_only_if_it_was_awaited() {
     let commands = &mut facts.roles[0].from_commands;
     (commands.role, commands.term, commands.commit) = (true, true, true);
     let views = [(1, 9), (1, 9), (2, 9), (2, 9), (2, 4)];
-    let mut reports = views.map(|(node, number)| status(node, (1, 0), Role::Leader, (number, number), "a"));
+    let mut reports = views.map(|(node, number)| status(node, (1, 0), Role::Leader, number, number, "a"));
     assert_eq!(violated(&facts, &reports), [""; 0]);
     for report in &mut reports {
         if let Reported::Status(status) = &mut report.what {
@@ -99,7 +100,7 @@ fn each_rule_is_violated_by_two_lines() {
 
 #[test]
 fn a_status_makes_a_leader_only_if_the_next_one_confirms_it() {
-    let leads = |node, shard| status(node, (1, 0), Role::Leader, (4, 9), shard);
+    let leads = |node, shard| status(node, (1, 0), Role::Leader, 4, 9, shard);
     assert_eq!(violated(&facts(false), &[leads(1, "a"), leads(1, "a"), leads(2, "a")]), [""; 0]);
     assert_eq!(
         violated(&facts(false), &[leads(1, "a"), leads(1, "a"), leads(2, "a"), leads(2, "a")]),
@@ -113,7 +114,7 @@ fn a_status_makes_a_leader_only_if_the_next_one_confirms_it() {
 
 #[test]
 fn a_commit_index_may_fall_when_a_process_of_the_node_has_ended() {
-    let at = |life, commit| status(1, life, Role::Follower, (4, commit), "a");
+    let at = |life, commit| status(1, life, Role::Follower, 4, commit, "a");
     assert_eq!(
         violated(&facts(false), &[at((1, 0), 9), at((1, 1), 2), at((2, 0), 1), at((2, 0), 0)]),
         [""; 0]

@@ -13,7 +13,7 @@ use suite::{Behaviour, ClaimedEvent, When};
 use super::{CUT_OFF, holds, seconds, violated};
 use crate::evidence::RecordedRun;
 
-/// Two clocks of a host differ by less than one part in so many.
+/// Two clocks of a host differ by less than one part in this many.
 const SLEW: u64 = 1000;
 
 pub(super) fn judge(
@@ -28,7 +28,7 @@ pub(super) fn judge(
         {
             window.from = super::label_begin(label, recorded)?;
         }
-        // Traces go by a clock that nobody corrects, steps by one that the host may be slowing down or speeding up just now.
+        // Traces use a clock that is never corrected. Steps use one that the host may be slewing.
         (window.from, window.to) = (window.from - window.from / SLEW, window.to + window.to / SLEW);
     }
     if claim.event == ClaimedEvent::Exits && claim.part.until.is_none() {
@@ -107,7 +107,8 @@ fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
 
 fn traced(wanted: ClaimedEvent, trace: &Trace) -> Vec<Seen> {
     let seen = events::follow_trace(trace).filter_map(|followed| {
-        let (what, event) = (words(wanted, &followed, trace)?, followed.event);
+        let what = words(wanted, &followed, trace)?;
+        let event = followed.event;
         Some(Seen { at: event.at, node: trace.name(event.node).to_owned(), term: event.term, what })
     });
     seen.collect()
@@ -117,7 +118,8 @@ fn traced(wanted: ClaimedEvent, trace: &Trace) -> Vec<Seen> {
 fn words(wanted: ClaimedEvent, followed: &Followed<TracedNode>, trace: &Trace) -> Option<String> {
     let list =
         |nodes: &[TracedNode]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
-    let (event, term) = (&followed.event, followed.event.term?);
+    let event = &followed.event;
+    let term = followed.event.term?;
     let stood = matches!(followed.role_before, Some(Role::Leader | Role::Candidate));
     Some(match (wanted, &event.what) {
         (ClaimedEvent::Elected, Happening::Role { role: Role::Leader, votes }) => {

@@ -62,18 +62,19 @@ pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -
         WorseDirection::LessIsWorse => ratio(theirs, ours),
     };
     let text = |value| measures::text(value, unit);
-    let told =
+    let description =
         format!("{name} is {}, {worse:.2} times worse than the {} of {control}", text(ours), text(theirs));
     let kept = match factor {
         Factor::AtLeast(factor) => worse >= *factor,
         Factor::AtMost(factor) => worse <= *factor,
     };
     if kept {
-        return Ok(holds(1, format!("comparison: {told}")));
+        return Ok(holds(1, format!("comparison: {description}")));
     }
     let end = recorded.history.end();
-    let evidence = Evidence { start: 0, end: Some(end), who: "all clients".to_owned(), what: told.clone() };
-    Ok(violated(format!("{told}, and {}", claimed(*factor)), vec![evidence]))
+    let evidence =
+        Evidence { start: 0, end: Some(end), who: "all clients".to_owned(), what: description.clone() };
+    Ok(violated(format!("{description}, and {}", claimed(*factor)), vec![evidence]))
 }
 
 fn claimed(factor: Factor) -> String {

@@ -14,8 +14,8 @@ use util::files::named;
 
 use super::RecordedRun;
 
-/// Lines between two looks at the budget.
-const LINES_PER_LOOK: usize = 4096;
+/// Lines between two checks of the budget.
+const LINES_PER_BUDGET_CHECK: usize = 4096;
 /// Bytes that are read at once.
 const BUFFER: usize = 256 << 10;
 
@@ -47,9 +47,10 @@ enum End {
 }
 
 fn read_lines(mut text: impl BufRead, recorder: &mut Recorder, budget: &Budget<'_>) -> Result<End, String> {
-    let (mut reader, mut line) = (JsonlReader::default(), Vec::new());
+    let mut reader = JsonlReader::default();
+    let mut line = Vec::new();
     for number in 1.. {
-        if number % LINES_PER_LOOK == 0
+        if number % LINES_PER_BUDGET_CHECK == 0
             && let Some(cause) = spent(recorder, budget)
         {
             return Ok(End::Spent(cause));

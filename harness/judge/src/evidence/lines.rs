@@ -1,4 +1,4 @@
-//! The lines of a small file, one at a time. What cannot be read ends them.
+//! The lines of a small file, one at a time. They stop at the first one that cannot be read.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};

@@ -30,19 +30,20 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
     };
     let system = dir.plan().ok().map(|plan| plan.suite.system);
     let twins = recorded.faults.spans.iter().any(|span| starts_twin(&span.kind));
-    let (mut sources, mut without) = (Vec::new(), Vec::new());
+    let mut sources = Vec::new();
+    let mut without = Vec::new();
     let count = nodes.len();
     for (node, directory) in nodes {
         let path = trace_file(&directory);
         match File::open(&path) {
             Ok(file) => sources.push(TraceSource {
                 name: format!("the trace of {node}"),
-                // A choreography that starts a twin tells of two processes under one name, and wants them judged as that node.
+                // A scenario that starts a twin reports two processes under one name, and wants them judged as that node.
                 host: twins.then_some(node),
                 text: Box::new(BufReader::with_capacity(BUFFER, file)),
             }),
-            // A spare host that nobody started had no process that could have told anything. One that refused to start has
-            // told nothing in a trace that is there.
+            // A spare host that nobody started had no process that could have traced anything. One that refused to start has an
+            // empty trace.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let is_spare = system.as_ref().is_some_and(|system| is_spare(system, &node));
                 if !is_spare || directory.join("stderr.log").exists() {
@@ -59,7 +60,7 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
     if let Some(error) = read.failed.last() {
         recorded.trace_damage = Some(error.to_string());
     }
-    // A store without traces has none at all. Where only some are missing, what they would have told is.
+    // A store without traces has none at all. If only some are missing, so are their events.
     if !without.is_empty() && (without.len() < count || must_trace) {
         recorded.trace_damage.get_or_insert(format!("there is no trace of {}", without.join(", ")));
     }

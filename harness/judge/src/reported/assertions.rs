@@ -62,7 +62,7 @@ pub struct Assertions {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FailedAssertion {
     pub message: String,
-    /// Its file and its line, if the store tells them.
+    /// Its file and its line, if the store reports them.
     pub location: Option<String>,
 }
 

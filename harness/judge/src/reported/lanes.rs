@@ -39,7 +39,7 @@ impl Lane {
                 (self.is_up, self.viewed, self.shown) = (false, None, None);
                 return;
             }
-            // A view cannot tell a candidate, and may be older than a line. So only its changes count.
+            // A view cannot show a candidate, and may be older than a line. So only its changes count.
             (Reported::Status(status), _) => {
                 let is_news = std::mem::replace(&mut self.viewed, status.role) != status.role;
                 (

@@ -84,7 +84,8 @@ impl Calls {
     pub(super) fn complete(&mut self, completed: &Completed) -> Result<(ProcessId, Outcome), String> {
         let number = completed.call;
         let call = self.open.get(&number).ok_or_else(|| format!("call {number} is not open"))?;
-        let (process, outcome) = (call.process, outcome(&call.op, completed)?);
+        let process = call.process;
+        let outcome = outcome(&call.op, completed)?;
         if !matches!(outcome, Outcome::Unknown(_)) {
             self.idle.insert(call.connection, process);
         }

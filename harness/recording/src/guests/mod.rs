@@ -1,7 +1,7 @@
-//! The timeline's part in guests: their questions, the calls that they record, and the end of their command.
+//! The timeline's part in guests: their questions, the calls that they record, and the exit of their command.
 //!
 //! Invariant: a call of a guest is in the file before the guest is told to send it, and its answer is stamped when the guest has
-//! told it. So the socket only widens a call. No call begins once the final reads have.
+//! reported it. So the socket only widens a call. No call begins once the final reads have.
 
 mod calls;
 mod socket;
@@ -30,13 +30,13 @@ use tokio::sync::mpsc::UnboundedSender;
 use crate::error::{Result, failed};
 use crate::timeline::{Incoming, Timeline};
 
-/// A node that has not told its role for so long has none. A busy host misses single answers.
+/// A node that has not reported its role for this long has none. A busy host misses single answers.
 const ROLE_LASTS: Duration = Duration::from_secs(2);
 
 /// The arguments of the recording process that let guests in.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(super) struct GuestArgs {
-    /// Where guests are heard
+    /// The socket on which guests connect
     #[arg(long)]
     socket: Option<PathBuf>,
     /// Take more steps from them
@@ -55,7 +55,7 @@ pub(super) struct GuestArgs {
 
 pub(super) struct Guests {
     socket: PathBuf,
-    /// `None` once guests are heard.
+    /// `None` once the socket is being served.
     listener: Option<UnixListener>,
     port: Option<u16>,
     calls: Calls,
@@ -73,7 +73,8 @@ impl Guests {
     /// `None` for a run without a socket. Guests of a session wait until its first step has ended.
     pub(super) fn admit(
         args: &GuestArgs,
-        (plan, dir): (&Plan, &RunDir),
+        plan: &Plan,
+        dir: &RunDir,
         cluster: &cluster::cluster::Cluster,
         events: &UnboundedSender<Incoming>,
     ) -> Result<Option<Self>> {
@@ -117,7 +118,7 @@ impl Guests {
 }
 
 impl Timeline {
-    pub(super) fn hear_guest(&mut self, now: Nanos, event: GuestEvent) -> Result<Option<RunEnd>> {
+    pub(super) fn handle_guest_event(&mut self, now: Nanos, event: GuestEvent) -> Result<Option<RunEnd>> {
         let is_open = self.phase() < Phase::FinalReads;
         let is_interrupted = self.director.is_interrupted();
         let Some(guests) = &mut self.guests else { return Ok(None) };
@@ -165,7 +166,7 @@ impl Timeline {
             },
             Request::Exit { code } => {
                 // A command that fails after Ctrl-C says nothing about the store.
-                if let Some(command) = guests.record.command.as_mut().filter(|_| !is_interrupted) {
+                if !is_interrupted && let Some(command) = guests.record.command.as_mut() {
                     command.ended = code.map(|code| (now, code));
                 }
                 end = self.handle_at(now, DirectorEvent::Released)?;
@@ -195,7 +196,7 @@ impl Timeline {
             json!({
                 "name": id.to_string(),
                 "host": cluster::hosts::node_address(id).to_string(),
-                "port": port.filter(|_| self.facts.serves(id)),
+                "port": if self.facts.serves(id) { port } else { None },
                 "process": match self.cluster.process(id) {
                     ProcessState::Running => "running",
                     ProcessState::Paused => "paused",

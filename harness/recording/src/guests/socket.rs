@@ -1,6 +1,6 @@
 //! The socket of a run: one JSON object a line comes in, and one goes out.
 //!
-//! Invariant: only the user of the run is heard. Each request gets one reply, in order, and the end of a connection is told to the
+//! Invariant: only the user of the run is served. Each request gets one reply, in order, and the end of a connection is reported to the
 //! timeline. Reference: `SO_PEERCRED` in unix(7).
 
 use std::time::Duration;
@@ -31,7 +31,7 @@ pub(crate) enum Request {
     Leave,
     /// A program is about to start in the clients' network.
     Enter,
-    /// The command of the run has ended. It has no code if it did not end by itself.
+    /// The command of the run has ended. It has no code if it did not exit by itself.
     Exit {
         code: Option<i32>,
     },
@@ -54,7 +54,7 @@ pub(crate) enum GuestEvent {
     Free,
 }
 
-/// Hears guests until the process ends.
+/// Serves guests until the process exits.
 pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
     listener: UnixListener,
     events: UnboundedSender<T>,
@@ -104,7 +104,8 @@ async fn converse<T: From<GuestEvent>>(
                 }
             }
         };
-        let (ok, mut reply) = (answer.is_ok(), answer.unwrap_or_else(|error| json!({ "error": error })));
+        let ok = answer.is_ok();
+        let mut reply = answer.unwrap_or_else(|error| json!({ "error": error }));
         reply["ok"] = ok.into();
         stream.write_all(format!("{reply}\n").as_bytes()).await?;
         if is_cut {

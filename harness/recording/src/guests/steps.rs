@@ -1,7 +1,7 @@
 //! The timeline's part in the steps of guests: it queues them, reads them, hands them to the director, and answers.
 //!
 //! Invariant: steps are played one after another, in the order of their arrival. At the end, the plan and the suite of the run
-//! directory hold the steps that came about, so they can be run without any guest.
+//! directory hold the steps that succeeded, so they can be run without any guest.
 
 use std::collections::VecDeque;
 
@@ -28,7 +28,7 @@ pub(super) struct LiveSteps {
     /// The lines that wait. `None` ends the session.
     queue: VecDeque<(Option<String>, Replier)>,
     playing: Option<(Given, Played, Replier)>,
-    /// The story of the step that is played.
+    /// The log lines of the step that is being played.
     said: Vec<String>,
     /// When the last step ended, and when the session did.
     idle_since: Nanos,
@@ -38,8 +38,16 @@ pub(super) struct LiveSteps {
 impl LiveSteps {
     pub(super) fn new(args: &GuestArgs, plan: &Plan, dir: &RunDir) -> Result<Self> {
         let transcript = Transcript::new(&plan.suite, std::fs::read_to_string(dir.file(SUITE))?);
-        let (queue, playing, said, idle_since, left) = Default::default();
-        Ok(Self { transcript, args: args.clone(), queue, playing, said, idle_since, left })
+
+        Ok(Self {
+            transcript,
+            args: args.clone(),
+            queue: Default::default(),
+            playing: Default::default(),
+            said: Vec::new(),
+            idle_since: Default::default(),
+            left: Default::default(),
+        })
     }
 
     /// Refuses a step that needs what a cluster can only get at its start.
@@ -91,7 +99,7 @@ impl Guests {
         }
     }
 
-    pub(crate) fn hear_story(&mut self, line: &StepRecord) {
+    pub(crate) fn note_step(&mut self, line: &StepRecord) {
         if let Some(steps) = &mut self.steps {
             steps.said.extend(Some(line.seen.clone()).filter(|seen| !seen.is_empty()));
         }
@@ -122,14 +130,15 @@ impl Timeline {
         let Some(Guests { steps: Some(steps), .. }) = &self.guests else { return Ok(None) };
         let Some((_, _, reply)) = &steps.playing else { return Ok(None) };
         if reply.is_closed() || steps.queue.iter().any(|(line, _)| line.is_none()) {
-            return self.tell_steps(now, ScriptEvent::Abandoned);
+            return self.notify_scenario(now, ScriptEvent::Abandoned);
         }
         Ok(None)
     }
 
     /// Begins the first step of the queue that can be played, unless one is being played.
     fn begin_step(&mut self, now: Nanos) -> Result<Option<RunEnd>> {
-        let (leader, is_open) = (self.shown_leader(), self.phase() == Phase::Faults);
+        let leader = self.shown_leader();
+        let is_open = self.phase() == Phase::Faults;
         let Some(Guests { steps: Some(steps), record, .. }) = &mut self.guests else { return Ok(None) };
         while steps.playing.is_none()
             && let Some((line, reply)) = steps.queue.pop_front()
@@ -144,7 +153,7 @@ impl Timeline {
                     (steps.left, record.step_calls) = (Some(now), self.director.calls().ok);
                     let _ = reply.send(Ok(json!({})));
                     steps.queue.clear();
-                    return self.tell_steps(now, ScriptEvent::Closed);
+                    return self.notify_scenario(now, ScriptEvent::Closed);
                 }
             };
             match read {
@@ -153,7 +162,7 @@ impl Timeline {
                     let played =
                         Played { pause_ns: now.saturating_sub(steps.idle_since), leader, came_about: true };
                     steps.playing = Some((given, played, reply));
-                    return self.tell_steps(now, ScriptEvent::Given(step));
+                    return self.notify_scenario(now, ScriptEvent::Given(step));
                 }
                 Err(why) => {
                     record.failed_steps += u64::from(is_open);

@@ -14,9 +14,9 @@ use stores::system::{NodeId, StoreFacts};
 use super::{Aftermath, PROCESS, RETRY_AFTER};
 
 /// The least time that a node gets. Leaders and TCP both wait for many seconds before they try a silent peer again.
-const PATIENCE_MIN: Duration = Duration::from_secs(30);
-const LOOK_LIMIT: Duration = Duration::from_secs(1);
-/// The group must have moved on in so many rounds.
+const TIMEOUT_MIN: Duration = Duration::from_secs(30);
+const VIEW_TIMEOUT: Duration = Duration::from_secs(1);
+/// The group must have advanced in this many rounds.
 const ADVANCES_MIN: u32 = 20;
 
 /// A node's commit index, its life, and the highest index in its group.
@@ -25,18 +25,19 @@ type Round = BTreeMap<NodeId, (u64, Option<Life>, u64)>;
 impl Aftermath<'_> {
     /// `None` if the user ends the run first.
     pub(crate) async fn catch_up(&mut self) -> Option<CatchUp> {
-        let (facts, begun) = (self.cluster.system().facts(), (Instant::now(), self.patience.clock.now()));
-        let patience = PATIENCE_MIN.max(self.plan.suite.quiesce() / self.patience.clock.speed());
+        let facts = self.cluster.system().facts();
+        let begun = (Instant::now(), self.wait.clock.now());
+        let timeout = TIMEOUT_MIN.max(self.plan.suite.quiesce() / self.wait.clock.speed());
         let mut behind = self
-            .patience
+            .wait
             .with("asking for the commit indexes", round(self.cluster.clone(), facts.clone()))
             .await?;
         let examined = behind.len() as u64;
         behind.retain(|_, (own, _, highest)| own < highest);
         let mut advances: BTreeMap<NodeId, u32> = BTreeMap::new();
         let home = facts.serving(self.plan.suite.system.nodes).first().copied().unwrap_or(NodeId(1));
-        let client = self.cluster.connect(home, LOOK_LIMIT.max(self.plan.suite.op_timeout()));
-        while !behind.is_empty() && begun.0.elapsed() < patience {
+        let client = self.cluster.connect(home, VIEW_TIMEOUT.max(self.plan.suite.op_timeout()));
+        while !behind.is_empty() && begun.0.elapsed() < timeout {
             let what = format!(
                 "waiting until the commit index of {} moves",
                 stores::ids::list(&Vec::from_iter(behind.keys().copied()))
@@ -48,7 +49,7 @@ impl Aftermath<'_> {
                 tokio::time::sleep(RETRY_AFTER).await;
                 round(self.cluster.clone(), facts.clone()).await
             };
-            let now = self.patience.with(&what, next).await?;
+            let now = self.wait.with(&what, next).await?;
             behind.retain(|node, (own, life, highest)| {
                 let Some((new, new_life, new_highest)) = now.get(node) else { return false };
                 *advances.entry(*node).or_default() += u32::from(new_highest > highest);
@@ -56,7 +57,7 @@ impl Aftermath<'_> {
                 (new, new_life) == (own, life)
             });
         }
-        // A node that stands still while its group hardly moves is neither cleared nor blamed.
+        // A node that makes no progress while its group hardly moves is neither cleared nor blamed.
         let standing_still = behind.len();
         behind.retain(|node, _| advances.get(node).is_some_and(|count| *count >= ADVANCES_MIN));
         let examined = if behind.is_empty() && standing_still > 0 { 0 } else { examined };
@@ -64,7 +65,7 @@ impl Aftermath<'_> {
             .into_iter()
             .map(|(node, (index, _, highest))| StandingNode { node, index, highest })
             .collect();
-        Some(CatchUp { from: begun.1, until: self.patience.clock.now(), examined, standing })
+        Some(CatchUp { from: begun.1, until: self.wait.clock.now(), examined, standing })
     }
 }
 
@@ -76,7 +77,7 @@ async fn round(cluster: std::sync::Arc<cluster::cluster::Cluster>, facts: StoreF
             && facts.role_of(*node).is_some_and(|role| role.judged.commit)
     };
     for node in cluster.nodes().into_iter().filter(is_asked) {
-        views.extend(cluster.observe(node, LOOK_LIMIT).await.map(|view| (node, view)));
+        views.extend(cluster.observe(node, VIEW_TIMEOUT).await.map(|view| (node, view)));
     }
     let group = |node: NodeId| (facts.role_of(node).map(|role| &role.name), cluster.system().shard(node));
     let of_node = |(node, view): &(NodeId, stores::system::View)| {
@@ -85,7 +86,10 @@ async fn round(cluster: std::sync::Arc<cluster::cluster::Cluster>, facts: StoreF
             .filter_map(|view| view.config.as_ref())
             .all(|members| members.voters.contains(node) || members.learners.contains(node));
         let highest = peers().filter_map(|view| view.commit_index).max()?;
-        Some((*node, (view.commit_index.filter(|_| is_member)?, cluster.life(*node), highest)))
+        if !is_member {
+            return None;
+        }
+        Some((*node, (view.commit_index?, cluster.life(*node), highest)))
     };
     views.iter().filter_map(of_node).collect()
 }

@@ -75,7 +75,7 @@ pub(super) struct Aftermath<'a> {
     pub(super) leaders: LeaderWatch,
     /// The members that steps have removed from the cluster.
     pub(super) removed: Vec<NodeId>,
-    pub(super) patience: InterruptibleWait,
+    pub(super) wait: InterruptibleWait,
 }
 
 /// Waits for something, and keeps the user informed and in control meanwhile.
@@ -99,7 +99,9 @@ impl InterruptibleWait {
                 done = &mut work => return Some(done),
                 () = std::future::poll_fn(&mut self.interruption) => return None,
                 _ = progress.tick() => {
-                    let (at, calls, active) = (self.clock.now(), self.calls, vec![what.to_owned()]);
+                    let at = self.clock.now();
+                    let calls = self.calls;
+                    let active = vec![what.to_owned()];
                     output::event(&RunEvent::Progress { at, calls, leader: None, active });
                 }
             }

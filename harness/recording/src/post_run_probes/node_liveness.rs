@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 use super::{Aftermath, PROCESS, RETRY_AFTER};
 
 /// The shortest time that a node gets, even if its time for recovery is over.
-const PATIENCE_MIN: Duration = Duration::from_secs(2);
+const TIMEOUT_MIN: Duration = Duration::from_secs(2);
 /// How long a node may take to say that it is ready.
 const READY_LIMIT: Duration = Duration::from_secs(2);
 
@@ -33,23 +33,23 @@ enum Absence {
 impl Aftermath<'_> {
     /// The nodes that serve nothing when their time for recovery is over. It began at `healed`.
     pub(crate) async fn probe_nodes(&mut self, healed: Nanos) -> Vec<SilentNode> {
-        let recovered = self.patience.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
-        let deadline = recovered.max(Some(Instant::now() + PATIENCE_MIN));
-        let (mut pending, mut serving) =
-            (self.plan.suite.system.facts().serving(self.plan.suite.system.nodes), BTreeSet::new());
+        let recovered = self.wait.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
+        let deadline = recovered.max(Some(Instant::now() + TIMEOUT_MIN));
+        let mut pending = self.plan.suite.system.facts().serving(self.plan.suite.system.nodes);
+        let mut serving = BTreeSet::new();
         pending.retain(|node| !self.removed.contains(node));
         loop {
             let names: Vec<String> = pending.iter().map(ToString::to_string).collect();
-            let (what, asking) =
-                (format!("waiting until {} can serve", names.join(", ")), self.ask(&pending));
-            let Some(mut absent) = self.patience.with(&what, asking).await else { return Vec::new() };
+            let what = format!("waiting until {} can serve", names.join(", "));
+            let asking = self.ask(&pending);
+            let Some(mut absent) = self.wait.with(&what, asking).await else { return Vec::new() };
             serving.extend(pending.iter().filter(|node| !absent.contains_key(node)));
             absent.retain(|node, why| {
                 !matches!(why, Absence::Refuses(_)) || self.should_serve(*node, &serving)
             });
             let is_final = absent.values().all(|why| matches!(why, Absence::Down));
             if is_final || Some(Instant::now()) >= deadline {
-                let after_ns = self.patience.clock.now().saturating_sub(healed);
+                let after_ns = self.wait.clock.now().saturating_sub(healed);
                 let silent = |(node, why): (NodeId, Absence)| SilentNode { node, after_ns, why: why.text() };
                 return absent.into_iter().map(silent).collect();
             }
@@ -72,15 +72,20 @@ impl Aftermath<'_> {
         let examples = &self.examples;
         for &node in nodes {
             let op = examples.before_faults.get(&node).or(examples.read.as_ref()).or(examples.write.as_ref());
-            let (cluster, call) = (Arc::clone(&self.cluster), self.client_of(node).zip(op.cloned()));
-            calls.spawn(async move { Some((node, absence(&cluster, node, call?).await?)) });
+            let cluster = Arc::clone(&self.cluster);
+            let call = self.client_of(node).zip(op.cloned());
+            calls.spawn(async move {
+                let (client, op) = call?;
+                Some((node, absence(&cluster, node, client, op).await?))
+            });
         }
         async move { calls.join_all().await.into_iter().flatten().collect() }
     }
 
     /// A client that asks this node. A client program gets all nodes, because it may need them, and this one as its home.
     fn client_of(&self, node: NodeId) -> Option<Arc<dyn Client>> {
-        let (suite, op_timeout) = (&self.plan.suite, self.plan.suite.op_timeout().max(PATIENCE_MIN));
+        let suite = &self.plan.suite;
+        let op_timeout = self.plan.suite.op_timeout().max(TIMEOUT_MIN);
         if suite.system.facts().speaker == Speaker::Program {
             return Some(self.cluster.connect(node, op_timeout));
         }
@@ -90,7 +95,7 @@ impl Aftermath<'_> {
 }
 
 /// Calls one node. `None` if it serves.
-async fn absence(cluster: &Cluster, node: NodeId, (client, op): (Arc<dyn Client>, Op)) -> Option<Absence> {
+async fn absence(cluster: &Cluster, node: NodeId, client: Arc<dyn Client>, op: Op) -> Option<Absence> {
     if cluster.process(node) == ProcessState::Down {
         return Some(Absence::Down);
     }

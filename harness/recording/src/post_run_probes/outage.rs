@@ -22,12 +22,14 @@ const TIMEOUT_MIN: Duration = Duration::from_secs(2);
 impl Aftermath<'_> {
     /// What ends the outage. `None` if the store has never acknowledged a write, or if the user ends the first wait.
     pub(crate) async fn confirm_outage(&mut self) -> Option<Outage> {
-        let (suite, write) = (&self.plan.suite, self.examples.stuck_write()?);
-        let (limit, timeout) = (suite.quiesce().max(WAIT_MIN), suite.op_timeout().max(TIMEOUT_MIN));
+        let suite = &self.plan.suite;
+        let write = self.examples.stuck_write()?;
+        let limit = suite.quiesce().max(WAIT_MIN);
+        let timeout = suite.op_timeout().max(TIMEOUT_MIN);
         let begun = Instant::now();
         let waiting = is_written(&self.cluster, write, timeout, limit);
-        let has_helped = self.patience.with("no write succeeds: waiting longer", waiting).await?;
-        let waited_ns = self.patience.clock.span(begun.elapsed());
+        let has_helped = self.wait.with("no write succeeds: waiting longer", waiting).await?;
+        let waited_ns = self.wait.clock.span(begun.elapsed());
         let outage = |end| Some(Outage { waited_ns, end });
         if has_helped {
             return outage(OutageEnd::Waiting);
@@ -39,13 +41,11 @@ impl Aftermath<'_> {
             restart(&self.cluster).await?;
             Some(is_written(&self.cluster, write, timeout, limit).await)
         };
-        outage(
-            match self.patience.with("no write succeeds: restarting all nodes", restarting).await.flatten() {
-                Some(true) => OutageEnd::Restart,
-                Some(false) => OutageEnd::Nothing,
-                None => OutageEnd::NotWaiting,
-            },
-        )
+        outage(match self.wait.with("no write succeeds: restarting all nodes", restarting).await.flatten() {
+            Some(true) => OutageEnd::Restart,
+            Some(false) => OutageEnd::Nothing,
+            None => OutageEnd::NotWaiting,
+        })
     }
 }
 
@@ -53,7 +53,8 @@ impl Aftermath<'_> {
 async fn is_written(cluster: &Arc<Cluster>, write: &Op, timeout: Duration, limit: Duration) -> bool {
     let mut writers = JoinSet::new();
     for node in cluster.nodes() {
-        let (client, write) = (cluster.connect(node, timeout), write.clone());
+        let client = cluster.connect(node, timeout);
+        let write = write.clone();
         writers.spawn(async move {
             while !matches!(client.call(PROCESS, &write).await.outcome, Outcome::Ok(_)) {
                 tokio::time::sleep(RETRY_AFTER).await;

@@ -1,8 +1,8 @@
 //! A verdict in words: the sentence, who did what, what forces the contradiction, and what would change the answer.
 //!
-//! Invariant: what is said follows from the verdict and the recorded operations alone; a claim such as "without b the
-//! others can be explained" was checked by the checker before it is made. Text and page both show an [`Explanation`], so
-//! they cannot differ. Lacks a search of its own: where the checker knows no reason, none is invented.
+//! Invariant: what is said follows from the verdict and the recorded operations alone; a claim such as "without b the others
+//! can be explained" was checked by the checker before it is made. Text and page both show an [`Explanation`], so they
+//! cannot differ. It has no search of its own: where the checker knows no reason, none is invented.
 
 mod actors;
 mod operations;
@@ -51,7 +51,7 @@ pub struct Explanation {
     pub left_out: usize,
     /// The actors as bars, a row for each process or node.
     pub sketch: Sketch,
-    /// The dependencies of transactions that close a circle.
+    /// The dependencies of transactions that form a cycle.
     pub cycle: Vec<Dependency>,
     /// The details, by heading.
     pub points: Vec<Section>,

@@ -13,8 +13,8 @@ use super::{Actor, ExplainContext, Section, time};
 const LINES: usize = 12;
 /// With more operations than this nothing is tried.
 const TRIED: usize = 16;
-/// The most that one trial may look at its budget: these are a few operations.
-const LOOKS: u32 = 64;
+/// How often one trial may check its budget. It has only a few operations.
+const BUDGET_CHECKS: u32 = 64;
 const MEMORY: usize = 1 << 26;
 
 /// The facts that force the contradiction, and the changes that would resolve it. `complete`: these are all its operations.
@@ -99,7 +99,8 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContex
             if !before(a, b) || follows {
                 continue;
             }
-            let (name, other) = (&actors[a].letter, &actors[b].letter);
+            let name = &actors[a].letter;
+            let other = &actors[b].letter;
             lines.push(match (actors[a].is_initial_value(), actors[a].end) {
                 (true, _) | (_, None) => {
                     format!("{name} is before {other}: it is the initial value of the key")
@@ -215,7 +216,7 @@ fn history<'h>(core: impl Iterator<Item = (Operation<'h>, Option<Outcome>)>) -> 
 
 fn can_be_explained(history: &History, context: &ExplainContext<'_>) -> bool {
     let looks = std::sync::atomic::AtomicU32::new(0);
-    let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > LOOKS;
+    let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > BUDGET_CHECKS;
     let budget = Budget { expired: &expired, memory_bytes: MEMORY };
     let verdict =
         linearizability::check_specification(history, context.specification, context.failed_cas, &budget);

@@ -45,7 +45,8 @@ pub(super) fn timeline(timeline: &HistoryTimeline, chart: &Chart) -> String {
         latencies(&mut text, timeline);
     }
     for &(from, to) in &timeline.gaps {
-        let (a, b) = (scale.x(from), scale.x(to));
+        let a = scale.x(from);
+        let b = scale.x(to);
         let _ = write!(
             text,
             "<g><title>no operation was answered for {:.0} ms</title><rect class=\"gap\" x=\"{a:.2}%\" y=\"{}\" width=\"{:.2}%\" \
@@ -75,7 +76,8 @@ pub(super) fn label(text: &mut String, class: &str, from: f64, to: f64, top: usi
 fn bands(text: &mut String, scale: &Scale, bands: &[Band], begin: u64, end: u64) {
     let bands: Vec<&Band> = bands.iter().filter(|band| band.to.is_none_or(|to| to >= begin)).collect();
     for (at, band) in bands.iter().enumerate() {
-        let (a, b) = (scale.x(band.from), scale.x(band.to.unwrap_or(end)));
+        let a = scale.x(band.from);
+        let b = scale.x(band.to.unwrap_or(end));
         // The names take turns in two rows.
         let top = 17 + at % 2 * 15;
         let _ = write!(
@@ -145,7 +147,8 @@ fn rounded(value: f64) -> String {
 fn latencies(text: &mut String, timeline: &HistoryTimeline) {
     let known = || timeline.buckets.iter().flat_map(|bucket| [bucket.median, bucket.p99]).flatten();
     let (Some(low), Some(high)) = (known().min(), known().max()) else { return };
-    let (low, high) = ((low.max(1) as f64).log10(), (high.max(1) as f64).log10());
+    let low = (low.max(1) as f64).log10();
+    let high = (high.max(1) as f64).log10();
     let range = (high - low).max(0.3);
     let y = |latency: u64| LATENCY.1 - ((latency.max(1) as f64).log10() - low) / range * LATENCY.1;
     let _ = write!(

@@ -3,8 +3,8 @@
 //! Invariants: the page loads nothing, from the network or from elsewhere; whatever was recorded is untrusted text and
 //! reaches the page only escaped; the size is bounded whatever the size of the history, because only a window of it is
 //! drawn and the rest is counted. Without scripts the page still shows the verdicts, the sketch and the table of each
-//! counterexample. Lacks a server, and lacks any way to load more.
-//! The picture of operations as bars follows Porcupine's visualisation (<https://github.com/anishathalye/porcupine>).
+//! counterexample. There is no server, and no way to load more. The picture of operations as bars follows Porcupine's
+//! visualisation (<https://github.com/anishathalye/porcupine>).
 
 mod clients;
 mod document;

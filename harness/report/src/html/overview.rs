@@ -102,7 +102,7 @@ pub struct Run {
     pub is_earlier: bool,
 }
 
-/// Things of one kind that a test should come to: faults, moments, crash points.
+/// Things of one kind that a test should reach: faults, moments, crash points.
 #[derive(Debug)]
 pub struct Reach {
     /// "Crash points".

@@ -163,7 +163,7 @@ pub struct Item {
     pub place: String,
 }
 
-/// How a bar looks; never told by colour alone. The numbers are known to the script.
+/// How a bar looks; colour alone never carries the meaning. The numbers are known to the script.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BarShape {
     /// It took effect.
@@ -190,7 +190,7 @@ impl Chart {
         }
     }
 
-    /// Tells each tab why what it shows is a violation.
+    /// Gives each tab the reason why its content is a violation.
     pub fn give_reasons(&mut self, findings: &[VerdictCard]) {
         for card in findings {
             if let Some(tab) = card.tab.and_then(|tab| self.tabs.get_mut(tab)) {

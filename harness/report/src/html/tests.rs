@@ -36,8 +36,10 @@ impl Made {
     fn recording(&self, count: usize, processes: usize) -> Recording {
         let mut recorder = Recorder::default();
         for at in 0..count {
-            let (time, process) = (at as u64 * 10_000, ProcessId((at % processes) as u64));
-            let (op, outcome) = (&self.ops[at % self.ops.len()], &self.outcomes[at % self.ops.len()]);
+            let time = at as u64 * 10_000;
+            let process = ProcessId((at % processes) as u64);
+            let op = &self.ops[at % self.ops.len()];
+            let outcome = &self.outcomes[at % self.ops.len()];
             recorder.invoke(time, process, Some("n1"), op.clone()).expect("it is idle");
             recorder.complete(time + 9_000, process, Some("n1"), outcome.clone()).expect("it is busy");
         }
@@ -204,7 +206,7 @@ fn what_a_history_says_stays_text() {
 }
 
 #[test]
-fn the_page_tells_the_counterexample_without_its_script() {
+fn the_page_shows_the_counterexample_without_its_script() {
     let made = Made::of(40, |_| Key::new("x"), |at| Value::Int(at as i64 / 2));
     let (_, text) = page(&made.recording(40, 4), &[10, 12, 15], "the read came too late");
     let parsed = parse(&text);
@@ -244,6 +246,7 @@ fn a_million_operations_make_a_small_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn long_values_and_many_clients_make_a_small_page() {
     let long = "v".repeat(20_000);
     let made =

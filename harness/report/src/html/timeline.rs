@@ -168,8 +168,8 @@ mod tests {
     #[test]
     fn latencies_lie_on_the_scale_to_a_sixteenth() {
         for latency in [16, 17, 31, 32, 1000, 123_456_789, 60_000_000_000] {
-            let told = least(step(latency));
-            assert!(told <= latency && latency - told <= latency / 16, "{latency} became {told}");
+            let rounded = least(step(latency));
+            assert!(rounded <= latency && latency - rounded <= latency / 16, "{latency} became {rounded}");
         }
         assert_eq!(step(0), 0);
         assert!(step(u64::MAX) < STEPS);

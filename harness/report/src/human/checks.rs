@@ -56,7 +56,9 @@ fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> 
         count if count <= NAMED_MAX && !has_violation(judged) => parts.push(format!("{} held", names(&held))),
         count => parts.push(format!("{} held", counted(count as u64, "other checks"))),
     }
-    parts.extend((thresholds > 0).then(|| format!("{} kept", counted(thresholds as u64, "thresholds"))));
+    if thresholds > 0 {
+        parts.push(format!("{} kept", counted(thresholds as u64, "thresholds")));
+    }
     let mut text = String::new();
     if !parts.is_empty() {
         let mark = if has_violation(judged) { style.faint("--") } else { style.good("ok") };

@@ -34,11 +34,11 @@ pub(super) struct Human {
 }
 
 struct Progress {
-    /// The status line of the run that was heard of last.
+    /// The status line of the run that sent the latest event.
     line: Option<Busy>,
     phase: Phase,
     done: usize,
-    /// Whether something was heard of a run: what was recorded before cannot be run more often.
+    /// Whether any run has sent an event. A run that was only judged again cannot be repeated.
     heard: bool,
 }
 

@@ -23,7 +23,7 @@ pub fn print(text: &str) {
     status::without_line(|| util::stdout::print(&text));
 }
 
-/// Prints a line to standard error, wrapped if that is a terminal. Use it in the place of `eprintln!`.
+/// Prints a line to standard error, wrapped if that is a terminal. Use it instead of `eprintln!`.
 pub fn note(line: &str) {
     let text = fit_to(&io::stderr(), line) + "\n";
     // There is no other place to report a failure.

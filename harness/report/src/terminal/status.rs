@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use super::{columns, shorten, width};
 
 /// A command that is over sooner shows no line.
-const PATIENCE: Duration = Duration::from_millis(500);
+const SHOW_AFTER: Duration = Duration::from_millis(500);
 const FRAME: Duration = Duration::from_millis(200);
 const SPINNER: [char; 4] = ['|', '/', '-', '\\'];
 /// The columns of the spinner, of the gap behind it, and the last one, in which some terminals begin a new row.
@@ -122,7 +122,7 @@ impl Status {
     }
 
     fn line(&self, room: usize) -> Option<String> {
-        self.phases.first().filter(|first| first.begun.elapsed() >= PATIENCE)?;
+        self.phases.first().filter(|first| first.begun.elapsed() >= SHOW_AFTER)?;
         let phase = self.phases.last()?;
         match &phase.text {
             Text::Timed(what) => {
@@ -145,7 +145,8 @@ fn start_drawing() {
     };
     // SAFETY: both sets are plain data on this stack, and the mask of this thread is restored before the block ends.
     unsafe {
-        let (mut all, mut before) = (std::mem::zeroed(), std::mem::zeroed());
+        let mut all = std::mem::zeroed();
+        let mut before = std::mem::zeroed();
         libc::sigfillset(&mut all);
         libc::pthread_sigmask(libc::SIG_SETMASK, &all, &mut before);
         // A command does its work without the line too.

@@ -11,7 +11,7 @@ use rundir::Nanos;
 use rundir::crash_message::Alarm;
 use rundir::layout::RunDir;
 use rundir::timed_log::{self, ExitCause, TIMED_LOG};
-use stores::logs::{Finding, LogEvent, without_colours};
+use stores::logs::{LineMatch, LogEvent, without_colours};
 
 use super::usual::Usual;
 use super::{LineKind, message};
@@ -115,7 +115,7 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], calm_until: Nanos, around: 
     let is_missing = |report: &&Report| total == 0 || distance(report.t) > reach;
     for report in reports.iter().filter(is_missing) {
         if let Reported::Line(logged) = &report.what
-            && (total == 0 || !matches!(logged.finding, Finding::Event(_)))
+            && (total == 0 || !matches!(logged.finding, LineMatch::Event(_)))
         {
             lines.push(line(&report.node.to_string(), report.t, LineKind::Err, logged.text.clone()));
         }
@@ -146,7 +146,7 @@ fn key(text: &str) -> &str {
 }
 
 /// What the patterns of the store file have found in each text. Trouble comes after an event, and replaces it.
-fn reported(reports: &[Report]) -> HashMap<&str, &Finding> {
+fn reported(reports: &[Report]) -> HashMap<&str, &LineMatch> {
     let lines = reports.iter().filter_map(|report| match &report.what {
         Reported::Line(line) => Some((key(&line.text), &line.finding)),
         _ => None,
@@ -154,7 +154,7 @@ fn reported(reports: &[Report]) -> HashMap<&str, &Finding> {
     lines.collect()
 }
 
-fn classify(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, calm_until: Nanos) {
+fn classify(lines: &mut [Line], reported: &HashMap<&str, &LineMatch>, usual: &Usual, calm_until: Nanos) {
     let calm: HashSet<String> =
         lines.iter().filter(|line| line.at < calm_until).map(|line| line.shape.clone()).collect();
     // The first line of a shape decides for all of them.
@@ -164,7 +164,7 @@ fn classify(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usua
         let is_usual = is_frame || calm.contains(&line.shape) || usual.has(&line.shape);
         let alarm = *alarms.entry(line.shape.clone()).or_insert_with(|| message::alarm(&line.message));
         line.class = match reported.get(key(&line.text)) {
-            Some(Finding::Event(event)) => {
+            Some(LineMatch::Event(event)) => {
                 line.is_about_election = event.ev <= LogEvent::GotVote;
                 LineClass::Event
             }

@@ -139,7 +139,7 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
                     && (fell(had.term, now.term) || fell(had.commit, now.commit))
                 {
                     let text = format!("back with {} (before: {})", numbers(now), numbers(had));
-                    // Many stores learn their commit index anew at each start.
+                    // Many stores learn their commit index again at each start.
                     let relevance =
                         if fell(had.term, now.term) { Relevance::Warning } else { Relevance::Unusual };
                     rows.push(Row::new(report.t, RowKind::Fact, text, relevance).at_node(report.node));

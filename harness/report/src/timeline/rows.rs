@@ -1,6 +1,6 @@
 //! The choice of what a timeline shows: each thing that happened becomes a row with a score, and the best rows that fit are kept.
 //!
-//! Invariant: the choice knows no store. It goes by the kind of a row, by how rare it is, and by its distance from the proof.
+//! Invariant: the choice knows no store. It depends on the kind of a row, on how rare it is, and on its distance from the proof.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

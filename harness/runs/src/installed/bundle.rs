@@ -30,7 +30,10 @@ type Files = BTreeSet<PathBuf>;
 impl Runner {
     /// Copies the files of a described store into a run directory, unless it has some. A run is worth more than this copy.
     pub fn carry_store(&self, system: &SystemUse, dir: &RunDir) {
-        let Some(store) = system.described.as_deref().filter(|_| !dir.file(FOLDER).exists()) else { return };
+        let Some(store) = system.described.as_deref() else { return };
+        if dir.file(FOLDER).exists() {
+            return;
+        }
         let mut lists = self.builds.lists.0.lock().unwrap_or_else(PoisonError::into_inner);
         let key = (store.folder.clone(), store.name.clone());
         let files = Arc::clone(lists.entry(key).or_insert_with(|| Arc::new(needed(store, system))));
@@ -49,7 +52,9 @@ impl Runner {
 /// The store file, the small files that it names, and those that they import.
 pub(super) fn needed(store: &Description, system: &SystemUse) -> Files {
     let word = system.word_and_vocabulary().0;
-    let Some(own) = Path::new(&word).file_name().filter(|_| Path::new(&word).is_absolute()) else {
+    let path = Path::new(&word);
+    let own = if path.is_absolute() { path.file_name() } else { None };
+    let Some(own) = own else {
         return suite::shipped::files(&store.name).map(|(name, _)| name.into()).collect();
     };
     let mut packing = Packing { folder: &store.folder, files: [own.into()].into(), bytes: 0 };
@@ -149,8 +154,11 @@ impl Packing<'_> {
 
     /// The files below a folder. None if it has too many.
     fn below(&self, folder: &Path) -> Vec<PathBuf> {
-        let (mut open, mut files) = (Vec::from_iter(self.inside(folder)), Vec::new());
-        while let Some(folder) = open.pop().filter(|_| files.len() <= FILES_MAX) {
+        let mut open = Vec::from_iter(self.inside(folder));
+        let mut files = Vec::new();
+        while files.len() <= FILES_MAX
+            && let Some(folder) = open.pop()
+        {
             for entry in fs::read_dir(self.folder.join(&folder)).into_iter().flatten().flatten() {
                 let list =
                     if entry.file_type().is_ok_and(|kind| kind.is_dir()) { &mut open } else { &mut files };
@@ -182,7 +190,8 @@ mod tests {
         let folder = place.path().canonicalize().unwrap();
         let store = "name: kv\nstart: python3 node.py {folder}/conf {folder}/.env {folder}/venv/bin/kv big.jar ../outside link\n\
                      client: { port: 1, read: { get: /notes.txt }, write: { put: /, body: '{value}' } }\n";
-        let (large, key) = ("x".repeat(1 << 20), "-----BEGIN PRIVATE KEY-----");
+        let large = "x".repeat(1 << 20);
+        let key = "-----BEGIN PRIVATE KEY-----";
         let files = [
             ("kv.yaml", store),
             ("node.py", "import os, helper\nfrom pkg.log import Log\nprint('unused')"),

@@ -53,7 +53,7 @@ pub(super) fn read(
         Some(workload) if !workload.checks.contains(&"lost-commits") => false,
         _ => scripted == HasSteps::Yes && !NOT_FOR_STEPS.contains(&check),
     };
-    let workload = workload.filter(|_| scripted == HasSteps::No);
+    let workload = if scripted == HasSteps::No { workload } else { None };
     let Some(entry) = suite.take("checks") else {
         if is_eventual && fits("linearizable") {
             let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
@@ -61,8 +61,8 @@ pub(super) fn read(
                 "use the workload `register`, `set`, `append`, `counter` or `log`, or name the `checks`",
             ));
         }
-        return all_that_fit(system, finish, &fits, vocabulary, out)
-            .filter(|_| workload.is_some() || scripted == HasSteps::Yes);
+        let checks = all_that_fit(system, finish, &fits, vocabulary, out);
+        return if workload.is_some() || scripted == HasSteps::Yes { checks } else { None };
     };
     let before = out.len();
     let list = items(&entry.value);

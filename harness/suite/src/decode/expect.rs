@@ -191,11 +191,12 @@ fn part(fields: &mut Fields<'_>, context: &ExpectContext<'_>, out: &mut Diagnost
         None => Some(None),
         Some(entry) => self::label(&entry.value, context, out).map(Some),
     };
-    let (after, until) = (label("after"), label("until"));
+    let after = label("after");
+    let until = label("until");
     Some(RunSection { after: after?, until: until? })
 }
 
-/// The label of a step. Whether a run comes to that step only the run tells.
+/// The label of a step. Only the run shows whether that step is reached.
 fn label(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "the label of a step", out)?.text;
     if let Some(labels) = context.labels.as_ref().filter(|labels| !labels.contains(text.as_str())) {
@@ -318,7 +319,8 @@ fn cell(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) ->
 fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Behaviour> {
     let before = out.len();
     let mut fields = Fields::of(node, "`behaviour`", out)?;
-    let (occurs, never) = (fields.take("occurs"), fields.take("never"));
+    let occurs = fields.take("occurs");
+    let never = fields.take("never");
     let event = match (occurs, never) {
         (Some(entry), None) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Occurs, event)),
         (None, Some(entry)) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Never, event)),

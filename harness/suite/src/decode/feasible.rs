@@ -70,7 +70,8 @@ fn faults(draft: &Draft<'_>) -> Option<Reachable> {
     let duration_ns = draft.duration?.ns;
     // The first comes one interval after the beginning, and none at the very end.
     let most = duration_ns.saturating_sub(1) / shortest_ns;
-    let (every, total) = (duration_text(*shortest_ns), duration_text(duration_ns));
+    let every = duration_text(*shortest_ns);
+    let total = duration_text(duration_ns);
     Some(Reachable {
         most,
         because: format!("at most {most} faults fit into {total} with {every} between them"),
@@ -127,7 +128,8 @@ fn exclude(a: BoundComparison, a_value: f64, b: BoundComparison, b_value: f64) -
                  (low, low_open, ..): (f64, bool, f64, bool)| {
         high < low || (high == low && (high_open || low_open))
     };
-    let (a, b) = (interval(a, a_value), interval(b, b_value));
+    let a = interval(a, a_value);
+    let b = interval(b, b_value);
     below(a, b) || below(b, a)
 }
 
@@ -137,14 +139,15 @@ fn quiesce_covers_calls(draft: &Draft<'_>, out: &mut Diagnostics) {
     if quiesce.ns >= op_timeout.ns {
         return;
     }
-    let (short, long) = (duration_text(quiesce.ns), duration_text(op_timeout.ns));
+    let short = duration_text(quiesce.ns);
+    let long = duration_text(op_timeout.ns);
     let message = format!("`quiesce` ({short}) is shorter than `op-timeout` ({long})");
     let diagnostic = Diagnostic::new(quiesce.place.clone(), message);
     let label = "a call made during the last fault may still be open at the final reads";
     out.push(diagnostic.label(label).help(format!("make `quiesce` at least {long}")));
 }
 
-/// The first fault comes one interval after the beginning, and a plan holds so many.
+/// The first fault comes one interval after the beginning, and a plan holds a limited number.
 fn faults_fit(draft: &Draft<'_>, out: &mut Diagnostics) {
     let (Some(((shortest_ns, _), place)), Some(duration)) = (&draft.faults.every, draft.duration) else {
         return;
@@ -154,7 +157,8 @@ fn faults_fit(draft: &Draft<'_>, out: &mut Diagnostics) {
         out.push(Diagnostic::new(place.clone(), message).label("make this longer"));
     }
     if *shortest_ns >= duration.ns {
-        let (every, total) = (duration_text(*shortest_ns), duration_text(duration.ns));
+        let every = duration_text(*shortest_ns);
+        let total = duration_text(duration.ns);
         let message =
             format!("the first fault comes after {every} at the earliest, and the suite ends after {total}");
         out.push(Diagnostic::new(place.clone(), message).label("no fault would ever be injected"));

@@ -24,7 +24,8 @@ pub fn read_steps(
         nodes: Some(system.nodes),
         spares: system.spares,
     };
-    let (source, mut out) = (format!("faults: {{ steps: [{steps}] }}"), Diagnostics::default());
+    let source = format!("faults: {{ steps: [{steps}] }}");
+    let mut out = Diagnostics::default();
     let plan = tree::parse(&source, &mut out).and_then(|root| {
         let mut fields = Fields::of(&root, FILE, &mut out)?;
         faults::read(&mut fields, &section, vocabulary, &mut out).value?

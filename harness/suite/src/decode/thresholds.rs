@@ -52,12 +52,10 @@ pub(super) fn read(
         }
     }
     for measure in vocabulary.measures.iter().filter(|measure| !given.contains(&measure.name)) {
-        // Where the steps came about, enough has happened.
+        // If all steps succeeded, enough has happened.
         let held =
             scripted == HasSteps::No && (faults == SectionPresence::Yes || measure.ceiling != OF_FAULTS);
-        if let Some(threshold) =
-            measure.default.filter(|_| held).and_then(|text| threshold(text, measure).ok())
-        {
+        if held && let Some(threshold) = measure.default.and_then(|text| threshold(text, measure).ok()) {
             bounds.push(Bound { threshold, place: suite.place().clone() });
         }
     }
@@ -107,6 +105,7 @@ fn threshold(text: &str, measure: &MeasureEntry) -> Result<Threshold, Problem> {
         error.meant = error.meant.map(|meant| format!("{}{meant}", prefix.trim_start()));
         Problem::Form(error)
     })?;
-    let (measure, aggregate) = (measure.name.to_owned(), aggregate.to_owned());
+    let measure = measure.name.to_owned();
+    let aggregate = aggregate.to_owned();
     Ok(Threshold { measure, aggregate, comparison, value, text: text.to_owned() })
 }

@@ -1,4 +1,4 @@
-//! A choreography that is written while it is played: the suite of `raftcheck up`.
+//! A scenario that is written while it is played: the suite of `raftcheck up`.
 //!
 //! Invariant: each step is read as a part of a whole suite, so a session takes exactly the steps that a file takes. The text of a
 //! session can always be read again. Deliberately absent: playing.
@@ -17,7 +17,7 @@ use crate::{Problems, Suite, Vocabulary, write};
 const FILE: &str = "the session";
 const SECOND_NS: u64 = 1_000_000_000;
 /// The least time for a wait, and for the recovery at the end. Nobody has tuned the steps of a session to its store.
-const PATIENCE_NS: u64 = 10 * SECOND_NS;
+const TIMEOUT_NS: u64 = 10 * SECOND_NS;
 /// The time for a call to a store whose speed nobody knows.
 const SLOW_CALL_NS: u64 = 3 * SECOND_NS;
 /// Pauses between steps are kept to this precision.
@@ -46,11 +46,12 @@ impl Opening<'_> {
             self.spares
         );
         let Suite { system, quiesce_ns, .. } = crate::read(FILE, plain.as_bytes(), self.sets, vocabulary)?;
-        let (facts, (word, vocabulary)) = (system.facts(), system.word_and_vocabulary());
-        let patience = duration_text(quiesce_ns.max(PATIENCE_NS));
+        let facts = system.facts();
+        let (word, vocabulary) = system.word_and_vocabulary();
+        let timeout = duration_text(quiesce_ns.max(TIMEOUT_NS));
         let mut text =
             format!("version: 1\nname: up\nsystem:\n  {}\n", write::system(&system, &word).join("\n  "));
-        let _ = writeln!(text, "within: {patience}\nquiesce: {patience}");
+        let _ = writeln!(text, "within: {timeout}\nquiesce: {timeout}");
         if facts.may_be_slow {
             let timeout_ns = facts.limits.timeout_ns.unwrap_or(0).max(SLOW_CALL_NS);
             let _ = writeln!(text, "op-timeout: {}", duration_text(timeout_ns));
@@ -157,7 +158,7 @@ impl Transcript {
         let mut text = self.opening.clone();
         let mut cast = Cast::default();
         let names_nodes = |(given, _): &(Given, Played)| pieces(&given.yaml).any(|(_, node)| node.is_some());
-        let nodes = alike.filter(|_| self.steps.iter().any(names_nodes));
+        let nodes = if self.steps.iter().any(names_nodes) { alike } else { None };
         for (number, (Given { step, yaml }, played)) in self.steps.iter().enumerate() {
             // A moment counts from the action before it, and a pause would hide it.
             if number > 0 && !matches!(step.verb, Verb::Wait { moment: Some(_), .. }) {
@@ -171,7 +172,7 @@ impl Transcript {
                 Some((nodes, leader)) if number == 0 || cast.0.is_empty() => {
                     text.push_str(&cast.begin(nodes, leader));
                 }
-                Some((_, leader)) if strikes_leader(step, yaml) => text.push_str(&cast.lead(leader, number)),
+                Some((_, leader)) if targets_leader(step, yaml) => text.push_str(&cast.lead(leader, number)),
                 _ => {}
             }
             text.push_str(&entry(&cast.renamed(yaml)));
@@ -218,7 +219,8 @@ impl Cast {
 /// A text in pieces, each with the node that it names. A text in quotes names none, and neither does a key.
 fn pieces(yaml: &str) -> impl Iterator<Item = (&str, Option<NodeId>)> {
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
-    let (mut at, mut is_quoted) = (0, false);
+    let mut at = 0;
+    let mut is_quoted = false;
     std::iter::from_fn(move || {
         let (before, rest) = yaml.split_at(at);
         let first = rest.chars().next()?;
@@ -227,11 +229,13 @@ fn pieces(yaml: &str) -> impl Iterator<Item = (&str, Option<NodeId>)> {
         is_quoted ^= first == '"' && !before.ends_with('\\');
         at += length;
         let is_text = is_quoted || before.ends_with("key: ") || before.ends_with(['-', '/', '.']);
-        Some((&rest[..length], script::parse::node_named(&rest[..length]).filter(|_| !is_text)))
+        let word = &rest[..length];
+        let node = if is_text { None } else { script::parse::node_named(word) };
+        Some((word, node))
     })
 }
 
-fn strikes_leader(step: &ScriptStep, yaml: &str) -> bool {
+fn targets_leader(step: &ScriptStep, yaml: &str) -> bool {
     matches!(step.verb, Verb::Signal { .. } | Verb::PowerLoss { .. } | Verb::Isolate(_))
         && yaml.contains("leader()")
 }

@@ -20,7 +20,7 @@ fn read(text: &str) -> Result<SuiteFile, String> {
 }
 
 #[test]
-fn what_is_plainly_meant_is_read_like_that_and_told() {
+fn what_is_plainly_meant_is_read_like_that_with_a_warning() {
     let plain = read(SUITE).expect("it is a suite").suites;
     for (from, to, place, what) in [
         ("key: k,", "key: k\u{200b},", "6:26", "a zero-width space (U+200B)"),

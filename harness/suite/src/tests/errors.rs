@@ -1,7 +1,7 @@
 //! How errors read: `testdata/errors/*.yaml`, each with the report it must give in the `.txt` beside it.
 //!
-//! `RAFTCHECK_BLESS=1 cargo test errors` writes the reports anew; read the difference before committing it. A line
-//! `# --set name=value` in a file is an argument.
+//! `RAFTCHECK_BLESS=1 cargo test errors` rewrites the reports; read the difference before committing it. A line `#
+//! --set name=value` in a file is an argument.
 
 use std::fs;
 use std::path::Path;

@@ -68,7 +68,7 @@ fn random_mutations() {
         }
         accepted += u32::from(survives(&bytes));
     }
-    // Some mutations only touch blanks or digits; if none were accepted, the test would test nothing.
+    // Some mutations only touch spaces or digits; if none were accepted, the test would test nothing.
     assert!((10..3000).contains(&accepted), "{accepted} of 4000 mutations were accepted");
 }
 

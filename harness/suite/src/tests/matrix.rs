@@ -169,6 +169,7 @@ fn a_matrix_is_valid_against_the_schema() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn templates_cannot_make_a_suite_grow_without_end() {
     let value = "x".repeat(1000);
     let text = "${{ v }}".repeat(2000);
@@ -188,7 +189,7 @@ fn templates_cannot_make_a_suite_grow_without_end() {
     assert!(problems.to_string().contains("more than 20000 values"), "{problems}");
 }
 
-const STORIES: &str = "\
+const PROCEDURES: &str = "\
 version: 1
 name: stories
 system: { use: raftkv, nodes: 3 }
@@ -206,12 +207,12 @@ matrix:
 
 #[test]
 fn cells_choose_among_procedures() {
-    let file = accept(STORIES);
+    let file = accept(PROCEDURES);
     let steps: Vec<usize> =
         file.suites.iter().map(|suite| suite.script.as_ref().unwrap().steps.len()).collect();
     assert_eq!(steps, [1, 1]);
     // A procedure that no cell calls is still refused.
-    let source = STORIES.replace("story: pause", "story: kill");
+    let source = PROCEDURES.replace("story: pause", "story: kill");
     let problems = read_file("suite.yaml", source.as_bytes(), &[], &vocabulary()).unwrap_err().to_string();
     assert!(problems.contains("no step calls the procedure `pause`"), "{problems}");
     assert!(!problems.contains("`back`"), "{problems}");

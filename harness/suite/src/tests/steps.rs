@@ -1,4 +1,4 @@
-//! The page about choreographies against the reader, and every verb against the plan that a run reads again.
+//! The page about scenarios against the reader, and every verb against the plan that a run reads again.
 
 use script::expr::Function;
 

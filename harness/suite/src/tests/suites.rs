@@ -150,7 +150,8 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
         let files = fs::read_dir(&folder).expect("the suites can be listed");
         found.extend(files.map(|file| file.expect("a suite").path()).filter(|path| is_suite(path)));
     }
-    let (mut used, mut of_etcd) = (BTreeSet::new(), BTreeSet::new());
+    let mut used = BTreeSet::new();
+    let mut of_etcd = BTreeSet::new();
     for path in found {
         let suite = accept(&fs::read_to_string(&path).expect("a suite can be read"));
         let faults = suite.faults.iter().flat_map(|plan| plan.mix.iter().map(|entry| entry.fault.clone()));
@@ -161,7 +162,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
     }
     let words = vocabulary();
     let etcd = words.systems.iter().find(|system| system.entry.name == "etcd").expect("etcd");
-    // Those that break what any Raft relies on tell nothing about etcd, and only one build of it is installed.
+    // Those that break what any Raft relies on say nothing about etcd, and only one build of it is installed.
     let unsafe_by_nature =
         ["upgrade", "disk-error", "disk-full", "disk-flip", "disk-damage", "data-damage", "twin"];
     for kind in nemesis::faults::registry() {

@@ -88,7 +88,7 @@ fn without_quotes_only_numbers_and_names_are_values() {
 }
 
 #[test]
-fn what_looks_like_a_calculation_is_told() {
+fn what_looks_like_a_calculation_gets_a_warning() {
     for (value, read, warning) in [
         ("555-1234", "'555-1234'", "`555-1234` is a text, and no calculation"),
         ("2026-01-01", "'2026-01-01'", "`2026-01-01` is a text, and no calculation"),

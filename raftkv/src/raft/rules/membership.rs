@@ -63,7 +63,7 @@ group! {
 pub enum QuorumSize {
     /// More than half.
     Majority,
-    /// So many.
+    /// A fixed number.
     Of(usize),
     /// Everybody.
     All,

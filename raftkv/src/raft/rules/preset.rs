@@ -113,7 +113,8 @@ impl Rules {
     pub fn validate(&self) -> Result<(), RuleError> {
         self.validate_sizes()?;
         let election_timeout = super::super::timeout::ElectionTimeout::of(self);
-        let (longest, heartbeat) = (election_timeout.range.max, self.vote.heartbeat_interval.0);
+        let longest = election_timeout.range.max;
+        let heartbeat = self.vote.heartbeat_interval.0;
         if election_timeout.timer == super::super::timeout::Timer::Armed && heartbeat >= longest {
             return Err(RuleError(format!(
                 "heartbeat_interval is {heartbeat}ms, but followers wait at most {longest}ms (election_timeout, \

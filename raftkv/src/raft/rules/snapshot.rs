@@ -55,9 +55,9 @@ pub enum SnapshotEvery {
     Off,
     /// After [`SnapshotEvery::OUTGROWN_ENTRIES_MIN`] applied entries, and once these are four times as large as the last snapshot.
     Outgrown,
-    /// After so many applied entries.
+    /// After this many applied entries.
     Entries(u64),
-    /// After so many bytes of applied entries.
+    /// After this many bytes of applied entries.
     Bytes(u64),
 }
 

@@ -63,7 +63,8 @@ impl Script {
         let [id, place, words @ ..] = arguments else {
             return Err("call: to whom, in which session?".into());
         };
-        let (id, session): (NodeId, _) = (id.parse()?, session(place)?);
+        let id: NodeId = id.parse()?;
+        let session: _ = session(place)?;
         let proposal = Proposal { stamp_ms: self.now / 1_000, session, command: command(words)? };
         let name = format!("{} of {place}", words.join(" "));
         let node = self.node(id)?;
@@ -122,7 +123,8 @@ impl Script {
             return Err("corrupt: expected a node, a key and a value".into());
         };
         let machine = self.node(id.parse()?)?.machine.as_mut().ok_or(format!("{id} is down"))?;
-        let (applied, mut store) = (machine.applied(), machine.store().clone());
+        let applied = machine.applied();
+        let mut store = machine.store().clone();
         let command = Command::Put((*key).into(), Arc::from(*value));
         store.apply(applied, &Proposal { stamp_ms: 0, session: None, command }.encode());
         machine.restore(applied, store)?;

@@ -47,10 +47,11 @@ impl Script {
         Ok(())
     }
 
-    /// `n1 400ms`: the machine of n1 stands still for so long, and the others do not.
+    /// `n1 400ms`: the machine of n1 stands still for this long, and the others do not.
     pub(super) fn suspend(&mut self, arguments: &[&str]) -> Outcome {
         let [id, time] = arguments else { return Err("suspend: whose machine, and how long?".into()) };
-        let (now, id) = (Micros(self.now), id.parse()?);
+        let now = Micros(self.now);
+        let id = id.parse()?;
         self.node(id)?.clocks.suspend(now, micros(time)?);
         self.wait(&[time])
     }

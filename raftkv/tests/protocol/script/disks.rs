@@ -52,7 +52,8 @@ impl Script {
     pub(super) fn start(&mut self, id: NodeId) -> Outcome {
         self.node(id)?;
         let members = self.initial(id);
-        let (now, rules) = (Micros(self.now), self.rules.clone());
+        let now = Micros(self.now);
+        let rules = self.rules.clone();
         let chunk_bytes = if self.chunk == 0 { 1 << 20 } else { self.chunk };
         let node = self.node(id)?;
         if node.raft.is_none() {
@@ -62,11 +63,13 @@ impl Script {
             node.synced = node.written.clone();
             let Files { hard_state, log, commit } = node.written.clone();
             let learner = if node.standing == RecoveryStatus::Learner { " as a learner" } else { "" };
-            let (state, terms) = (print::hard_state(hard_state), print::terms(&log));
+            let state = print::hard_state(hard_state);
+            let terms = print::terms(&log);
             let snapshot = node.shelf.start();
             let from = snapshot.as_ref().map(|meta| format!("snapshot up to {}, ", meta.id.last));
             let from = from.unwrap_or_default();
-            let (standing, seed) = (node.standing, u64::from(id.0));
+            let standing = node.standing;
+            let seed = u64::from(id.0);
             let config = Config {
                 id,
                 members,
@@ -176,7 +179,9 @@ impl Script {
         if let Flush::Within(millis) = persist.flush {
             node.late.get_or_insert(now + 1_000 * millis);
         }
-        let (written, must_be_synced, cached) = (persist.id, persist.must_be_synced(), persist.cached);
+        let written = persist.id;
+        let must_be_synced = persist.must_be_synced();
+        let cached = persist.cached;
         node.written.hard_state = persist.hard_state.unwrap_or(node.written.hard_state);
         node.written.commit = persist.commit.unwrap_or(node.written.commit);
         persist.write_to(&mut node.written.log);

@@ -1,4 +1,4 @@
-//! A cluster that does only what a script says, and tells everything that it does.
+//! A cluster that does only what a script says, and prints everything that it does.
 //!
 //! | command | what happens |
 //! |---|---|
@@ -22,7 +22,7 @@
 //! | `call n1 7/1 incr c` | client 7's first command, or `-` outside of any session: `incr c`, `put x 1`, `get x` |
 //! | `corrupt n1 x 7` | the state machine of n1 has 7 under x, whatever the log says |
 //! | `value x n1` | what the state machine of n1 binds x to |
-//! | `read n1 mode=follower_local seen=4` | a client chooses how, or tells which index it has seen |
+//! | `read n1 mode=follower_local seen=4` | a client chooses how, or says which index it has seen |
 //! | `clock n1 rate=0.5`, `clock n1 set=-10s` | n1's clocks run at this speed from now on; its time of day is set |
 //! | `suspend n1 400ms` | n1's machine is suspended, and only afterwards goes on: time passes for everybody else |
 //! | `wait 60ms` | time passes for everybody |
@@ -32,8 +32,8 @@
 //! | `repeat`, with the same filters | each will arrive twice |
 //! | `send n1 n2 AppendEntries term=2 prev=3/2 entries=3 commit=1` | a message that no node sent |
 //! | `stabilize`, `stabilize n1 n2` | messages arrive, among these nodes alone, until none is left; others are kept |
-//! | `cut n1`, `cut n1-n2`, `mend` | messages from and to n1, or between the two, are lost from now on; or no longer (`mend n1-n2`) |
-//! | `run 1s delay=20ms` | time passes, and every message takes so long |
+//! | `cut n1`, `cut n1-n2`, `heal` | messages from and to n1, or between the two, are lost from now on; or no longer (`heal n1-n2`) |
+//! | `run 1s delay=20ms` | time passes, and every message takes this long |
 //! | `count from=n1 has=rejected` | how many messages with this in them were sent since the last `count`, by sender and receiver |
 //! | `partition n1 n4 \| n2 n3` | messages between the groups are lost from now on |
 //! | `quiet`, `loud` | the output of the commands between is left out |
@@ -215,9 +215,9 @@ impl Script {
                 self.witnesses.extend(self.targets(arguments)?);
                 Ok(())
             }
-            "mend" => {
-                let mended: BTreeSet<_> = arguments.iter().map(|name| link(name)).collect::<Outcome<_>>()?;
-                self.cut.retain(|pair| !mended.is_empty() && !mended.contains(pair));
+            "heal" => {
+                let healed: BTreeSet<_> = arguments.iter().map(|name| link(name)).collect::<Outcome<_>>()?;
+                self.cut.retain(|pair| !healed.is_empty() && !healed.contains(pair));
                 self.sides = None;
                 Ok(())
             }
@@ -334,7 +334,8 @@ impl Script {
 
     fn poke(&mut self, arguments: &[&str]) -> Outcome {
         let [id, what, peer, index] = arguments else { return Err("poke: expected n1 next n2 7".into()) };
-        let (peer, index) = (peer.parse()?, index.parse().map_err(|e| format!("{index}: {e}"))?);
+        let peer = peer.parse()?;
+        let index = index.parse().map_err(|e| format!("{index}: {e}"))?;
         let poke = match *what {
             "next" => Poke::NextIndex(peer, index),
             "match" => Poke::MatchIndex(peer, index),
@@ -361,7 +362,8 @@ impl Script {
     }
 
     fn step(&mut self, id: NodeId, input: Input) -> Outcome {
-        let (now, lease_clock) = (Micros(self.now), self.rules.read.lease_clock);
+        let now = Micros(self.now);
+        let lease_clock = self.rules.read.lease_clock;
         let node = self.node(id)?;
         let now = node.clocks.now(now, lease_clock);
         let Some(raft) = node.raft.as_mut() else { return Ok(()) };
@@ -383,7 +385,8 @@ impl Script {
         }
         self.apply_to_shelf(id, &effects)?;
         self.begin_snapshot_work(id, std::mem::take(&mut effects.snapshots))?;
-        let (events, messages) = (effects.trace_durable, effects.send_durable);
+        let events = effects.trace_durable;
+        let messages = effects.send_durable;
         if effects.persist.is_some() || !events.is_empty() || !messages.is_empty() {
             self.node(id)?.open.push_back(Write { persist: effects.persist, events, messages });
         }

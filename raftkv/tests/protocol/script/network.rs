@@ -12,7 +12,8 @@ impl Script {
     pub(super) fn run_for(&mut self, arguments: &[&str]) -> Outcome {
         let [time, delay @ ..] = arguments else { return Err("run: how long?".into()) };
         let delay = delay.first().and_then(|text| text.strip_prefix("delay=")).unwrap_or("1ms");
-        let (end, delay) = (self.now + micros(time)?, micros(delay)?);
+        let end = self.now + micros(time)?;
+        let delay = micros(delay)?;
         loop {
             let message = self.messages.front().map_or(u64::MAX, |message| message.sent + delay);
             let timer = self.next_timer().unwrap_or((u64::MAX, NodeId(0)));
@@ -54,7 +55,8 @@ impl Script {
 
     pub(super) fn post(&mut self, from: NodeId, to: NodeId, message: Message) {
         let is_cut = !self.passes(from, to);
-        let (lost, text) = (if is_cut { " lost" } else { "" }, print::message(&message));
+        let lost = if is_cut { " lost" } else { "" };
+        let text = print::message(&message);
         self.say(format!("{from} -> {to}{lost}: {text}"));
         self.sent.push((from, to, text));
         if !is_cut {
@@ -128,6 +130,7 @@ impl Script {
 /// `n1-n2`, or `n1` for all links of n1.
 pub(super) fn link(name: &str) -> Outcome<(NodeId, NodeId)> {
     let (one, other) = name.split_once('-').unwrap_or((name, name));
-    let (one, other) = (one.parse()?, other.parse()?);
+    let one = one.parse()?;
+    let other = other.parse()?;
     Ok(if one <= other { (one, other) } else { (other, one) })
 }

@@ -125,14 +125,15 @@ pub(super) fn message(message: &Message) -> String {
         }
         Message::VoteReply(m) => {
             let name = if m.ballot == Ballot::PreVote { "PreVoteReply" } else { "VoteReply" };
-            let told = match m.committed.index {
+            let committed = match m.committed.index {
                 0 => String::new(),
                 _ => format!(", {} is committed", m.committed),
             };
-            format!("{name} term {} {}{told}", m.term, if m.granted { "granted" } else { "refused" })
+            format!("{name} term {} {}{committed}", m.term, if m.granted { "granted" } else { "refused" })
         }
         Message::AppendEntries(m) => {
-            let (prev, new) = (format!("{}/{}", m.prev_index, m.prev_term), entries(&m.entries));
+            let prev = format!("{}/{}", m.prev_index, m.prev_term);
+            let new = entries(&m.entries);
             format!("AppendEntries term {} prev {prev} entries [{new}] commit {}", m.term, m.commit)
         }
         Message::AppendReply(m) => match &m.outcome {
@@ -147,7 +148,8 @@ pub(super) fn message(message: &Message) -> String {
         },
         Message::Heartbeat(m) => format!("Heartbeat term {} commit {} round {}", m.term, m.commit, m.round),
         Message::InstallSnapshot(m) => {
-            let (last, end) = (m.id.last, m.offset + m.data.len() as u64);
+            let last = m.id.last;
+            let end = m.offset + m.data.len() as u64;
             format!("InstallSnapshot term {} up to {last} bytes {}..{end} of {}", m.term, m.offset, m.total)
         }
         Message::InstallReply(m) => match m.outcome {

@@ -85,11 +85,13 @@ impl Script {
     /// A message from a node with all of its snapshot, as it may have been under way for long.
     pub(super) fn forge_snapshot(&mut self, arguments: &[&str]) -> Outcome {
         let [from, to] = arguments else { return Err("forge-snapshot: from whom, to whom?".into()) };
-        let (from, to) = (from.parse()?, to.parse()?);
+        let from = from.parse()?;
+        let to = to.parse()?;
         let node = self.node(from)?;
         let term = node.raft.as_ref().ok_or("it is down")?.term();
         let Stored { meta, bytes } = node.shelf.stored.clone().ok_or("it has no snapshot")?;
-        let (offset, len) = (0, bytes.len());
+        let offset = 0;
+        let len = bytes.len();
         let chunk = SendChunk { to, term, id: meta.id, total: meta.size, offset, len };
         self.post(from, to, chunk.message(bytes));
         Ok(())
@@ -197,7 +199,8 @@ impl Script {
     }
 
     fn store_chunk(&mut self, id: NodeId, chunk: &Chunk) -> Outcome {
-        let (from, to) = (chunk.offset as usize, chunk.offset as usize + chunk.data.len());
+        let from = chunk.offset as usize;
+        let to = chunk.offset as usize + chunk.data.len();
         let shelf = &mut self.node(id)?.shelf;
         let received = &mut shelf.received;
         if from == 0 {

@@ -47,7 +47,9 @@ impl TemplateClient {
     ) -> Result<(Vec<Value>, usize), String> {
         let Some(paging) = &turn.step.page else { return Err("the request has no `page`".to_owned()) };
         let mut cursors = Vec::from_iter(values.get("page").cloned());
-        let (mut all, mut pages, mut before) = (Vec::new(), 0, None);
+        let mut all = Vec::new();
+        let mut pages = 0;
+        let mut before = None;
         loop {
             let Ending::Reply(Reply::Value(Value::List(items))) = meant(turn.step, &answer, turn.op, values)
             else {

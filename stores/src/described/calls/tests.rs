@@ -58,7 +58,8 @@ async fn serve(
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let node = listener.local_addr().unwrap();
     let server = tokio::spawn(async move {
-        let (mut requests, mut last) = (String::new(), None);
+        let mut requests = String::new();
+        let mut last = None;
         for answers in connections {
             drop(last.take());
             let (stream, _) = last.insert(listener.accept().await.unwrap());
@@ -166,7 +167,8 @@ async fn a_connection_that_watches_a_key_serves_no_other_call() {
 
 #[tokio::test]
 async fn a_body_without_a_length_counts_only_if_the_node_lives_on() {
-    let (digits, empty) = ("200 OK\r\n\r\n12", "200 OK\r\n\r\n");
+    let digits = "200 OK\r\n\r\n12";
+    let empty = "200 OK\r\n\r\n";
     assert_eq!(by_http(read(), [http("GET")], &[digits, ""]).await, saw(12));
     assert_eq!(by_http(read(), [http("GET")], &[empty, empty]).await, Outcome::Ok(Reply::Value(Value::Nil)));
     assert_eq!(by_http(read(), [http("GET")], &["200 OK\r\n\r\n\"12\""]).await, saw(12));

@@ -59,7 +59,8 @@ impl MaelstromClient {
         }
         let is_ok =
             reply["type"].as_str().and_then(|name| name.strip_suffix("_ok")) == request["type"].as_str();
-        let mut outcome = match reply.pointer(field).filter(|_| is_ok) {
+        let value = if is_ok { reply.pointer(field) } else { None };
+        let mut outcome = match value {
             Some(_) if op.name() == "generate" => {
                 Outcome::Ok(Reply::Value(exact(Object::parse(&body).unwrap_or_default().json("id"))))
             }

@@ -1,4 +1,4 @@
-//! The process beside a Maelstrom program that carries its messages. Faults strike the two together.
+//! The process beside a Maelstrom program that carries its messages. Faults hit the two together.
 //!
 //! Messages travel over TCP, which would only delay them during a partition. Maelstrom loses them, and the exercises are about
 //! that loss. So a connection is given up after [`LOSS_AFTER`], with all messages that wait for it. No message is sent twice.
@@ -28,7 +28,7 @@ pub const LOSS_AFTER: Duration = Duration::from_millis(400);
 /// For this long after the start, a peer that was never reached is taken to be still starting.
 const START_LIMIT: Duration = Duration::from_secs(5);
 const START_INTERVAL: Duration = Duration::from_millis(10);
-/// An error shows so many characters of a message.
+/// An error shows this many characters of a message.
 const SHOWN_MAX: usize = 300;
 
 #[derive(Deserialize)]
@@ -55,7 +55,7 @@ struct Router {
     clients: Mutex<BTreeMap<String, Outbox>>,
 }
 
-/// Runs a program until it ends or breaks the protocol. Both are errors. `settings` is the JSON that the harness made.
+/// Runs a program until it exits or breaks the protocol. Both are errors. `settings` is the JSON that the harness made.
 pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
     let settings: HostSettings = serde_json::from_str(settings)?;
     let own = settings.members.iter().find(|(node, _)| *node == settings.node);
@@ -74,7 +74,8 @@ pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
         (settings.first_node.name(*other), lossy_outbox((*address, PEER_PORT).into()))
     });
     let routes = others.chain(services::NAMES.map(|name| (name.to_owned(), to_services.clone())));
-    let (routes, program) = (routes.collect(), outbox(input));
+    let routes = routes.collect();
+    let program = outbox(input);
     let router = Arc::new(Router {
         settings,
         program,
@@ -109,7 +110,8 @@ impl Router {
     /// Sends `init` before any other message, and serves clients after the program has answered it.
     fn start(self: Arc<Self>, address: IpAddr, peers: TcpListener) -> io::Result<()> {
         let HostSettings { exercise, first_node, node, ref members } = self.settings;
-        let (client, (sender, replies)) = (client_name(0, node), channel());
+        let client = client_name(0, node);
+        let (sender, replies) = channel();
         self.clients().insert(client.clone(), sender);
         let ask = |body: Json| {
             let message = json!({ "src": client, "dest": self.name(), "body": body });
@@ -157,16 +159,15 @@ impl Router {
             return Ok(());
         }
         let message = Object::parse(line).unwrap_or_default();
-        let dest = message.text("dest").filter(|_| message.json("body").starts_with('{'));
+        let dest = if message.json("body").starts_with('{') { message.text("dest") } else { None };
         let dest = dest.ok_or_else(|| {
             format!("the program printed a line that is no message (log to standard error): {}", shown(line))
         })?;
         if let Some(number) = dest.strip_prefix('c').and_then(|number| number.parse::<u64>().ok()) {
             self.has_served.fetch_or(number >= STRIDE, Ordering::Relaxed);
             let host = self.settings.first_node.name(NodeId((number % STRIDE) as u16));
-            if let Some(outbox) =
-                self.clients().get(&dest).or_else(|| self.peers.get(&host).filter(|_| number % STRIDE > 0))
-            {
+            let peer = if number % STRIDE > 0 { self.peers.get(&host) } else { None };
+            if let Some(outbox) = self.clients().get(&dest).or(peer) {
                 post(outbox, line.to_owned());
             }
         } else if let Some(peer) = self.peers.get(&dest) {
@@ -196,7 +197,7 @@ impl Router {
     fn no_such_node(&self, dest: &str, line: &str) -> String {
         let HostSettings { first_node, ref members, .. } = self.settings;
         let names = |first: FirstNode| members.iter().map(move |(node, _)| first.name(*node));
-        let cure = match FirstNode::ALL.iter().find(|(_, first)| names(*first).any(|name| name == dest)) {
+        let hint = match FirstNode::ALL.iter().find(|(_, first)| names(*first).any(|name| name == dest)) {
             Some((word, _)) => {
                 format!("If your program counts from {word}, write `first-node: {word}` in the store file")
             }
@@ -204,7 +205,7 @@ impl Router {
         };
         let known = names(first_node).collect::<Vec<_>>().join(", ");
         format!(
-            "the program sent a message to `{}`, which is not in `node_ids` ({known}). {cure}: {}",
+            "the program sent a message to `{}`, which is not in `node_ids` ({known}). {hint}: {}",
             shown(dest),
             shown(line)
         )

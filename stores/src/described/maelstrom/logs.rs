@@ -14,7 +14,8 @@ type Numbers<'n> = &'n dyn Fn(&Key) -> usize;
 
 /// The body of the request, and a pointer to the value in its reply.
 pub(super) fn request(op: &Op, number: Numbers<'_>) -> Result<(Json, &'static str), String> {
-    let (of, key): (Json, _) = (arguments(op).collect(), number(op.key()).to_string());
+    let of: Json = arguments(op).collect();
+    let key: _ = number(op.key()).to_string();
     let named = || named_logs(op).map(|(key, offset)| (number(&key).to_string(), offset));
     Ok(match op.name() {
         "send" => (json!({ "type": "send", "key": key, "msg": of["value"] }), "/offset"),
@@ -42,12 +43,12 @@ pub(super) fn outcome(op: &Op, value: &Json, number: Numbers<'_>) -> Outcome {
     if is_map && op.name() == "poll" {
         return acknowledged(op, of(op.key()));
     }
-    let told: Vec<Key> = named_logs(op).map(|(key, _)| key).filter(|key| !of(key).is_null()).collect();
-    if !is_map || !told.iter().all(|key| fits(of(key))) {
+    let answered: Vec<Key> = named_logs(op).map(|(key, _)| key).filter(|key| !of(key).is_null()).collect();
+    if !is_map || !answered.iter().all(|key| fits(of(key))) {
         return unclear(op, format!("the reply must map each key to {shape}, and it is {value}"));
     }
     let entry = |key: Key| Value::List(vec![Value::Text(key.0.clone()), value_of(of(&key))]);
-    Outcome::Ok(Reply::Value(Value::List(told.into_iter().map(entry).collect())))
+    Outcome::Ok(Reply::Value(Value::List(answered.into_iter().map(entry).collect())))
 }
 
 fn is_messages(value: &Json) -> bool {
@@ -105,8 +106,8 @@ mod tests {
     #[test]
     fn a_reply_may_omit_logs_and_must_keep_its_shape() {
         let poll = call("poll-keys", json!([["a", 0], ["b", 0]]));
-        let told = outcome(&poll, &json!({ "1": [[0, 7]], "9": [[0, 8]] }), &number);
-        assert_eq!(told, Outcome::Ok(Reply::Value(value_of(&json!([["b", [[0, 7]]]])))));
+        let answered = outcome(&poll, &json!({ "1": [[0, 7]], "9": [[0, 8]] }), &number);
+        assert_eq!(answered, Outcome::Ok(Reply::Value(value_of(&json!([["b", [[0, 7]]]])))));
         for (op, value) in [
             (&poll, json!({ "0": [7] })),
             (&call("poll", json!(0)), json!([[0, 7]])),

@@ -49,7 +49,7 @@ impl Description {
         self.first_node_is_open && nodes.any(|node| node.path().join(COUNTS_FROM_N1_FILE).exists())
     }
 
-    /// Gives the program the names `n1`, `n2` and so on, and returns the note that tells the user.
+    /// Gives the program the names `n1`, `n2` and so on, and returns the note for the user.
     pub fn count_nodes_from_n1(&mut self) -> String {
         self.first_node = FirstNode::N1;
         self.first_node_is_open = false;

@@ -18,7 +18,7 @@ pub(super) struct Object<'t>(pub(super) BTreeMap<String, &'t str>);
 impl<'t> Object<'t> {
     /// `None` if the text is anything but one object.
     pub(super) fn parse(text: &'t str) -> Option<Self> {
-        let fields = separated(text, ('{', '}'), |rest| {
+        let fields = separated(text, '{', '}', |rest| {
             let name = serde_json::from_str(take_value(rest)?).ok()?;
             *rest = rest.trim_start().strip_prefix(':')?;
             Some((name, take_value(rest)?))
@@ -53,7 +53,7 @@ fn exact_within(json: &str, depth: usize) -> Value {
     let value = match json.as_bytes().first() {
         Some(b'n') => Some(Value::Nil),
         Some(b'"') => serde_json::from_str::<String>(json).ok().map(|text| Value::Text(text.into())),
-        Some(b'[') if depth > 0 => separated(json, ('[', ']'), take_value)
+        Some(b'[') if depth > 0 => separated(json, '[', ']', take_value)
             .map(|items| Value::List(items.into_iter().map(inner).collect())),
         Some(b'{') if depth > 0 => Object::parse(json).map(|object| {
             let field = |(name, part): (String, &str)| (Value::Text(name.into()), inner(part));
@@ -70,7 +70,8 @@ fn exact_within(json: &str, depth: usize) -> Value {
 /// The parts between two brackets, which commas separate.
 fn separated<'t, T>(
     text: &'t str,
-    (open, close): (char, char),
+    open: char,
+    close: char,
     take: impl Fn(&mut &'t str) -> Option<T>,
 ) -> Option<Vec<T>> {
     let mut rest = text.trim().strip_prefix(open)?.strip_suffix(close)?.trim();

@@ -16,7 +16,7 @@ use super::raw::{Object, exact};
 pub(super) const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 /// A request to `seq-kv` lags by this many updates at most.
 const LAG_MAX: usize = 16;
-/// The replicas of `lww-kv` exchange their updates at one request of so many.
+/// The replicas of `lww-kv` exchange their updates at one request in this many.
 const MERGE_EVERY: u64 = 4;
 
 /// Serves the hosts that connect, for ever.
@@ -51,7 +51,8 @@ impl Services {
     fn reply(&mut self, line: &str) -> Option<String> {
         let message = Object::parse(line)?;
         let body = message.object("body")?;
-        let (service, function) = (message.text("dest")?, body.text("type").unwrap_or_default());
+        let service = message.text("dest")?;
+        let function = body.text("type").unwrap_or_default();
         let fields = match (service.as_str(), Request::of(&function, &body)) {
             ("lin-tso", _) if function == "ts" => {
                 self.timestamps += 1;
@@ -241,7 +242,8 @@ mod tests {
 
     #[test]
     fn only_a_change_brings_a_node_of_seq_kv_up_to_date() {
-        let (mut services, late) = (Services::default(), ("n1", "seq-kv"));
+        let mut services = Services::default();
+        let late = ("n1", "seq-kv");
         services.write(late, r#""sync""#, 0);
         (1..=100).for_each(|value| services.write(("n0", "seq-kv"), "1", value));
         services.write(late, r#""sync""#, 0);
@@ -267,7 +269,8 @@ mod tests {
 
     #[test]
     fn values_come_back_as_they_were_given_under_any_key() {
-        let (mut services, route) = (Services::default(), ("n0", "lin-kv"));
+        let mut services = Services::default();
+        let route = ("n0", "lin-kv");
         let value = r#"[0.9816352904810831,123456789012345678901234567890,{"b":1.0,"a":null}]"#;
         services.write(route, r#"{"x":1,"y":[2]}"#, value);
         assert_eq!(services.read(route, r#"{"y":[2], "x":1}"#), value);
@@ -279,7 +282,8 @@ mod tests {
 
     #[test]
     fn lww_kv_may_hide_a_write_from_its_writer_and_shows_it_in_the_end() {
-        let (mut services, route) = (Services::default(), ("n0", "lww-kv"));
+        let mut services = Services::default();
+        let route = ("n0", "lww-kv");
         let is_hidden = |value: &u32| {
             services.write(route, "1", value);
             services.read(route, "1") != value.to_string()

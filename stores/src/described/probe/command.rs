@@ -1,6 +1,6 @@
 //! A probe that is a command on this host.
 //!
-//! Invariant: it ends in time, and a failure tells the exit status and what the command printed last.
+//! Invariant: it exits in time, and a failure reports the exit status and what the command printed last.
 
 use std::io::{self, Read};
 use std::net::IpAddr;
@@ -27,7 +27,7 @@ pub(super) struct Invocation {
     pub(super) host: Option<(Arc<dyn NodeHosts>, IpAddr)>,
 }
 
-/// Runs a command. It answers if it ends well, in time.
+/// Runs a command. It answers if it succeeds in time.
 pub(super) fn run(invocation: &Invocation, limit: Duration) -> ProbeResult {
     let (status, text, errors) = outputs(invocation, limit)
         .map_err(|error| ProbeError::CannotRun(format!("cannot be started: {error}")))?;
@@ -59,7 +59,8 @@ fn outputs(
     limit: Duration,
 ) -> io::Result<(Option<ExitStatus>, String, Printed)> {
     let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
-    let ((output, stdout), (errors, stderr)) = (io::pipe()?, io::pipe()?);
+    let (output, stdout) = io::pipe()?;
+    let (errors, stderr) = io::pipe()?;
     let errors = Printed::read(errors)?;
     // The output is read during the wait, so that a long answer does not block the command.
     let (sender, text) = std::sync::mpsc::channel();

@@ -60,8 +60,8 @@ impl Question<'_> {
             let more = if key == "leader" { "" } else { ". If the store needs longer, raise `startup:`" };
             (Outlook::MayPass, format!("correct `{key}:`, or look at the logs of the nodes{more}"))
         };
-        let known = |(outlook, cure): (Outlook, String)| {
-            (outlook, format!("check the request of `{key}`. If it is the one that you meant, {cure}"))
+        let known = |(outlook, hint): (Outlook, String)| {
+            (outlook, format!("check the request of `{key}`. If it is the one that you meant, {hint}"))
         };
         let cause = self.outcome(heard);
         let advice = match (heard, &self.probe.request.how) {
@@ -144,15 +144,19 @@ impl Question<'_> {
     }
 }
 
-/// The part of a text that is the wanted one, if blanks do not count.
+/// The part of a text that is the wanted one, if spaces do not count.
 fn nearly<'t>(text: &'t str, wanted: &str, same: impl Fn(&char, &char) -> bool) -> Option<&'t str> {
     let wanted: Vec<char> = wanted.chars().filter(|one| !one.is_whitespace()).collect();
     let signs: Vec<(usize, char)> =
         text.char_indices().filter(|(_, one)| !one.is_whitespace()).take(SEARCHED).collect();
     let fits =
         |window: &&[(usize, char)]| window.iter().zip(&wanted).all(|((_, one), other)| same(one, other));
-    let found = signs.windows(wanted.len().max(1)).find(fits).filter(|_| !wanted.is_empty())?;
-    let (&(start, _), &(end, last)) = (found.first()?, found.last()?);
+    if wanted.is_empty() {
+        return None;
+    }
+    let found = signs.windows(wanted.len()).find(fits)?;
+    let &(start, _) = found.first()?;
+    let &(end, last) = found.last()?;
     Some(&text[start..end + last.len_utf8()])
 }
 

@@ -51,7 +51,8 @@ impl Watcher {
     }
 
     async fn view(&self, mut subject: Subject<'_>, waiting: Waiting) -> Option<View> {
-        let (store, mut heard) = (subject.store, Heard::new());
+        let store = subject.store;
+        let mut heard = Heard::new();
         match &store.ready {
             Some(probe) => {
                 let answer = self.once(&subject, &probe.request, &mut heard, waiting).await?.ok()?;

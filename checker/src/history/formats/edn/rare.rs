@@ -33,13 +33,14 @@ impl<'a> EdnReader<'a> {
 
     /// A word of many, which ends with the first byte of which `ends` says so.
     fn up_to(&mut self, begin: usize, ends: impl Fn(&[u8], usize) -> bool) -> Result<Edn<'a>, FormatError> {
-        let (start, text) = (self.at, self.text);
+        let start = self.at;
+        let text = self.text;
         let Some(last) = (start + begin..text.len()).find(|&at| ends(text, at)) else {
-            self.starved = true;
+            self.needs_input = true;
             return self.error("this has no end");
         };
-        // The byte after it may have told that it ends here.
-        self.starved |= last + 1 == text.len();
+        // The byte after it may have decided that it ends here.
+        self.needs_input |= last + 1 == text.len();
         match std::str::from_utf8(&text[start..=last]) {
             Ok(word) => {
                 self.at = last + 1;
@@ -82,12 +83,13 @@ impl<'a> EdnReader<'a> {
 
     /// `\a`, `\newline`, `\u00e4`, and `\(`, which ends no word here.
     pub(super) fn character(&mut self) -> Result<Edn<'a>, FormatError> {
-        let (start, text) = (self.at, self.text);
+        let start = self.at;
+        let text = self.text;
         let rest = &text[start + 1..];
         let first = rest.first().map_or(1, |&byte| words::length(byte));
         let behind = rest.get(first..).unwrap_or_default();
         let more = behind.iter().position(|&byte| ENDS[usize::from(byte)] || byte == b'\\');
-        self.starved |= more.is_none();
+        self.needs_input |= more.is_none();
         let end = more.map_or(text.len(), |more| start + 1 + first + more);
         match std::str::from_utf8(&text[start..end]).ok().and_then(words::character) {
             Some(word) => {

@@ -37,7 +37,10 @@ pub(super) fn number(word: &str) -> Option<Cow<'_, str>> {
         };
         return Some(format!("{sign}{short}M").into());
     }
-    let float: f64 = word.parse().ok().filter(|_| is(b".eE+-", unsigned))?;
+    if !is(b".eE+-", unsigned) {
+        return None;
+    }
+    let float: f64 = word.parse().ok()?;
     // Zero has one sign here, as `=` has it.
     float.is_finite().then(|| format!("{:?}", if float == 0.0 { 0.0 } else { float }).into())
 }

@@ -127,9 +127,9 @@ fn only_a_last_line_that_ends_too_early_is_cut_off() {
 fn lines_that_somebody_pasted_are_read() {
     let text = |lines: &str| read(Format::JepsenText, lines.as_bytes(), &Reading::default());
     let tabs = text("0\t:invoke\t:cas\t[1 2]\n0\t:fail\t:cas\t[1 2]\t:timed-out\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t8\n").unwrap();
-    let blanks = "  0 :invoke :cas  [1 2]\n  0 :fail   :cas  [1 2] :timed-out\n  1 :invoke :read nil\n  1 :ok     :read 8\n";
-    assert_eq!(text(blanks).unwrap().recording, tabs.recording);
-    assert_eq!(detect(blanks.as_bytes()), Some(Format::JepsenText));
+    let spaces = "  0 :invoke :cas  [1 2]\n  0 :fail   :cas  [1 2] :timed-out\n  1 :invoke :read nil\n  1 :ok     :read 8\n";
+    assert_eq!(text(spaces).unwrap().recording, tabs.recording);
+    assert_eq!(detect(spaces.as_bytes()), Some(Format::JepsenText));
     assert!(text("0 :invoke :write 1 2\n").unwrap_err().problem.contains("is not one value"));
     let named = text("worker 1\t:invoke\t:write\t1\nworker 2\t:invoke\t:write\t1\n").unwrap();
     assert_eq!(named.names, [(ProcessId(0), "worker 1".to_owned()), (ProcessId(1), "worker 2".to_owned())]);

@@ -95,7 +95,8 @@ impl<'r, 'n> Reader<'r, 'n> {
     ) -> Option<EditUse> {
         let term = self.optional(fields, "term", &[Type::Number], out);
         let voted_for = self.optional(fields, "voted-for", &[Type::Node, Type::Vote], out);
-        let (term, voted_for) = (term.ok()?, voted_for.ok()?);
+        let term = term.ok()?;
+        let voted_for = voted_for.ok()?;
         if term.is_none() && voted_for.is_none() {
             let message = "`edit-hard-state` changes neither `term` nor `voted-for`";
             out.push(Diagnostic::new(given.place.clone(), message));

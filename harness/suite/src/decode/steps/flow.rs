@@ -52,7 +52,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         if let YamlValue::Scalar(YamlScalar { text, .. }) = &given.value.value
             && let Ok(hold_ns) = crate::scalars::duration(text)
         {
-            // A pause is a condition that always holds, and has to hold for so long.
+            // A pause is a condition that always holds, and has to hold for its duration.
             let until = Text::try_from("0 = 0".to_owned()).ok()?;
             return Some(Verb::Wait { until, moment: None, hold_ns, then: Vec::new(), otherwise: None });
         }

@@ -42,15 +42,17 @@ impl<'r, 'n> Reader<'r, 'n> {
                 return None;
             }
         };
-        let from = self.end(node, (text, 0, &text[..at]), out);
-        let to = self.end(node, (text, at + length, &text[at + length..]), out);
+        let from = self.end(node, text, 0, &text[..at], out);
+        let to = self.end(node, text, at + length, &text[at + length..], out);
         Some(Ends { from: from?, to: to?, way })
     }
 
     fn end(
         &self,
         node: &YamlNode,
-        (whole, start, side): (&str, usize, &str),
+        whole: &str,
+        start: usize,
+        side: &str,
         out: &mut Diagnostics,
     ) -> Option<Vec<LinkEnd>> {
         let one = |(offset, text): (usize, &str), out: &mut Diagnostics| {
@@ -165,12 +167,13 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     /// The settings of a fault with a node in the place of each name that is bound to one, and these names.
     fn bound_settings(&self, settings: Option<&YamlNode>) -> (Option<YamlNode>, Vec<(String, Text)>) {
-        let (mut settings, mut bound) = (settings.cloned(), Vec::new());
+        let mut settings = settings.cloned();
+        let mut bound = Vec::new();
         if let Some(YamlValue::Map(entries)) = settings.as_mut().map(|settings| &mut settings.value) {
             for entry in entries {
                 let YamlValue::Scalar(scalar) = &mut entry.value.value else { continue };
                 let is_node = self.names.bindings.get(&scalar.text) == Some(&Type::Node);
-                if let Some(text) = Text::try_from(scalar.text.clone()).ok().filter(|_| is_node) {
+                if is_node && let Ok(text) = Text::try_from(scalar.text.clone()) {
                     bound.push((entry.key.clone(), text));
                     scalar.text = "n1".to_owned();
                 }
@@ -206,8 +209,14 @@ impl<'r, 'n> Reader<'r, 'n> {
             }
         };
         fields.finish(out);
-        let (from, term, index) = (from.ok()?, term.ok()?, index.ok()?);
-        let (action, kinds, to, skip, count) = (action?, kinds?, to?, skip?, count?);
+        let from = from.ok()?;
+        let term = term.ok()?;
+        let index = index.ok()?;
+        let action = action?;
+        let kinds = kinds?;
+        let to = to?;
+        let skip = skip?;
+        let count = count?;
         Some(Verb::Messages { action, kinds, from, to, term, index, skip, count })
     }
 

@@ -50,13 +50,15 @@ impl<'r, 'n> Reader<'r, 'n> {
             let members = |node: &'n _, out: &mut _| reader.nodes(node, out).map(Some);
             let members = possible(fields, "members", None, out, members);
             let expect = one_of(fields, "expect", StartExpect::Up, EXPECT, out);
-            let (cluster, members) = (cluster?, members?);
+            let cluster = cluster?;
+            let members = members?;
             if cluster.is_some() || members.is_some() {
                 reader.can_start_otherwise(given, out)?;
             }
             let program = |node: &'n _, out: &mut _| reader.system.program(node, out).map(Some);
             let program = possible(fields, "program", None, out, program)?;
-            let (rules, bootstrap) = (rules?, bootstrap?);
+            let rules = rules?;
+            let bootstrap = bootstrap?;
             let how = StartUse { rules, bootstrap, cluster, members, twin: None, program };
             Some((how, expect?))
         })?;
@@ -133,7 +135,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Vec<(String, String)>> {
         let system = self.system.entry?;
-        let Some(rule_book) = system.rules.as_ref().filter(|_| system.capabilities.starts) else {
+        let rule_book = if system.capabilities.starts { system.rules.as_ref() } else { None };
+        let Some(rule_book) = rule_book else {
             let message = format!("`{}` has no rules that could be switched", system.entry.name);
             out.push(Diagnostic::new(given.place.clone(), message));
             return None;
@@ -186,7 +189,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         let key = possible(&mut fields, "key", None, out, key);
         fields.finish(out);
         let action = if given.verb == "crash-at" { FailpointAction::Crash } else { FailpointAction::Hold };
-        let (index, to) = (index.ok()?, to.ok()?);
+        let index = index.ok()?;
+        let to = to.ok()?;
         Some(Verb::Failpoint { node: node?, point: point?, action, skip: skip?, index, key: key?, to })
     }
 

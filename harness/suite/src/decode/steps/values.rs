@@ -153,7 +153,7 @@ fn in_quotes(text: &str) -> String {
 }
 
 /// Handles values that are probably not calculations: `2026-01-01`, `555-1234`. They are texts, as for every YAML reader. If
-/// blanks make a value look like a calculation, or if zeros get lost, a warning says which value is stored.
+/// spaces make a value look like a calculation, or if zeros get lost, a warning says which value is stored.
 fn calculated(node: &YamlNode, text: &str, expr: &Expr, out: &mut Diagnostics) -> Option<Text> {
     let warn = |message: String, out: &mut Diagnostics| {
         out.warn(Diagnostic::new(node.place.clone(), message).help(in_quotes(text)));

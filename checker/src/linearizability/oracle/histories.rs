@@ -1,4 +1,4 @@
-//! How the histories of the [twin](super) are made up: what clients of each model call, and what they may be told.
+//! How the histories for the [oracle](super) are generated: what the clients of each model call, and which answers they may get.
 
 use super::Owned;
 use crate::generate::Random;
@@ -79,7 +79,7 @@ pub(super) enum Extent {
 
 /// A history, and the order in which its calls took effect, by their positions. With false answers that order may
 /// explain nothing.
-pub(super) fn story<M: CallGenerator<T>, T: Copy>(
+pub(super) fn legal_history<M: CallGenerator<T>, T: Copy>(
     model: &M,
     mix: T,
     extent: Extent,
@@ -94,7 +94,8 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
         variant: random.below(4),
         pace: Pace::Even,
     };
-    let (mut n, mut clients) = (1 + random.below(8), 1 + random.below(4));
+    let mut n = 1 + random.below(8);
+    let mut clients = 1 + random.below(4);
     if honest {
         context.lies = 0;
         (n, clients) = (10 + random.below(120), 1 + random.below(8));
@@ -134,12 +135,12 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     sort::by_number(&mut owned, |(point, _)| *point);
     let mut state = model.initial();
     // With the place in the order of those that took effect.
-    let mut told: Vec<(Owned, Option<usize>)> = Vec::new();
+    let mut answered: Vec<(Owned, Option<usize>)> = Vec::new();
     for (_, mut call) in owned {
         if call.ret == OPEN {
             let effective = context.pace == Pace::Guesses || random.below(2) == 0;
-            let next = model.step(&state, &call.op, None).filter(|_| effective);
-            told.push((call, next.is_some().then_some(told.len())));
+            let next = if effective { model.step(&state, &call.op, None) } else { None };
+            answered.push((call, next.is_some().then_some(answered.len())));
             state = next.unwrap_or(state);
             continue;
         }
@@ -158,12 +159,12 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
                 Some(if lies { model.false_reply(&call.op, n, random) } else { reply })
             }
         };
-        told.push((call, Some(told.len())));
+        answered.push((call, Some(answered.len())));
     }
-    sort::by_number(&mut told, |(call, _)| call.call);
-    let mut order: Vec<usize> = (0..told.len()).filter(|&at| told[at].1.is_some()).collect();
-    sort::by_key(&mut order, |&at| told[at].1);
-    (told.into_iter().map(|(call, _)| call).collect(), order)
+    sort::by_number(&mut answered, |(call, _)| call.call);
+    let mut order: Vec<usize> = (0..answered.len()).filter(|&at| answered[at].1.is_some()).collect();
+    sort::by_key(&mut order, |&at| answered[at].1);
+    (answered.into_iter().map(|(call, _)| call).collect(), order)
 }
 
 fn key() -> Key {
@@ -491,7 +492,7 @@ impl CallGenerator<()> for MultiRegister {
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply> {
         let Op::Other { argument: Value::List(steps), .. } = op else { return Vec::new() };
         let mut state = state.clone();
-        let told = steps.iter().map(|step| {
+        let answered = steps.iter().map(|step| {
             let Value::List(parts) = step else { return step.clone() };
             let mut parts = parts.clone();
             match &parts[0] {
@@ -505,12 +506,12 @@ impl CallGenerator<()> for MultiRegister {
             }
             Value::List(parts)
         });
-        vec![Reply::Value(Value::List(told.collect())), Reply::Done]
+        vec![Reply::Value(Value::List(answered.collect())), Reply::Done]
     }
 
     fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         let Op::Other { argument: Value::List(steps), .. } = op else { return Reply::Done };
-        let told = steps.iter().map(|step| {
+        let answered = steps.iter().map(|step| {
             let Value::List(parts) = step else { return step.clone() };
             let mut parts = parts.clone();
             if parts[0] == Value::Text("r".into()) && random.below(3) > 0 {
@@ -518,6 +519,6 @@ impl CallGenerator<()> for MultiRegister {
             }
             Value::List(parts)
         });
-        Reply::Value(Value::List(told.collect()))
+        Reply::Value(Value::List(answered.collect()))
     }
 }

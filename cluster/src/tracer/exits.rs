@@ -1,6 +1,6 @@
-//! The processes of a node that end by a signal or with a failing code, on their way from the tracer to the harness.
+//! The processes of a node that exit by a signal or with a failing code, on their way from the tracer to the harness.
 //!
-//! The tracer hears of an end before the parent does, so the zombie still has its name.
+//! The tracer learns of an exit before the parent does, so the zombie still has its name.
 //!
 //! Invariant: a report is one write, whole or lost. The tracer never waits for the harness.
 
@@ -22,7 +22,7 @@ const REPORT_BYTES: usize = 256;
 
 /// A process that has failed.
 #[derive(Clone, Debug)]
-pub struct ProcessEnd {
+pub struct ProcessExit {
     pub(crate) at: Instant,
     pub(crate) status: ExitStatus,
     pub(crate) program: String,
@@ -31,30 +31,30 @@ pub struct ProcessEnd {
 
 /// The harness's end of the pipe.
 #[derive(Debug)]
-pub(crate) struct Ends {
+pub(crate) struct Exits {
     pipe: OwnedFd,
     origin: Instant,
 }
 
 /// The tracer's end of the pipe.
-pub(super) struct EndReporter {
+pub(super) struct ExitReporter {
     pipe: OwnedFd,
     origin: Instant,
 }
 
-pub(super) fn pipe() -> io::Result<(Ends, EndReporter)> {
+pub(super) fn pipe() -> io::Result<(Exits, ExitReporter)> {
     let (read, write) = nix::unistd::pipe2(OFlag::O_CLOEXEC | OFlag::O_NONBLOCK)?;
     let origin = Instant::now();
-    Ok((Ends { pipe: read, origin }, EndReporter { pipe: write, origin }))
+    Ok((Exits { pipe: read, origin }, ExitReporter { pipe: write, origin }))
 }
 
-/// Whether a thread is the first one of its process. That one ends last.
+/// Whether a thread is the first one of its process. That one exits last.
 pub(super) fn is_process(thread: i32) -> bool {
     // SAFETY: signal 0 only asks whether the thread is one of this process.
     unsafe { libc::syscall(libc::SYS_tgkill, thread, thread, 0) == 0 }
 }
 
-impl EndReporter {
+impl ExitReporter {
     pub(super) fn fd(&self) -> RawFd {
         self.pipe.as_raw_fd()
     }
@@ -73,9 +73,9 @@ impl EndReporter {
     }
 }
 
-impl Ends {
+impl Exits {
     /// Hands on each end, until the tracer is gone.
-    pub(crate) async fn for_each(self, mut take: impl FnMut(ProcessEnd)) {
+    pub(crate) async fn for_each(self, mut take: impl FnMut(ProcessExit)) {
         let Ok(mut pipe) = Receiver::from_owned_fd(self.pipe) else { return };
         let mut report = [0; REPORT_BYTES];
         while pipe.read_exact(&mut report).await.is_ok() {
@@ -84,11 +84,11 @@ impl Ends {
     }
 }
 
-fn parse(report: &[u8], origin: Instant) -> Option<ProcessEnd> {
+fn parse(report: &[u8], origin: Instant) -> Option<ProcessExit> {
     let (at, rest) = report.split_first_chunk()?;
     let (status, line) = rest.split_first_chunk()?;
     let line = String::from_utf8_lossy(line);
-    Some(ProcessEnd {
+    Some(ProcessExit {
         at: origin + Duration::from_nanos(u64::from_ne_bytes(*at)),
         status: ExitStatus::from_raw(i32::from_ne_bytes(*status)),
         program: line.get(line.find('(')? + 1..line.rfind(')')?)?.to_owned(),

@@ -1,9 +1,9 @@
-//! Compares the checker with a twin that tries every order, on as many small random histories as you like; or judges large
+//! Compares the checker with an oracle that tries every order, on as many small random histories as you like; or judges large
 //! histories that hold because of how they are made.
 //!
 //! ```console
-//! $ cargo run --release -p checker --example twin -- --rounds 1000000 --model fifo-queue --seed 7
-//! $ cargo run --release -p checker --example twin -- --rounds 100000 --large
+//! $ cargo run --release -p checker --example oracle -- --rounds 1000000 --model fifo-queue --seed 7
+//! $ cargo run --release -p checker --example oracle -- --rounds 100000 --large
 //! ```
 //!
 //! Without `--model` all of them take turns, a slice of the histories each, and a line says how far a model has come. The
@@ -13,7 +13,7 @@
 use std::time::{Duration, Instant};
 
 use checker::history::formats::Specification;
-use checker::linearizability::twin::{self, TwinReport};
+use checker::linearizability::oracle::{self, OracleReport};
 
 /// Histories of a model before it is the next one's turn.
 const SLICE: u64 = 100_000;
@@ -21,28 +21,30 @@ const SLICE: u64 = 100_000;
 /// The results of one model so far.
 struct Progress {
     specification: Specification,
-    total: TwinReport,
+    total: OracleReport,
     rounds: u64,
     took: Duration,
 }
 
 fn main() {
-    let (mut rounds, mut seed, mut model) = (SLICE, 1, None);
-    let mut compare: fn(Specification, u64, u64) -> TwinReport = twin::compare;
+    let mut rounds = SLICE;
+    let mut seed = 1;
+    let mut model = None;
+    let mut compare: fn(Specification, u64, u64) -> OracleReport = oracle::compare;
     let mut words = std::env::args().skip(1);
     while let Some(word) = words.next() {
         if word == "--large" {
-            compare = twin::compare_large;
+            compare = oracle::compare_large;
             continue;
         }
-        let told = words.next();
-        let number = || told.as_deref().and_then(|text| text.parse::<u64>().ok());
+        let argument = words.next();
+        let number = || argument.as_deref().and_then(|text| text.parse::<u64>().ok());
         match (word.as_str(), number()) {
             ("--rounds", Some(number)) => rounds = number,
             ("--seed", Some(number)) => seed = number,
-            ("--model", _) if told.as_deref().is_some_and(known) => model = told,
+            ("--model", _) if argument.as_deref().is_some_and(known) => model = argument,
             _ => {
-                eprintln!("usage: twin [--rounds N] [--seed N] [--model NAME] [--large]");
+                eprintln!("usage: oracle [--rounds N] [--seed N] [--model NAME] [--large]");
                 std::process::exit(64);
             }
         }
@@ -50,11 +52,11 @@ fn main() {
     let chosen = |specification: &Specification| model.as_deref().is_none_or(|m| m == specification.name());
     let start = |specification| Progress {
         specification,
-        total: TwinReport::default(),
+        total: OracleReport::default(),
         rounds: 0,
         took: Duration::ZERO,
     };
-    let mut all: Vec<Progress> = twin::MODELS.into_iter().filter(chosen).map(start).collect();
+    let mut all: Vec<Progress> = oracle::MODELS.into_iter().filter(chosen).map(start).collect();
     for slice in 0..rounds.div_ceil(SLICE) {
         for progress in &mut all {
             let count = SLICE.min(rounds - slice * SLICE);
@@ -68,7 +70,7 @@ fn main() {
 }
 
 fn known(name: &str) -> bool {
-    twin::MODELS.iter().any(|specification| specification.name() == name)
+    oracle::MODELS.iter().any(|specification| specification.name() == name)
 }
 
 fn show(progress: &Progress) {

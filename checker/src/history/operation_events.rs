@@ -10,25 +10,25 @@ use super::{Operation, Recording};
 
 /// One event: an operation, and which end of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment<'r> {
+pub enum OperationEvent<'r> {
     Invoked(Operation<'r>),
     /// The operation has ended, perhaps with an unknown outcome.
     Completed(Operation<'r>),
 }
 
-impl Moment<'_> {
+impl OperationEvent<'_> {
     /// When, in nanoseconds since the start of the run.
     pub fn time(&self) -> u64 {
         match self {
-            Moment::Invoked(operation) => operation.invoked.time,
-            Moment::Completed(operation) => operation.completed.map_or(u64::MAX, |point| point.time),
+            OperationEvent::Invoked(operation) => operation.invoked.time,
+            OperationEvent::Completed(operation) => operation.completed.map_or(u64::MAX, |point| point.time),
         }
     }
 }
 
 /// The events of a recording.
 #[derive(Clone, Debug)]
-pub struct Moments<'r> {
+pub struct OperationEvents<'r> {
     recording: &'r Recording,
     /// The next operation that is invoked.
     next: usize,
@@ -38,8 +38,14 @@ pub struct Moments<'r> {
 
 impl Recording {
     /// All events, in their order.
-    pub fn moments(&self) -> Moments<'_> {
-        Moments { recording: self, next: 0, open: BinaryHeap::new() }
+    pub fn operation_events(&self) -> OperationEvents<'_> {
+        OperationEvents { recording: self, next: 0, open: BinaryHeap::new() }
+    }
+
+    #[deprecated(note = "renamed to `operation_events`")]
+    #[doc(hidden)]
+    pub fn moments(&self) -> OperationEvents<'_> {
+        self.operation_events()
     }
 
     /// The time of the last event, in nanoseconds since the start of the run; 0 if there is none.
@@ -49,20 +55,20 @@ impl Recording {
     }
 }
 
-impl<'r> Iterator for Moments<'r> {
-    type Item = Moment<'r>;
+impl<'r> Iterator for OperationEvents<'r> {
+    type Item = OperationEvent<'r>;
 
-    fn next(&mut self) -> Option<Moment<'r>> {
+    fn next(&mut self) -> Option<OperationEvent<'r>> {
         let invoked = (self.next < self.recording.len()).then(|| self.recording.operation(self.next));
         let earlier = |(end, _): (usize, usize)| invoked.is_none_or(|next| end < next.invoked.index);
         if let Some(&Reverse((_, at))) = self.open.peek().filter(|Reverse(first)| earlier(*first)) {
             self.open.pop();
-            return Some(Moment::Completed(self.recording.operation(at)));
+            return Some(OperationEvent::Completed(self.recording.operation(at)));
         }
         let invoked = invoked?;
         self.open.extend(invoked.completed.map(|point| Reverse((point.index, self.next))));
         self.next += 1;
-        Some(Moment::Invoked(invoked))
+        Some(OperationEvent::Invoked(invoked))
     }
 }
 
@@ -92,15 +98,15 @@ mod tests {
             .unwrap();
         }
         let recording = recorder.finish();
-        let told: Vec<(u64, u64, bool)> = recording
-            .moments()
+        let events: Vec<(u64, u64, bool)> = recording
+            .operation_events()
             .map(|moment| match moment {
-                Moment::Invoked(operation) => (moment.time(), operation.process.0, true),
-                Moment::Completed(operation) => (moment.time(), operation.process.0, false),
+                OperationEvent::Invoked(operation) => (moment.time(), operation.process.0, true),
+                OperationEvent::Completed(operation) => (moment.time(), operation.process.0, false),
             })
             .collect();
         assert_eq!(
-            told,
+            events,
             [
                 (1, 0, true),
                 (2, 1, true),

@@ -21,13 +21,15 @@ pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) ->
     transactions.extend(others);
     let label =
         |number: u32| format!("T{}", transactions.iter().take_while(|one| **one != number).count() + 1);
-    let reasons = arrows(&links).map(|(link, next)| reason(all, facts, (link, next.from), &label) + ". ");
+    let reasons = arrows(&links).map(|(link, next)| reason(all, facts, link, next.from, &label) + ". ");
     let mut why = reasons.collect::<String>() + conclusion(links.len());
     if let Some((first, second)) =
         assumed.map(|(first, second)| (&facts.versions[first], &facts.versions[second]))
         && let Some(((earlier, _), (later, _))) = first.write.zip(second.write)
     {
-        let (earlier, later, key) = (label(earlier), label(later), called(all, first.key));
+        let earlier = label(earlier);
+        let later = label(later);
+        let key = called(all, first.key);
         why += &format!(
             ". That assumes that {earlier} wrote {key} before {later} did, but the other order has a cycle too"
         );
@@ -56,10 +58,12 @@ fn name(links: &[Link], time: Time) -> Anomaly {
 fn reason(
     all: &Transactions,
     facts: &Facts,
-    (link, next): (&Link, u32),
+    link: &Link,
+    next: u32,
     label: &dyn Fn(u32) -> String,
 ) -> String {
-    let (from, to) = (label(link.from), label(next));
+    let from = label(link.from);
+    let to = label(next);
     let version = || &facts.versions[link.version as usize];
     let key = || called(all, version().key);
     let value = || held(all, version().write.map(|(_, value)| value));

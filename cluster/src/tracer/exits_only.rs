@@ -25,9 +25,9 @@ const OVERLAP_BYTES: usize = 16;
 const SHT_STRTAB: u64 = 3;
 const SHF_ALLOC: u64 = 2;
 
-pub(super) struct EndsOnly;
+pub(super) struct ExitsOnly;
 
-impl Duties for EndsOnly {
+impl Duties for ExitsOnly {
     fn executed(&mut self, process: i32) -> Tracing {
         if open(format_args!("/proc/{process}/environ"))
             .is_some_and(|variables| preloads_sanitizer(&variables))
@@ -78,7 +78,8 @@ fn dynamic_strings(program: &File) -> Option<(u64, u64)> {
         program.read_exact_at(&mut block, at).ok().map(|()| block)
     };
     let header = block(0).filter(|header| header.starts_with(b"\x7fELF\x02"))?;
-    let (table, count) = (number(&header[0x28..0x30]), number(&header[0x3c..0x3e]));
+    let table = number(&header[0x28..0x30]);
+    let count = number(&header[0x3c..0x3e]);
     let mut sections = (0..count).map_while(|index| block(table.checked_add(index * 64)?));
     let strings = sections
         .find(|section| number(&section[4..8]) == SHT_STRTAB && number(&section[8..16]) & SHF_ALLOC != 0)?;
@@ -122,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_needs_ptrace_is_told_from_others() {
+    fn a_program_that_needs_ptrace_is_recognised() {
         assert_eq!(needs_ptrace(&program(b"\0read\0libasan.so.8\0")), Some(true));
         assert_eq!(needs_ptrace(&program(b"\0read\0no_ptraces\0")), Some(false));
         let across_chunks = [&[b'x'; CHUNK_BYTES - 3][..], b"\0ptrace\0"].concat();

@@ -1,10 +1,10 @@
-//! Every rule, every stage and the whole, compared with a twin that tries all orders of small random histories.
+//! Every rule, every stage and the whole, compared with an oracle that tries all orders of small random histories.
 //!
-//! A history is a story first: each call takes effect at some instant of its interval and answers what the model says.
-//! Then some answers are falsified, so that about as many histories are violated as hold. Instants are few, so that many
-//! coincide; values are few, or each is used once; outcomes get lost. The same seed is the same sequence of histories.
+//! A history begins as a legal execution: each call takes effect at some instant of its interval and answers what the model
+//! says. Then some answers are falsified, so that about as many histories are violated as hold. Instants are few, so that
+//! many coincide; values are few, or each is used once; outcomes get lost. The same seed is the same sequence of histories.
 //!
-//! This is for tests and for the example `twin`, which runs as long as one likes. It is no part of the interface.
+//! This is for tests and for the example `oracle`, which runs as long as one likes. It is no part of the interface.
 
 mod histories;
 
@@ -21,11 +21,11 @@ use crate::model::{
     UnorderedQueue,
 };
 use crate::verdict::{Budget, Cause};
-use histories::{Appends, CallGenerator, Extent, RegisterKind, story};
+use histories::{Appends, CallGenerator, Extent, RegisterKind, legal_history};
 
 /// The result of comparing many histories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct TwinReport {
+pub struct OracleReport {
     /// How many hold; of large ones each is judged twice.
     pub hold: u64,
     /// How many are violated.
@@ -41,15 +41,15 @@ pub struct TwinReport {
     pub unknown: u64,
     /// How many operations the counterexamples have, together.
     pub evidence: u64,
-    /// How many judgements of large histories ended without an answer, because they may take only so long.
+    /// How many checks of large histories ran out of time.
     pub undecided: u64,
 }
 
-impl std::ops::Add for TwinReport {
-    type Output = TwinReport;
+impl std::ops::Add for OracleReport {
+    type Output = OracleReport;
 
-    fn add(self, other: TwinReport) -> TwinReport {
-        TwinReport {
+    fn add(self, other: OracleReport) -> OracleReport {
+        OracleReport {
             hold: self.hold + other.hold,
             violated: self.violated + other.violated,
             rule_holds: self.rule_holds + other.rule_holds,
@@ -66,25 +66,25 @@ impl std::ops::Add for TwinReport {
 /// The models by the names of their specifications.
 pub const MODELS: [Specification; 12] = Specification::ALL;
 
-/// Compares so many small histories with the twin. Panics at the first disagreement, with the history.
-pub fn compare(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
+/// Compares the checker with the oracle on this many small histories. Panics at the first disagreement, with the history.
+pub fn compare(specification: Specification, seed: u64, rounds: u64) -> OracleReport {
     run(specification, seed, rounds, Extent::Small)
 }
 
-/// Judges so many histories of up to a hundred calls and more that hold because of how they are made: the order that
+/// Judges this many histories of up to a hundred calls and more that hold because of how they are made: the order that
 /// they were made in is replayed first. Panics at the first one that is said to be violated.
-pub fn compare_large(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
+pub fn compare_large(specification: Specification, seed: u64, rounds: u64) -> OracleReport {
     run(specification, seed, rounds, Extent::LargeAndHonest)
 }
 
-/// Asks the exact rule alone about so many histories that hold, in which it matters which call of unknown outcome did what.
+/// Asks the exact rule alone about this many histories that hold, in which it matters which call of unknown outcome did what.
 /// Panics at the first one that it says to be violated.
-pub fn compare_guesses(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
+pub fn compare_guesses(specification: Specification, seed: u64, rounds: u64) -> OracleReport {
     run(specification, seed, rounds, Extent::Guesses)
 }
 
-fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> TwinReport {
-    let mut trial = Trial { extent, random: Random::new(seed), report: TwinReport::default() };
+fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> OracleReport {
+    let mut trial = Trial { extent, random: Random::new(seed), report: OracleReport::default() };
     for round in 0..rounds {
         let about = || format!("{specification}, seed {seed}, round {round}");
         match specification {
@@ -113,7 +113,7 @@ fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> 
 struct Trial {
     extent: Extent,
     random: Random,
-    report: TwinReport,
+    report: OracleReport,
 }
 
 impl Trial {
@@ -124,17 +124,17 @@ impl Trial {
         mix: T,
         about: &dyn Fn() -> String,
     ) {
-        let (owned, order) = story(model, mix, self.extent, &mut self.random);
+        let (owned, order) = legal_history(model, mix, self.extent, &mut self.random);
         let calls = view(&owned);
         let about = || format!("{}: {owned:#?}", about());
         match self.extent {
             Extent::Small => small(&calls, model, kind, &mut self.report, &about),
             Extent::LargeAndHonest => {
-                assert!(witness::replay(&calls, model, &order), "no honest story: {}", about());
+                assert!(witness::replay(&calls, model, &order), "no legal history: {}", about());
                 large(&calls, model, kind, &mut self.report, &about);
             }
             Extent::Guesses => {
-                assert!(witness::replay(&calls, model, &order), "no honest story: {}", about());
+                assert!(witness::replay(&calls, model, &order), "no legal history: {}", about());
                 honest_rule(&calls, model, kind, &mut self.report, &about);
             }
         }
@@ -161,15 +161,15 @@ fn view(owned: &[Owned]) -> Vec<Call<'_>> {
     owned.iter().enumerate().map(view).collect()
 }
 
-/// How often the judgement of a large history may look at the budget.
-const LOOKS: u64 = 32;
+/// How often the judgement of a large history may check the budget.
+const BUDGET_CHECKS: u64 = 32;
 
 /// Calls that hold, for the exact rule alone.
 fn honest_rule<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut TwinReport,
+    report: &mut OracleReport,
     about: &dyn Fn() -> String,
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
@@ -188,13 +188,13 @@ fn large<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut TwinReport,
+    report: &mut OracleReport,
     about: &dyn Fn() -> String,
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
     honest_rule(calls, model, kind, report, about);
     for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Opaque(model)))] {
-        match with_sub_budget(&budget, LOOKS, |budget| decide(calls, against, budget)) {
+        match with_sub_budget(&budget, BUDGET_CHECKS, |budget| decide(calls, against, budget)) {
             Decision::Holds(_) => report.hold += 1,
             Decision::Undecided(Cause::Time { .. } | Cause::Memory { .. }) => report.undecided += 1,
             Decision::Undecided(cause) => panic!("{cause:?}: {}", about()),
@@ -209,7 +209,7 @@ fn small<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut TwinReport,
+    report: &mut OracleReport,
     about: &dyn Fn() -> String,
 ) {
     let truth = brute::linearizable(calls, model);
@@ -343,19 +343,23 @@ impl<M: Model> Model for Opaque<'_, M> {
     }
 }
 
-#[deprecated(note = "renamed to `TwinReport`")]
+#[deprecated(note = "renamed to `OracleReport`")]
 #[doc(hidden)]
-pub type Report = TwinReport;
+pub type Report = OracleReport;
+
+#[deprecated(note = "renamed to `OracleReport`")]
+#[doc(hidden)]
+pub type TwinReport = OracleReport;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// How many histories of each model: more of them with `RAFTCHECK_TWIN_ROUNDS`, or with the example `twin`.
+    /// How many histories of each model: more of them with `RAFTCHECK_ORACLE_ROUNDS`, or with the example `oracle`.
     fn rounds() -> u64 {
-        let typed = std::env::var("RAFTCHECK_TWIN_ROUNDS").ok();
+        let typed = std::env::var("RAFTCHECK_ORACLE_ROUNDS").ok();
         typed.map_or(testkit::rounds(20_000).into(), |text| {
-            text.parse().expect("RAFTCHECK_TWIN_ROUNDS is a number")
+            text.parse().expect("RAFTCHECK_ORACLE_ROUNDS is a number")
         })
     }
 
@@ -389,29 +393,29 @@ mod tests {
     }
 
     #[test]
-    fn registers_agree_with_the_twin() {
+    fn registers_agree_with_the_oracle() {
         [Specification::Register, Specification::CasRegister, Specification::Kv].into_iter().for_each(agrees);
     }
 
     #[test]
-    fn collections_agree_with_the_twin() {
+    fn collections_agree_with_the_oracle() {
         [Specification::Append, Specification::Set, Specification::Counter].into_iter().for_each(agrees);
     }
 
     #[test]
-    fn queues_agree_with_the_twin() {
+    fn queues_agree_with_the_oracle() {
         [Specification::FifoQueue, Specification::UnorderedQueue].into_iter().for_each(agrees);
     }
 
     #[test]
-    fn locks_agree_with_the_twin() {
+    fn locks_agree_with_the_oracle() {
         [Specification::Mutex, Specification::OwnerMutex, Specification::FencedLock]
             .into_iter()
             .for_each(agrees);
     }
 
     #[test]
-    fn registers_together_agree_with_the_twin() {
+    fn multi_registers_agree_with_the_oracle() {
         agrees(Specification::MultiRegister);
     }
 }

@@ -1,4 +1,4 @@
-//! `leader-completeness` compared with a twin that looks through whole logs at every commit and every election.
+//! `leader-completeness` compared with an oracle that looks through whole logs at every commit and every election.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::trace::logs::{LogSlot, NodeLog};
 use crate::trace::{TraceEventKind, TracedEntry, TracedRole};
 
 /// Finds a leader that lacks an entry committed in an earlier term. Returns the position of the election, and the index.
-fn twin(trace: &Trace) -> Option<(usize, u64)> {
+fn oracle(trace: &Trace) -> Option<(usize, u64)> {
     let mut committed: BTreeMap<u64, (TracedEntry, u64)> = BTreeMap::new();
     let mut logs = vec![NodeLog::default(); trace.nodes.len()];
     let mut leads = vec![None; trace.nodes.len()];
@@ -56,10 +56,12 @@ fn twin(trace: &Trace) -> Option<(usize, u64)> {
 
 /// Some lines of two nodes that hold, lose and commit a few entries as it pleases chance.
 fn lines(chance: &mut ChaCha12Rng) -> String {
-    let (mut text, mut terms) = (String::new(), [1; 2]);
+    let mut text = String::new();
+    let mut terms = [1; 2];
     for _ in 0..chance.random_range(5..40) {
         let node = chance.random_range(0..2);
-        let (index, of) = (chance.random_range(1..5), chance.random_range(1..3));
+        let index = chance.random_range(1..5);
+        let of = chance.random_range(1..3);
         let entry = |index: u64| format!("{index}/{of}/{index}{of}");
         let event = match chance.random_range(0..12) {
             0..4 => format!("append entries={},{}", entry(index), entry(index + 1)),
@@ -81,11 +83,12 @@ fn lines(chance: &mut ChaCha12Rng) -> String {
 #[test]
 fn leaders_are_compared_with_what_was_committed_as_if_whole_logs_were_looked_through() {
     let mut chance = ChaCha12Rng::seed_from_u64(7);
-    let (mut violated, mut holds) = (0, 0);
+    let mut violated = 0;
+    let mut holds = 0;
     for _ in 0..3000 {
         let lines = lines(&mut chance);
         let trace = trace(&lines);
-        match (twin(&trace), judge_run("leader-completeness", &History::default(), None, &trace)) {
+        match (oracle(&trace), judge_run("leader-completeness", &History::default(), None, &trace)) {
             (Some((position, index)), Verdict::Violated(found)) => {
                 let time = trace.events[position].time;
                 assert!(found.evidence.iter().any(|evidence| evidence.start == time), "{lines}");
@@ -94,7 +97,7 @@ fn leaders_are_compared_with_what_was_committed_as_if_whole_logs_were_looked_thr
                 violated += 1;
             }
             (None, Verdict::Holds(_)) => holds += 1,
-            (twin, verdict) => panic!("{twin:?} {verdict:?}\n{lines}"),
+            (oracle, verdict) => panic!("{oracle:?} {verdict:?}\n{lines}"),
         }
     }
     assert!(violated > 300 && holds > 300, "{violated} {holds}");
