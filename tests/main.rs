@@ -41,9 +41,9 @@ mod shrink;
 mod side_by_side;
 mod steps;
 mod stores;
-mod story;
 mod support;
 mod terminal;
+mod timeline;
 mod up;
 
 /// Most tests wait for their nodes most of the time. `support::slot` limits how many of them run nodes.

@@ -67,7 +67,8 @@ fn a_node_without_fsync_is_unsafe_when_it_loses_power() {
     if lacks_fuse("a power loss") {
         return;
     }
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let arguments =
         ["single-node-durability", "--nodes", "1", "--set", "rule=fsync=never", "--format", "json"];
     let done = finish(&mut ask(&place, &arguments)).exits(1);
@@ -81,7 +82,8 @@ fn a_node_without_fsync_is_unsafe_when_it_loses_power() {
 #[test]
 #[ignore = "slow"]
 fn local_reads_are_blamed_only_on_the_fault_that_makes_them_worse() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let row_of = |question| {
         first_row(
             &finish(&mut ask(&place, &[question, "--set", "rule=read_mode=follower_local", "--json"]))

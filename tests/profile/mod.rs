@@ -61,7 +61,8 @@ fn columns_and_questions_are_checked_before_anything_starts() {
 #[test]
 #[ignore = "slow"]
 fn a_killed_profile_resumes_and_each_cell_links_to_its_run() {
-    let (place, _slot) = (Place::new(), slot());
+    let place = Place::new();
+    let _slot = slot();
     let line =
         format!("profile raftkv --nodes 3 --jobs 1 --question {FOLLOWER},unavailability-during-election");
     let saved = place.path().join("raftcheck-profile/profile.json");

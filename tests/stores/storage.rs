@@ -59,7 +59,8 @@ fn try_rejects_a_log_pattern_that_matches_nothing_and_lists_the_files() {
         ("{ log: journal/* }", "wal/0"),
         ("{ log: wal/*, vote: '*.wal' }", "`lose-vote` would remove the log"),
     ] {
-        let (place, _slot) = (place_with(storage), slot());
+        let place = place_with(storage);
+        let _slot = slot();
         finish(raftcheck(&["try", "their-kv.yaml", "--nodes", "1"]).current_dir(place.path()))
             .exits(1)
             .prints(said);

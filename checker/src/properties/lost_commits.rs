@@ -54,7 +54,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         None => {}
     }
     let is_final = |call: &Call<'_>| is_final_read(run, from, call);
-    let (mut undecided, mut tally, mut unread) = (None, Tally::default(), Vec::<&Key>::new());
+    let mut undecided = None;
+    let mut tally = Tally::default();
+    let mut unread = Vec::<&Key>::new();
     for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
         if (budget.expired)() {
             return Verdict::Inconclusive(Cause::Time { reached: format!("key {key}") });
@@ -284,7 +286,7 @@ fn is_list(value: Option<&Value>) -> bool {
     matches!(value, Some(Value::List(_)))
 }
 
-/// The updates; one whose outcome nobody told ends when the first reader that saw its value did.
+/// The updates. One with an unknown outcome ends when the first read that saw its value does.
 fn certain_updates<'h>(calls: &[Call<'h>]) -> Vec<Call<'h>> {
     let mut seen: FxHashMap<&Value, u32> = FxHashMap::default();
     for call in calls.iter().filter(|call| call.op.is_read()) {
@@ -299,7 +301,8 @@ fn certain_updates<'h>(calls: &[Call<'h>]) -> Vec<Call<'h>> {
         }
     }
     let producers = calls.iter().filter_map(Call::puts);
-    let (mut once, mut twice) = (FxHashSet::default(), FxHashSet::default());
+    let mut once = FxHashSet::default();
+    let mut twice = FxHashSet::default();
     producers.for_each(|value| {
         if !once.insert(value) {
             twice.insert(value);
@@ -308,7 +311,7 @@ fn certain_updates<'h>(calls: &[Call<'h>]) -> Vec<Call<'h>> {
     let updates = calls.iter().filter(|call| !call.is_read_only());
     updates
         .map(|call| {
-            // Only a value with one producer tells which update it was.
+            // Only a value with one producer identifies its update.
             let at = call
                 .puts()
                 .filter(|value| call.ret == OPEN && !twice.contains(value))

@@ -2,7 +2,7 @@
 //!
 //! Adding one is a file and a line in [`REGISTRY`]. Invariant: a property says "violated" only with the operations or
 //! events that prove it, "holds" only if it looked at everything that it needs, and "inconclusive" otherwise; what a
-//! trace does not tell is never guessed.
+//! trace does not show is never guessed.
 
 mod anomalies;
 mod by_index;
@@ -161,7 +161,8 @@ fn judge_history(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: Jud
 
 /// Packs the trace, which is all that this property looks at, and judges it.
 fn judge_trace(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: JudgePacked) -> Verdict {
-    let (history, trace) = (Recording::default(), PackedTrace::of(run.trace));
+    let history = Recording::default();
+    let trace = PackedTrace::of(run.trace);
     judge(&PackedRun { history: &history, final_reads_from: None, trace: &trace }, params, budget)
 }
 

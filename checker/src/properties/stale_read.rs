@@ -57,7 +57,8 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     }
     match oldest {
         Some((age, read, update)) if age > max_age || max_age == 0 => {
-            let (stale, missed) = (sessions.operation(read), sessions.operation(update));
+            let stale = sessions.operation(read);
+            let missed = sessions.operation(update);
             let summary = format!(
                 "{} was made {} after {} had returned, and does not show it",
                 describe(stale.op, stale.reply()),

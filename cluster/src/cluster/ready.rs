@@ -92,7 +92,7 @@ impl Cluster {
     }
 
     /// How a node exited, with its crash message and what to do. `None` while it runs.
-    pub fn how_ended(&self, node: NodeId) -> Option<String> {
+    pub fn describe_exit(&self, node: NodeId) -> Option<String> {
         let status = self.node(node).ok()?.lock().as_ref()?.exit_status()?;
         Some(format!("{node} ended ({status})\n{}", self.after_exit(node, status)).trim_end().to_owned())
     }

@@ -165,7 +165,7 @@ mod tests {
         storage
     }
 
-    /// A data directory with these files, each newer than the one before. A file is so many ones, and then so many zeros.
+    /// A data directory with these files, each newer than the one before. A file is the given number of ones, followed by zeros.
     fn directory(files: &[(&str, usize, usize)]) -> tempfile::TempDir {
         let data = tempfile::tempdir().unwrap();
         for (second, (name, ones, zeros)) in files.iter().enumerate() {

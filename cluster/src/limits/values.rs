@@ -20,7 +20,7 @@ pub struct Limits {
 
 impl Limits {
     /// Whether they excuse an exit of the node, because the kernel may have refused what it asked for.
-    pub fn may_end_it(&self) -> bool {
+    pub fn may_crash_node(&self) -> bool {
         self.descriptors.is_some() || self.memory.is_some()
     }
 }

@@ -450,7 +450,7 @@ impl NodeProcess {
 
     /// Whether the node's limits may be the cause if a process exits now.
     pub(crate) fn limits_excuse_exit(&self) -> bool {
-        self.lock().limits_to_blame().may_end_it()
+        self.lock().limits_to_blame().may_crash_node()
     }
 
     /// This process has failed, and a fault may be to blame.
@@ -529,7 +529,7 @@ impl Inner {
     /// The limits that may explain an exit at this moment.
     fn limits_to_blame(&self) -> Limits {
         match self.lifted {
-            Some((lifted, since)) if !self.limits.may_end_it() && since.elapsed() < LATE_EXIT => lifted,
+            Some((lifted, since)) if !self.limits.may_crash_node() && since.elapsed() < LATE_EXIT => lifted,
             _ => self.limits,
         }
     }

@@ -176,7 +176,7 @@ fn starved(directory: &Path) {
         fs::write(directory.join("run/nodes/n1/data/go"), "").unwrap();
         let exit = exits.recv().await.unwrap();
         assert_eq!((exit.limits, exit.asked), (limits, None));
-        assert!(limits.may_end_it() && log(directory).is_empty());
+        assert!(limits.may_crash_node() && log(directory).is_empty());
         // Its next start has what it needs.
         ClusterControl::start(&*cluster, N1).await.unwrap();
         eventually("it gets its memory", || count(directory, 0, "there is room") == 1);

@@ -113,9 +113,9 @@ pub enum DirectorEvent {
     Moment { moment: Moment, actor: NodeId, at: Nanos },
     /// Every fault has been undone.
     Healed,
-    /// No call is open, and all nodes have applied the same, as far as they tell.
+    /// No call is open, and all nodes have applied the same, as far as they report it.
     Converged,
-    /// Something that a choreography waits for, or may.
+    /// An event that a scenario waits for, or may wait for.
     Script(ScriptEvent),
     /// The command that the final reads wait for has ended.
     Released,
@@ -146,7 +146,7 @@ pub enum DirectorCommand {
     },
     /// Undo everything that is in force, newest first, then say [`DirectorEvent::Healed`].
     Heal,
-    /// A step of a choreography wants this.
+    /// A command from a step of a scenario.
     Script(ScriptCommand),
     /// A phase begins; the next invocation belongs to it.
     Enter(Phase),
@@ -161,7 +161,7 @@ pub enum RunEnd {
     Interrupted,
     /// The cluster never acknowledged enough calls before any fault.
     NeverWarm,
-    /// The choreography did not come about.
+    /// The scenario could not be played to its end.
     Missed,
 }
 
@@ -206,7 +206,7 @@ impl Director {
         }
     }
 
-    /// Takes the steps of a choreography in the place of planned faults.
+    /// Takes the steps of a scenario instead of planned faults.
     #[must_use]
     pub fn playing(mut self, script: &Script, store: &dyn System, nodes: u16, spares: u16) -> Self {
         let first = match self.settings.background {
@@ -224,7 +224,7 @@ impl Director {
         self.player.iter().flat_map(|(player, _)| player.removed()).copied().collect()
     }
 
-    /// Takes more steps after those of the choreography, until [`ScriptEvent::Closed`].
+    /// Takes more steps after those of the scenario, until [`ScriptEvent::Closed`].
     pub fn stay_open(&mut self) {
         self.player.iter_mut().for_each(|(player, _)| player.stay_open());
     }
@@ -252,7 +252,8 @@ impl Director {
     /// The moments that a fault or a step waits for now.
     pub fn awaited(&self) -> impl Iterator<Item = Moment> {
         let of_steps = self.player.iter().flat_map(|(player, _)| player.awaited());
-        self.cues.awaited().chain(of_steps).filter(|_| self.phases.phase() == Phase::Faults)
+        let has_faults = self.phases.phase() == Phase::Faults;
+        has_faults.then(|| self.cues.awaited().chain(of_steps)).into_iter().flatten()
     }
 
     /// The things that the timeline should poll as often as it can.
@@ -272,7 +273,7 @@ impl Director {
             .then(|| self.phases.next_fault_or_end(&self.settings))
     }
 
-    /// Why the choreography did not come about, if it did not.
+    /// Why the scenario could not be played to its end, if so.
     pub fn missed(&self) -> Option<&StepFailure> {
         self.player.as_ref()?.0.missed()
     }
@@ -315,9 +316,11 @@ impl Director {
             }
             DirectorEvent::Installed { id } => self.phases.installed(now, id),
             DirectorEvent::Skipped { id } => self.phases.skipped(id),
-            DirectorEvent::Healed => match self.cues.permanent.filter(|_| !self.phases.interrupted()) {
-                Some(id) => actions.push(DirectorCommand::Inject { id, actor: None }),
-                None => self.after_healing(now, actions),
+            DirectorEvent::Healed => match self.cues.permanent {
+                Some(id) if !self.phases.interrupted() => {
+                    actions.push(DirectorCommand::Inject { id, actor: None })
+                }
+                _ => self.after_healing(now, actions),
             },
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
@@ -338,11 +341,12 @@ impl Director {
 
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
-        let phase = self.phases.next_due(&self.settings).filter(|_| !self.is_holding());
+        let phase = if self.is_holding() { None } else { self.phases.next_due(&self.settings) };
         let call = if self.clients_work() { self.clients.next_due() } else { None };
-        let playing = self.player.as_ref().filter(|_| self.phases.phase() == Phase::Faults);
+        let has_faults = self.phases.phase() == Phase::Faults;
+        let playing = if has_faults { self.player.as_ref() } else { None };
         let step = playing.and_then(|(player, _)| player.next_due(now));
-        let cue = self.cues.next_due().filter(|_| self.phases.phase() == Phase::Faults);
+        let cue = if has_faults { self.cues.next_due() } else { None };
         phase
             .into_iter()
             .chain(call)
@@ -421,7 +425,7 @@ impl Director {
         !matches!(self.phases.phase(), Phase::Starting | Phase::WarmUp)
     }
 
-    /// Lets the choreography go on, and ends its phase when it has ended. What it hears later changes nothing any more.
+    /// Advances the scenario, and ends its phase when it is over. What it hears later changes nothing any more.
     fn play(
         &mut self,
         now: Nanos,
@@ -435,7 +439,8 @@ impl Director {
         if !playing {
             return;
         }
-        let (progress, finish) = (player.progress(), *finish);
+        let progress = player.progress();
+        let finish = *finish;
         actions.extend(commands.into_iter().map(DirectorCommand::Script));
         match (progress, finish) {
             (ScriptProgress::Going, _) => {}

@@ -25,13 +25,14 @@ const WITHIN_NS: u64 = 1_000_000_000;
 
 impl DirectorSettings {
     pub fn of(plan: &Plan) -> Self {
-        let (suite, store) = (&plan.suite, plan.suite.system.facts());
+        let suite = &plan.suite;
+        let store = plan.suite.system.facts();
         let faults = plan.faults.iter().filter(|fault| !plan.has_steps() && moment_of(fault).is_none());
-        // A process starts no faster at a higher speed. So patience goes by the true time.
-        let patience = |ns: u64| ns.saturating_mul(suite.system.speed.into());
+        // A process starts no faster at a higher speed. So timeouts are measured in real time.
+        let in_real_time = |ns: u64| ns.saturating_mul(suite.system.speed.into());
         let calls = suite.workload.rate.map_or(CALLS_MAX, |rate| (rate as u64).clamp(1, CALLS_MAX));
         let alone = suite.workload.kind == SCRIPTED;
-        let after_strikes = plan
+        let after_injections = plan
             .first_start_faults()
             .next()
             .map_or(0, |_| plan.first_start_delay_ns().saturating_add(suite.quiesce_ns));
@@ -44,19 +45,19 @@ impl DirectorSettings {
             warm_up_calls: if suite.script.is_some() && (alone || !plan.has_steps()) { 0 } else { calls },
             warm_up_limit: suite
                 .warm_up_ns
-                .saturating_add(patience(WARM_UP_LIMIT_NS.saturating_add(after_strikes))),
+                .saturating_add(in_real_time(WARM_UP_LIMIT_NS.saturating_add(after_injections))),
             // Steps end by themselves.
             duration: if suite.script.is_some() { u64::MAX / 4 } else { suite.duration_ns },
             faults: faults.map(time_of).collect(),
-            quiesce: patience(suite.quiesce_ns),
+            quiesce: in_real_time(suite.quiesce_ns),
             recovery_calls: if alone { 1 } else { calls },
             settle_limit: match suite.convergence_ns() {
                 Some(ns) => ns,
-                None if suite.script.is_some() || plan.has_steps() => patience(STEPS_SETTLE_LIMIT_NS),
-                None => patience(SETTLE_LIMIT_NS),
+                None if suite.script.is_some() || plan.has_steps() => in_real_time(STEPS_SETTLE_LIMIT_NS),
+                None => in_real_time(SETTLE_LIMIT_NS),
             },
             final_reads: final_reads(suite, &store),
-            final_reads_limit: patience(match store.may_be_slow {
+            final_reads_limit: in_real_time(match store.may_be_slow {
                 // Some stores need long until a node that was killed serves again.
                 true => FINAL_READS_LIMIT_NS.max(suite.quiesce_ns),
                 false => FINAL_READS_LIMIT_NS,

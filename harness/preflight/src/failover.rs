@@ -79,7 +79,7 @@ impl Trial {
             [self.system.startup(), self.facts.recovery].into_iter().flatten().fold(RECOVERY, Duration::max);
         self.cluster.start(node).await.map_err(|error| error.to_string())?;
         while self.cluster.observe(node, ANSWER_LIMIT).await.is_none() {
-            if let Some(ended) = self.cluster.how_ended(node) {
+            if let Some(ended) = self.cluster.describe_exit(node) {
                 return Err(format!(
                     "{node} was killed and started again on its files, but then {ended}\n  If a later start needs another \
                      command than the first, write `start: {{ first: ..., again: ... }}`."

@@ -85,7 +85,7 @@ impl Trial {
 
     /// How one of these nodes has exited, if one has.
     pub(super) fn ended(&self, nodes: &[NodeId]) -> Option<String> {
-        nodes.iter().find_map(|node| self.cluster.how_ended(*node))
+        nodes.iter().find_map(|node| self.cluster.describe_exit(*node))
     }
 
     /// Tries updates at these nodes, from the round `first` on, and returns the one that succeeded.

@@ -50,7 +50,7 @@ use guests::{GuestArgs, Guests};
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
-use post_run_probes::Aftermath;
+use post_run_probes::PostRunProbes;
 use recorder::HistoryFile;
 use rundir::layout::RunDir;
 use rundir::plan::{Packets, Plan, StartCopy};
@@ -200,10 +200,10 @@ async fn run(args: &Args, outside: u32) -> Result {
         }
     }
     let mut written = dir.write_record(&record);
-    let aftermath = timeline.into_aftermath(&plan);
+    let probes = timeline.into_aftermath(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
-        Ok(RunEnd::Complete) if examine(aftermath, &mut record).await => written = dir.write_record(&record),
+        Ok(RunEnd::Complete) if examine(probes, &mut record).await => written = dir.write_record(&record),
         _ => {}
     }
     cluster.stop_all(STOP_GRACE).await;
@@ -379,25 +379,25 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
 }
 
 /// Asks the healed cluster what the plan demands. Returns whether the record has changed.
-async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
+async fn examine(mut probes: PostRunProbes<'_>, record: &mut RunRecord) -> bool {
     let Some(healed) = record.phases.iter().find(|phase| phase.phase == Phase::Recovery) else {
         return false;
     };
-    let plan = aftermath.plan;
+    let plan = probes.plan;
     let judges_commits = plan.suite.checks.iter().any(|used| used.check == "commit-advances");
     if judges_commits && record.recovered_after.is_some() && plan.permanent.is_none() {
-        record.catch_up = aftermath.catch_up().await;
+        record.catch_up = probes.catch_up().await;
         if record.catch_up.is_none() {
             return false;
         }
     }
     match record.recovered_after {
-        Some(_) if plan.demands.every_node => record.silent = aftermath.probe_nodes(healed.at).await,
+        Some(_) if plan.demands.every_node => record.silent = probes.probe_nodes(healed.at).await,
         // Other suites ask for an outage.
         None if plan.demands.confirmed_outage && plan.suite.expect == Expect::Safe => {
             // A permanent fault has ended by now, so a recovery says nothing.
             let is_evidence = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
-            record.outage = aftermath.confirm_outage().await.filter(is_evidence);
+            record.outage = probes.confirm_outage().await.filter(is_evidence);
         }
         _ => {}
     }

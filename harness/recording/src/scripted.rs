@@ -146,7 +146,7 @@ impl Timeline {
                 self.step_settled(missed);
                 Ok(())
             }
-            ScriptCommand::Tell(line) => {
+            ScriptCommand::Log(line) => {
                 self.guests.iter_mut().for_each(|guests| guests.note_step(&line));
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
                 self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.step_log.json(&line)?))

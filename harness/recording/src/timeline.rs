@@ -35,7 +35,7 @@ use super::memory::Memory;
 use super::observation::{self, Need};
 use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
-use super::post_run_probes::{Aftermath, Examples, InterruptibleWait};
+use super::post_run_probes::{Examples, InterruptibleWait, PostRunProbes};
 use super::scripted::{ScriptRunner, StepCall};
 use super::traffic::Traffic;
 use super::warm_up_failure::CallErrors;
@@ -200,7 +200,7 @@ impl Timeline {
     }
 
     /// Closes the history, and keeps what later questions to the cluster need.
-    pub(super) fn into_aftermath(self, plan: &Plan) -> Aftermath<'_> {
+    pub(super) fn into_aftermath(self, plan: &Plan) -> PostRunProbes<'_> {
         let mut incoming = self.incoming;
         let interruption = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
@@ -211,7 +211,7 @@ impl Timeline {
             Poll::Pending
         });
         let wait = InterruptibleWait { clock: self.clock, calls: self.director.calls(), interruption };
-        Aftermath {
+        PostRunProbes {
             plan,
             cluster: self.cluster,
             examples: self.state.examples,
@@ -657,5 +657,5 @@ impl Timeline {
 
 /// Whether a fault may explain the exit: the node was signalled, its disk failed, or it was refused descriptors or memory.
 fn ended_of_a_fault(exited: &NodeExited) -> bool {
-    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_end_it()
+    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_crash_node()
 }

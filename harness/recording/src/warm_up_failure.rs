@@ -83,7 +83,7 @@ impl CallErrors {
 
     /// Why the calls did not succeed. The first line names the most frequent error, and the others say what to do.
     pub fn explain(&self, cluster: &Cluster) -> String {
-        if let Some(ended) = cluster.members().iter().find_map(|(node, _)| cluster.how_ended(*node)) {
+        if let Some(ended) = cluster.members().iter().find_map(|(node, _)| cluster.describe_exit(*node)) {
             return ended;
         }
         let kinds = self.ranked();

@@ -585,7 +585,8 @@ mod tests {
     }
 
     fn holds(text: &str, since: Nanos) -> Option<bool> {
-        let (scene, bindings) = (scene(), Bindings::from([("L".to_owned(), ExprValue::Node(NodeId(1)))]));
+        let scene = scene();
+        let bindings = Bindings::from([("L".to_owned(), ExprValue::Node(NodeId(1)))]);
         EvalContext { scene: &scene, bindings: &bindings, now: 20, since }.holds(&parse(text).unwrap())
     }
 

@@ -1,4 +1,4 @@
-//! Conditions and values of a choreography: the tree of an expression, its words and its functions.
+//! Conditions and values of a scenario: the tree of an expression, its words and its functions.
 //!
 //! Invariant: a [`Text`] is written down as the text that the author wrote, and read back by the same parser, so that a plan
 //! shows conditions as they stand in the suite. Deliberately absent: types, which `check.rs` has, and values, which `eval.rs`
@@ -351,7 +351,7 @@ impl Function {
         }
     }
 
-    /// Whether a node has to tell of itself for it.
+    /// Whether a node has to report its status for it.
     pub fn asks_nodes(self) -> bool {
         !matches!(
             self,

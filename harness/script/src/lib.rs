@@ -1,4 +1,4 @@
-//! The language of choreographies: steps, conditions, and what they are worth.
+//! The language of scenarios: steps, conditions, and their evaluation.
 //!
 //! Pure: from text to tree (`parse`), whether a tree makes sense (`check`), what it is worth (`eval`) in what is known
 //! (`scene`), and the steps themselves (`model`, `operation`). The page for authors is docs/steps.md. Deliberately absent: reading of

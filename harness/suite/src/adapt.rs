@@ -64,7 +64,10 @@ pub(crate) fn adapt(
 /// The number of nodes that the store file asks for, unless the suite has one of its sizes.
 pub(crate) fn size_for(root: &YamlNode, store: &SystemEntry) -> Option<u16> {
     let own = own_size(root);
-    store.facts.sizes.first().copied().filter(|_| own.is_none_or(|own| !store.facts.sizes.contains(&own)))
+    if own.is_some_and(|own| store.facts.sizes.contains(&own)) {
+        return None;
+    }
+    store.facts.sizes.first().copied()
 }
 
 fn own_size(root: &YamlNode) -> Option<u16> {
@@ -88,7 +91,8 @@ pub(crate) fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
 
 /// Lowers the load of a workload to the limits of the store file.
 fn keep_limits(workload: &mut YamlNode, store: &SystemEntry, place: &SourceSpan, notes: &mut Vec<String>) {
-    let (limits, own) = (store.facts.limits, |key| scalar_at(workload, key));
+    let limits = store.facts.limits;
+    let own = |key| scalar_at(workload, key);
     let timeout = limits.timeout_ns.filter(|least| {
         own("op-timeout").and_then(|own| scalars::duration(own).ok()).is_none_or(|own| own < *least)
     });
@@ -114,9 +118,10 @@ fn keep_limits(workload: &mut YamlNode, store: &SystemEntry, place: &SourceSpan,
 /// Turns the rules of a `reconfigure` into settings of the store that have the same names, and drops the others.
 fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<String>) {
     let YamlValue::Map(named) = &mut fault.value else { return };
-    let Some(YamlValue::Map(entries)) =
-        named.first_mut().filter(|_| store.description.is_some()).map(|entry| &mut entry.value.value)
-    else {
+    if store.description.is_none() {
+        return;
+    }
+    let Some(YamlValue::Map(entries)) = named.first_mut().map(|entry| &mut entry.value.value) else {
         return;
     };
     let Some(YamlValue::List(rules)) =
@@ -132,13 +137,15 @@ fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<St
         spellings.into_iter().find(|one| store.cannot_restart_with(one).is_none())
     };
     let kept: Vec<String> = rules.iter().filter_map(translated).collect();
-    if let Some(place) = rules.first().map(|rule| rule.place.clone()).filter(|_| !kept.is_empty()) {
+    if !kept.is_empty()
+        && let Some(place) = rules.first().map(|rule| rule.place.clone())
+    {
         notes.push(format!("`reconfigure` restarts nodes with `{}`", kept.join(", ")));
         *rules = kept.iter().map(|rule| text(rule, &place)).collect();
     }
 }
 
-/// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
+/// Gives the system of a suite `nodes` nodes. A cell that has its own number keeps it.
 pub(crate) fn resize(root: &mut YamlNode, nodes: u16, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
     let own = own_size(root).unwrap_or(decode::NODES);
     resize_quorums(root, own, nodes, notes);
@@ -182,7 +189,8 @@ fn mix_mut(root: &mut YamlNode) -> Option<&mut Vec<YamlNode>> {
 /// Aims the faults that name the last of `own` nodes at the last of fewer nodes. That node must still be a minority, and no other
 /// fault may name it.
 fn retarget_last_node(root: &mut YamlNode, own: u16, nodes: u16, notes: &mut Vec<String>) {
-    let (old, new) = (format!("n{own}"), format!("n{nodes}"));
+    let old = format!("n{own}");
+    let new = format!("n{nodes}");
     let names = |fault: &YamlNode, node: &str| {
         setting(fault, "target")
             .is_some_and(|target| matches!(&target.value, YamlValue::Scalar(word) if word.text == node))
@@ -366,7 +374,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
     let YamlValue::List(items) = &mut mix.value.value else { return };
     if !store.capabilities.roles {
         notes.push(format!("{} does not tell which node leads: faults strike any node", store.entry.name));
-        items.iter_mut().for_each(strike_any);
+        items.iter_mut().for_each(target_any);
     }
     for item in items.iter_mut() {
         drop_unseen_moment(item, store, notes);
@@ -429,16 +437,16 @@ fn use_journal(fault: &mut YamlNode, notes: &mut Vec<String>) {
 }
 
 /// Aims a fault at any node where it would need to know who leads.
-fn strike_any(node: &mut YamlNode) {
+fn target_any(node: &mut YamlNode) {
     const OF_ROLES: [&str; 3] = ["leader", "follower", "isolate-leader"];
     match &mut node.value {
-        YamlValue::Map(entries) => entries.iter_mut().for_each(|entry| strike_any(&mut entry.value)),
+        YamlValue::Map(entries) => entries.iter_mut().for_each(|entry| target_any(&mut entry.value)),
         YamlValue::List(items) => {
             let needs_role = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(word) if OF_ROLES.contains(&word.text.as_str()));
             if !items.iter().all(needs_role) {
                 items.retain(|item| !needs_role(item));
             }
-            items.iter_mut().for_each(strike_any);
+            items.iter_mut().for_each(target_any);
         }
         YamlValue::Scalar(word) if matches!(word.text.as_str(), "leader" | "follower") => {
             "any".clone_into(&mut word.text)

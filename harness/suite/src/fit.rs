@@ -10,11 +10,11 @@ use nemesis::traits;
 
 use super::model::{FaultOrder, FaultPlan, FaultUse, Suite, WHEN};
 
-/// A fault that takes the leader out lasts at least so many failovers. One measurement is all there is, and timeouts are random.
+/// A fault that takes the leader out lasts at least this many failovers. One measurement is all there is, and timeouts are random.
 const MARGIN: f64 = 1.5;
-/// A run that is stretched lasts for so many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
+/// A run that is stretched lasts for this many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
 const FAULTS_PER_RUN: f64 = 8.0;
-/// Each kind of order in its mix adds the time of so many.
+/// Each kind of order in its mix adds the time of this many faults.
 const FAULTS_PER_ORDER: f64 = 4.0;
 /// The rate of calls is lowered for a longer run, but not below this.
 const RATE_MIN: f64 = 40.0;
@@ -63,7 +63,8 @@ impl Suite {
             let usual_ns = self.quiesce_ns.min(exercise.op_timeout().as_nanos() as u64);
             self.workload.op_timeout_ns = self.workload.op_timeout_ns.max(usual_ns);
         }
-        if let Some(share) = self.workload.settings.0.get_mut("write-once").filter(|_| self.faults.is_some())
+        if self.faults.is_some()
+            && let Some(share) = self.workload.settings.0.get_mut("write-once")
         {
             *share = Param::Number(WRITE_ONCE);
         }
@@ -72,7 +73,7 @@ impl Suite {
     /// Makes its faults long enough for a store with this failover. Returns the factor, which is 1 if they are long enough.
     pub fn fit_to_failover(&mut self, failover_ns: u64) -> f64 {
         let needed = failover_ns as f64 * MARGIN;
-        // If no fault knows the leader, any of them may strike it.
+        // If no fault knows the leader, any of them may hit it.
         let usual_of = |uses: &mut dyn Iterator<Item = &FaultUse>| {
             uses.filter_map(length_ns).map(|(low, high)| low.midpoint(high)).max()
         };
@@ -115,7 +116,9 @@ impl Suite {
 /// Lets an order to the leader wait until there is one. `None` for any other fault.
 fn await_leader(used: &mut FaultUse) -> Option<()> {
     let needs = (nemesis::faults::find(&used.fault)?.needs)(&used.settings);
-    needs.order.filter(|_| needs.roles)?;
+    if needs.order.is_none() || !needs.roles {
+        return None;
+    }
     used.settings.0.entry(WHEN.to_owned()).or_insert_with(|| Param::Text(Moment::Leader.name().to_owned()));
     Some(())
 }

@@ -198,7 +198,7 @@ fn problems(mut out: Diagnostics, file: &str, source: String, sets: &[String]) -
     out.into_problems(file, source, sets)
 }
 
-/// Steps know where they stand as bytes while they are read; a run tells lines.
+/// While steps are read, their positions are byte offsets. A run reports line numbers.
 fn number_lines(suite: &mut Suite, source: &str) {
     let starts: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
     if let Some(script) = &mut suite.script {

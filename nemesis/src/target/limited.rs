@@ -49,7 +49,7 @@ impl Family for Limited {
     }
 
     fn may_crash_late(&self) -> bool {
-        self.limits.may_end_it()
+        self.limits.may_crash_node()
     }
 
     fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {

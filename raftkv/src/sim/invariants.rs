@@ -319,4 +319,4 @@ impl InvariantChecker {
 
 #[deprecated(note = "renamed to `InvariantViolation`")]
 #[doc(hidden)]
-pub type Finding = InvariantViolation;
+pub use self::InvariantViolation as Finding;

@@ -202,4 +202,4 @@ pub use self::FaultPattern as Storm;
 
 #[deprecated(note = "renamed to `InvariantViolation`")]
 #[doc(hidden)]
-pub type Finding = InvariantViolation;
+pub use self::InvariantViolation as Finding;

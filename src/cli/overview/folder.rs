@@ -38,7 +38,7 @@ pub(in crate::cli) struct StoredRun {
     pub(in crate::cli) judged: Judged,
     /// Whether a later run has taken its place.
     pub(in crate::cli) is_earlier: bool,
-    /// `None` for a run of a hunt or a replay, and for one that does not tell.
+    /// `None` for a run of a hunt or a replay, and for one that does not say.
     pub(super) origin: Option<Origin>,
 }
 
@@ -48,7 +48,7 @@ impl Results {
         Self::within(folder, usize::MAX)
     }
 
-    /// Like [`Self::below`], down to so many folders.
+    /// Like [`Self::below`], down to `depth` levels.
     pub(super) fn within(folder: &Path, depth: usize) -> Result<Self, Failure> {
         let mut results = Self::default();
         results.collect(folder, depth).map_err(Failure::usage)?;
@@ -161,7 +161,8 @@ impl StoredRun {
 
     /// The run as the overview of this folder links to it.
     pub(super) fn link(&self, folder: &Path) -> overview::Run {
-        let (page, judged) = (self.directory.join(html::FILE), &self.judged);
+        let page = self.directory.join(html::FILE);
+        let judged = &self.judged;
         let target = if page.is_file() { &page } else { &self.directory };
         let is_found =
             |check: &judge::Check| check.is_violated() && check.expected == judge::Expected::Violated;

@@ -217,7 +217,9 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
         loaded.iter_mut().for_each(|one| one.suite.system.speed = speed);
     }
     let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
-    if let Some(one) = loaded.iter().find(captureless).filter(|_| args.pcap) {
+    if args.pcap
+        && let Some(one) = loaded.iter().find(captureless)
+    {
         return Err(Failure::usage(format!(
             "{}: the kernel's network captures no packets: run it with --net switch, or without --pcap",
             one.file
@@ -275,7 +277,8 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
 
 /// Whether a suite lies in the folder of the suites that `hunt` has kept.
 fn is_kept(args: &Args, one: &LoadedSuite) -> bool {
-    let (file, root) = (std::fs::canonicalize(&one.file), args.found.canonicalize());
+    let file = std::fs::canonicalize(&one.file);
+    let root = args.found.canonicalize();
     file.is_ok_and(|file| root.is_ok_and(|root| file.starts_with(root)))
 }
 
@@ -317,7 +320,8 @@ fn carry_out(
 ) -> (Vec<Judged>, Vec<NotRun>) {
     let (later, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|number| jobs[*number].loaded.suite.control().is_some());
-    let (mut judged, mut failures) = (Vec::new(), Vec::new());
+    let mut judged = Vec::new();
+    let mut failures = Vec::new();
     let reporting = Mutex::new(());
     for numbers in [first, later] {
         let work = |_, number: &usize, _: &dyn Fn(String)| {

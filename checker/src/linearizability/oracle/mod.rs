@@ -349,7 +349,7 @@ pub type Report = OracleReport;
 
 #[deprecated(note = "renamed to `OracleReport`")]
 #[doc(hidden)]
-pub type TwinReport = OracleReport;
+pub use self::OracleReport as TwinReport;
 
 #[cfg(test)]
 mod tests {

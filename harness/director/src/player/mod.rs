@@ -1,8 +1,8 @@
-//! Plays a choreography: what happened, and when -> what to do next. Pure, in virtual time.
+//! Plays a scenario: what happened, and when -> what to do next. Pure, in virtual time.
 //!
-//! The timeline tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after the
-//! one before it is done; a wait is fulfilled only by what was asked for after it began; and whatever does not come about in
-//! time ends the choreography as [`StepFailure`], with the step and what was known then. Deliberately absent: verdicts.
+//! The timeline tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after
+//! the one before it is done; a wait is fulfilled only by what was asked for after it began; and a step that times out stops the scenario
+//! with a [`StepFailure`], with the step and what was known then. Deliberately absent: verdicts.
 
 mod action;
 mod calls;
@@ -75,7 +75,7 @@ pub enum ScriptEvent {
         actor: NodeId,
         at: Nanos,
     },
-    /// The next step of a choreography that stays open.
+    /// The next step of a scenario that stays open.
     Given(Box<ScriptStep>),
     /// Nobody wants the result of that step any more. It is missed at its next wait.
     Abandoned,
@@ -86,22 +86,22 @@ pub enum ScriptEvent {
 /// A command for the timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ScriptCommand {
-    /// Do this, and tell [`ScriptEvent::Executed`].
+    /// Do this, and answer with [`ScriptEvent::Executed`].
     Execute { ticket: u64, action: Action },
-    /// Call this, and tell [`ScriptEvent::Ended`].
+    /// Call this, and answer with [`ScriptEvent::Ended`].
     Invoke(Invocation),
-    /// Write this into the story of the run.
-    Tell(StepRecord),
-    /// A choreography that stays open waits for its next step. The last one came about, or was missed like this.
+    /// Write this into the step log of the run.
+    Log(StepRecord),
+    /// A scenario that stays open waits for its next step. The last one succeeded, or was missed like this.
     Settled(Option<StepFailure>),
 }
 
-/// How far a choreography is.
+/// The progress of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScriptProgress {
     Going,
     Done,
-    /// It did not come about.
+    /// A step was missed.
     Missed,
 }
 
@@ -119,7 +119,7 @@ const PROCESSES_FROM: u64 = 1;
 /// The first session of operations that can be repeated; those of clients are counted from 1.
 const SESSIONS_FROM: u64 = 1 << 32;
 
-/// A choreography that is being played.
+/// A scenario that is being played.
 pub struct Player {
     program: Program,
     within_ns: Nanos,
@@ -168,7 +168,7 @@ struct Operation {
 }
 
 impl Player {
-    /// A choreography on so many nodes and spare hosts. Processes of operations are counted from `first_process`.
+    /// A scenario on `nodes` nodes and `spares` spare hosts. Processes of operations are counted from `first_process`.
     pub fn new(script: &Script, nodes: u16, spares: u16, first_process: u64) -> Self {
         let mut scene = Scene { members: (1..=nodes).map(NodeId).collect(), ..Scene::default() };
         for number in 1..=nodes + spares {
@@ -221,14 +221,14 @@ impl Player {
         self.tick(now, out);
     }
 
-    /// Takes note of something, and of no step: what is told before the first one begins.
+    /// Records an event without taking a step. This is for events before the first step.
     pub fn note(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
         match event {
             ScriptEvent::Seen { node, asked, view, process } => {
                 if let Some(seen) = self.scene.nodes.get_mut(&node) {
                     seen.view = view.map(|view| *view);
                     seen.asked = Some(asked);
-                    // A change that was told since then is newer.
+                    // A change that was reported since then is newer.
                     if seen.process_at <= asked {
                         seen.process = process;
                         seen.process_at = asked;
@@ -270,7 +270,7 @@ impl Player {
         }
     }
 
-    /// Why it did not come about, if it did not.
+    /// Why the scenario could not be played to its end, if so.
     pub fn missed(&self) -> Option<&StepFailure> {
         self.missed.as_ref()
     }
@@ -337,12 +337,13 @@ impl Player {
         }
         operation.unanswered = !ends;
         let known = script::scene::OperationState { outcome: operation.outcome.clone(), unanswered: !ends };
-        let (name, client) = (operation.name.clone(), operation.client.clone());
+        let name = operation.name.clone();
+        let client = operation.client.clone();
         if let Some(name) = name {
             self.scene.operations.insert(name, known);
         }
         // An operation stays open while its client may still send it again. A session takes its writes one after another.
-        if let Some(client) = client.filter(|_| ends).and_then(|client| self.clients.get_mut(&client)) {
+        if ends && let Some(client) = client.and_then(|client| self.clients.get_mut(&client)) {
             client.open = None;
             if matches!(outcome, Outcome::Unknown(_)) {
                 // The old process may still be at it: its client goes on as a new one.

@@ -62,8 +62,9 @@ impl Player {
         }
         let line = self.title(order.step).line;
         let seen = format!("{how}: {}", result.said);
-        let (step, came) = (order.text, StepStatus::Done);
-        out.push(ScriptCommand::Tell(StepRecord {
+        let step = order.text;
+        let came = StepStatus::Done;
+        out.push(ScriptCommand::Log(StepRecord {
             from: order.from,
             t: now,
             line,
@@ -117,7 +118,7 @@ impl Player {
         {
             self.note_members(index, order, now);
         }
-        // Roles come from views, and the view that tells this one may be on its way.
+        // Roles come from views, and the view that shows this one may be on its way.
         if let Verb::Fault { used, .. } = verb.as_ref()
             && result.outcome == ActionStatus::Unaimed
             && Selector::needs(&used.settings).roles
@@ -142,7 +143,7 @@ impl Player {
                 self.miss(index, now, why, out);
             }
             _ => {
-                self.tell(index, instruction.step, now, StepStatus::Done, result.said, out);
+                self.log_step(index, instruction.step, now, StepStatus::Done, result.said, out);
                 let thread = &mut self.threads[index];
                 thread.pc += 1;
                 thread.state = ThreadState::Fresh;

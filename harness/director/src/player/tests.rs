@@ -38,7 +38,7 @@ impl Play {
         act(&mut self.player, self.now, &mut out);
         for commands in out {
             match commands {
-                ScriptCommand::Tell(line) => self.step_log.push(line),
+                ScriptCommand::Log(line) => self.step_log.push(line),
                 other => self.commands.push(other),
             }
         }

@@ -173,7 +173,7 @@ impl Player {
             }
             InstructionResult::Go(pc, log_line) => {
                 if let Some((came, seen)) = log_line {
-                    self.tell(index, instruction.step, now, came, seen, out);
+                    self.log_step(index, instruction.step, now, came, seen, out);
                 }
                 let thread = &mut self.threads[index];
                 thread.pc = pc;
@@ -191,7 +191,7 @@ impl Player {
         &self.program.titles[step]
     }
 
-    pub(super) fn tell(
+    pub(super) fn log_step(
         &mut self,
         index: usize,
         step: usize,
@@ -222,12 +222,12 @@ impl Player {
         let step = title.text;
         let label = title.label;
         let note = title.note;
-        out.push(ScriptCommand::Tell(StepRecord { from, t: now, line, step, label, note, seen, came }));
+        out.push(ScriptCommand::Log(StepRecord { from, t: now, line, step, label, note, seen, came }));
     }
 
     pub(super) fn miss(&mut self, index: usize, now: Nanos, why: String, out: &mut Vec<ScriptCommand>) {
         let step = self.program.instructions[self.threads[index].pc].step;
-        self.tell(index, step, now, StepStatus::Missed, why.clone(), out);
+        self.log_step(index, step, now, StepStatus::Missed, why.clone(), out);
         let title = self.title(step);
         let bindings = &self.threads[index].bindings;
         let line = title.line;

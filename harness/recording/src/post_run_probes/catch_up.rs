@@ -11,7 +11,7 @@ use cluster::control::{ClusterControl, ProcessState};
 use rundir::{CatchUp, StandingNode};
 use stores::system::{NodeId, StoreFacts};
 
-use super::{Aftermath, PROCESS, RETRY_AFTER};
+use super::{PROCESS, PostRunProbes, RETRY_AFTER};
 
 /// The least time that a node gets. Leaders and TCP both wait for many seconds before they try a silent peer again.
 const TIMEOUT_MIN: Duration = Duration::from_secs(30);
@@ -22,7 +22,7 @@ const ADVANCES_MIN: u32 = 20;
 /// A node's commit index, its life, and the highest index in its group.
 type Round = BTreeMap<NodeId, (u64, Option<Life>, u64)>;
 
-impl Aftermath<'_> {
+impl PostRunProbes<'_> {
     /// `None` if the user ends the run first.
     pub(crate) async fn catch_up(&mut self) -> Option<CatchUp> {
         let facts = self.cluster.system().facts();

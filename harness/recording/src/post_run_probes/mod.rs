@@ -68,7 +68,7 @@ impl Examples {
 }
 
 /// A cluster whose run is over, and what is known of it.
-pub(super) struct Aftermath<'a> {
+pub(super) struct PostRunProbes<'a> {
     pub(super) plan: &'a Plan,
     pub(super) cluster: Arc<Cluster>,
     pub(super) examples: Examples,

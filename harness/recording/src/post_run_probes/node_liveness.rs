@@ -16,7 +16,7 @@ use stores::facts::Speaker;
 use stores::system::{Direct, NodeId};
 use tokio::task::JoinSet;
 
-use super::{Aftermath, PROCESS, RETRY_AFTER};
+use super::{PROCESS, PostRunProbes, RETRY_AFTER};
 
 /// The shortest time that a node gets, even if its time for recovery is over.
 const TIMEOUT_MIN: Duration = Duration::from_secs(2);
@@ -30,7 +30,7 @@ enum Absence {
     Refuses(String),
 }
 
-impl Aftermath<'_> {
+impl PostRunProbes<'_> {
     /// The nodes that serve nothing when their time for recovery is over. It began at `healed`.
     pub(crate) async fn probe_nodes(&mut self, healed: Nanos) -> Vec<SilentNode> {
         let recovered = self.wait.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());

@@ -12,14 +12,14 @@ use rundir::{Outage, OutageEnd};
 use stores::described::Keeps;
 use tokio::task::JoinSet;
 
-use super::{Aftermath, PROCESS, RETRY_AFTER};
+use super::{PROCESS, PostRunProbes, RETRY_AFTER};
 
 /// The shortest further wait. A busy host can stall a healthy cluster for some seconds.
 const WAIT_MIN: Duration = Duration::from_secs(10);
 /// The shortest timeout of a write. The timeout of the workload may be meant for a cluster that is in good shape.
 const TIMEOUT_MIN: Duration = Duration::from_secs(2);
 
-impl Aftermath<'_> {
+impl PostRunProbes<'_> {
     /// What ends the outage. `None` if the store has never acknowledged a write, or if the user ends the first wait.
     pub(crate) async fn confirm_outage(&mut self) -> Option<Outage> {
         let suite = &self.plan.suite;

@@ -39,7 +39,8 @@ impl Suite {
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
-    (scripted, finish): (HasSteps, Finish),
+    scripted: HasSteps,
+    finish: Finish,
     system: &SystemSection<'_>,
     workload: Option<&WorkloadEntry>,
     vocabulary: &Vocabulary,

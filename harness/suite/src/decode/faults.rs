@@ -59,7 +59,7 @@ pub(super) fn read(
     let plan = match fields.take("steps") {
         Some(entry) => {
             let repeat =
-                moments::number(&mut fields, "repeat", (1, moments::REPEAT_MAX), out).unwrap_or(1) as u32;
+                moments::number(&mut fields, "repeat", 1, moments::REPEAT_MAX, out).unwrap_or(1) as u32;
             let ends_early = fields.take("end").is_some_and(|entry| ends_early(&entry.value, out));
             steps(&entry.value, system, vocabulary, out).map(|steps| FaultPlan {
                 repeat,
@@ -99,8 +99,8 @@ pub(super) enum Place {
     Steps {
         has_actor: bool,
     },
-    /// The verb `fault` of a choreography, which can name spare hosts too.
-    Choreography {
+    /// The verb `fault` of a scenario, which can name spare hosts too.
+    Scenario {
         has_actor: bool,
     },
 }
@@ -266,12 +266,12 @@ pub(super) fn named_fault(
         }
         Place::Steps { has_actor } => {
             cues.0.extend(
-                moments::number(&mut fields, SEED, (0, u64::MAX), out)
+                moments::number(&mut fields, SEED, 0, u64::MAX, out)
                     .map(|seed| (SEED.to_owned(), Param::Count(seed))),
             );
             (Some(1), has_actor)
         }
-        Place::Choreography { has_actor } => (Some(1), has_actor),
+        Place::Scenario { has_actor } => (Some(1), has_actor),
     };
     if needs_actor && !has_actor {
         let message =
@@ -282,7 +282,7 @@ pub(super) fn named_fault(
         );
     }
     let (scope, hosts) = match place {
-        Place::Choreography { .. } => (system.scope_of_hosts(), system.hosts()),
+        Place::Scenario { .. } => (system.scope_of_hosts(), system.hosts()),
         Place::Mix | Place::Steps { .. } => (system.scope(), system.nodes),
     };
     if fields.has(ROLE) {
@@ -295,13 +295,16 @@ pub(super) fn named_fault(
     }
     let read = settings::read(found.entry.settings, &mut fields, &scope, out);
     fields.finish(out);
-    let (weight, mut read) = (weight?, read?);
+    let weight = weight?;
+    let mut read = read?;
     read.params.0.extend(cues.0);
     read.params.0.extend(is_action.then(|| ("name".to_owned(), Param::Text(named.name.to_owned()))));
     let action = actions().find(|action| {
         found.entry.name == ACTION && read.params.0.get("name") == Some(&Param::Text(action.name.clone()))
     });
-    if let Some(action) = action.filter(|_| !read.places.contains_key("target")) {
+    if let Some(action) = action
+        && !read.places.contains_key("target")
+    {
         read.params.0.insert("target".to_owned(), Param::Text(action.target.clone()));
     }
     if let Some(system) = system.entry {

@@ -99,7 +99,7 @@ fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell
     let expect = fields.require("expect", "expect: safe", out);
     let sections: Vec<&MapEntry> = SECTIONS.into_iter().filter_map(|section| fields.take(section)).collect();
     fields.finish(out);
-    // One without a name is read anyway, so that all problems are told at once.
+    // One without a name is read anyway, so that all problems are reported at once.
     let (name, place) = match name {
         Some(name) => (cell_name(&name.value, out)?, name.value.place.clone()),
         None => (NAMELESS.to_owned(), item.place.clone()),

@@ -60,7 +60,7 @@ pub(super) const QUIESCE: &str = "5s";
 
 /// The default in a suite with steps.
 pub(super) const STEPS_WARM_UP: &str = "0s";
-/// The `quiesce` of a choreography that names none.
+/// The `quiesce` of a scenario that names none.
 pub(super) const STEPS_QUIESCE: &str = "2s";
 
 /// A time with its place.
@@ -151,7 +151,7 @@ fn suite(
         workload.come_after(script);
     }
     let finish = steps.value.as_ref().and_then(Option::as_ref).map_or(Finish::Heal, |script| script.finish);
-    let checks = checks::read(&mut fields, (scripted, finish), &system, workload.entry, vocabulary, out);
+    let checks = checks::read(&mut fields, scripted, finish, &system, workload.entry, vocabulary, out);
     if let Some(Some(script)) = &steps.value {
         checks::refuse_misfits(root, script, vocabulary, out);
     }

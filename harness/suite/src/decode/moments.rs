@@ -52,7 +52,8 @@ pub(super) fn wait(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagno
 pub(super) fn number(
     fields: &mut Fields<'_>,
     name: &'static str,
-    (min, max): (u64, u64),
+    min: u64,
+    max: u64,
     out: &mut Diagnostics,
 ) -> Option<u64> {
     let node = &fields.take(name)?.value;

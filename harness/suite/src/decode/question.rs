@@ -98,7 +98,8 @@ pub(crate) fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bil
         }
         Some(text)
     };
-    let (zh, en) = (text("zh"), text("en"));
+    let zh = text("zh");
+    let en = text("en");
     Some(Bilingual { zh: zh?, en: en? })
 }
 

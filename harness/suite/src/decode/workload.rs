@@ -44,7 +44,7 @@ pub(super) struct WorkloadSection<'v> {
 }
 
 impl WorkloadSection<'_> {
-    /// Gives a choreography without clients what a run has to have.
+    /// Gives a scenario without clients what a run has to have.
     pub(super) fn come_after(&mut self, script: &Script) {
         if self.value.is_none() && self.entry.is_none() {
             self.value = Some(WorkloadUse {
@@ -180,7 +180,8 @@ fn functions(
     if missing.is_empty() {
         return;
     }
-    let (name, on) = (workload.entry.name, system.entry.name);
+    let name = workload.entry.name;
+    let on = system.entry.name;
     let message =
         format!("the workload `{name}` calls {}, which `{on}` cannot perform", suggest::one_of(&missing));
     let help = format!("`{on}` performs {}", suggest::one_of(ops));

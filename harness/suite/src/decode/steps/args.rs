@@ -126,7 +126,7 @@ pub(super) fn shown(node: &YamlNode) -> String {
     }
 }
 
-/// The place of a part of the text of a scalar, where that can be told; else that of the whole.
+/// The place of a part of the text of a scalar, if it can be located, or else that of the whole.
 pub(super) fn part(place: &SourceSpan, text: &str, range: std::ops::Range<usize>) -> SourceSpan {
     let quotes = match (place.range.len()).checked_sub(text.len()) {
         Some(0) => 0,
@@ -141,7 +141,9 @@ pub(super) fn part(place: &SourceSpan, text: &str, range: std::ops::Range<usize>
 
 /// The parts of a text between commas that stand in no brackets, each with where it begins.
 pub(super) fn split(text: &str) -> Vec<(usize, &str)> {
-    let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_i32);
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let mut depth = 0_i32;
     for (index, c) in text.char_indices() {
         match c {
             '(' | '[' | '{' => depth += 1,
@@ -162,7 +164,9 @@ impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn expression(
         &self,
         node: &YamlNode,
-        (whole, start, part_text): (&str, usize, &str),
+        whole: &str,
+        start: usize,
+        part_text: &str,
         wanted: &[Type],
         out: &mut Diagnostics,
     ) -> Option<(Text, Type)> {
@@ -198,7 +202,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn text(&self, node: &YamlNode, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
         let expected = wanted.first().map_or("a value", |wanted| wanted.noun());
         let text = scalar(node, expected, out)?.text.as_str();
-        self.expression(node, (text, 0, text), wanted, out).map(|(text, _)| text)
+        self.expression(node, text, 0, text, wanted, out).map(|(text, _)| text)
     }
 
     pub(super) fn node(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Text> {
@@ -216,7 +220,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                     read.push(Text::try_from("nodes()".to_owned()).ok());
                     continue;
                 }
-                read.push(self.expression(item, (text, start, part), &NODES, out).map(|(text, _)| text));
+                read.push(self.expression(item, text, start, part, &NODES, out).map(|(text, _)| text));
             }
         }
         if read.is_empty() {

@@ -1,4 +1,4 @@
-//! `steps:` a choreography, and the `procedures:` that it calls.
+//! `steps:` a scenario, and the `procedures:` that it calls.
 //!
 //! Invariant: names are followed in the order of the text, so that nothing is used before a step could have set it; a
 //! procedure is read once for each call, with the types of its arguments, and put in its place. What a step needs of the
@@ -40,14 +40,14 @@ const CALLS_MAX: usize = 16;
 /// The most steps of a suite, procedures put in their places.
 const STEPS_MAX: usize = 10_000;
 
-/// Whether a suite is a choreography.
+/// Whether a suite is a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HasSteps {
     Yes,
     No,
 }
 
-/// The readable part of the choreography. An inner `None` in `value` means a suite without a choreography.
+/// The readable part of the scenario. An inner `None` in `value` means a suite without a scenario.
 pub(super) struct Steps {
     pub(super) value: Option<Option<Script>>,
 }
@@ -78,7 +78,7 @@ pub(super) fn read(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Steps {
-    let Some(entry) = suite.take("steps").filter(|_| scripted == HasSteps::Yes) else {
+    let (Some(entry), HasSteps::Yes) = (suite.take("steps"), scripted) else {
         return Steps { value: Some(None) };
     };
     let before = out.len();
@@ -394,7 +394,10 @@ impl<'r, 'n> Reader<'r, 'n> {
         };
         fields.finish(out);
         self.set_label(label.as_deref(), verb.as_ref(), &given, out);
-        let verb = verb.filter(|_| out.len() == before)?;
+        if out.len() != before {
+            return None;
+        }
+        let verb = verb?;
         let text = format!("{}: {}", given.verb, args::shown(given.value));
         // The place of the verb; `number_lines` makes a line of it.
         Some(ScriptStep { line: given.place.range.start, text, label, note, within_ns, verb })
@@ -404,8 +407,8 @@ impl<'r, 'n> Reader<'r, 'n> {
     fn verb(&self, node: &'n YamlNode, entries: &'n [MapEntry], out: &mut Diagnostics) -> Option<Given<'n>> {
         // An action of the store file is a verb only where no other one is: its name may be that of an argument.
         let has_verb = entries.iter().any(|entry| verbs().contains(&verb_name(&entry.key)));
-        let actions =
-            self.system.entry.into_iter().flat_map(|system| system.facts.actions()).filter(|_| !has_verb);
+        let system = if has_verb { None } else { self.system.entry };
+        let actions = system.into_iter().flat_map(|system| system.facts.actions());
         let all: Vec<&str> =
             verbs().into_iter().chain(actions.map(|action| stores::intern::text(&action.name))).collect();
         let is_verb = |entry: &&MapEntry| all.contains(&verb_name(&entry.key));

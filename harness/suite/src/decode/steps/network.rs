@@ -64,7 +64,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                 out.push(Diagnostic::new(place, "an end of these links is missing"));
                 return None;
             }
-            self.expression(node, (whole, start + offset, text), &NODES, out)
+            self.expression(node, whole, start + offset, text, &NODES, out)
                 .map(|(text, _)| LinkEnd::Nodes(text))
         };
         let read: Vec<Option<LinkEnd>> = split(side).into_iter().map(|part| one(part, out)).collect();
@@ -160,7 +160,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             return None;
         }
         let (settings, bound) = self.bound_settings(named.settings);
-        let place = Place::Choreography { has_actor: self.names.bindings.get(ACTOR) == Some(&Type::Node) };
+        let place = Place::Scenario { has_actor: self.names.bindings.get(ACTOR) == Some(&Type::Node) };
         let named = Named { settings: settings.as_ref(), ..named };
         Some(Verb::Fault { used: named_fault(place, &named, self.system, self.vocabulary, out)?, bound })
     }

@@ -194,7 +194,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         fields: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<WriteUse> {
-        let (place, before) = (fields.place().clone(), out.len());
+        let place = fields.place().clone();
+        let before = out.len();
         let mode = match word {
             "poison" => self.optional(fields, "only", &[Type::Node], out).ok().map(WriteUse::Poison)?,
             "put" => match (fields.take("ttl"), fields.take("token")) {

@@ -43,7 +43,8 @@ impl<'r, 'n> Reader<'r, 'n> {
     /// An order of this kind: whom it is given to stands under `key`, and `rest` reads what it takes.
     fn order(
         &mut self,
-        (kind, key): (OrderKind, &'static str),
+        kind: OrderKind,
+        key: &'static str,
         given: &Given<'n>,
         out: &mut Diagnostics,
         rest: impl FnOnce(&mut Self, &mut Fields<'n>, &mut Diagnostics) -> Option<OrderUse>,
@@ -69,7 +70,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             "hold-fsync" => (Order::Fsync(Fsync::Hold), OrderKind::Fsync),
             _ => (Order::Fsync(Fsync::Release), OrderKind::Fsync),
         };
-        self.order((kind, "node"), given, out, |_, _, _| Some(OrderUse::Ready(order)))
+        self.order(kind, "node", given, out, |_, _, _| Some(OrderUse::Ready(order)))
     }
 
     pub(super) fn transfer(
@@ -86,7 +87,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(given.value.place.clone(), message).help(help));
             return None;
         }
-        self.order((OrderKind::Transfer, "from"), given, out, |reader, fields, out| {
+        self.order(OrderKind::Transfer, "from", given, out, |reader, fields, out| {
             reader.optional(fields, "to", &[Type::Node], out).ok().map(OrderUse::Transfer)
         })
     }
@@ -99,7 +100,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         if let YamlValue::Map(_) = &given.value.value {
-            return self.order((OrderKind::Elections, "nodes"), given, out, |_, fields, out| {
+            return self.order(OrderKind::Elections, "nodes", given, out, |_, fields, out| {
                 let example = ("elections", "elections: manual");
                 let read = |node, out: &mut _| choice(node, "elections", ELECTIONS, out);
                 required(fields, example, out, read).map(Order::Elections).map(OrderUse::Ready)
@@ -107,7 +108,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         self.can_be_told(OrderKind::Elections, given, out)?;
         let order = OrderUse::Ready(Order::Elections(choice(given.value, "elections", ELECTIONS, out)?));
-        let (expect, run_mode) = (OrderExpect::Done, RunMode::Foreground);
+        let expect = OrderExpect::Done;
+        let run_mode = RunMode::Foreground;
         Some(Verb::Order { nodes: everybody(), order, expect, run_mode, name: None })
     }
 
@@ -117,11 +119,12 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        self.order((OrderKind::Poke, "at"), given, out, |reader, fields, out| {
+        self.order(OrderKind::Poke, "at", given, out, |reader, fields, out| {
             let of = required(fields, ("of", "of: n2"), out, |node, out| reader.node(node, out));
             let next = reader.optional(fields, "next-index", &[Type::Number], out);
             let matched = reader.optional(fields, "match-index", &[Type::Number], out);
-            let (next, matched) = (next.ok()?, matched.ok()?);
+            let next = next.ok()?;
+            let matched = matched.ok()?;
             if next.is_some() == matched.is_some() {
                 let message = "`poke` takes either `next-index` or `match-index`";
                 out.push(Diagnostic::new(given.place.clone(), message));
@@ -137,7 +140,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        self.order((OrderKind::Members, "at"), given, out, |reader, fields, out| {
+        self.order(OrderKind::Members, "at", given, out, |reader, fields, out| {
             let node = required(fields, ("node", "node: n4"), out, |node, out| reader.node(node, out));
             match given.verb {
                 "add-member" => {
@@ -156,7 +159,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        self.order((OrderKind::Members, "at"), given, out, |reader, fields, out| {
+        self.order(OrderKind::Members, "at", given, out, |reader, fields, out| {
             let read = |node: &'n _, out: &mut _| reader.nodes(node, out);
             required(fields, ("to", "to: [n1, n2, n4]"), out, read).map(OrderUse::Replace)
         })

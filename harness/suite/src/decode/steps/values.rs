@@ -94,7 +94,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         if text.contains('(') {
             let mark = out.len();
-            let read = self.expression(node, (text, 0, text), wanted, out).map(|(text, _)| text);
+            let read = self.expression(node, text, 0, text, wanted, out).map(|(text, _)| text);
             out.advise(mark, &in_quotes(text));
             return read;
         }
@@ -126,7 +126,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             return Some((literal, Type::Reply));
         }
         let mark = out.len();
-        let read = self.expression(node, (text, 0, text), &BINDABLE, out);
+        let read = self.expression(node, text, 0, text, &BINDABLE, out);
         if !text.contains('(') {
             out.advise(mark, &in_quotes(text));
         }
