@@ -134,7 +134,7 @@ kinds! {
     Probe = "probe",
     /// The answer to either.
     AppendReply = "append_reply",
-    /// A leader's sign of life, which also says how far the log is committed and confirms reads.
+    /// A leader's sign of life, which also tells how far the log is committed and confirms reads.
     Heartbeat = "heartbeat",
     /// The answer to that.
     HeartbeatReply = "heartbeat_reply",

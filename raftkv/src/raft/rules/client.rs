@@ -8,14 +8,14 @@ group! {
         /// Where the store keeps the table that recognises repeated commands.
         dedup_sessions: DedupSessions = DedupSessions::Replicated,
             "A command that a client repeats takes effect twice. With `leader_memory`, that happens only after a change of leader.";
-        /// The clock that expires an unused session.
+        /// The clock that ends an unused session.
         session_expiry: SessionExpiry = SessionExpiry::LogTime,
             "With `local_clock`, the replicas that have forgotten a session run a repeated command again. With `none`, only \
              the number of sessions is limited.";
         /// How long a session is kept after its last use.
         session_timeout: Millis = Millis(3_600_000),
             "If a client retries after this time, its command is refused.";
-        /// The clock that expires a key with a time to live.
+        /// The clock that ends a key with a time to live.
         ttl_clock: TtlClock = TtlClock::LogTime,
             "A key expires at another index on each replica, so the replicas differ.";
         /// The reply to an accepted request whose outcome is not known.
