@@ -35,8 +35,7 @@ pub struct Break {
 pub fn order(
     operations: &[Operation<'_>],
     key: &Key,
-    specification: Specification,
-    failed_cas: FailedCas,
+    (specification, failed_cas): (Specification, FailedCas),
     budget: &Budget<'_>,
 ) -> Option<KeyOrder> {
     if (budget.expired)() {
@@ -132,7 +131,7 @@ mod tests {
     fn ordered(history: &History) -> KeyOrder {
         let operations = history.operations().unwrap();
         let budget = Budget { expired: &|| false, memory_bytes: 1 << 24 };
-        order(&operations, &Key::new("x"), Specification::Register, FailedCas::Observe, &budget).unwrap()
+        order(&operations, &Key::new("x"), (Specification::Register, FailedCas::Observe), &budget).unwrap()
     }
 
     #[test]

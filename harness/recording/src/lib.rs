@@ -200,7 +200,7 @@ async fn run(args: &Args, outside: u32) -> Result {
         }
     }
     let mut written = dir.write_record(&record);
-    let probes = timeline.into_aftermath(&plan);
+    let probes = timeline.into_probes(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
         Ok(RunEnd::Complete) if examine(probes, &mut record).await => written = dir.write_record(&record),

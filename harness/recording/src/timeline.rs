@@ -200,7 +200,7 @@ impl Timeline {
     }
 
     /// Closes the history, and keeps what later questions to the cluster need.
-    pub(super) fn into_aftermath(self, plan: &Plan) -> PostRunProbes<'_> {
+    pub(super) fn into_probes(self, plan: &Plan) -> PostRunProbes<'_> {
         let mut incoming = self.incoming;
         let interruption = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
