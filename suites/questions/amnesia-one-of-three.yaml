@@ -9,8 +9,8 @@ question:
   zh: "一个节点丢了全部数据，还能以原来的身份回来吗？"
   en: "May a node that lost all its data come back under its old name?"
   answer:
-    zh: "不能。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。"
-    en: "No. It is unsafe even if only one node of three lost its data. Together with a lagging node, it forms a majority and elects a leader that lacks a committed entry. Remove the node, and let it join under a new identity, first as a learner."
+    zh: "不能。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。空节点会不会被拦下取决于实现：只要有别的节点记得它，etcd 就拒绝启动；有的存储则让它直接加入。"
+    en: "No. It is unsafe even if only one node of three lost its data. Together with a lagging node, it forms a majority and elects a leader that lacks a committed entry. Remove the node, and let it join under a new identity, first as a learner. Whether the empty node is stopped depends on the implementation. etcd refuses to start it if a peer remembers it, and other stores let it rejoin."
   why:
     zh: |
       “半数以上节点丢数据才会出问题”是错的：已提交的日志只保证在一个多数派上，这个多数派里丢一份，就可

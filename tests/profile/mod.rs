@@ -86,3 +86,29 @@ fn a_killed_profile_resumes_and_each_cell_links_to_its_run() {
         assert!(saved.with_file_name(page).is_file() && html.contains(page), "{page}");
     }
 }
+
+#[test]
+fn the_table_of_real_stores_is_printed_from_its_saved_profile_and_every_unsafe_cell_has_a_note() {
+    let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
+    let line = "profile --show profile.json --notes notes.yaml --no-links --lang en --format";
+    let show = |format: &str| {
+        let words: Vec<&str> = line.split(' ').chain([format]).collect();
+        finish(raftcheck(&words).current_dir(root.join("stores/current"))).exits(0)
+    };
+    let page = fs::read_to_string(root.join("docs/real-stores.md")).unwrap();
+    assert!(page.starts_with(show("markdown").stdout.trim_end()), "run `stores/current/make-table --page`");
+
+    let profile: Value = serde_json::from_str(&show("json").stdout).unwrap();
+    let notes = profile["notes"].as_array().unwrap();
+    for column in profile["columns"].as_array().unwrap() {
+        for (row, cell) in column["cells"].as_object().unwrap() {
+            let explains = |note: &Value| {
+                let named = note["row"].as_str().unwrap();
+                let fits_row = row == named || row.starts_with(&format!("{named}/"));
+                fits_row && note["column"] == column["title"] && note["verdict"] == "unsafe"
+            };
+            let is_unsafe = cell["answer"]["verdict"] == "unsafe";
+            assert!(!is_unsafe || notes.iter().any(explains), "{row} of {} has no note", column["title"]);
+        }
+    }
+}
