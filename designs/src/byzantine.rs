@@ -109,7 +109,7 @@ impl Application for Member {
             return None;
         }
         let mut bundle: groups::Bundle = decode(bytes)?;
-        let state: _ = node.state();
+        let state = node.state();
         bundle.retain(|(_, message)| match lie(setup.rule(&LIE), &state.cores[0], message) {
             Some(answer) => {
                 groups::send(node, from, vec![(0, answer)]);

@@ -18,8 +18,8 @@ pub struct FaultTraits {
     pub silences_target: Option<Silence>,
     /// Whether it acts on links between hosts. Aimed at a role or a shard, it then cuts the links to all other hosts too.
     pub acts_on_links: bool,
-    /// The group in which `hunt` draws it. It must be `None` if a correct store need not survive the fault.
-    pub swarm_group: Option<SwarmGroup>,
+    /// Whether a hunt draws this fault by itself. A correct store must survive such a fault.
+    pub is_drawn_by_hunts: bool,
     pub overrides: Overrides,
 }
 
@@ -80,18 +80,4 @@ pub enum Silence {
     Killed,
     /// It can tell its peers before it exits.
     ShutDown,
-}
-
-/// Faults that an episode of a hunt draws or leaves out together (swarm testing: Groce et al., ISSTA 2012).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum SwarmGroup {
-    Partitions,
-    Links,
-    Messages,
-    Processes,
-    Disks,
-    Clocks,
-    Members,
-    /// Requests that an operator sends to the store.
-    Operations,
 }

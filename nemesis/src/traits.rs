@@ -5,7 +5,7 @@
 use cluster::points::CrashEffect;
 use vocabulary::params::Params;
 
-pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck, SwarmGroup};
+pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck};
 pub use crate::faults::action::NAME as ACTION;
 pub use crate::faults::crash_at::NAME as CRASH_AT;
 use crate::faults::{self, FAULTS};

@@ -7,7 +7,7 @@ fn place_with(storage: &str) -> Place {
     let place = Place::new();
     super::describe(place.path());
     let described = std::fs::read_to_string(place.path().join("their-kv.yaml")).unwrap();
-    place.write("their-kv.yaml", &format!("{described}storage: {storage}\n"));
+    place.write("their-kv.yaml", format!("{described}storage: {storage}\n"));
     place
 }
 

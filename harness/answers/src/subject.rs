@@ -83,7 +83,7 @@ impl Subject {
             Err(Unfit::Size(needs)) => Err(NotTested::ClusterSize { needs }),
             Err(Unfit::KeepsNothing) => Err(NotTested::KeepsNothing),
             Err(Unfit::Unsupported(why)) => Err(NotTested::Unsupported { why }),
-            Err(Unfit::Invalid(problems)) => return Err(Failure::usage(problems)),
+            Err(Unfit::Invalid(problems)) => return Err(Failure::usage(problems.message())),
         })
     }
 

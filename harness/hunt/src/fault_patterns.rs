@@ -76,7 +76,7 @@ fn alternatives(name: &str) -> &'static [String] {
 
 /// The names of all faults that a hunt draws.
 pub(super) fn drawn_faults() -> Vec<&'static str> {
-    traits::all().filter(|(_, traits)| traits.swarm_group.is_some()).map(|(name, _)| name).collect()
+    traits::all().filter(|(_, traits)| traits.is_drawn_by_hunts).map(|(name, _)| name).collect()
 }
 
 /// Whether a fault with these settings cannot be done while this is lacking.

@@ -6,7 +6,7 @@
 #   1..3T    a time between 1 and 3 times the failover time, which the store needs to replace its leader
 # An alternative that the store cannot take is drawn again.
 
-# A fault that has a `swarm_group` in its description and stands nowhere below is drawn too, with its default settings:
+# A fault that has `is_drawn_by_hunts` in its description and stands nowhere below is drawn too, with its default settings:
 # it gets an alternative of `pattern` and one of `fault`.
 
 pattern:

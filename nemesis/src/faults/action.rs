@@ -13,7 +13,7 @@ use cluster::system::StoreFacts;
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
@@ -47,7 +47,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Operations),
+    is_drawn_by_hunts: true,
     overrides: Overrides {
         class_id: Some(|params| action_name(params).to_owned()),
         unsupported: Some(unsupported),

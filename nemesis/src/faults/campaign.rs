@@ -13,7 +13,7 @@ use cluster::order::{Order, OrderKind};
 use rand::Rng;
 use vocabulary::params::Params;
 
-use crate::description::{FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::TARGET;
@@ -34,7 +34,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Operations),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

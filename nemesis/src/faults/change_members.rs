@@ -19,7 +19,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, TARGET};
@@ -48,7 +48,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Members),
+    is_drawn_by_hunts: true,
     overrides: Overrides { unsupported: Some(unsupported), ..Overrides::NONE },
 };
 

@@ -19,7 +19,7 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -121,7 +121,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Processes),
+    is_drawn_by_hunts: true,
     overrides: Overrides { class_id: Some(class_id), ..Overrides::NONE },
 };
 

@@ -12,7 +12,7 @@
 use cluster::disk::{DiskFault, Wait};
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -53,7 +53,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Disks),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

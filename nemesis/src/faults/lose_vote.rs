@@ -34,7 +34,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: None,
+    is_drawn_by_hunts: false,
     overrides: Overrides { unsupported: Some(without_vote), ..Overrides::NONE },
 };
 

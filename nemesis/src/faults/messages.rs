@@ -23,7 +23,7 @@ use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::claims::Claims;
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
@@ -103,7 +103,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Messages),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

@@ -24,7 +24,7 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::link_scope::LinkScope;
 use crate::select::Selector;
@@ -96,7 +96,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: None,
     acts_on_links: true,
-    swarm_group: Some(SwarmGroup::Links),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

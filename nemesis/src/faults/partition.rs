@@ -33,7 +33,7 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Selector, node_named};
 use crate::settings::{self, FOR, TARGET};
@@ -85,7 +85,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: Some(Silence::CutOff),
     acts_on_links: true,
-    swarm_group: Some(SwarmGroup::Partitions),
+    is_drawn_by_hunts: true,
     overrides: Overrides { phrase: Some(|_| "a partition".to_owned()), ..Overrides::NONE },
 };
 

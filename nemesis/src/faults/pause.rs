@@ -12,7 +12,7 @@
 use rand::Rng;
 use vocabulary::params::Params;
 
-use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
@@ -33,7 +33,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: false,
     silences_target: Some(Silence::Frozen),
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Processes),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

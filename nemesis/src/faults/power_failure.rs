@@ -20,7 +20,7 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, Silence, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -69,7 +69,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: Some(Silence::PoweredOff),
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Disks),
+    is_drawn_by_hunts: true,
     overrides: Overrides { simpler: Some(&super::kill::KIND), ..Overrides::NONE },
 };
 

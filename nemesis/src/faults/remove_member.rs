@@ -14,7 +14,7 @@ use cluster::order::OrderKind;
 use rand::Rng;
 use vocabulary::params::Params;
 
-use crate::description::{FaultClass, FaultTraits, Overrides, SwarmGroup};
+use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{FOR, TARGET};
@@ -36,7 +36,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: None,
     acts_on_links: false,
-    swarm_group: Some(SwarmGroup::Members),
+    is_drawn_by_hunts: true,
     overrides: Overrides::NONE,
 };
 

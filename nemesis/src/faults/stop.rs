@@ -50,7 +50,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     can_end_process: true,
     silences_target: Some(Silence::ShutDown),
     acts_on_links: false,
-    swarm_group: None,
+    is_drawn_by_hunts: false,
     overrides: Overrides::NONE,
 };
 

@@ -64,7 +64,7 @@ impl Script {
             return Err("call: to whom, in which session?".into());
         };
         let id: NodeId = id.parse()?;
-        let session: _ = session(place)?;
+        let session = session(place)?;
         let proposal = Proposal { stamp_ms: self.now / 1_000, session, command: command(words)? };
         let name = format!("{} of {place}", words.join(" "));
         let node = self.node(id)?;

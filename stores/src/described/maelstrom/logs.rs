@@ -15,7 +15,7 @@ type Numbers<'n> = &'n dyn Fn(&Key) -> usize;
 /// The body of the request, and a pointer to the value in its reply.
 pub(super) fn request(op: &Op, number: Numbers<'_>) -> Result<(Json, &'static str), String> {
     let of: Json = arguments(op).collect();
-    let key: _ = number(op.key()).to_string();
+    let key = number(op.key()).to_string();
     let named = || named_logs(op).map(|(key, offset)| (number(&key).to_string(), offset));
     Ok(match op.name() {
         "send" => (json!({ "type": "send", "key": key, "msg": of["value"] }), "/offset"),
