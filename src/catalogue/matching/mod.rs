@@ -198,7 +198,10 @@ impl Ranking {
     /// The entry that stands out.
     fn clear(&self) -> Option<&'static str> {
         let stands_out = self.fit() >= FIT_OF_ANSWER_MIN && self.score(0) >= LEAD_MIN * self.score(1);
-        self.best().next().filter(|_| stands_out && !self.has_other_actor).map(|heading| heading.id)
+        if !stands_out || self.has_other_actor {
+            return None;
+        }
+        self.best().next().map(|heading| heading.id)
     }
 }
 

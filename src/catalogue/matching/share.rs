@@ -74,7 +74,10 @@ fn of_half(words: &[String]) -> Option<Share> {
     let is_less =
         ends("lessthan fewerthan under nomorethan notmorethan 不超过 不过 没过 未过 没超过 不到 不足 少于");
     let is_more = ends("morethan over 过 多于");
-    let is_left = fate(words, at).filter(|_| is_less || is_more)?.1 == LEFT;
+    if !is_less && !is_more {
+        return None;
+    }
+    let is_left = fate(words, at)?.1 == LEFT;
     Some(if is_less == is_left { Share::Most } else { Share::Few })
 }
 
@@ -105,8 +108,8 @@ pub(super) fn count(words: &[String], at: usize) -> Option<u32> {
     let english = || ENGLISH.iter().position(|name| *name == word).map(|below| below as u32 + 1);
     let before = |list| at.checked_sub(1).is_some_and(|before| begins(words, before, list));
     let chinese = || {
-        chinese(word)
-            .filter(|_| begins(words, at + 1, MEASURES) || begins(words, at + 1, LOST) || before(LOST))
+        let is_count = begins(words, at + 1, MEASURES) || begins(words, at + 1, LOST) || before(LOST);
+        if is_count { chinese(word) } else { None }
     };
     let count = word.parse().ok().or_else(english).or_else(chinese)?;
     // In `kill -9` the number is a signal. In "kill two of three" it is not.

@@ -71,12 +71,17 @@ fn entry(id: &str, text: &str) -> Entry {
             is_inside = line == "question:" || line == "answer:";
             continue;
         }
-        match line.trim().split_once(':').filter(|_| is_inside) {
+        if !is_inside {
+            continue;
+        }
+        match line.trim().split_once(':') {
             Some(("zh" | "en", text)) => entry.prose.push(unquoted(text)),
             Some(("group", letter)) => entry.group = letter.trim().chars().next().unwrap_or('T'),
             Some(("asked" | "answer" | "why" | "sources", _)) => {}
             _ => {
-                entry.prose.last_mut().filter(|_| is_inside).into_iter().for_each(|text| text.push_str(line))
+                if let Some(text) = entry.prose.last_mut() {
+                    text.push_str(line);
+                }
             }
         }
     }
@@ -127,8 +132,11 @@ fn add_numbers(entries: &mut [Entry], text: &str) -> Vec<(String, Vec<String>)> 
 }
 
 fn texts(entry: &Entry) -> Vec<Terms> {
+    if entry.is_note {
+        return Vec::new();
+    }
     let all = [&entry.prose, &entry.asked, &entry.wordings].into_iter().flatten().chain([&entry.id]);
-    all.filter(|_| !entry.is_note).map(|text| terms(text)).collect()
+    all.map(|text| terms(text)).collect()
 }
 
 /// The share of lost nodes that an entry is about, if its texts agree.

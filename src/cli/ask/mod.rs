@@ -157,7 +157,9 @@ fn entries<'c>(args: &Args, catalogue: &'c Catalogue, chosen: &Chosen) -> Vec<&'
     let mut entries: Vec<&CatalogueEntry> = Vec::new();
     for name in &chosen.names {
         let mut named = catalogue.named(name);
-        if let Some(number) = catalogue.number(name).filter(|_| chosen.is_in_words) {
+        if chosen.is_in_words
+            && let Some(number) = catalogue.number(name)
+        {
             named.sort_by_key(|entry| entry.id != number.best);
         }
         named.retain(|entry| entries.iter().all(|earlier| earlier.id != entry.id));

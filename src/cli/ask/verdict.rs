@@ -38,8 +38,10 @@ pub(super) fn cell(
         Language::En => format!("{good} of {all} runs came out as expected."),
     }));
     // A path seldom fits a terminal, and cannot be broken. There, one line below the cells leads to all pages.
-    let page = cell.run.filter(|_| cell.exit != Exit::AsExpected || !std::io::stdout().is_terminal());
-    lines.extend(page.map(|run| style.faint(&util::files::shown(&run.directory.join(html::FILE)))));
+    let shows_page = cell.exit != Exit::AsExpected || !std::io::stdout().is_terminal();
+    if shows_page && let Some(run) = cell.run {
+        lines.push(style.faint(&util::files::shown(&run.directory.join(html::FILE))));
+    }
     // A suite without a matrix has no situation beside its question.
     let head = if result.cell.is_empty() && !lines.is_empty() {
         lines.remove(0)
@@ -84,10 +86,11 @@ fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: 
     let checks = cell.run.iter().flat_map(|run| &run.checks);
     let violated: Vec<&str> =
         checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
-    let proofs = telling(&violated)
-        .filter(|_| language == Language::En)
-        .filter_map(|(name, ..)| proof(cell.run?, name));
-    [outcome(cell.suite, &violated, situation, language)].into_iter().chain(proofs).collect()
+    let mut lines = vec![outcome(cell.suite, &violated, situation, language)];
+    if language == Language::En {
+        lines.extend(telling(&violated).filter_map(|(name, ..)| proof(cell.run?, name)));
+    }
+    lines
 }
 
 fn proof(run: &Judged, name: &str) -> Option<String> {

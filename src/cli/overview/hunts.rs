@@ -136,7 +136,10 @@ fn reach(summary: &Summary) -> Vec<Reach> {
         Some(format!("{} skipped: {}", skipped.count, skipped.why))
     };
     let absence = |name: &str, count| {
-        Some(events::moment::Moment::named(name).filter(|_| count == 0)?.absence().to_owned())
+        if count != 0 {
+            return None;
+        }
+        Some(events::moment::Moment::named(name)?.absence().to_owned())
     };
     let point = |(name, point): (&String, &PointCoverage)| {
         (

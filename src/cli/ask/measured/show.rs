@@ -37,7 +37,7 @@ pub(super) fn heading(
     let titled = |opening: &str, title: &str, id: &str| {
         format!("{opening}{}\n{}\n", style.bold(title.trim()), style.faint(&args.command(id)))
     };
-    let entry = catalogue.entry(&question.id).filter(|_| question.relation != Relation::Same);
+    let entry = if question.relation == Relation::Same { None } else { catalogue.entry(&question.id) };
     let Some(entry) = entry else {
         let (title, id) = scenario.unwrap_or((&question.id, &question.id));
         let reading = question.reading.map(|one| reading(one, language)).unwrap_or_default();
