@@ -6,9 +6,9 @@ words:
   all: all, every, whole, entire, everything, 所有, 全部, 整个, 全都, 整体
   away: long time, hours, days, week, month, catch up, rejoin, come back, far behind, 很久, 几天, 一周, 长时间, 追上, 追赶, 重新加入, 回来
   backup: backup, old copy, restore, disk image, vm snapshot, 备份, 旧副本, 旧的副本, 镜像, 还原
-  clock: clock, ntp, system time, time jump, leap second, time skew, 时钟, 系统时间, 时间跳, 时间不准, 时间回拨, 闰秒
+  clock: clock, ntp, system time, time jump, leap second, time skew, 时钟, 系统时间, 时间跳, 时间不准, 时间回拨, 时间被调, 时间被改, 闰秒
   clone: clone, twin, same id, same identity, duplicate node, 克隆, 同一个 id, 相同的 id, 相同 id
-  corrupt: corrupt, corruption, bit flip, bitflip, bit rot, bitrot, flip, damage, garble, 损坏, 翻转, 坏块, 写坏
+  corrupt: corrupt, corruption, bit flip, bitflip, bit rot, bitrot, flip, bad sector, bad block, damage, garble, 损坏, 翻转, 坏块, 写坏
   cpu: cpu, throttle, noisy neighbour, noisy neighbor, 处理器
   crash: crash, die, dies, died, dying, dead, down, kill, sigkill, fail, failure, failover, offline, lose, lost, gone, 挂, 宕, 崩, 死, 杀, 故障, 下线, 掉线, 没了, 坏
   descriptors: file descriptor, open files, ulimit, emfile, fd, fds, 文件描述符, 句柄
@@ -18,12 +18,13 @@ words:
   follower: follower, replica, secondary, standby, slave, 从节点, 从库, 备库, 备机, 副本
   fsync: fsync, fdatasync, sync, 刷盘, 落盘
   full: full, fill, out of space, out of disk, no space, enospc, 满, 空间不足, 没空间, 没有空间
-  half: half, 2 2, two and two, even, evenly, 对半, 两半, 偶数, 各两
+  half: half, 2 2, 2 and 2, two and two, even, evenly, 对半, 两半, 偶数, 各两
   half-open: half open, without a reset, no rst, black hole, blackhole, connections hang, 半开, 黑洞, 连接挂起
   hanging: hang, stuck, stall, unresponsive, freeze, frozen, 卡死, 卡住, 挂起, 无响应
   large: large, huge, big, giant, megabyte, mb, mib, 很大, 超大, 大的, 大 value, 大 key, 大值, 巨大
   latency: latency, wan, regions, cross region, far apart, continents, round trip, rtt, slow network, network is slow, 延迟, 跨机房, 跨地域, 跨区, 异地, 网络很慢, 网络慢
   leader: leader, primary, master, 主
+  link: link between, connection between, 之间的链路, 之间的连接
   lock: lock, fencing, 锁
   log: log, wal, journal, 日志
   loop: loop, crashloopbackoff, keeps crashing, keeps restarting, keeps dying, over and over, again and again, repeatedly, 反复, 不停, 不断, 一直重启, 循环
@@ -98,6 +99,7 @@ cues:
   - [network-half-open, half-open]
   - [message-loss-dup-reorder, packet-loss]
   - [wan-deployment, latency]
+  - [partial-three-node-chain, link]
   - [retry-duplicate, retry]
   - [ghost-write, write, timeout]
   - [big-value, large, value]

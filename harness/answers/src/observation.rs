@@ -76,7 +76,10 @@ impl Observation {
         let done = || judged.steps.iter().filter(|step| step.came == StepStatus::Done);
         let labels: Vec<String> = done().filter_map(|step| step.label.clone()).collect();
         let window = fault_window(judgement);
-        let fault_from = window.map_or(Nanos::MAX, |window| window.from);
+        // A scenario may prepare its fault with another one. Only the time before both is without a fault.
+        let injected = recorded.faults.spans.iter().filter(|span| span.was_injected());
+        let starts = injected.map(|span| span.start).chain(window.map(|window| window.from));
+        let fault_from = starts.min().unwrap_or(Nanos::MAX);
         let page = judged.directory.join(report::html::FILE);
         let anomalies = recorded.anomalies();
         let stale_reads = anomalies.iter().flat_map(|anomalies| &anomalies.stale_reads);
@@ -233,6 +236,10 @@ fn fault_evidence(judgement: &Judgement) -> Vec<String> {
     let spans = judgement.recorded.faults.spans.iter();
     let mut spans: Vec<&FaultSpan> =
         spans.filter(|span| span.was_injected() && !span.had_no_effect()).collect();
+    // A fault that ended earlier has only prepared the cluster.
+    if let Some(window) = fault_window(judgement) {
+        spans.retain(|span| span.end().is_none_or(|end| end >= window.from));
+    }
     // Of a fault at crash points, the hits tell more than the fault that armed them.
     if spans.iter().any(|span| span.crash_point().is_some()) {
         spans.retain(|span| span.kind != CRASH_AT || span.crash_point().is_some());
@@ -273,7 +280,7 @@ fn numbers(judgement: &Judgement, window: FaultWindow, anomalies: Option<&proper
         writes_unavailable_ms: outage_ms(ProgressKind::Writes),
         reads_unavailable_ms: outage_ms(ProgressKind::Reads),
         fault_ms: (window.until - window.from) / NS_PER_MS,
-        leader_changes: judged.exercised.leader_changes,
+        leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()
     };
     // Other workloads, such as locks and counters, have no reads whose age is known.
@@ -290,6 +297,12 @@ fn numbers(judgement: &Judgement, window: FaultWindow, anomalies: Option<&proper
         numbers.recovery = recovery(record, &numbers.troubled_nodes);
     }
     numbers
+}
+
+/// The judge's own count begins with the first step, so it would include the elections that prepare the fault.
+fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
+    let successors = record.leaders.as_ref()?.iter().skip(1);
+    Some(successors.filter(|leader| leader.at >= window.from).count() as u64)
 }
 
 /// The count follows the verdict of the check, so the two never disagree.
