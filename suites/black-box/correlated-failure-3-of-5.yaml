@@ -29,9 +29,8 @@ matrix:
       zh: 包括 leader 在内的最多少数派同时断电
       hits: minority
       size: 5+
+    # No `write-back`: it restarts all nodes, and a store may lose data then although it survives the loss of a minority.
     steps:
-      - call: write-back
-      - let: { L: first(primaries()) }
       - let: { Down: "half(L)" }
       - power-loss: Down
         label: fault
