@@ -4,7 +4,8 @@ columns:
   - { store: etcd-gateway, title: etcd }
   - store: zookeeper
     title: ZooKeeper
-    set: { program: "PROGRAMS/zookeeper-3.9.6/root/usr/share/java/slf4j-simple.jar:PROGRAMS/zookeeper-3.9.6/root/usr/share/java/*" }
+    set:
+      program: "PROGRAMS/zookeeper-3.9.6/root/usr/share/java/zookeeper-jute.jar:PROGRAMS/zookeeper-3.9.6/root/usr/share/java/zookeeper.jar:PROGRAMS/zookeeper-3.9.6/root/usr/share/java/slf4j-simple.jar"
   - { store: nats, title: NATS }
   - { store: redis-sentinel, title: Valkey with Sentinel, set: { program: valkey-server } }
   # dqlite-demo cannot print its version.
