@@ -99,6 +99,9 @@ impl<'a> CrashPointChooser<'a> {
             if hits == 0 {
                 score *= options.unhit_in_stage_factor;
             }
+            if is_passed_by_chance(coverage, stage) {
+                score *= options.by_chance_factor;
+            }
             if self.avoided.contains(name) {
                 score *= options.known_finding_factor;
             }
@@ -126,9 +129,18 @@ impl<'a> CrashPointChooser<'a> {
         let best = points.iter().map(|point| point.score).fold(0.0, f64::max);
         points.retain(|point| point.score >= best * options.score_share_min);
         let injections = points.len().min(options.injections_max) as f64;
-        let weight = weight * best * injections.powf(options.breadth_exponent);
+        let weight = (weight * best * injections.powf(options.breadth_exponent)).powi(options.greed);
         Candidate { stage, method, points, weight }
     }
+}
+
+/// Whether the point belongs to another stage, and a node has only happened to pass it in this one.
+fn is_passed_by_chance(point: &PointCoverage, stage: Stage) -> bool {
+    /// A point of normal operation is passed at least this many times as often there as during recoveries.
+    const RUN_TO_RECOVERY_RATIO: u64 = 10;
+    let passes = |stage: Stage| point.passes.get(stage.word()).copied().unwrap_or(0);
+    let is_of_run = passes(stage).saturating_mul(RUN_TO_RECOVERY_RATIO) < passes(Stage::Run);
+    passes(stage) < 2 || (stage == Stage::Recovery && is_of_run)
 }
 
 fn hits_in(point: &PointCoverage, stage: Stage) -> u64 {

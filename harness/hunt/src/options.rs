@@ -58,6 +58,10 @@ pub(super) struct PointOptions {
     pub(super) score_share_min: f64,
     /// A method is drawn in proportion to its weight, times the best score of a point, times the number of injections to this power.
     pub(super) breadth_exponent: f64,
+    /// For a point that nodes pass in a stage only by chance. An episode would mostly wait for it in vain.
+    pub(super) by_chance_factor: f64,
+    /// The exponent of a candidate's weight. Above 1, the best candidates are drawn even more often.
+    pub(super) greed: i32,
 }
 
 /// What a hunt that keeps going does after a finding.
@@ -174,6 +178,8 @@ impl PointOptions {
         miss_decay: 2,
         score_share_min: 0.3,
         breadth_exponent: 0.5,
+        by_chance_factor: 0.1,
+        greed: 2,
     };
 
     /// Every point is good enough to be armed, and every method is equally likely.
@@ -185,6 +191,8 @@ impl PointOptions {
         hit_decay: 0,
         miss_decay: 0,
         breadth_exponent: 0.0,
+        by_chance_factor: 1.0,
+        greed: 1,
         methods: equally_weighted(Self::TUNED.methods),
         ..Self::TUNED
     };

@@ -44,8 +44,10 @@ fn every_suite_is_read_and_valid() {
         // A question says itself what the suite shows.
         let question = read_file("suite", source.as_bytes(), &[], &vocabulary())
             .is_ok_and(|file| file.question.is_some());
+        // So does a portable scenario.
+        let scenario = crate::scenario::outline("suite", source.as_bytes()).is_ok();
         assert!(
-            comments == 2 || question || source.starts_with("# This suite violated"),
+            comments == 2 || question || scenario || source.starts_with("# This suite violated"),
             "{}: a suite opens with what it shows, in two lines",
             path.display()
         );

@@ -107,7 +107,11 @@ pub(super) fn read(
 pub(super) fn has_first_start_faults(root: &YamlNode) -> bool {
     let is_of_first_start = |step: &YamlNode| {
         let settings = step.entries().first().map(|fault| &fault.value);
-        settings.and_then(|settings| crate::adapt::scalar_at(settings, "during")) == Some("first-start")
+        let during = settings.and_then(|settings| settings.entry("during"));
+        match during.map(|during| &during.value.value) {
+            Some(crate::tree::YamlValue::Scalar(stage)) => stage.text == "first-start",
+            _ => false,
+        }
     };
     match root.entry("faults").map(|faults| faults.value.entries()) {
         Some([only]) => {
