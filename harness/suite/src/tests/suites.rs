@@ -38,16 +38,18 @@ fn every_suite_is_read_and_valid() {
     for path in found {
         let source = fs::read_to_string(&path).expect("a suite can be read");
         println!("{}", path.display());
-        accept(&source);
         assert_eq!(invalid(&schema, &yaml(&source), "suite"), None);
+        // A portable scenario need not fit the bundled node. The tests of scenarios read each one for several stores.
+        if crate::scenario::outline("suite", source.as_bytes()).is_ok() {
+            continue;
+        }
+        accept(&source);
         let comments = source.lines().take_while(|line| line.starts_with("# ")).count();
         // A question says itself what the suite shows.
         let question = read_file("suite", source.as_bytes(), &[], &vocabulary())
             .is_ok_and(|file| file.question.is_some());
-        // So does a portable scenario.
-        let scenario = crate::scenario::outline("suite", source.as_bytes()).is_ok();
         assert!(
-            comments == 2 || question || scenario || source.starts_with("# This suite violated"),
+            comments == 2 || question || source.starts_with("# This suite violated"),
             "{}: a suite opens with what it shows, in two lines",
             path.display()
         );
