@@ -10,7 +10,7 @@ const MANY_WRITES: &str = "steps: [{ repeat: 150, do: [{ wait: write }] }]\nwith
 fn a_truncated_value_is_named_and_whole_ones_pass() {
     mock(SIZED, "none").suite(MANY_WRITES).run().exits(0);
     let run = mock(SIZED, "truncates").suite(MANY_WRITES).run().exits(1);
-    assert!(run.done.stdout.contains("bytes), truncated to 500 bytes"), "{}", run.done);
+    assert!(run.done.stdout.contains("returned it truncated to 500 bytes"), "{}", run.done);
     let checks = run.judged["checks"].as_array().expect("checks");
     let lost = checks.iter().find(|check| check["name"] == "lost-commits").expect("lost-commits");
     assert_eq!(lost["verdict"]["verdict"], "violated", "{}", run.done);

@@ -110,6 +110,13 @@ pub fn collapse(text: &str) -> Value {
         .map_or_else(|| padded.value(), |damage| Value::Text(format!("{padded}, {damage}").into()))
 }
 
+/// The intact value and the description of its damage, if [`collapse`] has made this value of a damaged text.
+pub fn damaged(value: &Value) -> Option<(Padded, &str)> {
+    let Value::Text(text) = value else { return None };
+    let (short_form, damage) = text.split_once(", ")?;
+    Some((Padded::of_short_form(short_form)?, damage))
+}
+
 /// Whether an answer without a value means that this key has the empty value. For other keys it means that there is none.
 pub fn holds_empty_value(key: &Key) -> bool {
     key.0.contains(EMPTY_VALUE_KEY)

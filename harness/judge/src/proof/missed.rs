@@ -177,7 +177,7 @@ fn calls_on<'h>(history: &'h Recording, key: &'h Key) -> impl Iterator<Item = Op
     history.operations().filter(move |call| call.op.key() == key && !call.failed())
 }
 
-fn only_writer<'h>(history: &'h Recording, key: &'h Key, value: &Value) -> Option<Operation<'h>> {
+pub(super) fn only_writer<'h>(history: &'h Recording, key: &'h Key, value: &Value) -> Option<Operation<'h>> {
     let mut writers = calls_on(history, key).filter(|call| stored(call) == Some(value));
     let first = writers.next()?;
     writers.next().is_none().then_some(first)

@@ -3,6 +3,7 @@
 //! Invariant: this changes no verdict. A proof is restated only if the history confirms each part of the new text. Any other proof
 //! keeps the summary and the evidence of its check.
 
+mod damaged;
 mod missed;
 #[cfg(test)]
 mod tests;
@@ -11,6 +12,7 @@ mod words;
 use checker::history::{Operation, Recording};
 use checker::linearizability;
 use checker::verdict::{Counterexample, Evidence};
+pub use damaged::DamagedValue;
 use missed::KeyKind;
 pub use missed::MissedUpdate;
 use rundir::Nanos;
@@ -53,6 +55,10 @@ fn restate_in(
     history: &Recording,
     fault_starts: &[Nanos],
 ) -> Counterexample {
+    if let Some(damaged) = DamagedValue::of(check, &found, history) {
+        let evidence = [damaged.write, damaged.read].iter().map(linearizability::evidence).collect();
+        return Counterexample { summary: damaged.text(), evidence };
+    }
     let Some(missed) = MissedUpdate::of(check, &found, history) else { return found };
     let shortest = match missed.check {
         ValueCheck::Linearizable => {

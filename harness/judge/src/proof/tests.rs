@@ -1,5 +1,6 @@
 //! Proofs of made-up histories.
 
+use checker::history::padding::{self, Padded};
 use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, Value};
 use checker::params::Params;
 use checker::properties::{self, PackedRun};
@@ -9,6 +10,7 @@ use checker::verdict::{Budget, Counterexample, Verdict};
 use super::{MissedUpdate, in_chinese, restate_in, with_client_names};
 
 const SECOND: u64 = 1_000_000_000;
+const LARGE: Padded = Padded { number: 7, bytes: 1000 };
 
 /// Calls such as `n1 write x 5`, one each second and each by its own client. `?` ends a call whose outcome is unknown.
 fn history(calls: &str) -> Recording {
@@ -16,7 +18,11 @@ fn history(calls: &str) -> Recording {
     for (at, call) in (1..).zip(calls.split("; ")) {
         let words: Vec<&str> = call.split(' ').collect();
         let key = Key::new(words[2]);
-        let value = |text: &str| text.parse().map_or(Value::Nil, Value::Int);
+        let value = |text: &str| match text {
+            "large" => LARGE.value(),
+            "truncated" => padding::collapse(&padding::expand(&LARGE.to_string())[..500]),
+            _ => text.parse().map_or(Value::Nil, Value::Int),
+        };
         let (op, reply) = match words[1] {
             "write" => (Op::Write { key, value: value(words[3]) }, Reply::Done),
             "append" => (Op::Append { key, value: value(words[3]) }, Reply::Done),
@@ -55,6 +61,19 @@ fn restated(check: &str, history: &Recording) -> Counterexample {
 /// The seconds in which the calls of a proof began.
 fn starts(proof: &Counterexample) -> Vec<u64> {
     proof.evidence.iter().map(|call| call.start / SECOND).collect()
+}
+
+#[test]
+fn the_proof_of_a_damaged_value_has_its_write() {
+    let history = history("n1 write x large; n1 read x large; n2 read x truncated");
+    for check in ["linearizable", "lost-commits"] {
+        let proof = restated(check, &history);
+        assert_eq!(
+            proof.summary,
+            "client 1 wrote \"7 (1000 bytes)\" to x, acknowledged by n1 at 1.200 s. At 3.200 s, n2 returned it truncated to 500 bytes"
+        );
+        assert_eq!(starts(&proof), [1, 3]);
+    }
 }
 
 const STALE: &str = "n1 write x 5; n2 write x 6; n2 write x 7; n1 read x 5; n2 read x 7; n1 read x 5";

@@ -5,8 +5,8 @@ use checker::linearizability::describe;
 use checker::verdict::{Caller, seconds};
 use suite::Language;
 
-use super::ValueCheck;
 use super::missed::{KeyKind, MissedUpdate, seen, stored};
+use super::{DamagedValue, ValueCheck};
 
 const MILLISECOND_NS: u64 = 1_000_000;
 
@@ -114,6 +114,20 @@ impl MissedUpdate<'_> {
             (_, KeyKind::Register(Some(_))) => format!("{node} answered with an old value of {key}"),
             _ => format!("{node} missed an acknowledged write to {key}"),
         }
+    }
+}
+
+impl DamagedValue<'_> {
+    /// Two English sentences, without the last full stop.
+    pub(super) fn text(&self) -> String {
+        let write = sentence(&self.write, Language::En);
+        let node = node(&self.read, Language::En);
+        format!("{write}. At {} s, {node} returned it {}", answered_at(&self.read), visible(self.damage))
+    }
+
+    /// What happened, in a few English words.
+    pub fn title(&self) -> String {
+        format!("{} returned a damaged value of {}", node(&self.read, Language::En), self.read.op.key())
     }
 }
 

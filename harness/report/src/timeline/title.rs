@@ -1,7 +1,7 @@
 //! What happened in a run, in one short sentence.
 
 use checker::verdict::Counterexample;
-use judge::proof::MissedUpdate;
+use judge::proof::{DamagedValue, MissedUpdate};
 use judge::{Check, Judgement};
 
 use super::message;
@@ -18,6 +18,9 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
             }
             None => format!("{} {}", exit.node, exit.summary()),
         };
+    }
+    if let Some(damaged) = DamagedValue::of(&check.name, found, &recorded.history) {
+        return damaged.title();
     }
     match MissedUpdate::of(&check.name, found, &recorded.history) {
         Some(missed) => missed.title(),
