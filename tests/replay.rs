@@ -48,6 +48,22 @@ fn a_replay_goes_on_to_a_later_bug_when_an_earlier_one_is_fixed() {
 }
 
 #[test]
+fn a_replay_at_another_speed_has_the_delays_of_the_suite() {
+    let place = place_with("network: { target: n1, links: clients, delay: 40ms, for: 500ms }, wait: 600ms");
+    let read = |out: &str, file: &str| -> String {
+        let runs = std::fs::read_dir(place.path().join(out).join("s")).unwrap().flatten();
+        runs.filter_map(|run| std::fs::read_to_string(run.path().join(file)).ok()).collect()
+    };
+    let _slot = slot();
+    typed(&place, "run s.yaml --out runs --speed 2x").exits(0);
+    assert!(read("runs", "faults.jsonl").contains("40 ms delay to and from n1, only with the clients"));
+    // The ledger has what was installed, in true time.
+    assert!(read("runs", "ledger.jsonl").contains("20 ms delay"));
+    typed(&place, &format!("replay {RUN} --speed 1x --out again")).exits(0);
+    assert!(read("again", "ledger.jsonl").contains("40 ms delay"));
+}
+
+#[test]
 fn a_replay_without_the_program_that_failed_gives_no_rate() {
     let place = place_with("pause: { target: n1, limit: none, for: 100ms }, wait: 500ms");
     let _slot = slot();

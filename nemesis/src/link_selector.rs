@@ -99,7 +99,9 @@ impl LinkSelector {
             Direction::Incoming => "to",
         };
         let mut what = format!("{what} {way} {}", list(&chosen));
-        if self.peer != Selector::All {
+        if self.scope == LinkScope::Clients {
+            what += ", only with the clients";
+        } else if self.peer != Selector::All {
             what += &format!(", only with {}", list(&peers));
         }
         Ok(Cut { what, rules: links.into_iter().map(|link| (link, LinkRule::Shape(shape))).collect() })

@@ -67,7 +67,7 @@ pub struct MixEntry {
 
 impl Planned {
     /// The random numbers from which the fault chooses its target.
-    pub fn rng(&self) -> impl Rng + use<> {
+    pub fn rng(&self) -> impl Rng + Clone + use<> {
         stream(self.seed, "target")
     }
 }

@@ -24,6 +24,7 @@ use crate::{settings, traits};
 pub const ROLE: &str = "role";
 
 /// What aiming has to know of a store, and to remember during a run.
+#[derive(Clone)]
 pub struct TargetSelector {
     facts: StoreFacts,
     /// The shard that has the first turn.

@@ -114,7 +114,8 @@ impl<'a> SpeedCheck<'a> {
     }
 
     fn at_true_speed(&self, mut plan: Plan, runs: usize) -> Result<TrueSpeed, Failure> {
-        let found_at = std::mem::replace(&mut plan.suite.system.speed, 1);
+        let found_at = plan.suite.system.speed;
+        plan.change_speed(1);
         let rate = self.count(&plan, runs, &|rate| rate.failed + rate.failed_otherwise > 0)?;
         Ok(TrueSpeed { found_at, runs: rate.runs, failed: rate.failed })
     }

@@ -30,14 +30,14 @@ use super::recorder::LineFile;
 use super::speed::in_true_time;
 
 /// A fault of the registry that is due, and has no target yet.
-pub(super) struct FaultRequest<'a> {
+pub(super) struct FaultRequest<'a, R> {
     pub(super) kind: &'a str,
     pub(super) settings: &'a Params,
     /// The node of the last moment, for targets such as `actor`.
     pub(super) actor: Option<NodeId>,
     /// The target that it had in the run that is replayed.
     pub(super) recorded: Option<&'a Target>,
-    pub(super) random: &'a mut dyn Rng,
+    pub(super) random: &'a mut R,
 }
 
 /// A fault with its target.
@@ -111,12 +111,13 @@ impl FaultExecutor {
     /// Makes a fault and chooses its target. `Err` says why it has none now.
     pub(super) fn aim(
         &self,
-        request: FaultRequest<'_>,
+        request: FaultRequest<'_, impl Rng + Clone>,
         mut snapshot: ClusterSnapshot,
     ) -> std::result::Result<AimedFault, String> {
         let FaultRequest { kind, settings, actor, recorded, random } = request;
         let entry = nemesis::faults::find(kind).ok_or_else(|| format!("no fault is called {kind}"))?;
-        let settings = in_true_time(entry, aim(settings, actor, self.nodes)?, self.clock.speed());
+        let written = aim(settings, actor, self.nodes)?;
+        let settings = in_true_time(entry, written.clone(), self.clock.speed());
         if self.is_ordered {
             snapshot.active.0.retain(|(_, target)| !target.is_ambient());
         }
@@ -126,12 +127,22 @@ impl FaultExecutor {
             hosts: self.hosts.into(),
             shard: &|node| self.control.shard(node),
         };
-        let (fault, chosen) =
-            self.selector.lock().unwrap_or_else(PoisonError::into_inner).aim(&shot, &snapshot, random)?;
+        let mut selector = self.selector.lock().unwrap_or_else(PoisonError::into_inner);
+        // A report gives all times by the clocks of the nodes, so it describes the same choice with the delays as they were written.
+        let mut as_written = None;
+        if settings != written {
+            let request = TargetRequest { settings: &written, ..shot };
+            as_written = selector.clone().aim(&request, &snapshot, &mut random.clone()).ok();
+        }
+        let (fault, chosen) = selector.aim(&shot, &snapshot, random)?;
         let is_free =
             |target: &&Target| target.processes().iter().all(|node| snapshot.obstacle(*node).is_none());
-        let target = recorded.filter(is_free).cloned().unwrap_or(chosen);
-        Ok(AimedFault { kind: kind.to_owned(), what: target.describe(), target, fault })
+        let target = recorded.filter(is_free).unwrap_or(&chosen).clone();
+        let what = match as_written {
+            Some((_, described)) if target == chosen => described.describe(),
+            _ => target.describe(),
+        };
+        Ok(AimedFault { kind: kind.to_owned(), what, target, fault })
     }
 
     /// A number for a fault that is in no plan. Begin the fault before the next `await`.

@@ -188,6 +188,18 @@ impl Plan {
         self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())
     }
 
+    /// A recorded target has the delays of its fault in true time. At another speed, such a fault therefore chooses its target anew.
+    pub fn change_speed(&mut self, speed: u32) {
+        if std::mem::replace(&mut self.suite.system.speed, speed) == speed {
+            return;
+        }
+        for fault in &self.faults {
+            if fault.params.0.values().any(|value| matches!(value, Param::Duration(1..))) {
+                self.targets.remove(&fault.id.0);
+            }
+        }
+    }
+
     /// The faults that begin before the cluster does.
     pub fn first_start_faults(&self) -> impl Iterator<Item = &Planned> {
         self.faults.iter().filter(|fault| nemesis::faults::strikes_first_start(&fault.kind, &fault.params))

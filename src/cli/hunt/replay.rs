@@ -177,7 +177,9 @@ impl Args {
             ));
             plan = short;
         }
-        plan.suite.system.speed = self.speed.unwrap_or(plan.suite.system.speed);
+        if let Some(speed) = self.speed {
+            plan.change_speed(speed);
+        }
         plan
     }
 
