@@ -3,11 +3,13 @@
 //! Invariant: only a line that was hit proves anything. `hit: false` just announces an assertion.
 //! Reference: "Fallback SDK" in the documentation of Antithesis.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use checker::history::visible;
 use checker::verdict::{Evidence, Verdict, counted};
+use nemesis::traits::{self, FaultClass};
+use rundir::FaultSpan;
 use rundir::layout::RunDir;
 use serde::Deserialize;
 use serde_json::Value as Json;
@@ -23,6 +25,8 @@ const DETAILS_MAX: usize = 300;
 const FAILURES_MAX: usize = 256;
 /// The Go SDK reports this as failed if it is built without CGO. It is about the build, and the store has not made it.
 const BUILT_WITH_CGO: &str = "Go application under test compiled with CGO enabled";
+/// The texts of the errors that a failing disk returns, in lower case.
+const DISK_ERRORS: [&str; 3] = ["input/output error", "no space left on device", "read-only file system"];
 
 #[derive(Deserialize)]
 struct Line {
@@ -54,6 +58,9 @@ pub struct Assertions {
     /// Each assertion that wants to be reached, and whether it was.
     pub reached: BTreeMap<String, bool>,
     is_built_without_cgo: bool,
+    has_injected_disk_errors: bool,
+    /// The messages of the failed assertions that quote such an error. They assume a healthy disk, and the run has broken that.
+    excused: BTreeSet<String>,
     /// How many assertions lack a field, or are of an unknown type.
     unreadable: u64,
 }
@@ -71,6 +78,17 @@ pub fn failed_assertions(dir: &RunDir) -> Vec<FailedAssertion> {
     Assertions::read(dir).failures
 }
 
+fn injects_disk_errors(span: &FaultSpan) -> bool {
+    let fault = span.crash_point().map_or(&*span.kind, |hit| traits::timed_fault(hit.how));
+    span.may_have_caused(u64::MAX)
+        && traits::of(fault).is_some_and(|one| one.class == Some(FaultClass::DISK_ERROR))
+}
+
+fn quotes_disk_error(details: &Json) -> bool {
+    let text = details.to_string().to_lowercase();
+    DISK_ERRORS.iter().any(|error| text.contains(error))
+}
+
 impl Assertions {
     /// Whether the store has made any that could fail.
     pub(crate) fn are_made(&self) -> bool {
@@ -78,7 +96,8 @@ impl Assertions {
     }
 
     pub(crate) fn read(dir: &RunDir) -> Self {
-        let mut all = Self::default();
+        let has_injected_disk_errors = dir.fault_spans().iter().any(injects_disk_errors);
+        let mut all = Self { has_injected_disk_errors, ..Self::default() };
         for (node, directory) in dir.node_dirs().unwrap_or_default() {
             let files = fs::read_dir(directory).into_iter().flatten().flatten();
             let mut files: Vec<_> = files
@@ -118,6 +137,12 @@ impl Assertions {
         if must_hit {
             *self.reached.entry(message.clone()).or_default() |= is_reached;
         }
+        if has_failed && self.has_injected_disk_errors && quotes_disk_error(&details) {
+            if self.excused.len() < SHOWN_MAX {
+                self.excused.insert(message);
+            }
+            return;
+        }
         if has_failed && self.failures.len() < FAILURES_MAX {
             let location = location["file"].as_str().map(|file| format!("{file}:{}", location["begin_line"]));
             let failure = FailedAssertion { message: message.clone(), location };
@@ -154,6 +179,12 @@ impl Assertions {
 
     pub(crate) fn remarks(&self) -> Vec<String> {
         let mut remarks = Vec::from_iter(self.never_reached());
+        remarks.extend(self.excused.iter().map(|message| {
+            format!(
+                "the assertion \"{}\" has failed with an injected disk error, which is no violation",
+                visible(message)
+            )
+        }));
         if self.is_built_without_cgo {
             remarks.push(
                 "the Go SDK of Antithesis reports that the store was built without CGO. That matters only to Antithesis itself, \
@@ -190,5 +221,27 @@ impl Assertions {
                 never[..never.len().min(SHOWN_MAX)].join(", ")
             )
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_assertion_that_quotes_an_injected_disk_error_is_excused() {
+        let is_violated = |has_injected_disk_errors, error: &str| {
+            let mut all = Assertions { has_injected_disk_errors, ..Assertions::default() };
+            let unreachable = serde_json::json!({
+                "assert_type": "reachability", "hit": true, "must_hit": false, "condition": false,
+                "message": "flush failed", "details": { "err": error },
+            });
+            all.add("n1", serde_json::from_value(unreachable).unwrap());
+            assert_eq!(all.remarks().len() + all.failures.len(), 1);
+            matches!(all.verdict(), Verdict::Violated(_))
+        };
+        assert!(!is_violated(true, "write wal: Input/output error"));
+        assert!(is_violated(false, "write wal: Input/output error"));
+        assert!(is_violated(true, "index out of range"));
     }
 }
