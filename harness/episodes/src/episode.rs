@@ -103,6 +103,7 @@ fn candidate(
     let is_wanted = |base: &&Suite| {
         let fits_topic = match guide.maintenance {
             Some(Maintenance::StuckLeader) => leases::has_leases(base),
+            Some(Maintenance::DeposedLeader) => base.workload.kind == "register",
             None if guide.crash_points.is_none() => true,
             // Other workloads show more of what a crash point, a shutdown or a damaged file loses.
             _ => !leases::has_leases(base),
@@ -110,7 +111,8 @@ fn candidate(
         fits_topic && !guide.avoided.contains(&subject.workload_of(base))
     };
     let fitting: Vec<&Suite> = subject.bases.iter().filter(|base| guide.start.takes(base)).collect();
-    let wanted: Vec<&Suite> = fitting.iter().copied().filter(is_wanted).collect();
+    let with_weight = |base| std::iter::repeat_n(base, weight_of_workload(base, &options.episode));
+    let wanted: Vec<&Suite> = fitting.iter().copied().filter(is_wanted).flat_map(with_weight).collect();
     let suite = wanted.choose(&mut random).or_else(|| fitting.choose(&mut random)).copied()?.clone();
     let mut draft = Draft {
         subject,
@@ -147,7 +149,9 @@ fn candidate(
         Some(_) => options.episode.crash_point_turns,
     };
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
-    plan.ends_early |= draft.failover_ns >= options.episode.slow_failover_ns
+    // A deposed leader can be wrong only after the failover.
+    plan.ends_early |= guide.maintenance != Some(Maintenance::DeposedLeader)
+        && draft.failover_ns >= options.episode.slow_failover_ns
         && draft.chance(options.episode.early_healing_share);
     if let Some(times) = draft.lease_times
         && !guide.maintenance.is_some_and(Maintenance::looks_for_leaks)
@@ -159,6 +163,12 @@ fn candidate(
     AuditDraw { subject, options: &options.audit, start: &guide.start, failover_ns, banned: &banned }
         .add_to(&mut suite, &mut random);
     Some(suite)
+}
+
+/// Grown clusters and stuck leaders give some workloads episodes of their own, so the others need more of the rest.
+fn weight_of_workload(base: &Suite, options: &EpisodeOptions) -> usize {
+    let has_own_episodes = Start::ManyKeys.takes(base) || leases::has_leases(base);
+    if has_own_episodes { 1 } else { options.new_cluster_workload_weight }
 }
 
 /// An episode while it is drawn.
@@ -243,8 +253,7 @@ impl Draft<'_> {
             .entry("keys".to_owned())
             .and_modify(|count| *count = Param::Count(keys));
         if self.subject.faults != FaultSource::Mix {
-            // The memory for large values would hide a leak.
-            if !guide.maintenance.is_some_and(Maintenance::looks_for_leaks) {
+            if guide.maintenance.is_none_or(Maintenance::takes_large_values) {
                 self.subject.value_range.draw(
                     &mut self.suite,
                     self.subject,

@@ -99,6 +99,16 @@ majority-catches-up:
     wait: 0.3T; network: { target: actor, peer: predecessors, loss: 100%, for: 2.2T };
     wait: 0.3T; connections: { target: successors, how: reset, for: 0.3T };
     wait: 1.5..1.8T; kill: { target: actor, limit: none, for: 2.5T }; wait: 2.5T"
+# For reads at a deposed leader. It was frozen while it was replaced, and wakes up where only clients reach it.
+leader-wakes-alone:
+  - "$wait-for-leader; partition: { shape: isolate, target: actor, for: 3T }; pause: { target: actor, limit: none, for: 2..2.3T }; wait: 3.5T"
+# The replies of its smallest majority queue up, so it still gets them after it was replaced. The delays add up in small steps,
+# because TCP would stall after one large step.
+congested-leader:
+  - "$wait-for-leader; $late-replies 0.2T }; wait: 1.1T; $late-replies 0.35T }; wait: 1.3T; $late-replies 0.55T }; wait: 1.7T;
+    $late-replies 0.7..1T }; wait: 4T; network: { target: actor, peer: predecessors, loss: 100% }; wait: 2.4..3T;
+    network: { target: actor, peer: successors, direction: outgoing, loss: 100% }; wait: 2.7T"
+late-replies: ["network: { target: actor, peer: successors, direction: incoming, delay:"]
 # For leases: the leader is stuck until its own deadlines have passed, while clients renew at its successor.
 stuck-leader:
   - "wait: write; wait: 0.5..1T; wait: leader; $hang-beyond-ttl"
@@ -247,8 +257,11 @@ member-change: ["change-members: { target: actor, how: <remove|remove|[remove, a
 # A store file has `rejoin` in the place of `member-change`, and its own actions in the place of `store-action`.
 rejoin: ["remove-member: { target: <actor|neighbour>, for: 1..2T }"]
 store-action: ["action: { name: compact }"]
+action-after-write: ["wait: write; $store-action; wait: 0.1..0.3T"]
 with-action:
   - "wait: <write|leader>; $store-action; $short-delay; $store-action"
+  # Actions such as a compaction run on a timer in production, so they meet every state of the data.
+  - "$action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write"
   - "wait: <write|leader>; $store-action; $short-delay; $fault"
   - "wait: <write|leader>; $fall-behind; wait: 0.3..1T; $store-action; wait: healed"
 

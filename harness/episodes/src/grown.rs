@@ -90,7 +90,7 @@ impl Start {
     /// The start of an episode about this topic, whose turn it would be to have this start.
     pub fn for_topic(self, topic: Option<Maintenance>) -> Self {
         match topic {
-            None | Some(Maintenance::Restarts) => self,
+            None | Some(Maintenance::Restarts | Maintenance::DeposedLeader) => self,
             // The memory and the files of many keys would hide a leak, or look like one.
             Some(Maintenance::Elections(_) | Maintenance::Cycles(_)) => Start::New,
             // No later episode may inherit damaged files, or members at other addresses.

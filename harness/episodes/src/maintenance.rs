@@ -1,5 +1,6 @@
 //! Decides which episodes are about the life of a cluster in production instead of a fault pattern: planned restarts, new addresses,
-//! damaged files, leases under a stuck leader, and the repeated faults that show leaks. `episode/maintenance.rs` draws their steps.
+//! damaged files, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
+//! `episode/maintenance.rs` draws their steps.
 //!
 //! Invariant: they take turns by the number of the episode and not by chance, so a short hunt has the common ones too.
 
@@ -55,6 +56,8 @@ pub enum Maintenance {
     Fault(OptionalFault),
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
+    /// Clients read at a leader that cannot know yet that it was replaced.
+    DeposedLeader,
     /// This many elections in a row, without a restart.
     Elections(u32),
     /// This many cycles of any one fault.
@@ -84,6 +87,9 @@ impl Maintenance {
         }
         if options.stuck_leader.includes(number) && subject.bases.iter().any(has_leases) {
             return Some(Self::StuckLeader);
+        }
+        if options.deposed_leader.includes(number) && subject.fails_over {
+            return Some(Self::DeposedLeader);
         }
         let has_only_names = subject.suite().system.facts().addressing == Addressing::Names;
         (has_only_names && options.new_address.includes(number))
@@ -116,6 +122,11 @@ impl Maintenance {
         let topic =
             if is_first || is_first_long_one { Self::Elections(cycles) } else { Self::Cycles(cycles) };
         fits(cycles).then_some(topic)
+    }
+
+    /// The memory for large values would hide a leak, and they would block a congested link.
+    pub(super) fn takes_large_values(self) -> bool {
+        !self.looks_for_leaks() && self != Self::DeposedLeader
     }
 
     pub fn looks_for_leaks(self) -> bool {
@@ -186,6 +197,19 @@ mod tests {
             numbers.iter().filter(|number| topic(**number) == Some(Maintenance::Restarts)).count()
         };
         assert!(restarts(&new) > 0 && (1..large.len() / 2).contains(&restarts(&large)));
+    }
+
+    #[test]
+    fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
+        let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
+        assert!(topics(&subject, 600)[..4].contains(&Maintenance::DeposedLeader));
+        for seed in 0..10 {
+            let suite = drawn(&subject, Maintenance::DeposedLeader, seed);
+            let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();
+            assert_eq!(kinds, ["network", "partition", "pause"].into());
+            assert_eq!(suite.workload.kind, "register");
+            assert!(!suite.faults.unwrap().ends_early);
+        }
     }
 
     #[test]

@@ -56,7 +56,7 @@ impl EveryNth {
     }
 }
 
-/// The episodes about planned restarts, new addresses, the faults of `--with`, leases under a stuck leader, and leaks.
+/// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck or deposed leader, and leaks.
 #[derive(Clone, Debug)]
 pub struct MaintenanceOptions {
     /// This interval shares no factor with those of [`AuditOptions`], so restarts meet new, large and old clusters.
@@ -65,6 +65,9 @@ pub struct MaintenanceOptions {
     pub requested: EveryNth,
     /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
     pub stuck_leader: EveryNth,
+    /// Only for a store that was seen to fail over. These take about twice as long as other episodes.
+    pub deposed_leader: EveryNth,
+    pub deposed_leader_failovers_max: f64,
     /// The episode that takes a short look for leaks, and those that take a long one. They need a new cluster, so they avoid the turns
     /// of the grown ones.
     pub first_leak_check: u64,
@@ -90,6 +93,8 @@ impl MaintenanceOptions {
         new_address: EveryNth { first: 5, every: 17 },
         requested: EveryNth { first: 0, every: 3 },
         stuck_leader: EveryNth { first: 6, every: 20 },
+        deposed_leader: EveryNth { first: 7, every: 24 },
+        deposed_leader_failovers_max: 30.0,
         first_leak_check: 1,
         leaks: EveryNth { first: 10, every: 28 },
         restarts_failovers: 24.0,
@@ -218,6 +223,8 @@ pub struct EpisodeOptions {
     pub extra_fault_share: f64,
     pub action_share: f64,
     pub permanent_share: f64,
+    /// A workload that only new clusters can have, such as `watch`, is drawn this many times as often there.
+    pub new_cluster_workload_weight: usize,
     /// The time until TCP sends a lost packet again.
     pub tcp_retry_failovers: f64,
     pub keys: &'static [u64],
@@ -398,6 +405,7 @@ impl EpisodeOptions {
         extra_fault_share: 0.25,
         action_share: 2.0 / 3.0,
         permanent_share: 0.25,
+        new_cluster_workload_weight: 2,
         tcp_retry_failovers: 0.1,
         keys: &[1, 2, 4],
         clients_per_node: &[2, 3, 4],

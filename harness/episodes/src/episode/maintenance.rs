@@ -11,6 +11,11 @@ use crate::optional_fault::OptionalFault;
 use crate::options::MaintenanceOptions;
 use crate::subject::can_spare_a_node;
 
+/// The steps of those parts that the store can take. `None` if it takes neither.
+fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
+    parts.into_iter().flatten().reduce(|first, second| [first, second].concat())
+}
+
 impl Draft<'_> {
     /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
     pub(super) fn of_maintenance(
@@ -24,6 +29,7 @@ impl Draft<'_> {
             Maintenance::Fault(damage) => self.of_damage(damage),
             Maintenance::StuckLeader if self.lease_times.is_none() => None,
             Maintenance::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
+            Maintenance::DeposedLeader => self.of_deposed_leader(options),
             Maintenance::Elections(cycles) => {
                 let steps = self.expand("$election-cycle").or_else(|| self.expand("$leak-cycle"))?;
                 Some(self.of_cycles(steps, cycles, options))
@@ -41,14 +47,20 @@ impl Draft<'_> {
 
     fn of_restarts(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
         let cluster_stop = self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"));
-        let parts = [cluster_stop, self.expand("$operation")];
-        let steps = parts.into_iter().flatten().reduce(|first, second| [first, second].concat())?;
+        let steps = joined([cluster_stop, self.expand("$operation")])?;
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
         // A shutdown puts only the newest writes at risk, and the first write after the restart would hide their loss.
         if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
             *share = Param::Number(options.write_once_share);
         }
         Some(self.in_turns(steps))
+    }
+
+    /// The congestion lasts until the final healing, so it comes last, and the steps have one turn.
+    fn of_deposed_leader(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+        let steps = joined([self.expand("$leader-wakes-alone"), self.expand("$congested-leader")])?;
+        self.suite.duration_ns = self.failovers(options.deposed_leader_failovers_max);
+        Some(FaultPlan::of_steps(steps))
     }
 
     /// A node that its peers cannot find any more goes unnoticed until they need it for a majority, so another node stays down.

@@ -2,6 +2,7 @@
 
 use events::moment::Moment;
 use judge::Resource;
+use nemesis::traits::FaultClass;
 use rundir::CRASH_AT;
 use stores::facts::Addressing;
 use suite::Problems;
@@ -80,7 +81,9 @@ impl Scope {
 
     /// A fault that no key would allow does not apply to the store. But if it restarts a node, the reader should know.
     fn list_refused_fault(&mut self, fault: &str, problems: &Problems) {
-        let restarts = nemesis::traits::of(fault).is_some_and(|traits| traits.can_end_process);
+        // Each store has its own fault for changes of members, and that one is listed.
+        let restarts = nemesis::traits::of(fault)
+            .is_some_and(|traits| traits.can_end_process && traits.class != Some(FaultClass::MEMBERS));
         let mut keys = Vec::new();
         for lack in lacks(problems) {
             match lack {
