@@ -30,6 +30,8 @@ pub struct Overrides {
     pub class_id: Option<fn(&Params) -> String>,
     /// What a finding calls it, if the phrase of its class is too vague.
     pub phrase: Option<fn(&Params) -> String>,
+    /// Whether it stops its nodes with SIGTERM, although its class is that of a kill.
+    pub is_graceful: Option<fn(&Params) -> bool>,
     /// A simpler fault that `shrink` tries in its place.
     pub simpler: Option<&'static FaultKind>,
     /// Why a store cannot take it, although the store meets [`FaultKind::needs`].
@@ -40,7 +42,8 @@ pub struct Overrides {
 pub type StoreCheck = fn(&Params, &StoreFacts) -> Option<String>;
 
 impl Overrides {
-    pub const NONE: Self = Self { class_id: None, phrase: None, simpler: None, unsupported: None };
+    pub const NONE: Self =
+        Self { class_id: None, phrase: None, is_graceful: None, simpler: None, unsupported: None };
 }
 
 /// A real event that several faults stand for. Findings that needed faults of the same class are counted as one.

@@ -55,6 +55,11 @@ pub fn phrase(fault: &str, settings: &Params) -> String {
     }
 }
 
+/// Whether a fault with these settings stops its nodes with SIGTERM.
+pub fn is_graceful(fault: &str, settings: &Params) -> bool {
+    of(fault).and_then(|traits| traits.overrides.is_graceful).is_some_and(|by_settings| by_settings(settings))
+}
+
 /// The fault that does at a chosen time what this effect does at a crash point.
 pub fn timed_fault(effect: CrashEffect) -> &'static str {
     faults::crash_at::timed_fault(effect)

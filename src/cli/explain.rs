@@ -17,7 +17,7 @@ pub(super) struct Args {
     /// The --out folder of the hunt, to look for an id in
     #[arg(long, value_name = "DIR", default_value = super::finding::OUT)]
     out: PathBuf,
-    /// The violated check to explain [default: the first one]
+    /// The violated check to explain [default: that of the finding, or the first one]
     #[arg(long, value_name = "NAME")]
     check: Option<String>,
     /// Begin at this time of the run, such as 2.5s
@@ -47,12 +47,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
         return Err(Failure::usage("--from lies after --to"));
     }
-    let (dir, judgement) = read(&super::finding::run_of(&args.run, &args.out)?)?;
-    let timeline = match &args.check {
+    let run = super::finding::look_up(&args.run, &args.out)?;
+    let (dir, judgement) = read(&run.directory)?;
+    let violated: Vec<_> = judgement.judged.checks.iter().filter(|check| check.is_violated()).collect();
+    let of_finding = run.check.as_ref().filter(|name| violated.iter().any(|check| check.name == **name));
+    let timeline = match args.check.as_ref().or(of_finding) {
         None => RunTimeline::read(&dir, &judgement),
         Some(name) => {
-            let violated: Vec<_> =
-                judgement.judged.checks.iter().filter(|check| check.is_violated()).collect();
             let check = violated.iter().find(|check| check.name == *name).ok_or_else(|| {
                 let names: Vec<&str> = violated.iter().map(|check| &*check.name).collect();
                 let others = if names.is_empty() {

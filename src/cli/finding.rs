@@ -18,8 +18,19 @@ const IDS_SHOWN: usize = 5;
 
 /// The run that a word of the command line stands for. A path stands for itself, and an id for the newest run of its finding.
 pub(super) fn run_of(word: &Path, out: &Path) -> Result<PathBuf, Failure> {
+    Ok(look_up(word, out)?.directory)
+}
+
+/// A run that was named by its path or by the id of a finding.
+pub(super) struct NamedRun {
+    pub(super) directory: PathBuf,
+    /// The check that shows the finding. Its run may have violated others too, for another cause.
+    pub(super) check: Option<String>,
+}
+
+pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     if word.symlink_metadata().is_ok() || word.components().count() != 1 {
-        return Ok(word.to_owned());
+        return Ok(NamedRun { directory: word.to_owned(), check: None });
     }
     let id = hunt::id::as_typed(&word.to_string_lossy());
     let results = results::near(out);
@@ -42,7 +53,8 @@ pub(super) fn run_of(word: &Path, out: &Path) -> Result<PathBuf, Failure> {
     let mut runs = named.iter().map(|one| one.directory()).chain([of_kept_suite.as_path()]);
     if let Some(run) = runs.find(|run| run.join(PLAN).is_file()) {
         terminal::note(&format!("note: the run of this finding is {}", shell::near(run)));
-        return Ok(run.to_owned());
+        let check = named.first().and_then(|one| one.main_check()).map(str::to_owned);
+        return Ok(NamedRun { directory: run.to_owned(), check });
     }
     let shown = visible(&word.to_string_lossy()).into_owned();
     let known: BTreeSet<String> = findings.iter().map(|one| one.id()).collect();

@@ -222,6 +222,17 @@ fn the_calibration_keeps_to_the_time_of_the_hunt() {
 }
 
 #[test]
+fn a_hunt_that_passes_keeps_the_run_of_an_alarming_line() {
+    let project = Project::new("logs CRITICAL the digests differ\n");
+    let _slot = slot();
+    let has_episode = |result: &Value| result["episodes"].as_u64() > Some(0);
+    let result = project.hunt_until("hunt s.yaml --jobs 1", Signal::SIGTERM, has_episode);
+    let run =
+        result["logged_runs"]["CRITICAL the digests differ"].as_str().unwrap_or_else(|| panic!("{result}"));
+    project.run(&format!("explain {run}")).exits(0).prints("the digests differ");
+}
+
+#[test]
 fn an_accepted_never_line_hides_no_other_one_of_the_same_run() {
     let line = format!("BUG: {}", "a very long report; ".repeat(30));
     let project = Project::new(&format!("logs {line}x > y\n{line}x < y\n"));

@@ -10,7 +10,7 @@ use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
 use episodes::subject::Subject;
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
-use nemesis::traits;
+use nemesis::traits::{self, FaultClass};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Stage};
@@ -98,6 +98,9 @@ pub struct Cause {
     pub needs: BTreeSet<String>,
     /// How many faults and injections at crash points the example had before its violation.
     pub faults: u64,
+    /// Whether all faults of the class `kill` were stops with SIGTERM, in all occurrences. A kill may then be harmless.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_after_graceful_stops: bool,
     /// For a wrong value, the worst anomaly among the occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anomaly: Option<Anomaly>,
@@ -146,6 +149,14 @@ struct TimedFault {
     class: String,
     phrase: String,
     kind: String,
+    is_graceful: bool,
+}
+
+fn has_only_graceful_stops(timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> bool {
+    let stops: Vec<&TimedFault> = timed.iter().filter(|fault| fault.class == FaultClass::KILL.id).collect();
+    !stops.is_empty()
+        && stops.iter().all(|fault| fault.is_graceful)
+        && injections.iter().all(|injection| injection.how != CrashEffect::Kill)
 }
 
 /// A run with a violation.
@@ -224,6 +235,7 @@ impl Violated<'_> {
         let timed = self.timed_faults(&spans);
         let faults = (timed.len() + injections.len()) as u64;
         let trigger = self.trigger(&timed, &injections);
+        let is_after_graceful_stops = has_only_graceful_stops(&timed, &injections);
         // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
         let mut fault_classes: BTreeMap<String, String> =
             timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();
@@ -259,6 +271,7 @@ impl Violated<'_> {
             needs: fault_classes.keys().cloned().collect(),
             fault_classes,
             faults,
+            is_after_graceful_stops,
             anomaly: None,
             trigger,
             point: last.map(|injection| injection.point.clone()),
@@ -329,8 +342,9 @@ impl Violated<'_> {
                 .iter()
                 .find(|entry| entry.id.0 == id)
                 .map_or(0, |entry| entry.target.processes_at_once());
+            let is_graceful = traits::is_graceful(&used.fault, &used.settings);
             let phrase = traits::phrase(&used.fault, &used.settings) + &self.at_once(nodes);
-            faults.push(TimedFault { nodes, class: class_of(&used), phrase, kind: used.fault });
+            faults.push(TimedFault { nodes, class: class_of(&used), phrase, kind: used.fault, is_graceful });
         }
         faults.sort();
         faults

@@ -82,7 +82,7 @@ impl Cause {
                 (Some(Anomaly::StaleRead), Some(anomaly)) => anomaly == Anomaly::StaleRead,
                 _ => !self.workloads.is_disjoint(&other.workloads),
             },
-            (false, _) => !self.needs.is_disjoint(&other.needs),
+            (false, _) => !self.needs.is_disjoint(&other.needs) && !self.would_hide_loss(other),
         };
         let is_same_symptom = match (&self.message, &other.message) {
             (Some(mine), Some(theirs)) => mine == theirs && self.location == other.location,
@@ -91,9 +91,19 @@ impl Cause {
         is_same_symptom && (self.is_distinctive || shares_faults)
     }
 
+    /// Whether this has only shown stale reads, while `other` has lost data after a fault that can do that by itself.
+    fn would_hide_loss(&self, other: &Cause) -> bool {
+        let is_only_in_other =
+            |class: &FaultClass| other.needs.contains(class.id) && !self.fault_classes.contains_key(class.id);
+        self.anomaly == Some(Anomaly::StaleRead)
+            && other.anomaly > self.anomaly
+            && FaultClass::RARE.iter().any(is_only_in_other)
+    }
+
     fn add(&mut self, other: &Cause) {
         self.count = self.count.saturating_add(other.count);
         self.severity = self.severity.min(other.severity);
+        self.is_after_graceful_stops &= other.is_after_graceful_stops;
         self.anomaly = self.anomaly.max(other.anomaly);
         self.first_after_seconds = self.first_after_seconds.min(other.first_after_seconds);
         self.workloads.extend(other.workloads.iter().cloned());

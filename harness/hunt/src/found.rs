@@ -57,12 +57,19 @@ impl KeptSuite {
     }
 }
 
-/// The name of a subject, and of its folder: `raftkv+fsync=never`, or `raftkv+mixed` for a suite.
+/// The name of a subject, and of its folder: `raftkv+fsync=never`, or `raftkv+mixed` for a suite. One that is too long for
+/// a folder, as with a Java class path, ends in a hash.
 pub fn key(store: &str, suite: Option<&str>, sets: &[String]) -> String {
+    const FILE_NAME_BYTES_MAX: usize = 255;
+    const KEPT_BYTES: usize = 60;
     let mut sets: Vec<&str> = sets.iter().map(String::as_str).collect();
     sets.sort_unstable();
     let parts: Vec<&str> = [store].into_iter().chain(suite).chain(sets).collect();
-    parts.join("+").replace(|c: char| !c.is_alphanumeric() && !"+=-_.,".contains(c), "-")
+    let key = parts.join("+").replace(|c: char| !c.is_alphanumeric() && !"+=-_.,".contains(c), "-");
+    if key.len() <= FILE_NAME_BYTES_MAX {
+        return key;
+    }
+    format!("{}-{}", &key[..key.floor_char_boundary(KEPT_BYTES)], super::id::short_hash(&key))
 }
 
 /// The suites in the folder of a subject, sorted by name.
@@ -252,6 +259,16 @@ pub(super) fn narrow_checks(suite: &mut Suite, violated: &[&str]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn long_settings_get_a_folder_each_and_a_name_that_fits_stays() {
+        let with = |value: String| key("kv", None, &[format!("p={value}")]);
+        let top = tempfile::tempdir().unwrap();
+        for end in ["a", "b"] {
+            fs::create_dir(top.path().join(with("é".repeat(200) + end))).unwrap();
+        }
+        assert_eq!(with("x".repeat(250)).len(), 255);
+    }
 
     #[test]
     fn the_files_of_a_kept_suite_lie_beside_it_until_it_is_replaced_by_one_without_them() {

@@ -41,8 +41,13 @@ fn of_message(message: &str, location: Option<&str>) -> String {
     if readable.is_empty() {
         readable.push_str(WITHOUT_WORDS);
     }
-    let hash = hmac_sha256::Hash::hash(format!("{message}\n{}", location.unwrap_or_default()).as_bytes());
-    format!("{readable}-{:08x}", u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]))
+    format!("{readable}-{}", short_hash(&format!("{message}\n{}", location.unwrap_or_default())))
+}
+
+/// Eight hex digits that are the same in every release.
+pub(super) fn short_hash(text: &str) -> String {
+    let hash = hmac_sha256::Hash::hash(text.as_bytes());
+    format!("{:08x}", u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]))
 }
 
 impl Cause {

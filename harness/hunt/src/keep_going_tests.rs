@@ -32,6 +32,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         fault_classes: classes.iter().map(|class| ((*class).to_owned(), String::new())).collect(),
         needs: classes.iter().map(|class| (*class).to_owned()).collect(),
         faults: classes.len() as u64,
+        is_after_graceful_stops: false,
         anomaly: None,
         trigger: None,
         point: None,

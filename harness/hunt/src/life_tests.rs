@@ -34,6 +34,45 @@ fn titles(occurrences: Vec<Finding>) -> Vec<String> {
 }
 
 #[test]
+fn a_failover_links_an_expired_lease_to_a_lost_write_and_not_to_a_stale_read() {
+    let mut expiry = finding("wrong-value", &["slow-disk"], "lease");
+    let cause = expiry.cause.as_mut().unwrap();
+    (cause.symptom, cause.trigger) = ("lease-expiry".to_owned(), Some(Trigger::Failover));
+    cause.name();
+    let with =
+        |anomaly| titles(vec![wrong_value(anomaly, Some(Trigger::Failover), &["network"]), expiry.clone()]);
+    assert_eq!([Anomaly::LostWrite, Anomaly::StaleRead].map(|anomaly| with(anomaly).len()), [1, 2]);
+}
+
+#[test]
+fn a_stale_read_after_a_partition_does_not_explain_what_a_power_failure_has_lost() {
+    let loss = |classes| wrong_value(Anomaly::LostWrite, None, classes);
+    assert_eq!(
+        titles(vec![stale(&["network"]), loss(&["network", "power-failure"])]),
+        [
+            "1 x A read returned a stale value after a network fault",
+            "1 x An acknowledged write was lost after a network fault and a power failure"
+        ]
+    );
+    assert_eq!(
+        titles(vec![stale(&["network"]), loss(&["network", "power-failure"]), loss(&["kill", "network"])]),
+        ["3 x An acknowledged write was lost after a network fault"]
+    );
+}
+
+#[test]
+fn a_title_blames_a_kill_only_if_an_occurrence_had_one() {
+    let killed = wrong_value(Anomaly::LostWrite, None, &["kill"]);
+    let mut stopped = killed.clone();
+    stopped.cause.as_mut().unwrap().is_after_graceful_stops = true;
+    assert_eq!(
+        titles(vec![stopped.clone()]),
+        ["1 x An acknowledged write was lost after a stop with SIGTERM"]
+    );
+    assert_eq!(titles(vec![stopped, killed]), ["2 x An acknowledged write was lost after a kill"]);
+}
+
+#[test]
 fn stale_reads_without_a_fault_do_not_explain_a_lost_write() {
     let loss = wrong_value(Anomaly::LostWrite, None, &["power-failure"]);
     assert_eq!(

@@ -85,7 +85,10 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
     if one.symptom != other.symptom {
         // Each workload has its own check for the same damage.
         let has_same_needs = !one.needs.is_empty() && one.needs == other.needs;
-        return one.workloads.is_disjoint(&other.workloads) && (has_same_needs || both_need_failover);
+        // Nearly any fault causes a failover. That links two symptoms only if data was lost in it, which every workload notices.
+        let has_loss = one.anomaly.max(other.anomaly) > Some(Anomaly::StaleRead);
+        return one.workloads.is_disjoint(&other.workloads)
+            && (has_same_needs || (both_need_failover && has_loss));
     }
     match (one.anomaly, other.anomaly) {
         // It does not matter which fault has left a node behind.

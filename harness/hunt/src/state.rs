@@ -183,7 +183,7 @@ impl State {
         *self.summary.undecided.entry(why.to_owned()).or_default() += 1;
         if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
             self.summary.undecided_runs.push(shown(&judged.directory));
-        } else if !self.summary.leaks.refers_to(judged) {
+        } else if !self.summary.refers_to(judged) {
             run_pool::discard(judged);
         }
     }

@@ -63,6 +63,9 @@ pub struct Summary {
     /// In how many episodes the logs had a line like this, which looks like trouble.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub logged: BTreeMap<String, u64>,
+    /// For those of these lines that came without a violation, the directory of the first such run.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub logged_runs: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "LeakTotals::is_default")]
     pub leaks: LeakTotals,
     /// What was tested, and what was not.
@@ -131,6 +134,20 @@ impl KeptGoing {
 }
 
 impl Summary {
+    /// Each line that looks like trouble, with its number of episodes and a run to look at.
+    pub fn logged_lines(&self) -> impl Iterator<Item = (u64, String)> {
+        self.logged.iter().map(|(line, count)| {
+            let run = self.logged_runs.get(line).map(|run| format!(" (see {run})")).unwrap_or_default();
+            (*count, checker::history::visible(&format!("{line}{run}")).into_owned())
+        })
+    }
+
+    /// Whether a leak or a log line refers to this run, which must then be kept.
+    pub(super) fn refers_to(&self, judged: &judge::Judged) -> bool {
+        let directory = util::files::shown(&judged.directory);
+        self.leaks.refers_to(judged) || self.logged_runs.values().any(|run| *run == directory)
+    }
+
     /// The findings that `accepted.txt` accepts.
     pub fn accepted(&self) -> &[Finding] {
         self.kept_going.as_ref().map_or(&[], |part| &part.accepted)
@@ -186,6 +203,7 @@ impl Summary {
         add_counts(&mut self.reached, other.reached);
         add_counts(&mut self.assertions, other.assertions);
         add_counts(&mut self.logged, other.logged);
+        self.logged_runs.extend(other.logged_runs);
         self.leaks.add(other.leaks);
         self.scope.add(other.scope);
         // A sum that lacks the evidence of some episodes would seem to have tested too little.
@@ -403,10 +421,7 @@ impl Summary {
             ),
             (
                 "In the logs".to_owned(),
-                self.logged
-                    .iter()
-                    .map(|(line, count)| format!("{count} x {}", checker::history::visible(line)))
-                    .collect(),
+                self.logged_lines().map(|(count, line)| format!("{count} x {line}")).collect(),
             ),
             ("Possible leaks".to_owned(), self.leaks.lines()),
             ("Parts without a result".to_owned(), self.missing.clone()),

@@ -6,10 +6,11 @@
 use episodes::exercised::{self, ExercisedTotals, Needs, Skipped};
 use episodes::run_files;
 use episodes::subject::FaultSource;
-use judge::Judged;
+use judge::{Check, Judged};
 use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
 use suite::Suite;
 use util::exit::Exit;
+use util::files::shown;
 
 use super::summary::Summary;
 
@@ -40,7 +41,12 @@ impl Finished<'_> {
             let shape = without_numbers(line);
             let known = summary.logged.keys().find(|known| without_numbers(known) == shape).cloned();
             if known.is_some() || summary.logged.len() < LOGGED_MAX {
-                *summary.logged.entry(known.unwrap_or_else(|| line.clone())).or_default() += 1;
+                let line = known.unwrap_or_else(|| line.clone());
+                // The run of a violation is removed as soon as its finding has a simpler one.
+                if !self.judged.checks.iter().any(Check::is_unexpected) {
+                    summary.logged_runs.entry(line.clone()).or_insert_with(|| shown(&self.judged.directory));
+                }
+                *summary.logged.entry(line).or_default() += 1;
             }
         }
         let spans = run_files::fault_spans(self.judged);

@@ -49,11 +49,17 @@ const VIOLATIONS: [(&str, &str); 31] = [
 ];
 
 impl Finding {
-    pub fn title(&self) -> String {
-        let check = self.violated.first().map_or("", |(check, _)| check);
-        let Some(cause) = &self.cause else { return visible(&violation(check)).into_owned() };
-        let has_crashed = cause.severity != Severity::WrongAnswer
+    /// The check that its title is about: the worst one, or the crash behind an outage.
+    pub fn main_check(&self) -> Option<&str> {
+        let is_crash = self.cause.as_ref().is_some_and(|cause| cause.severity != Severity::WrongAnswer)
             && self.violated.iter().any(|(check, _)| check == NODES_STAY_UP);
+        if is_crash { Some(NODES_STAY_UP) } else { self.violated.first().map(|(check, _)| check.as_str()) }
+    }
+
+    pub fn title(&self) -> String {
+        let check = self.main_check().unwrap_or_default();
+        let Some(cause) = &self.cause else { return visible(&violation(check)).into_owned() };
+        let has_crashed = check == NODES_STAY_UP;
         let anomalies = self.members().filter_map(|member| member.cause.as_ref()?.anomaly);
         let title = match (cause.quote(), anomalies.max()) {
             (Some(quote), _) => {
@@ -92,7 +98,7 @@ impl Finding {
             let is_failover = causes().all(|cause| cause.trigger == Some(Trigger::Failover));
             return if is_failover { " after a failover".to_owned() } else { String::new() };
         }
-        let phrases: Vec<String> = own.needs.iter().map(|class| phrase(class)).collect();
+        let phrases: Vec<String> = own.needs.iter().map(|class| phrase(class, own)).collect();
         match phrases.split_last() {
             None => WITHOUT_FAULTS.to_owned(),
             Some((only, [])) => format!(" after {only}"),
@@ -108,9 +114,10 @@ fn violation(check: &str) -> String {
     }
 }
 
-fn phrase(class: &str) -> String {
+fn phrase(class: &str, cause: &Cause) -> String {
     match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
         Some(FaultClass::NETWORK) => "a network fault".to_owned(),
+        Some(FaultClass::KILL) if cause.is_after_graceful_stops => "a stop with SIGTERM".to_owned(),
         Some(known) => known.phrase.to_owned(),
         None => format!("`{class}`"),
     }

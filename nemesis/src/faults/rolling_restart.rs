@@ -58,7 +58,11 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(|_| "a rolling restart".to_owned()), ..Overrides::NONE },
+    overrides: Overrides {
+        phrase: Some(|_| "a rolling restart".to_owned()),
+        is_graceful: Some(|params| settings::text(params, "how") == Ok("stop")),
+        ..Overrides::NONE
+    },
 };
 
 struct RollingRestart {

@@ -39,7 +39,11 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: Some(Silence::ShutDown),
     acts_on_links: false,
     is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(|_| "a stop with SIGTERM".to_owned()), ..Overrides::NONE },
+    overrides: Overrides {
+        phrase: Some(|_| "a stop with SIGTERM".to_owned()),
+        is_graceful: Some(|_| true),
+        ..Overrides::NONE
+    },
 };
 
 struct Stop {

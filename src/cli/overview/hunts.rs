@@ -209,9 +209,8 @@ fn notes(summary: &Summary) -> Vec<String> {
     );
     notes.extend(
         summary
-            .logged
-            .iter()
-            .map(|(line, count)| format!("In the logs of {}: {line}", counted(*count, "episodes"))),
+            .logged_lines()
+            .map(|(count, line)| format!("In the logs of {}: {line}", counted(count, "episodes"))),
     );
     notes.extend(summary.leaks.lines().iter().map(|line| format!("Possible leak: {line}")));
     notes.extend(summary.remarks.iter().cloned());

@@ -121,7 +121,7 @@ impl Searching<'_> {
         } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
         {
             state.add_undecided(&judged.headline, judged);
-        } else if !state.summary.leaks.refers_to(judged) {
+        } else if !state.summary.refers_to(judged) {
             run_pool::discard(judged);
         }
         Ok(())
