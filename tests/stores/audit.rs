@@ -92,7 +92,8 @@ fn a_run_from_earlier_files_knows_their_keys_and_is_replayed_without_them() {
     // The files have a key of the workload, and lack a key that their record knows.
     fs::write(folder.join("n1/log"), "[\"put\", \"r0-0\", \"5\"]\n").unwrap();
     let mut record = rundir::audit::AuditRecord { next_key: 2, ..rundir::audit::AuditRecord::new(1) };
-    let written = rundir::audit::KnownKey { change: rundir::audit::Change::Write, start: 1, end: 2 };
+    let written =
+        rundir::audit::KnownKey { change: rundir::audit::Change::Write, start: 1, end: 2, node: None };
     // The first inherited key is deleted.
     record.keys.extend([(0, written), (1, written)]);
     record.earlier_faults.insert("power-failure".to_owned(), "a power failure".to_owned());

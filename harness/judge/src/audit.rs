@@ -126,9 +126,10 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         record.wrong_keys(reading).len(),
         counted(read.len() as u64, "keys"),
     );
+    let by = known.node.map(|node| format!(", acknowledged by {node}")).unwrap_or_default();
     let what = match known.change {
-        Change::Write => format!("write {name} {value}{when}"),
-        Change::Delete => format!("delete {name}{when}"),
+        Change::Write => format!("write {name} = {value}{by}{when}"),
+        Change::Delete => format!("delete {name}{by}{when}"),
     };
     let change = Evidence { start: known.start, end: Some(known.end), who: "the audit".to_owned(), what };
     let of_read = |read: &KeyRead| {
@@ -253,7 +254,7 @@ mod tests {
             reads: vec![KeyRead { key: 0, start: 5, end: 6, found }],
         };
         let mut record = AuditRecord {
-            keys: [(0, KnownKey { change: Change::Write, start: 1, end: 2 })].into(),
+            keys: [(0, KnownKey { change: Change::Write, start: 1, end: 2, node: None })].into(),
             readings: vec![reading(2, Found::Nothing)],
             gaps: [(NodeId(2), Gap::Lags)].into(),
             ..AuditRecord::new(2)

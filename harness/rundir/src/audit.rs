@@ -54,6 +54,9 @@ pub struct KnownKey {
     pub change: Change,
     pub start: Nanos,
     pub end: Nanos,
+    /// The node that acknowledged it, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<NodeId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -307,7 +310,7 @@ mod tests {
 
     /// Key 1 was written and key 2 deleted before the first pass, which ended at 100. The newer keys came after it.
     fn record() -> AuditRecord {
-        let known = |change, start| KnownKey { change, start, end: start + 1 };
+        let known = |change, start| KnownKey { change, start, end: start + 1, node: None };
         let mut record = AuditRecord { patience_ns: PATIENCE, ..AuditRecord::new(3) };
         record.keys.extend([(1, known(Change::Write, 1)), (2, known(Change::Delete, 5))]);
         record.keys.extend(NEWER.map(|key| (key, known(Change::Write, 200))));

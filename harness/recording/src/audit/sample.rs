@@ -38,7 +38,9 @@ mod tests {
     /// Key n was acknowledged at 10 n. Three keys were deleted.
     fn keys(count: u64) -> BTreeMap<u64, KnownKey> {
         let change = |key| if [7, 1234, 4001].contains(&key) { Change::Delete } else { Change::Write };
-        (0..count).map(|key| (key, KnownKey { change: change(key), start: 0, end: 10 * key })).collect()
+        (0..count)
+            .map(|key| (key, KnownKey { change: change(key), start: 0, end: 10 * key, node: None }))
+            .collect()
     }
 
     #[test]

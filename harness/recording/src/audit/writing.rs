@@ -173,7 +173,8 @@ impl Auditor {
         let completion = self.call(&*writer.client, &mut writer.process, &op).await;
         let is_acknowledged = matches!(completion.outcome, Outcome::Ok(_));
         if is_acknowledged {
-            self.keys().acknowledged(key, KnownKey { change, start, end: self.clock.now() });
+            self.keys()
+                .acknowledged(key, KnownKey { change, start, end: self.clock.now(), node: completion.node });
         } else {
             self.keys().unacknowledged(start);
             tokio::time::sleep(RETRY_AFTER).await;
@@ -191,7 +192,7 @@ mod tests {
     #[test]
     fn a_key_is_deleted_once_after_its_write_and_is_unknown_until_that_is_acknowledged() {
         let mut keys = Keys::new(AuditRecord::new(3));
-        let known = |change| KnownKey { change, start: 1, end: 2 };
+        let known = |change| KnownKey { change, start: 1, end: 2, node: None };
         let (mut written, mut deleted) = (BTreeSet::new(), BTreeSet::new());
         for call in 0..400 {
             if let Some(key) = keys.next_delete() {

@@ -101,12 +101,16 @@ impl RunTimeline {
         let text = match own.state {
             NodeState::Leader => {
                 let has_taken_over = |other: &&Leader<'_>| {
-                    // Without terms, or with several shards, only an answer for the same key shows who the successor is.
+                    // With several shards, only an answer for the same key shows who the successor is.
                     let has_served = missed.good.node == Some(other.node) && other.span.earliest <= at;
-                    let has_later_term = !self.has_shards && own.term.is_some() && other.span.term > own.term;
+                    let is_later = match own.term {
+                        Some(_) => other.span.term > own.term && other.span.from <= at,
+                        // A follower may have forwarded the update to the one that led all the time.
+                        None => other.span.from <= missed.good.invoked.time && at <= other.span.to,
+                    };
                     other.node != node
                         && other.span.from > own.from
-                        && (has_served || has_later_term && other.span.from <= at)
+                        && (has_served || (is_later && !self.has_shards))
                 };
                 let successor = leaders.iter().find(has_taken_over)?;
                 format!(
