@@ -56,7 +56,8 @@ impl Searching<'_> {
             }
             _ => None,
         };
-        let was_cancelled = record.is_none() && self.is_over();
+        // A cancelled run may have written its record, and be killed while its nodes shut down.
+        let was_cancelled = (record.is_none() || judged.exit == Exit::Harness) && self.is_over();
         let was_cut_off = violated.is_empty() && (was_cancelled || self.search.pool.is_interrupted());
 
         let mut state = self.state();
