@@ -33,6 +33,8 @@ const PAUSE_WRITES_MAX: u64 = 200;
 const BYTES_PER_PAUSE_WRITE: u64 = 16 << 10;
 /// No further key is written once when such keys hold this many bytes.
 const KEPT_BYTES_MAX: u64 = 1 << 20;
+/// A store adds a key and a header to a value. So its record fills a buffer exactly if the value is up to this much smaller.
+const HEADER_BYTES_MAX: u64 = 128;
 /// The keys that are overwritten.
 const REGISTERS: u64 = 2;
 
@@ -106,7 +108,8 @@ impl ValueSizes {
         let power = 1 << self.random.random_range(BYTES_MIN.ilog2()..=self.largest_bytes.ilog2());
         let bytes = match self.random.random_range(0..5) {
             0 => self.largest_bytes,
-            1 | 2 => self.random.random_range(power - 1..=power + 1),
+            1 => self.random.random_range(power - 1..=power + 1),
+            2 => power - self.random.random_range(0..HEADER_BYTES_MAX.min(power)),
             _ => self.random.random_range(power..2 * power),
         };
         bytes.clamp(BYTES_MIN, self.largest_bytes)
