@@ -23,9 +23,11 @@ class Group:
     workload: str
     seconds: float
     directory: str
+    # The id of the finding that the hunt has merged it into, or else its own.
+    reported_as: str
 
     @staticmethod
-    def of(finding: dict[str, Any]) -> "Group":
+    def of(finding: dict[str, Any], merged_into: dict[str, Any] | None = None) -> "Group":
         cause = finding["cause"]
         return Group(
             id=cause["id"],
@@ -36,6 +38,7 @@ class Group:
             workload="; ".join(cause["workloads"]),
             seconds=float(cause["first_after_seconds"]),
             directory=finding["directory"],
+            reported_as=(merged_into or finding)["cause"]["id"],
         )
 
 

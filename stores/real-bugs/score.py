@@ -113,7 +113,7 @@ def read(folder: Path) -> Result:
         if notes.get("problem") or not result_file.exists():
             return Result(problem=notes.get("problem") or "no result", warning=warning)
         result = json.loads(result_file.read_text())
-        groups = [Group.of(finding) for merged in result["findings"] for finding in [merged, *merged.get("also", [])]]
+        groups = [Group.of(one, merged) for merged in result["findings"] for one in [merged, *merged.get("also", [])]]
         return Result(groups, result["episodes"], result["seconds"], warning=warning)
     except (OSError, ValueError, KeyError, TypeError) as error:
         return Result(problem=f"the result in {folder} cannot be read ({type(error).__name__}: {error})")

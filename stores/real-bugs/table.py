@@ -29,6 +29,11 @@ def counted(number: int, noun: str) -> str:
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
+def findings(groups: list[Group]) -> int:
+    """How many findings the user of the hunt sees."""
+    return len({group.reported_as for group in groups})
+
+
 def needs(group: Group) -> str:
     return (", ".join(group.needs) or "no fault") + (f" at `{group.point}`" if group.point else "")
 
@@ -113,7 +118,7 @@ class Score:
     def hunts(self) -> list[str]:
         lines = []
         for name, result in self.results.items():
-            sizes = f"{counted(result.episodes, 'episode')}, {counted(len(result.groups), 'finding')}"
+            sizes = f"{counted(result.episodes, 'episode')}, {counted(findings(result.groups), 'finding')}"
             words = result.problem or f"hunted for {duration(result.seconds)}, {sizes}"
             lines.append(f"* {name}: {words}" + (f" ({result.warning})" if result.warning else ""))
         return lines
@@ -124,7 +129,7 @@ class Score:
         found = [bug for bug in sought if self.groups(bug, *bug.versions)]
         wrong = [bug for bug in found if any(g.weight == "wrong-answer" for g in self.groups(bug, *bug.versions))]
         stores = counted(len({bug.store for bug in found}), "store")
-        most = max((len(self.groups(bug, version)) for bug in self.bugs for version in bug.versions), default=0)
+        most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
         return [
             f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
             f"* Wrong answers or lost writes among them: {len(wrong)}",

@@ -93,7 +93,8 @@ class Matching(unittest.TestCase):
 
 class Table(unittest.TestCase):
     def test_rows_and_totals(self) -> None:
-        groups = [group(), group(first_after_seconds=90), group(id="odd", needs=[], point=None)]
+        merged = Group.of(finding(id="merged"), finding())
+        groups = [group(), merged, group(id="again", first_after_seconds=90), group(id="odd", needs=[], point=None)]
         old, new = Result(groups, 40, 600), Result([group(point=None, first_after_seconds=3)], 1, 30)
         scored = Score(KNOWN, {"kv-1": old, "kv-2": new})
         self.assertFalse(scored.still_there())
