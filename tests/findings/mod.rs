@@ -233,6 +233,22 @@ fn a_hunt_that_passes_keeps_the_run_of_an_alarming_line() {
 }
 
 #[test]
+fn the_run_of_an_episode_without_a_verdict_does_not_fail_the_summary() {
+    let project = Project::new("crash FATAL");
+    let _slot = slot();
+    project.run("hunt s.yaml --jobs 1").exits(1);
+    // This is how a hunt stores a stall that did not come back.
+    let mut result = support::json(&project.file(RESULT));
+    let findings = std::mem::replace(&mut result["findings"], serde_json::json!([]));
+    project.write(RESULT, &result.to_string());
+    project.run("summary").exits(0).prints("VIOLATED");
+    result["undecided_runs"] = serde_json::json!([findings[0]["directory"]]);
+    project.write(RESULT, &result.to_string());
+    let summary = project.run("summary").exits(0);
+    assert!(!summary.stdout.contains("VIOLATED"), "{summary}");
+}
+
+#[test]
 fn an_accepted_never_line_hides_no_other_one_of_the_same_run() {
     let line = format!("BUG: {}", "a very long report; ".repeat(30));
     let project = Project::new(&format!("logs {line}x > y\n{line}x < y\n"));

@@ -85,11 +85,22 @@ impl Results {
                 results.left_out.push(problem.to_string());
             }
         }
+        results.leave_episodes_to_their_hunts();
         let earlier = replaced::of(&results.runs);
         results.runs.iter_mut().zip(earlier).for_each(|(run, is_earlier)| run.is_earlier = is_earlier);
         results.close_fixed_findings();
         results.keep_newest_states();
         Ok(results)
+    }
+
+    /// A hunt keeps some runs that are no findings, such as a stall that did not come back. Its own result names and judges them.
+    fn leave_episodes_to_their_hunts(&mut self) {
+        for Stored { summary, .. } in &self.hunts {
+            for kept in summary.undecided_runs.iter().chain(summary.logged_runs.values()) {
+                let name = Path::new(kept).file_name();
+                self.runs.retain(|run| run.origin.is_some() || run.directory.file_name() != name);
+            }
+        }
     }
 
     /// A finding that `run` has shown to be fixed no longer counts, and neither do its runs on the earlier store.

@@ -51,6 +51,8 @@ impl Scope {
             // By default it aims at a failpoint, which only the bundled node has.
             let settings = if kind.name == CRASH_AT { "point: any" } else { "" };
             match subject.store.read_steps(&format!("{}: {{ {settings} }}", kind.name), &system) {
+                // Episodes of a store without a file remove members with `change-members`.
+                Ok(_) if kind.name == "remove-member" && !subject.store.has_file() => {}
                 Ok(_) => self.count(Topic::Faults, kind.name, 0),
                 Err(problems) => self.list_refused_fault(kind.name, &problems),
             }

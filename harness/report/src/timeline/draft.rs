@@ -26,7 +26,7 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
         1 => String::new(),
         speed => format!("\n* The clocks of all nodes ran {speed} times as fast as true time."),
     };
-    let mut text = timeline.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
+    let mut text = timeline.text(&Focus { width: 110, ..Focus::default() }, Style::Plain);
     text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
     // Each crash has the same summary, so its crash message distinguishes it from others.
     let words = exits.iter().find_map(|exit| exit.words.as_ref());
