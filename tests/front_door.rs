@@ -78,7 +78,7 @@ fn the_bug_of_the_demo_needs_its_partition_and_the_proof_has_the_calls_of_the_in
 }
 
 #[test]
-fn public_commands_have_manual_pages() {
+fn public_commands_have_man_pages() {
     let place = Place::new();
     typed(&place, "man man1").exits(0);
     assert!(std::fs::read_to_string(place.path().join("man1/raftcheck-hunt.1")).unwrap().contains("shrink"));
@@ -86,7 +86,7 @@ fn public_commands_have_manual_pages() {
 }
 
 #[test]
-fn every_link_of_the_manual_leads_to_a_file_and_a_heading() {
+fn every_link_of_the_docs_leads_to_a_file_and_a_heading() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
     let pages = ["", "docs", "checker", "raftkv"]
         .into_iter()
@@ -104,8 +104,13 @@ fn every_link_of_the_manual_leads_to_a_file_and_a_heading() {
         {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
-            let is_heading =
-                |line: &str| line.to_lowercase().replace(' ', "-").ends_with(&format!("#-{anchor}"));
+            // GitHub drops the punctuation of a heading.
+            let is_heading = |line: &str| {
+                line.to_lowercase()
+                    .replace([',', ':', '`', '\''], "")
+                    .replace(' ', "-")
+                    .ends_with(&format!("#-{anchor}"))
+            };
             let has_heading = || std::fs::read_to_string(&target).unwrap().lines().any(is_heading);
             assert!(target.exists() && (anchor.is_empty() || has_heading()), "{}: {link}", page.display());
         }

@@ -251,7 +251,7 @@ fn a_client_tells_every_node_what_it_has_seen() {
 }
 
 #[test]
-fn clients_and_manual_timers_go_together() {
+fn clients_and_stepped_timers_go_together() {
     let place = Place::new();
     let text = suite("", "", "  - wait: commit(n1) > 20\n").replace(
         "checks:",

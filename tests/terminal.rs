@@ -97,7 +97,7 @@ fn commands(of: &clap::Command) -> Vec<String> {
 }
 
 #[test]
-fn every_command_is_in_one_group_and_has_a_manual_page_and_a_completion() {
+fn every_command_is_in_one_group_and_has_a_man_page_and_a_completion() {
     let place = Place::new();
     finish(raftcheck(&["man"]).arg(place.path())).exits(0);
     let help = typed("--help").exits(0).stdout;
@@ -152,7 +152,7 @@ fn private_words(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_help_and_the_manual_use_the_words_of_the_field() {
+fn the_help_and_the_docs_use_the_words_of_the_field() {
     assert_eq!(
         private_words("A history of `strikes`. Its Last\nwords."),
         ["`last words` (say: last log line)"]

@@ -208,7 +208,7 @@ fn nothing_in_a_history_acts_on_the_terminal() {
 
 /// The lines and the program of docs/checker.md do what it says.
 #[test]
-fn the_example_in_the_manual_is_a_history() {
+fn the_example_in_the_docs_is_a_history() {
     let manual = include_str!("../../docs/checker.md");
     let block = |language: &str| {
         manual.split(&format!("```{language}\n")).nth(1).and_then(|rest| rest.split("```").next())

@@ -106,8 +106,9 @@ impl Scope {
 
     /// Notes that this host cannot inject these faults.
     pub fn exclude_faults(&mut self, faults: &[&str], why: &str) {
+        let one_line = Vec::from_iter(why.lines().map(str::trim)).join("; ");
         for fault in faults {
-            self.set_remedy(Topic::Faults, fault, why.to_owned());
+            self.set_remedy(Topic::Faults, fault, one_line.clone());
         }
     }
 
