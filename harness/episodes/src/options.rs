@@ -65,7 +65,7 @@ pub struct MaintenanceOptions {
     pub requested: EveryNth,
     /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
     pub stuck_leader: EveryNth,
-    /// Only for a store that was seen to fail over. These take about twice as long as other episodes.
+    /// Only for a store that was seen to fail over.
     pub deposed_leader: EveryNth,
     pub deposed_leader_failovers_max: f64,
     /// The episode that takes a short look for leaks, and those that take a long one. They need a new cluster, so they avoid the turns
