@@ -8,7 +8,7 @@ start: python3 vault.py {name} {address} {data} {habit}
 ready: { get: /alive }
 prepare: PREPARE
 logs: { never: [PANIC] }
-startup: 5s
+startup: STARTUP
 client:
   port: 8000
   read: { get: \"/{key}\", missing: 404 }
@@ -23,20 +23,26 @@ node.request('POST', '/format')
 sys.exit(node.getresponse().status != 200)
 ";
 
-/// Runs these steps, and checks that `raftcheck check` gives the same result afterwards.
 fn run(nodes: u8, prepare: &str, habit: &str, steps: &str) -> Done {
+    run_with(nodes, prepare, habit, &format!("faults: {{ steps: [{steps}] }}"))
+}
+
+/// Runs a suite with these sections, and checks that `raftcheck check` gives the same result afterwards.
+fn run_with(nodes: u8, prepare: &str, habit: &str, sections: &str) -> Done {
+    // Only tests of one node wait until these timeouts expire.
+    let (startup, quiesce) = if nodes == 1 { ("5s", "2s") } else { ("30s", "30s") };
     let place = Place::new();
     place.write("vault.py", include_str!("vault.py"));
     place.write("format.py", FORMAT);
-    place.write("vault.yaml", STORE.replace("PREPARE", prepare));
+    place.write("vault.yaml", STORE.replace("PREPARE", prepare).replace("STARTUP", startup));
     let suite = format!(
         "version: 1
 name: reactions
 system: {{ use: {}/vault.yaml, nodes: {nodes} }}
 workload: {{ kind: register, clients: 3, rate: 60/s, keys: 8, mix: {{ read: 1, write: 1 }} }}
 duration: 3s
-faults: {{ steps: [{steps}] }}
-quiesce: 2s
+quiesce: {quiesce}
+{sections}
 ",
         place.path().display()
     );
@@ -75,6 +81,19 @@ fn damage_at_one_node_does_not_excuse_another() {
     let steps = format!("kill: {{ target: n3, limit: none, for: 100ms }}, {}", flip("n2"));
     let done = run(3, REQUEST, "never-restarts", &steps).exits(1).prints("nodes-stay-up");
     done.prints("n2 exited");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_node_that_crashes_at_its_restart_after_the_last_call_is_a_finding() {
+    let steps = "wait: 500ms, kill: { target: n3, limit: none, for: 100ms }";
+    run(3, REQUEST, "never-restarts,loads-slowly", steps).exits(1).prints("nodes-stay-up: VIOLATED");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_crash_during_the_audit_is_a_finding() {
+    run_with(1, REQUEST, "audit-crashes", "audit: { within: 1s }").exits(1).prints("violated: nodes-stay-up");
 }
 
 #[test]

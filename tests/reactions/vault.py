@@ -8,6 +8,7 @@ import json
 import os
 import sys
 import threading
+import time
 import zlib
 
 NAME, ADDRESS, DATA, HABIT = sys.argv[1:]
@@ -33,6 +34,8 @@ def save():
 def load():
     if not os.path.exists("vault"):
         return {}
+    if "loads-slowly" in HABITS:
+        time.sleep(2)
     with open("vault", "rb") as file:
         checksum, body = file.read(8), file.read()
     if checksum == b"%08x" % zlib.crc32(body) and "never-restarts" not in HABITS:
@@ -60,6 +63,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(200)
 
     def do_GET(self):
+        if "audit-crashes" in HABITS and self.path.startswith("/audit-"):
+            os.abort()
         with LOCK:
             if self.path == "/alive":
                 return self.answer(200)

@@ -8,6 +8,7 @@ mod clock;
 mod descriptors;
 mod error;
 mod executor;
+mod exits;
 mod faults;
 mod first_start;
 mod guests;
@@ -212,13 +213,17 @@ async fn run(args: &Args, outside: u32) -> Result {
     if is_complete && !args.keep_running && examine(&mut probes, &mut record).await {
         written = dir.write_record(&record);
     }
+    let has_recovered = is_complete && record.recovered_after.is_some();
     // The audit comes last, because it may replace the leader.
     let audit = match &auditor {
-        Some(auditor) if is_complete && record.recovered_after.is_some() => {
-            auditor.conclude(&dir, &mut probes.wait).await
-        }
+        Some(auditor) if has_recovered => auditor.conclude(&dir, &mut probes.wait).await,
         _ => None,
     };
+    // The probe of an outage restarts all nodes, so an exit after it says nothing about the faults of the run.
+    if has_recovered {
+        probes.wait.record_exits(&mut record).await;
+        written = dir.write_record(&record);
+    }
     written = written.and(audit.iter().try_for_each(|audit| audit.write(dir.path())));
     if is_complete && args.keep_running {
         keep(&cluster, outside).await?;
@@ -384,6 +389,7 @@ fn timeline(
         guests,
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         faults,
+        exits: exits::Exits::new(cluster.clone(), clock, suite.script.is_some()),
         memory: Memory::create(dir, clock.speed())?,
         traffic: traffic::Traffic::create(dir, &cluster, clock.speed())?,
         cluster,

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use checker::history::{Event, EventBody, Outcome, ProcessId};
-use cluster::cluster::{Answered, Cluster, NodeExited};
+use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
 use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent};
 use director::{DirectorEvent, RunEnd};
@@ -22,6 +22,7 @@ use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
 use suite::FaultUse;
 
 use super::executor::StepExecutor;
+use super::exits::ExpectedExit;
 use super::output;
 use super::planned::FaultReport;
 use super::timeline::{Incoming, Timeline};
@@ -37,17 +38,6 @@ pub(super) struct ScriptRunner {
     step_log: LineFile,
     /// Connections of clients with a name.
     clients: BTreeMap<Connection, Arc<dyn Client>>,
-    /// Nodes that may exit by themselves, because a step expects it.
-    excused: BTreeMap<NodeId, ExpectedExit>,
-}
-
-/// When a node may exit by itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ExpectedExit {
-    /// As long as it has not answered: the step with this ticket started it, and it may refuse.
-    Started(u64),
-    /// At any time.
-    Always,
 }
 
 /// The client, the node that it is connected to, its read mode, and its write mode.
@@ -64,16 +54,7 @@ pub(super) struct StepCall {
 impl ScriptRunner {
     pub(super) fn new(executor: StepExecutor, dir: &RunDir) -> Result<Self> {
         let step_log = LineFile::create(&dir.file("steps.jsonl"))?;
-        Ok(Self { executor, step_log, clients: BTreeMap::new(), excused: BTreeMap::new() })
-    }
-
-    /// Whether a node may exit by itself.
-    pub(super) fn excuses(&self, exited: &NodeExited) -> bool {
-        match self.excused.get(&exited.node) {
-            Some(ExpectedExit::Always) => true,
-            Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
-            None => false,
-        }
+        Ok(Self { executor, step_log, clients: BTreeMap::new() })
     }
 
     /// The connection of a call: one of its own, unless its client has a name.
@@ -122,8 +103,7 @@ impl Timeline {
                 let Some(scripted) = &mut self.scripted else { return Ok(()) };
                 let (excuse, nodes) = excused(ticket, &action, &self.cluster);
                 for node in nodes {
-                    let known = scripted.excused.entry(node).or_insert(excuse);
-                    *known = excuse.max(*known);
+                    self.exits.expect(node, excuse);
                 }
                 let executor = scripted.executor.clone();
                 let sender = self.sender.clone();
@@ -205,12 +185,8 @@ impl Timeline {
         ticket: u64,
         result: ActionResult,
     ) -> Result<Option<RunEnd>> {
-        let ended = matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused);
-        if ended && let Some(scripted) = self.scripted.as_mut() {
-            // This node has started. If a later start fails, report it as a new problem.
-            scripted.excused.retain(|node, excuse| {
-                *excuse != ExpectedExit::Started(ticket) || result.refused.contains(node)
-            });
+        if matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused) {
+            self.exits.note_started(ticket, &result.refused);
         }
         self.notify_scenario(now, ScriptEvent::Executed { ticket, result })
     }

@@ -11,7 +11,7 @@ use std::task::{Context, Poll, ready};
 use std::time::{Duration, Instant};
 
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
-use cluster::cluster::{Cluster, Life, NodeExited, ProcessDeath};
+use cluster::cluster::{Cluster, Life, NodeExited};
 use cluster::control::{ClusterControl, ProcessState};
 use director::player::{ActionResult, ScriptEvent};
 use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
@@ -19,16 +19,14 @@ use events::EventKind;
 use events::moment::Moment;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use rundir::plan::Plan;
-use rundir::{
-    DeathRecord, EndRecord, ExitRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
-    is_between_final_reads,
-};
+use rundir::{EndRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord, is_between_final_reads};
 use stores::client::{Client, Completion};
 use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 
 use super::clock::RunClock;
+use super::exits::{Exits, ended_of_a_fault};
 use super::faults::FaultExecutor;
 use super::guests::{GuestEvent, Guests};
 use super::leaders::LeaderWatch;
@@ -36,7 +34,7 @@ use super::memory::Memory;
 use super::observation::{self, Need};
 use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
-use super::post_run_probes::{Examples, InterruptibleWait, PostRunProbes};
+use super::post_run_probes::{Examples, InterruptibleWait, LateEvent, PostRunProbes};
 use super::scripted::{ScriptRunner, StepCall};
 use super::traffic::Traffic;
 use super::warm_up_failure::CallErrors;
@@ -48,8 +46,6 @@ use crate::recorder::HistoryFile;
 const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
 const USUAL_LAG: Duration = Duration::from_millis(300);
-/// How long the report of an end may take.
-const LAST_EXITS: Duration = Duration::from_secs(2);
 
 /// An event of a run.
 pub(super) enum Incoming {
@@ -96,6 +92,7 @@ pub(super) struct Timeline {
     pub(super) plan: Plan,
     pub(super) facts: StoreFacts,
     pub(super) faults: Arc<FaultExecutor>,
+    pub(super) exits: Exits,
     pub(super) memory: Memory,
     pub(super) traffic: Traffic,
     pub(super) cluster: Arc<Cluster>,
@@ -124,11 +121,6 @@ pub(super) struct TimelineState {
     pub(super) views: BTreeMap<NodeId, (View, Instant)>,
     asked: BTreeMap<NodeId, Instant>,
     phases: Vec<PhaseRecord>,
-    unexpected_exits: Vec<ExitRecord>,
-    excused_exits: Vec<ExitRecord>,
-    exits_after_damage: Vec<ExitRecord>,
-    /// How many ends of processes were reported, for each host.
-    exits: BTreeMap<NodeId, u64>,
     leaders: LeaderWatch,
     examples: Examples,
     recovered_after: Option<Nanos>,
@@ -162,44 +154,28 @@ impl Timeline {
         let state = &self.state;
         let has_roles = self.cluster.system().capabilities().roles;
         let moments = self.moments.iter().flatten();
-        // The last exit of a node that is down was followed by no start.
-        let restarts = self.cluster.nodes().into_iter().map(|node| {
-            let is_down = self.cluster.process(node) == ProcessState::Down;
-            state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
-        });
-        let death = |death: ProcessDeath| DeathRecord {
-            node: death.node,
-            at: self.clock.at(death.at),
-            program: death.program,
-            signal: death.signal,
-            is_crash: death.is_crash,
-            is_excused: death.excused,
-        };
         let no_leader =
             if state.leaders.seen.is_empty() { self.cluster.system().why_no_leader() } else { None };
-        RunRecord {
+        let mut record = RunRecord {
             end,
             calls: self.director.calls(),
             phases: state.phases.clone(),
             peak_memory_bytes: super::peak_memory_bytes(),
             processor_ns: super::processor_ns(),
-            unexpected_exits: state.unexpected_exits.clone(),
-            excused_exits: state.excused_exits.clone(),
             damaged: self.cluster.nodes().into_iter().filter(|node| self.cluster.is_damaged(*node)).collect(),
-            exits_after_damage: state.exits_after_damage.clone(),
             recovered_after: state.recovered_after,
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
             leaders: has_roles.then(|| state.leaders.seen.clone()),
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
-            restarts: Some(restarts.sum()),
-            deaths: self.cluster.process_deaths().into_iter().map(death).collect(),
-            may_lack_deaths: !self.cluster.sees_all_deaths(),
+            restarts: Some(self.exits.restarts()),
             unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             guests: self.guests.as_ref().map(Guests::record),
             ..super::points::record(&self.cluster, self.clock)
-        }
+        };
+        self.exits.update(&mut record);
+        record
     }
 
     /// The errors of the calls before any fault.
@@ -210,10 +186,12 @@ impl Timeline {
     /// Closes the history, and keeps what later questions to the cluster need.
     pub(super) fn into_probes(self, plan: &Plan) -> PostRunProbes<'_> {
         let mut incoming = self.incoming;
-        let interruption = Box::new(move |context: &mut Context<'_>| {
+        let events = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
-                if matches!(event, Incoming::Interrupted) {
-                    return Poll::Ready(());
+                match event {
+                    Incoming::Interrupted => return Poll::Ready(LateEvent::Interrupted),
+                    Incoming::Exited(exited) => return Poll::Ready(LateEvent::Exited(exited)),
+                    _ => {}
                 }
             }
             Poll::Pending
@@ -221,7 +199,8 @@ impl Timeline {
         let wait = InterruptibleWait {
             clock: self.clock,
             calls: self.director.calls(),
-            interruption,
+            events,
+            exits: self.exits,
             is_interrupted: false,
         };
         PostRunProbes {
@@ -349,7 +328,7 @@ impl Timeline {
                 if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
             }
             Incoming::Exited(exited) => {
-                self.note_exit(now, exited);
+                self.exits.note(now, exited);
                 // After a quick restart, its last view would still be fresh, and faults would take it for the leader.
                 if let Some((view, _)) = self.state.views.get_mut(&exited.node) {
                     view.role = None;
@@ -629,40 +608,13 @@ impl Timeline {
         }
     }
 
-    /// Waits for the reports of all processes that have exited: a step may have seen it a moment before its exit was reported.
     async fn note_last_exits(&mut self) {
-        let limit = Instant::now() + LAST_EXITS;
-        while self.state.exits.values().sum::<u64>() < self.cluster.ended() as u64 {
-            match tokio::time::timeout_at(limit.into(), self.incoming.recv()).await {
-                Ok(Some(Incoming::Exited(exited))) => self.note_exit(self.clock.now(), exited),
-                Ok(Some(_)) => {}
-                Ok(None) | Err(_) => return,
+        let next_report = async || loop {
+            if let Incoming::Exited(exited) = self.incoming.recv().await? {
+                return Some(exited);
             }
-        }
-    }
-
-    fn note_exit(&mut self, now: Nanos, exited: NodeExited) {
-        *self.state.exits.entry(exited.node).or_default() += 1;
-        // An exit is expected only if we asked this process to end (`exited.asked`), or if a step expects it.
-        // An active fault on the node is not enough: a node that cannot start again after the fault has ended by itself.
-        let scripted = self.scripted.as_ref().is_some_and(|scripted| scripted.excuses(&exited));
-        // A twin may exit when it notices its original. With steps it depends on what they wanted.
-        let twin = self.scripted.is_none() && self.cluster.is_twin(exited.node);
-        if exited.asked.is_some() || scripted || twin {
-            return;
-        }
-        let node = exited.node.to_string();
-        let status = exited.status.to_string();
-        let (last, words) = self.cluster.ending(exited.node);
-        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
-        if ended_of_a_fault(&exited) {
-            self.state.excused_exits.push(record);
-        } else if self.cluster.is_damaged(exited.node) {
-            self.state.exits_after_damage.push(record);
-        } else {
-            output::event(&RunEvent::NodeExited { at: now, node, status });
-            self.state.unexpected_exits.push(record);
-        }
+        };
+        self.exits.note_outstanding(next_report).await;
     }
 
     /// Has a node started again that has ended of a fault when that was over already: a program takes its time to end. Until all faults
@@ -674,9 +626,4 @@ impl Timeline {
             tokio::spawn(async move { faults.bring_back(exited.node).await });
         }
     }
-}
-
-/// Whether a fault may explain the exit: the node was signalled, its disk failed, or it was refused descriptors or memory.
-fn ended_of_a_fault(exited: &NodeExited) -> bool {
-    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_crash_node()
 }

@@ -1,7 +1,7 @@
 //! Questions to the cluster after the history is closed: whether an outage ends, and whether every node serves and catches up.
 //!
 //! Invariant: no call of this part is in the history, and `run.json` is written before it begins. So it never adds a wrong answer
-//! of a client to a verdict. Ctrl-C ends it at once.
+//! of a client to a verdict, although a crash of a node still counts. Ctrl-C ends it at once.
 
 mod catch_up;
 mod node_liveness;
@@ -13,12 +13,13 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use checker::history::{Op, ProcessId, padding};
-use cluster::cluster::Cluster;
+use cluster::cluster::{Cluster, NodeExited};
 use rundir::plan::Plan;
-use rundir::{CallCounts, Phase, RunEvent};
+use rundir::{CallCounts, Phase, RunEvent, RunRecord};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
+use super::exits::Exits;
 use super::leaders::LeaderWatch;
 use super::output::{self, PROGRESS_EVERY};
 
@@ -80,16 +81,23 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) wait: InterruptibleWait,
 }
 
-/// Waits for something, and keeps the user informed and in control meanwhile.
+/// Waits for something. Meanwhile it keeps the user informed and in control, and notes the exits of nodes.
 pub(super) struct InterruptibleWait {
     pub(super) clock: RunClock,
     pub(super) calls: CallCounts,
-    pub(super) interruption: Interruption,
+    pub(super) events: LateEvents,
+    pub(super) exits: Exits,
     pub(super) is_interrupted: bool,
 }
 
-/// Is ready each time that the user wants the run to end.
-pub(super) type Interruption = Box<dyn FnMut(&mut Context<'_>) -> Poll<()>>;
+/// An event that still matters after the history is closed.
+pub(super) enum LateEvent {
+    /// The user wants the run to end.
+    Interrupted,
+    Exited(NodeExited),
+}
+
+pub(super) type LateEvents = Box<dyn FnMut(&mut Context<'_>) -> Poll<LateEvent>>;
 
 impl InterruptibleWait {
     /// The result of `work`, or `None` if the user ends the run first. The live line shows `what`.
@@ -100,7 +108,10 @@ impl InterruptibleWait {
         while !self.is_interrupted {
             tokio::select! {
                 done = &mut work => return Some(done),
-                () = std::future::poll_fn(&mut self.interruption) => self.is_interrupted = true,
+                event = std::future::poll_fn(&mut self.events) => match event {
+                    LateEvent::Interrupted => self.is_interrupted = true,
+                    LateEvent::Exited(exited) => self.exits.note(self.clock.now(), exited),
+                },
                 _ = progress.tick() => {
                     let at = self.clock.now();
                     let calls = self.calls;
@@ -110,6 +121,16 @@ impl InterruptibleWait {
             }
         }
         None
+    }
+
+    /// Adds the exits since the end of the history to the record.
+    pub(super) async fn record_exits(&mut self, record: &mut RunRecord) {
+        let next_report = async || match std::future::poll_fn(&mut self.events).await {
+            LateEvent::Interrupted => None,
+            LateEvent::Exited(exited) => Some(exited),
+        };
+        self.exits.note_outstanding(next_report).await;
+        self.exits.update(record);
     }
 }
 

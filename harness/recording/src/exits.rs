@@ -1,0 +1,142 @@
+//! The exits of the nodes, sorted by whether a fault or a step explains them.
+//!
+//! Invariant: the same rules apply before and after the history is closed. So the verdict on a node that crashes at its restart does
+//! not depend on whether it does so before the last call.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::cluster::{Answered, Cluster, NodeExited, ProcessDeath};
+use cluster::control::{ClusterControl, ProcessState};
+use rundir::{DeathRecord, ExitRecord, Nanos, RunEvent, RunRecord};
+use stores::system::NodeId;
+use tokio::time::Instant;
+
+use super::clock::RunClock;
+use super::output;
+
+/// How long the report of an exit may take.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// When a node may exit by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ExpectedExit {
+    /// As long as it has not answered: the step with this ticket started it, and it may refuse.
+    Started(u64),
+    /// At any time.
+    Always,
+}
+
+pub(super) struct Exits {
+    cluster: Arc<Cluster>,
+    clock: RunClock,
+    is_scenario: bool,
+    /// Nodes that may exit by themselves, because a step expects it.
+    expected: BTreeMap<NodeId, ExpectedExit>,
+    /// How many exits were reported, for each host.
+    counts: BTreeMap<NodeId, u64>,
+    unexpected: Vec<ExitRecord>,
+    excused: Vec<ExitRecord>,
+    after_damage: Vec<ExitRecord>,
+}
+
+impl Exits {
+    pub(super) fn new(cluster: Arc<Cluster>, clock: RunClock, is_scenario: bool) -> Self {
+        Self {
+            cluster,
+            clock,
+            is_scenario,
+            expected: BTreeMap::new(),
+            counts: BTreeMap::new(),
+            unexpected: Vec::new(),
+            excused: Vec::new(),
+            after_damage: Vec::new(),
+        }
+    }
+
+    pub(super) fn expect(&mut self, node: NodeId, when: ExpectedExit) {
+        let known = self.expected.entry(node).or_insert(when);
+        *known = when.max(*known);
+    }
+
+    /// The step with this ticket has started its nodes, except for the `refused` ones. A later start that fails is a new problem.
+    pub(super) fn note_started(&mut self, ticket: u64, refused: &[NodeId]) {
+        self.expected.retain(|node, when| *when != ExpectedExit::Started(ticket) || refused.contains(node));
+    }
+
+    /// An exit is expected only if we asked the process to end, or if a step expects it. An active fault on the node is not enough:
+    /// a node that cannot start again after the fault has exited by itself.
+    fn is_expected(&self, exited: &NodeExited) -> bool {
+        let by_step = match self.expected.get(&exited.node) {
+            Some(ExpectedExit::Always) => true,
+            Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
+            None => false,
+        };
+        // A twin may exit when it notices its original. In a scenario, that depends on what the steps wanted.
+        exited.asked.is_some() || by_step || (!self.is_scenario && self.cluster.is_twin(exited.node))
+    }
+
+    pub(super) fn note(&mut self, now: Nanos, exited: NodeExited) {
+        *self.counts.entry(exited.node).or_default() += 1;
+        if self.is_expected(&exited) {
+            return;
+        }
+        let node = exited.node.to_string();
+        let status = exited.status.to_string();
+        let (last, words) = self.cluster.ending(exited.node);
+        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
+        if ended_of_a_fault(&exited) {
+            self.excused.push(record);
+        } else if self.cluster.is_damaged(exited.node) {
+            self.after_damage.push(record);
+        } else {
+            output::event(&RunEvent::NodeExited { at: now, node, status });
+            self.unexpected.push(record);
+        }
+    }
+
+    /// Waits for the reports of all processes that have exited. A step or a probe may see an exit a moment before it is reported.
+    pub(super) async fn note_outstanding(
+        &mut self,
+        mut next_report: impl AsyncFnMut() -> Option<NodeExited>,
+    ) {
+        let deadline = Instant::now() + REPORT_TIMEOUT;
+        while self.counts.values().sum::<u64>() < self.cluster.ended() as u64
+            && let Ok(Some(exited)) = tokio::time::timeout_at(deadline, next_report()).await
+        {
+            self.note(self.clock.now(), exited);
+        }
+    }
+
+    pub(super) fn restarts(&self) -> u64 {
+        // The last exit of a node that is down was followed by no start.
+        let of_node = |node| {
+            let is_down = self.cluster.process(node) == ProcessState::Down;
+            self.counts.get(&node).map_or(0, |exits| exits - u64::from(is_down))
+        };
+        self.cluster.nodes().into_iter().map(of_node).sum()
+    }
+
+    /// Puts all exits so far into the record, with the deaths of the nodes' other processes.
+    pub(super) fn update(&self, record: &mut RunRecord) {
+        let death = |death: ProcessDeath| DeathRecord {
+            node: death.node,
+            at: self.clock.at(death.at),
+            program: death.program,
+            signal: death.signal,
+            is_crash: death.is_crash,
+            is_excused: death.excused,
+        };
+        record.unexpected_exits.clone_from(&self.unexpected);
+        record.excused_exits.clone_from(&self.excused);
+        record.exits_after_damage.clone_from(&self.after_damage);
+        record.deaths = self.cluster.process_deaths().into_iter().map(death).collect();
+        record.may_lack_deaths = !self.cluster.sees_all_deaths();
+    }
+}
+
+/// Whether a fault may explain the exit: the node was signalled, its disk failed, or it was refused descriptors or memory.
+pub(super) fn ended_of_a_fault(exited: &NodeExited) -> bool {
+    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_crash_node()
+}
