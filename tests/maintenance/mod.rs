@@ -38,6 +38,8 @@ fn neither_an_exit_code_after_sigterm_nor_ignoring_it_is_a_crash() {
     run(&place, "none", &format!("{CLIENTS}\n{faults}")).exits(0);
     let faults = fs::read_to_string(place.only_run().join("faults.jsonl")).unwrap();
     assert!(faults.contains("n2 had to be killed"), "{faults}");
+    let record = crate::support::json(&place.only_run().join("run.json"));
+    assert!(record["first_kill_after_sigterm"].is_u64(), "{record}");
 }
 
 #[test]

@@ -200,6 +200,8 @@ pub struct NodeExited {
     /// The last `Kill` or `Terminate` that this process was asked for; `None` if it ended without being asked. A SIGKILL of
     /// a node at a failpoint at which it was told to crash is a `Kill`.
     pub asked: Option<NodeSignal>,
+    /// Whether a kill cut its graceful shutdown short.
+    pub was_killed_after_sigterm: bool,
     /// Whether it had answered before.
     pub answered: Answered,
     /// How many errors its disk gave it, because a fault wanted so; 0 if that was over long before.

@@ -250,10 +250,15 @@ async fn report_exit(
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
         // Nobody listens any more at the end of a run.
-        let asked = process.asked();
-        let answered = process.answered();
-        let limits = process.limits();
-        let _ = exits.sender.send(NodeExited { node, status, asked, answered, disk_errors, limits });
+        let _ = exits.sender.send(NodeExited {
+            node,
+            status,
+            asked: process.asked(),
+            was_killed_after_sigterm: process.was_killed_after_sigterm(),
+            answered: process.answered(),
+            disk_errors,
+            limits: process.limits(),
+        });
     }
 }
 

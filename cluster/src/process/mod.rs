@@ -84,6 +84,7 @@ struct Inner {
     reaped: Option<ExitStatus>,
     /// The last terminating signal that was requested.
     asked: Option<NodeSignal>,
+    was_killed_after_sigterm: bool,
     /// Since when it is stopped with SIGTERM, or is being swept.
     ending_since: Option<Instant>,
     /// Where failed processes are reported, until all are gone.
@@ -212,6 +213,10 @@ impl NodeProcess {
             .or(inner.may_exit.then_some(NodeSignal::Terminate))
     }
 
+    pub(crate) fn was_killed_after_sigterm(&self) -> bool {
+        self.lock().was_killed_after_sigterm
+    }
+
     /// While this is set, its end counts as asked for. That is not taken back after the end.
     pub(crate) fn set_may_exit(&self, may_exit: bool) {
         let mut inner = self.lock();
@@ -316,6 +321,7 @@ impl NodeProcess {
         }
         match signal {
             NodeSignal::Kill => {
+                inner.was_killed_after_sigterm |= inner.asked == Some(NodeSignal::Terminate);
                 (inner.asked, inner.grace_until) = (Some(signal), None);
                 self.members.kill()?;
             }

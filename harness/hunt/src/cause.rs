@@ -235,7 +235,9 @@ impl Violated<'_> {
         let timed = self.timed_faults(&spans);
         let faults = (timed.len() + injections.len()) as u64;
         let trigger = self.trigger(&timed, &injections);
-        let is_after_graceful_stops = has_only_graceful_stops(&timed, &injections);
+        let stop_became_kill =
+            self.record.first_kill_after_sigterm.is_some_and(|at| at <= until.unwrap_or(u64::MAX));
+        let is_after_graceful_stops = !stop_became_kill && has_only_graceful_stops(&timed, &injections);
         // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
         let mut fault_classes: BTreeMap<String, String> =
             timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();

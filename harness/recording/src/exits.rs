@@ -39,6 +39,7 @@ pub(super) struct Exits {
     unexpected: Vec<ExitRecord>,
     excused: Vec<ExitRecord>,
     after_damage: Vec<ExitRecord>,
+    first_kill_after_sigterm: Option<Nanos>,
 }
 
 impl Exits {
@@ -52,6 +53,7 @@ impl Exits {
             unexpected: Vec::new(),
             excused: Vec::new(),
             after_damage: Vec::new(),
+            first_kill_after_sigterm: None,
         }
     }
 
@@ -79,6 +81,9 @@ impl Exits {
 
     pub(super) fn note(&mut self, now: Nanos, exited: NodeExited) {
         *self.counts.entry(exited.node).or_default() += 1;
+        if exited.was_killed_after_sigterm {
+            self.first_kill_after_sigterm.get_or_insert(now);
+        }
         if self.is_expected(&exited) {
             return;
         }
@@ -131,6 +136,7 @@ impl Exits {
         record.unexpected_exits.clone_from(&self.unexpected);
         record.excused_exits.clone_from(&self.excused);
         record.exits_after_damage.clone_from(&self.after_damage);
+        record.first_kill_after_sigterm = self.first_kill_after_sigterm;
         record.deaths = self.cluster.process_deaths().into_iter().map(death).collect();
         record.may_lack_deaths = !self.cluster.sees_all_deaths();
     }

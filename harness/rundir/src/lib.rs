@@ -64,6 +64,9 @@ pub struct RunRecord {
     /// The exits of those nodes after the damage. They are no violation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exits_after_damage: Vec<ExitRecord>,
+    /// When a stop with SIGTERM first turned into a kill.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_kill_after_sigterm: Option<Nanos>,
     /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
     pub recovered_after: Option<u64>,
     /// Why the scenario could not be played to its end, if so.
@@ -175,6 +178,7 @@ impl RunRecord {
             excused_exits: Vec::new(),
             damaged: Vec::new(),
             exits_after_damage: Vec::new(),
+            first_kill_after_sigterm: None,
             recovered_after: None,
             missed: None,
             moments: BTreeMap::new(),
