@@ -50,6 +50,7 @@ fn assert_violated(judged: &Value, words: &str) {
 fn a_follower_that_keeps_deleted_keys_is_found_once_it_leads() {
     let judged = judged(CAMPAIGN, "within: 30s", "keeps-deleted", 1);
     assert_violated(&judged, "n3 still has the key audit-");
+    assert_violated(&judged, ", acknowledged by n");
     let audited = json!({ "1": "as-leader", "2": "as-leader", "3": "as-leader" });
     assert_eq!(judged["exercised"]["audit"]["audited"], audited);
 }

@@ -178,6 +178,17 @@ mod tests {
     }
 
     #[test]
+    fn sizes_that_fill_a_buffer_together_with_a_header_are_preferred() {
+        let mut params = Params::default();
+        params.0.insert(VALUE_SIZE.name.to_owned(), Param::Count(LARGEST));
+        let mut sizes = ValueSizes::of(&params, 1).unwrap();
+        let below_buffer = (1 << 17) - HEADER_BYTES_MAX..(1 << 17) - 1;
+        let hits = (0..10_000).filter(|_| below_buffer.contains(&sizes.draw_bytes())).count();
+        // Uniform sizes would give about 4.
+        assert!(hits > 50, "{hits}");
+    }
+
+    #[test]
     fn each_acknowledged_value_is_read_at_the_end_and_no_cas_gets_one() {
         let run = sized_run();
         for call in &run.calls {
