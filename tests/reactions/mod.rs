@@ -87,7 +87,7 @@ fn damage_at_one_node_does_not_excuse_another() {
 #[ignore = "slow"]
 fn a_node_that_crashes_at_its_restart_after_the_last_call_is_a_finding() {
     let steps = "wait: 500ms, kill: { target: n3, limit: none, for: 100ms }";
-    run(3, REQUEST, "never-restarts,loads-slowly", steps).exits(1).prints("nodes-stay-up: VIOLATED");
+    run(3, REQUEST, "never-restarts,loads-slowly", steps).exits(1).prints("violated: never, nodes-stay-up");
 }
 
 #[test]

@@ -219,9 +219,10 @@ async fn run(args: &Args, outside: u32) -> Result {
         Some(auditor) if has_recovered => auditor.conclude(&dir, &mut probes.wait).await,
         _ => None,
     };
+    let mut logs_read = Ok(());
     // The probe of an outage restarts all nodes, so an exit after it says nothing about the faults of the run.
     if has_recovered {
-        probes.wait.record_exits(&mut record).await;
+        logs_read = probes.wait.finish(&mut record).await;
         written = dir.write_record(&record);
     }
     written = written.and(audit.iter().try_for_each(|audit| audit.write(dir.path())));
@@ -235,6 +236,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     setup_error.map_or(Ok(()), Err)?;
     written?;
     steps_written?;
+    logs_read?;
     saved?;
     if let (Some(folder), Some(audit)) = (&plan.save_files_to, &audit)
         && let Err(error) = audit::save_files(folder, &cluster, audit, &plan, &dir.fault_spans())

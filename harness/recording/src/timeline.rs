@@ -201,6 +201,7 @@ impl Timeline {
             calls: self.director.calls(),
             events,
             exits: self.exits,
+            logs: Ok(self.watch.filter(|_| self.state.recovered_after.is_some())),
             is_interrupted: false,
         };
         PostRunProbes {

@@ -190,12 +190,27 @@ impl NodeWatch {
         self.record(&Report { t: at, node: exited.node, life: None, what: Reported::Exit(status) })
     }
 
-    /// Takes note of the new lines of the logs. They have no time of their own.
-    pub(super) fn read_logs(&mut self, now: Nanos) -> Result {
+    fn new_lines(&mut self) -> Result<Vec<PrintedLine>> {
         let lines = if self.reporter.is_some() { self.cluster.new_lines() } else { Vec::new() };
         self.log_lines += lines.len() as u64;
-        for line in lines {
-            self.note_source_of_line(&line)?;
+        lines.iter().try_for_each(|line| self.note_source_of_line(line))?;
+        Ok(lines)
+    }
+
+    /// Reads the logs after the history is closed. Only `never` lines count then: the audit causes elections of its own.
+    pub(super) fn read_never_lines(&mut self, now: Nanos) -> Result {
+        for line in self.new_lines()? {
+            let reports = self.reporter.as_mut().map(|reporter| reporter.of_line(&line, now));
+            for report in reports.into_iter().flatten().filter(events::checks::is_forbidden) {
+                self.record(&report)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Takes note of the new lines of the logs. They have no time of their own.
+    pub(super) fn read_logs(&mut self, now: Nanos) -> Result {
+        for line in self.new_lines()? {
             if self.asked_for.has(EventKind::Log) {
                 let text = String::from_utf8_lossy(line.text.trim_ascii_end()).into_owned();
                 self.new.push(NodeEvent::new(now, line.node, Source::Log, Happening::Line(text)));

@@ -81,6 +81,8 @@ struct Sought {
     message: Option<String>,
     /// Whether a node that crashes makes the rest of a run useless.
     ends_at_exit: bool,
+    /// Whether a run waits for every node at its end. A node that is slow to restart may fail only then.
+    awaits_every_node: bool,
 }
 
 struct Open {
@@ -122,6 +124,7 @@ impl<'a> RealTrials<'a> {
             check: check.to_owned(),
             message: if check == NODES_STAY_UP { messages.into_iter().next() } else { None },
             ends_at_exit: !has_exit && check != RECOVERS,
+            awaits_every_node: recorded.plan.demands.every_node && [NODES_STAY_UP, "never"].contains(&check),
         };
         Self {
             pool,
@@ -246,8 +249,11 @@ impl Sought {
         let has_kills = faults::uses(&suite).any(|used| kills::is_kill(&used.fault));
         let mut plan = run_pool::plan(Suite { name: "shrink".to_owned(), ..suite }, runs::random_seed())?;
         // A rate does not depend on what would have ended an outage.
-        plan.demands =
-            Demands { crash_points: has_kills && purpose == Purpose::Search, ..Demands::default() };
+        plan.demands = Demands {
+            crash_points: has_kills && purpose == Purpose::Search,
+            every_node: self.awaits_every_node,
+            ..Demands::default()
+        };
         let is_sought = |one: &Check| {
             one.is_violated() && (one.name == self.check || (self.ends_at_exit && one.name == NODES_STAY_UP))
         };

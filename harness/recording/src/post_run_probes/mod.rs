@@ -1,7 +1,7 @@
 //! Questions to the cluster after the history is closed: whether an outage ends, and whether every node serves and catches up.
 //!
 //! Invariant: no call of this part is in the history, and `run.json` is written before it begins. So it never adds a wrong answer
-//! of a client to a verdict, although a crash of a node still counts. Ctrl-C ends it at once.
+//! of a client to a verdict, although a crash or a `never` line still counts. Ctrl-C ends it at once.
 
 mod catch_up;
 mod node_liveness;
@@ -22,6 +22,8 @@ use super::clock::RunClock;
 use super::exits::Exits;
 use super::leaders::LeaderWatch;
 use super::output::{self, PROGRESS_EVERY};
+use super::watch::NodeWatch;
+use crate::error::Result;
 
 /// The process of these calls. Stores with sessions must not take them for calls of the history.
 const PROCESS: ProcessId = ProcessId(2_000_000_000);
@@ -81,12 +83,14 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) wait: InterruptibleWait,
 }
 
-/// Waits for something. Meanwhile it keeps the user informed and in control, and notes the exits of nodes.
+/// Waits for something. Meanwhile it keeps the user informed and in control, and notes exits and `never` lines.
 pub(super) struct InterruptibleWait {
     pub(super) clock: RunClock,
     pub(super) calls: CallCounts,
     pub(super) events: LateEvents,
     pub(super) exits: Exits,
+    /// The reader of the logs, if they still count, or the error that has stopped it.
+    pub(super) logs: Result<Option<NodeWatch>>,
     pub(super) is_interrupted: bool,
 }
 
@@ -110,9 +114,13 @@ impl InterruptibleWait {
                 done = &mut work => return Some(done),
                 event = std::future::poll_fn(&mut self.events) => match event {
                     LateEvent::Interrupted => self.is_interrupted = true,
-                    LateEvent::Exited(exited) => self.exits.note(self.clock.now(), exited),
+                    LateEvent::Exited(exited) => {
+                        self.read_logs();
+                        self.exits.note(self.clock.now(), exited);
+                    }
                 },
                 _ = progress.tick() => {
+                    self.read_logs();
                     let at = self.clock.now();
                     let calls = self.calls;
                     let active = vec![what.to_owned()];
@@ -123,14 +131,27 @@ impl InterruptibleWait {
         None
     }
 
-    /// Adds the exits since the end of the history to the record.
-    pub(super) async fn record_exits(&mut self, record: &mut RunRecord) {
+    fn read_logs(&mut self) {
+        if let Ok(Some(watch)) = &mut self.logs
+            && let Err(error) = watch.read_never_lines(self.clock.now())
+        {
+            self.logs = Err(error);
+        }
+    }
+
+    /// Adds the exits and log lines since the end of the history to the record.
+    pub(super) async fn finish(mut self, record: &mut RunRecord) -> Result {
         let next_report = async || match std::future::poll_fn(&mut self.events).await {
             LateEvent::Interrupted => None,
             LateEvent::Exited(exited) => Some(exited),
         };
         self.exits.note_outstanding(next_report).await;
         self.exits.update(record);
+        self.read_logs();
+        if let Some(watch) = self.logs? {
+            record.log_lines = watch.log_lines;
+        }
+        Ok(())
     }
 }
 
