@@ -67,6 +67,8 @@ impl Cluster {
         let life = node.note_start();
         node.machine.set_name(spec.id);
         node.set_assertion_guard(guard_assertions(&command, &node.home.directory));
+        // The process may get an error in its very first read, before the spawn has returned.
+        let errors = node.disk_errors();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
@@ -74,7 +76,6 @@ impl Cluster {
         }
         process.set_may_exit(node.is_outside.load(Ordering::SeqCst));
         self.exits.started.fetch_add(1, Ordering::SeqCst);
-        let errors = node.disk_errors();
 
         spawn::task(super::deaths::note_deaths(
             Arc::clone(&self.nodes),

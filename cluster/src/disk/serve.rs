@@ -8,6 +8,7 @@
 
 use std::collections::HashMap;
 use std::ffi::{OsStr, OsString};
+use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
 use std::time::{Duration, Instant, SystemTime};
 
@@ -33,6 +34,9 @@ pub(super) struct Core {
     /// How many processes are being killed that may use it.
     pub(super) killed: u32,
     errors: Errors,
+    /// The files and ranges of the failed reads that the kernel has not tried again. It hides the error of a readahead, and asks once
+    /// more for the page that a program needs. So a program sees an error only if that read fails too.
+    failed_reads: Vec<(u64, Range<u64>)>,
     rng: ChaCha12Rng,
     /// Directories that are being read: the entries that they had when they were opened.
     open: HashMap<u64, Vec<DirEntry>>,
@@ -80,6 +84,7 @@ impl Core {
             held: Vec::new(),
             killed: 0,
             errors: Errors::default(),
+            failed_reads: Vec::new(),
             rng,
             open: HashMap::new(),
             next_handle: 1,
@@ -93,6 +98,7 @@ impl Core {
     pub(super) fn set_fault(&mut self, fault: DiskFault) {
         self.fault = fault;
         self.errors = Errors::default();
+        self.failed_reads.clear();
         self.store.set_full(fault.full);
     }
 
@@ -437,9 +443,21 @@ impl Core {
         request.body.skip(8)?;
         let offset = request.body.u64()?;
         let size = request.body.u32()?;
+        // The flags of the read and the owner of its locks come before the flags of the open file.
+        request.body.skip(12)?;
+        let is_direct = request.body.u32()? & libc::O_DIRECT as u32 != 0;
         self.stats.reads += 1;
+        let is_retry = |(file, bytes): &(u64, Range<u64>)| *file == request.node && bytes.contains(&offset);
+        if let Some(at) = self.failed_reads.iter().position(is_retry) {
+            self.failed_reads.swap_remove(at);
+            self.stats.read_errors += 1;
+            return Err(Errno::EIO);
+        }
         if self.fails(self.fault.read_error_ppm) {
             self.stats.read_errors += 1;
+            if !is_direct {
+                self.failed_reads.push((request.node, offset..offset.saturating_add(size.into())));
+            }
             return Err(Errno::EIO);
         }
         let data = self.store.read(request.node, offset, size.into())?;
