@@ -36,6 +36,22 @@ fn held_messages_cause_an_election_that_the_traffic_shows() {
 }
 
 #[test]
+fn one_majority_follows_another_without_a_gap() {
+    let _slot = slot();
+    let place = Place::new();
+    let steps = "wait: leader, partition: { shape: split, target: actor+successors }, after: write, \
+                 heal: partition, partition: { shape: split, target: actor+predecessors }, after: write";
+    run(&place, steps, &[]).exits(0);
+    let faults = json_lines(&place.only_run().join("faults.jsonl"));
+    let place_of = |id: u64, event: &str| {
+        let is_it = |line: &serde_json::Value| line["id"] == id && line["event"] == event;
+        faults.iter().position(is_it).unwrap_or_else(|| panic!("{faults:?}"))
+    };
+    assert!(place_of(1, "installed") < place_of(0, "undone"), "{faults:?}");
+    assert_ne!(faults[place_of(0, "installed")]["what"], faults[place_of(1, "installed")]["what"]);
+}
+
+#[test]
 fn the_kernels_bridge_does_not_show_an_election() {
     let place = Place::new();
     run(&place, "wait: leader, kill: { target: actor }, wait: vote", &["--net", "kernel"])

@@ -207,8 +207,12 @@ pub(crate) fn node_named(name: &str, nodes: usize) -> Result<NodeId, String> {
     let number = name.strip_prefix('n').and_then(|digits| digits.parse::<u16>().ok());
     // The name is compared with its own rendering so that `n01` and `n+1` are no second names of n1.
     let node = number.map(NodeId).filter(|node| node.to_string() == name);
+    let joined = match name.contains('+') {
+        true => ". `+` joins only the targets around an actor, without spaces, as in `actor+successors`",
+        false => "",
+    };
     node.filter(|node| (1..=nodes).contains(&usize::from(node.0))).ok_or_else(|| {
-        format!("there is no node `{name}`; a target is `leader`, `follower`, `any`, `majority`, `minority`, `all`, `healed`, or one of n1 to n{nodes}")
+        format!("there is no node `{name}`; a target is `leader`, `follower`, `any`, `majority`, `minority`, `all`, `healed`, or one of n1 to n{nodes}{joined}")
     })
 }
 

@@ -75,10 +75,11 @@ impl ClusterSnapshot {
         self.nodes.iter().filter(|node| !self.spares.contains(&node.id))
     }
 
-    /// How many nodes a fault may be aimed at when nothing else goes on: a newcomer leaves with the fault that brought it.
+    /// How many nodes a fault may be aimed at when nothing else goes on: a newcomer leaves with the fault that brought it, and a
+    /// member that was removed for good has left.
     pub(crate) fn settled(&self) -> usize {
-        let is_new = |id| self.active.0.iter().any(|(_, target)| target.newcomer() == Some(id));
-        self.nodes.iter().filter(|node| !is_new(node.id)).count()
+        let outsiders = self.active.0.iter().filter_map(|(_, one)| one.newcomer().or(one.removed_for_good()));
+        self.nodes.iter().filter(|node| outsiders.clone().all(|other| other != node.id)).count()
     }
 
     /// The leader among the running nodes, by fresh views. Until the next election, that may be a deposed one.

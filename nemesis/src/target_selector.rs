@@ -169,7 +169,8 @@ impl TargetSelector {
                 Target::Acted(acted)
             }
             (target @ (Target::Removed(_) | Target::Added(_)), Some(how), _) => {
-                Rejoined::of(target, how, self.facts.recovery, among, whole)?
+                let stays_out = crate::faults::removes_for_good(shot.kind.name, shot.settings);
+                Rejoined::of(target, stays_out, how, self.facts.recovery, among, whole)?
             }
             (target, ..) => target,
         };

@@ -19,6 +19,7 @@ pub use crate::edit::FileEdit;
 pub use crate::facts::StoreFacts;
 pub use crate::ids::{BoxFuture, NodeId};
 pub use crate::obstacle::{Obstacle, Outlook};
+use crate::view::Membership;
 pub use crate::view::{Role, View};
 
 /// Everything about one node that a system needs in order to start it and to talk to it.
@@ -326,6 +327,16 @@ pub trait System: Send + Sync {
     /// may take longer than `timeout`, because it waits for commands whose last answer `observe` would reuse.
     fn observe_fresh<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         self.observe(node, timeout)
+    }
+
+    /// The members as this node lists them, whether it leads or not. `None` if it does not answer, or cannot be asked.
+    fn listed_members<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        timeout: Duration,
+    ) -> BoxFuture<'a, Option<Membership>> {
+        let _ = (node, timeout);
+        Box::pin(async { None })
     }
 
     /// Why [`System::observe`] gets no answer from a node that runs, and listens at these addresses.

@@ -12,6 +12,16 @@ fn a_truncated_value_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_value_that_the_size_probe_of_a_hunt_gets_back_truncated_is_a_finding() {
+    let place = twin("register").store("nodes: 1").place();
+    let _slot = slot();
+    let mut hunt =
+        raftcheck(&["hunt", "store.yaml", "--set", "bugs=truncates", "--for", "2m", "--speed", "1x"]);
+    finish(hunt.current_dir(place.path())).exits(1).prints("truncated to 500 bytes");
+}
+
+#[test]
 fn a_run_that_is_shorter_than_a_ttl_says_what_it_has_not_checked() {
     twin("lease, ttl: 60s").run().notes("not checked: whether a lease that nobody renews expires").exits(0);
 }

@@ -8,7 +8,7 @@ use crate::support::{self, Place, finish, raftcheck, slot, verdict};
 
 const STORE: &str = r#"name: mirrors
 settings:
-  bug: [none, loses, keeps-deleted, stuck, hash-shard-lags, drops-half, drops-all-as-follower]
+  bug: [none, loses, keeps-deleted, stuck, hash-shard-lags, drops-half, drops-all-as-follower, forgets-removal]
 start: /usr/bin/python3 mirrors.py {name} {address} {data} {count} {bug}
 client:
   port: 8000
@@ -81,6 +81,23 @@ fn a_follower_that_drops_more_writes_is_still_found() {
     assert_violated(&judged(&converges, "within: 30s", "drops-all-as-follower", 1), "n3 has lost the key");
     let can_lead = format!("{LOCAL_READ}{CAMPAIGN}");
     assert_violated(&judged(&can_lead, "within: 5s", "drops-all-as-follower", 1), "read as the leader");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_follower_that_forgets_a_removal_is_found() {
+    let keys = format!(
+        "{LOCAL_READ}leader: {{ get: /leader/, has: \"True\" }}\nmembership: {{ get: /members/ }}\n\
+         actions: {{ remove-member: {{ post: \"/remove/{{target}}\" }}, add-member: {{ post: \"/add/{{target}}\" }} }}\n"
+    );
+    let writes = ["wait: write"; 30].join(", ");
+    let faults = format!(
+        "faults: {{ within: 30s, steps: [wait: write, remove-member: {{ target: n4, back: false }}, {writes}] }}\n"
+    );
+    let suite = suite(4, "within: 30s").replace("duration: 100ms", "duration: 60s") + &faults;
+    place(&keys).run(&suite, &["--seed", "1"]).exits(0);
+    let forgetful = place(&keys).run(&suite, &["--set", "bug=forgets-removal", "--seed", "1"]);
+    forgetful.exits(1).prints("n2 lists n4 as a voter");
 }
 
 #[test]

@@ -33,6 +33,11 @@ def leader():
     return ["n1", *(key for kind, key, _ in entries() if kind == "lead")][-1]
 
 
+def members():
+    removed = [key for kind, key, _ in entries() if kind == "remove" and (BUG, NAME) != ("forgets-removal", "n2")]
+    return [name for name in (f"n{number}" for number in range(1, int(NODES) + 1)) if name not in removed]
+
+
 def state(node):
     bug = BUG if node == "n3" else "none"
     values = {}
@@ -61,6 +66,8 @@ class Handler(BaseHTTPRequestHandler):
         _, kind, key = self.path.split("/")
         if kind == "leader":
             self.answer(str(leader() == NAME))
+        elif kind == "members":
+            self.answer(json.dumps(members()))
         elif kind == "digest":
             self.answer(str(zlib.crc32(json.dumps(state(NAME)).encode())))
         else:

@@ -6,6 +6,7 @@ mod fingerprint;
 mod image;
 mod maelstrom;
 mod paths;
+mod read_errors;
 mod real;
 mod reports;
 mod saved_clusters;

@@ -15,8 +15,31 @@ use super::FaultTime;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cue {
     Delay(Nanos),
+    /// Waits for a moment, whose node becomes the actor.
     Wait(Moment),
+    /// Waits for a moment, and keeps the actor.
+    After(Moment),
     Fault(FaultTime),
+    /// Ends the fault of this number.
+    Heal(u64),
+}
+
+impl Cue {
+    fn moment(self) -> Option<Moment> {
+        match self {
+            Cue::Wait(moment) | Cue::After(moment) => Some(moment),
+            _ => None,
+        }
+    }
+}
+
+/// What is due at one instant.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Due {
+    /// Each with the actor that aims it.
+    pub(super) faults: Vec<(FaultTime, Option<NodeId>)>,
+    /// The numbers of the faults that end.
+    pub(super) healed: Vec<u64>,
 }
 
 /// Cues that follow one another.
@@ -71,33 +94,29 @@ impl Cues {
     }
 
     pub(super) fn awaited(&self) -> impl Iterator<Item = Moment> {
-        self.open.iter().filter_map(|chain| match chain.cues.front() {
-            Some(Cue::Wait(moment)) => Some(*moment),
-            _ => None,
-        })
+        self.open.iter().filter_map(Chain::awaited)
     }
 
     /// Takes note of a moment. The next cue counts from `at`, because the news may be late.
     pub(super) fn happened(&mut self, moment: Moment, actor: NodeId, at: Nanos) {
-        for chain in self
-            .open
-            .iter_mut()
-            .filter(|chain| chain.cues.front() == Some(&Cue::Wait(moment)) && at >= chain.since)
+        for chain in self.open.iter_mut().filter(|chain| chain.awaited() == Some(moment) && at >= chain.since)
         {
-            chain.cues.pop_front();
-            (chain.since, chain.actor) = (at, Some(actor));
+            chain.since = at;
+            if let Some(Cue::Wait(_)) = chain.cues.pop_front() {
+                chain.actor = Some(actor);
+            }
         }
     }
 
-    /// The faults that are due, each with the actor that aims it.
-    pub(super) fn due(&mut self, now: Nanos) -> Vec<(FaultTime, Option<NodeId>)> {
+    pub(super) fn due(&mut self, now: Nanos) -> Due {
         let begun = self.later.partition_point(|chain| chain.since <= now);
         self.open.extend(self.later.drain(..begun));
-        let mut due = Vec::new();
+        let mut due = Due::default();
         for chain in &mut self.open {
             while chain.end(self.within).is_some_and(|end| end <= now) {
                 match chain.cues.pop_front() {
-                    Some(Cue::Fault(fault)) => due.push((fault, chain.actor)),
+                    Some(Cue::Fault(fault)) => due.faults.push((fault, chain.actor)),
+                    Some(Cue::Heal(id)) => due.healed.push(id),
                     _ => chain.since = now,
                 }
             }
@@ -116,12 +135,16 @@ impl Cues {
 }
 
 impl Chain {
+    fn awaited(&self) -> Option<Moment> {
+        self.cues.front()?.moment()
+    }
+
     /// When its first cue is over at the latest.
     fn end(&self, within: Nanos) -> Option<Nanos> {
         Some(self.since.saturating_add(match self.cues.front()? {
             Cue::Delay(ns) => *ns,
-            Cue::Wait(_) => within,
-            Cue::Fault(_) => 0,
+            Cue::Wait(_) | Cue::After(_) => within,
+            Cue::Fault(_) | Cue::Heal(_) => 0,
         }))
     }
 }
@@ -136,12 +159,12 @@ mod tests {
     fn a_fault_waits_for_a_moment_after_its_time() {
         let mut cues = Cues::new(100, None);
         cues.add(Moment::Vote, FAULT);
-        assert_eq!((cues.due(60), cues.next_due()), (vec![], Some(150)));
+        assert_eq!((cues.due(60).faults, cues.next_due()), (vec![], Some(150)));
         cues.happened(Moment::Vote, NodeId(1), 49);
         cues.happened(Moment::Elected, NodeId(2), 61);
-        assert_eq!(cues.due(62), []);
+        assert_eq!(cues.due(62).faults, []);
         cues.happened(Moment::Vote, NodeId(3), 63);
-        assert_eq!(cues.due(64), [(FAULT, Some(NodeId(3)))]);
+        assert_eq!(cues.due(64).faults, [(FAULT, Some(NodeId(3)))]);
         assert!(!cues.steps_are_done(), "a mix lasts for its whole duration");
     }
 
@@ -152,8 +175,20 @@ mod tests {
             [Cue::Wait(Moment::Leader), Cue::Wait(Moment::Vote), Cue::Delay(7), Cue::Fault(FAULT)].into(),
         );
         cues.happened(Moment::Leader, NodeId(2), 10);
-        assert_eq!((cues.due(110), cues.next_due()), (vec![], Some(117)));
-        assert_eq!(cues.due(117), [(FAULT, Some(NodeId(2)))]);
+        assert_eq!((cues.due(110).faults, cues.next_due()), (vec![], Some(117)));
+        assert_eq!(cues.due(117).faults, [(FAULT, Some(NodeId(2)))]);
         assert!(cues.steps_are_done());
+    }
+
+    #[test]
+    fn after_keeps_the_actor_and_a_healing_takes_no_time() {
+        let mut cues = Cues::new(100, None);
+        cues.set_steps(
+            [Cue::Wait(Moment::Leader), Cue::After(Moment::Elected), Cue::Heal(7), Cue::Fault(FAULT)].into(),
+        );
+        cues.happened(Moment::Leader, NodeId(2), 10);
+        assert_eq!(cues.due(20), Due::default());
+        cues.happened(Moment::Elected, NodeId(3), 30);
+        assert_eq!(cues.due(30), Due { faults: vec![(FAULT, Some(NodeId(2)))], healed: vec![7] });
     }
 }

@@ -337,7 +337,7 @@ impl Director {
                 self.after_healing(now, actions)
             }
             DirectorEvent::Installed { id } => self.phases.installed(now, id),
-            DirectorEvent::Skipped { id } => self.phases.skipped(id),
+            DirectorEvent::Skipped { id } => self.phases.forget(id),
             DirectorEvent::Healed => match self.cues.permanent {
                 Some(id) if !self.phases.interrupted() => {
                     actions.push(DirectorCommand::Inject { id, actor: None })
@@ -413,11 +413,17 @@ impl Director {
 
     /// Asks for the cued faults that are due. The fault phase ends with the last fault of its steps.
     fn follow_cues(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
-        for (fault, actor) in self.cues.due(self.phases.lasted(now)) {
+        let due = self.cues.due(self.phases.lasted(now));
+        for (fault, actor) in due.faults {
             if fault.lasts < self.settings.duration {
                 self.phases.ask(fault);
             }
             actions.push(DirectorCommand::Inject { id: fault.id, actor });
+        }
+        // One partition can then replace another without an instant in which all links work.
+        for id in due.healed {
+            self.phases.forget(id);
+            actions.push(DirectorCommand::Undo { id });
         }
         if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
             self.enter(now, Phase::Healing, actions);

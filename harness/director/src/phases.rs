@@ -155,8 +155,10 @@ impl Phases {
         !self.asked.is_empty() || !self.ends.is_empty()
     }
 
-    pub(super) fn skipped(&mut self, id: u64) {
+    /// A fault was skipped, or a step has ended it.
+    pub(super) fn forget(&mut self, id: u64) {
         self.asked.remove(&id);
+        self.ends.remove(&id);
     }
 
     /// Asks for the faults that are due and ends those whose time is over. Only in the fault phase: at its end

@@ -1,9 +1,11 @@
 //! From a plan to the numbers and the cues of its director.
 
+use std::collections::VecDeque;
+
 use nemesis::schedule::Planned;
 use rundir::plan::{Plan, moment_of};
 use stores::system::StoreFacts;
-use suite::{FaultStep, SCRIPTED, Suite};
+use suite::{FaultPlan, FaultStep, SCRIPTED, Suite};
 
 use super::{Background, Cue, Cues, DirectorSettings, FaultTime, FinalReadMode};
 
@@ -84,18 +86,7 @@ impl Cues {
             Cues::new(faults.within_ns.unwrap_or(WITHIN_NS), plan.permanent.as_ref().map(|fault| fault.id.0));
         cues.ends_early = faults.ends_early;
         if plan.has_steps() {
-            let mut planned = plan.faults.iter();
-            let is_timed = |fault: &&Planned| plan.first_start_faults().all(|first| first.id != fault.id);
-            cues.set_steps(
-                faults
-                    .all_steps()
-                    .filter_map(|step| match step {
-                        FaultStep::Fault(_) => planned.next().filter(is_timed).map(time_of).map(Cue::Fault),
-                        FaultStep::Delay(ns) => Some(Cue::Delay(*ns)),
-                        FaultStep::Wait(moment) => Some(Cue::Wait(*moment)),
-                    })
-                    .collect(),
-            );
+            cues.set_steps(cues_of_steps(faults, plan));
         }
         for fault in &plan.faults {
             if let Some(moment) = moment_of(fault) {
@@ -104,6 +95,30 @@ impl Cues {
         }
         cues
     }
+}
+
+fn cues_of_steps(faults: &FaultPlan, plan: &Plan) -> VecDeque<Cue> {
+    let mut planned = plan.faults.iter();
+    let is_timed = |fault: &&Planned| plan.first_start_faults().all(|first| first.id != fault.id);
+    let mut begun: Vec<&Planned> = Vec::new();
+    let mut cues = VecDeque::new();
+    for step in faults.all_steps() {
+        match step {
+            FaultStep::Fault(_) => {
+                let fault = planned.next().filter(is_timed);
+                begun.extend(fault);
+                cues.extend(fault.map(time_of).map(Cue::Fault));
+            }
+            FaultStep::Delay(ns) => cues.push_back(Cue::Delay(*ns)),
+            FaultStep::Wait(moment) => cues.push_back(Cue::Wait(*moment)),
+            FaultStep::After(moment) => cues.push_back(Cue::After(*moment)),
+            FaultStep::Heal(_) => {
+                let healed = begun.extract_if(.., |fault| step.heals(&fault.kind));
+                cues.extend(healed.map(|fault| Cue::Heal(fault.id.0)));
+            }
+        }
+    }
+    cues
 }
 
 fn final_reads(suite: &Suite, store: &StoreFacts) -> FinalReadMode {

@@ -307,7 +307,7 @@ impl Subject {
     }
 
     /// Keeps a run for the search, unless an earlier one has a violation. It fails if the run could not be carried out.
-    fn keep_first_run(&mut self, run: Sample) -> Result<(), Failure> {
+    pub(super) fn keep_first_run(&mut self, run: Sample) -> Result<(), Failure> {
         // A store that breaks down at a higher speed gets another chance.
         let may_slow_down = run.plan.suite.system.speed > 1 && !self.has_given_speed;
         if let Some(why) = &run.judged.unavailable {
@@ -367,7 +367,7 @@ impl Subject {
     }
 
     /// A suite without faults, which shows whether the store runs at this speed. The samples of the failover time are made from it.
-    fn measuring_suite(&self, speed: u32) -> Suite {
+    pub(super) fn measuring_suite(&self, speed: u32) -> Suite {
         let mut suite = Suite {
             name: "hunt".to_owned(),
             cell: None,

@@ -1,4 +1,4 @@
-//! What hunts have covered: crash points, and pairs of a moment and a fault. It also carries the calibration to the next hunt.
+//! What hunts have covered: crash points, and the faults in each situation and at each moment. It also carries the calibration to the next hunt.
 //!
 //! Invariant: the coverage in a result is that of its own episodes, so coverages add up. It steers the search, and never decides a verdict.
 
@@ -14,11 +14,15 @@ use suite::{FaultPlan, FaultStep};
 use super::calibration::Calibration;
 use super::exercised::{add_counts, sum};
 use super::method::Method;
+use super::situations::PairCounts;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Coverage {
     pub points: BTreeMap<String, PointCoverage>,
+    /// How often each fault has hit a node in each situation. A pair that the store allows is listed even with 0.
+    #[serde(skip_serializing_if = "PairCounts::is_empty")]
+    pub situations: PairCounts,
     /// In how many episodes a fault was injected after a moment: "vote, kill".
     pub pairs: BTreeMap<String, u64>,
     /// In how many episodes such a pair was planned, but did not happen.
@@ -74,14 +78,14 @@ fn pairs_in(plan: &FaultPlan) -> Vec<Pair> {
     let mut pairs = Vec::new();
     for step in plan.all_steps() {
         match step {
-            FaultStep::Wait(awaited) => last_moment = Some(awaited.name()),
+            FaultStep::Wait(awaited) | FaultStep::After(awaited) => last_moment = Some(awaited.name()),
             FaultStep::Fault(used) => {
                 if let Some(moment) = last_moment {
                     pairs.push(Pair { moment, fault_id, name: format!("{moment}, {}", used.fault) });
                 }
                 fault_id += 1;
             }
-            FaultStep::Delay(_) => {}
+            FaultStep::Delay(_) | FaultStep::Heal(_) => {}
         }
     }
     pairs
@@ -154,6 +158,7 @@ impl Coverage {
             add_counts(&mut mine.hits, theirs.hits);
             add_counts(&mut mine.missed, theirs.missed);
         }
+        self.situations.add(other.situations);
         add_counts(&mut self.pairs, other.pairs);
         add_counts(&mut self.missed_pairs, other.missed_pairs);
         self.calibration = other.calibration.or(self.calibration.take());

@@ -1,8 +1,10 @@
 //! Draws one episode: cluster, clients, and a few faults at moments. The subject, the seed, the guide and the options determine it.
 
 mod maintenance;
+mod rounds;
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use checker::params::Param;
 use events::moment::Moment;
@@ -11,10 +13,10 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use rundir::Stage;
-use rundir::audit::START_FILES;
+use stores::action::ActionFacts;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
-use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN, write};
+use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN};
 use util::exit::Failure;
 
 use super::crash_points::CrashPointChoice;
@@ -23,6 +25,7 @@ use super::grown::{AuditDraw, Start};
 use super::leases::{self, LeaseTimes};
 use super::maintenance::Maintenance;
 use super::options::{EpisodeOptions, SearchOptions};
+use super::situations::Pair;
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 use super::{coverage, profile, value_sizes};
 
@@ -30,8 +33,6 @@ use super::{coverage, profile, value_sizes};
 const TRIES: usize = 60;
 /// Linux waits at least this long before it sends a lost TCP packet again, so only a shorter time needs to be set.
 const USUAL_TCP_RETRY_NS: u64 = 200_000_000;
-/// The time for each check. A history that needs longer is not worth the wait.
-const CHECK_NS: u64 = 5_000_000_000;
 
 /// A drawn suite, and the text that it was read from.
 pub struct Episode {
@@ -50,11 +51,19 @@ pub struct Guide {
     pub crash_points: Option<CrashPointChoice>,
     /// If there is one, the episode is about this topic, provided that the store can take it.
     pub maintenance: Option<Maintenance>,
+    /// If there are any, the episode has one round for each of these pairs.
+    pub rounds: Vec<Pair>,
+    /// The workload whose first episode this is. All nodes restart after its rounds, because each kind of data has its own code for that.
+    pub introduced_workload: Option<String>,
+    /// Whether it must have a workload with values from empty to large, if there is one.
+    pub has_sized_values: bool,
     /// Which fault pattern comes first. `None` leaves that to the seed.
     pub pattern_turn: Option<u64>,
     /// The pairs of a moment and a fault that are not new.
     pub tried_pairs: BTreeSet<String>,
     pub start: Start,
+    /// The true time until the search ends.
+    pub time_left: Option<Duration>,
 }
 
 /// Draws the episode of a seed. `None` if no fault is left that can be done to the store.
@@ -67,8 +76,8 @@ pub fn draw(
     if subject.faults == FaultSource::AsWritten {
         return Ok(Some(Episode { suite: subject.suite().clone(), text: subject.text.clone() }));
     }
-    let count =
-        if guide.crash_points.is_some() || guide.tried_pairs.is_empty() { 1 } else { options.candidates };
+    let has_aim = guide.crash_points.is_some() || !guide.rounds.is_empty();
+    let count = if has_aim || guide.tried_pairs.is_empty() { 1 } else { options.candidates };
     // Of equally good candidates the last one is taken, which is that of stream 0.
     let candidates = (0..count).rev().filter_map(|stream| candidate(subject, seed, stream, guide, options));
     let untried = |suite: &Suite| {
@@ -80,13 +89,7 @@ pub fn draw(
 impl Episode {
     /// Writes a suite, and reads it as a user's suite is read.
     pub fn of(suite: &Suite, subject: &Subject) -> Result<Self, Failure> {
-        // The text is for the run directory, which has its own link to the files that the nodes start from.
-        let mut written = suite.clone();
-        written.relocate_start_files(START_FILES);
-        let text = write::suite(&written, &subject.store.word);
-        let mut suite =
-            Suite { audit: suite.audit.clone(), ..subject.store.read(&text).map_err(Failure::harness)? };
-        suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
+        let (suite, text) = subject.store.written_and_read(suite)?;
         Ok(Self { suite, text })
     }
 }
@@ -102,6 +105,10 @@ fn candidate(
     random.set_stream(stream);
     let is_wanted = |base: &&Suite| {
         let fits_topic = match guide.maintenance {
+            _ if guide.introduced_workload.is_some() => {
+                return guide.introduced_workload.as_ref() == Some(&base.workload.kind);
+            }
+            _ if guide.has_sized_values => value_sizes::takes_sizes(base),
             Some(Maintenance::StuckLeader) => leases::has_leases(base),
             Some(Maintenance::DeposedLeader) => base.workload.kind == "register",
             None if guide.crash_points.is_none() => true,
@@ -114,49 +121,21 @@ fn candidate(
     let with_weight = |base| std::iter::repeat_n(base, weight_of_workload(base, &options.episode));
     let wanted: Vec<&Suite> = fitting.iter().copied().filter(is_wanted).flat_map(with_weight).collect();
     let suite = wanted.choose(&mut random).or_else(|| fitting.choose(&mut random)).copied()?.clone();
-    let mut draft = Draft {
-        subject,
-        options: &options.episode,
-        facts: suite.system.facts(),
-        suite,
-        failover_ns: subject.failover_ns,
-        random,
-        banned: guide.banned.iter().map(String::as_str).collect(),
-        lease_times: None,
-    };
+    let mut draft = Draft::new(subject, suite, &options.episode, &guide.banned, random);
     draft.draw_cluster_and_clients(guide);
-    let maintenance = guide.maintenance.and_then(|topic| draft.of_maintenance(topic, &options.maintenance));
-    let own_turns = maintenance.as_ref().map(|plan| plan.repeat);
-    let mut plan = if subject.faults == FaultSource::Mix {
-        draft.of_mix()?
-    } else if let Some(plan) = maintenance {
-        plan
-    } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| draft.of_crash_points(choice)) {
-        plan
-    } else if options.takes_patterns_in_turn {
-        let turn = guide.pattern_turn.unwrap_or(seed);
-        draft.of_patterns(&["pattern", "substitute"].map(|name| fault_patterns::in_turn(name, turn)))?
-    } else {
-        draft.of_patterns(&["$pattern"])?
-    };
+    let mut plan = draft.faults(guide, seed, options)?;
     if matches!(guide.start, Start::ManyKeys) {
         plan.steps.splice(..0, draft.expand("$long-absence").unwrap_or_default());
     }
     draft.add_upgrades(&mut plan.steps);
-    plan.repeat = match guide.crash_points.as_ref().map(|choice| choice.stage) {
-        None => own_turns.unwrap_or(options.episode.turns),
-        Some(Stage::FirstStart) => 1,
-        Some(_) => options.episode.crash_point_turns,
-    };
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
-    // A deposed leader can be wrong only after the failover.
-    plan.ends_early |= guide.maintenance != Some(Maintenance::DeposedLeader)
-        && draft.failover_ns >= options.episode.slow_failover_ns
-        && draft.chance(options.episode.early_healing_share);
     if let Some(times) = draft.lease_times
         && !guide.maintenance.is_some_and(Maintenance::looks_for_leaks)
     {
         times.add_calm_end(&mut draft.suite, &mut plan, &options.episode.leases);
+    }
+    if let Some(time_left) = guide.time_left {
+        draft.fit_into(time_left);
     }
     let Draft { suite, failover_ns, mut random, banned, .. } = draft;
     let mut suite = Suite { faults: Some(plan), ..suite };
@@ -206,7 +185,70 @@ fn changes_members(used: &FaultUse) -> bool {
         .is_some_and(|kind| (kind.needs)(&used.settings).order == Some(OrderKind::Members))
 }
 
-impl Draft<'_> {
+/// The step for an action of the store file. `target` applies if the file leaves that open.
+fn action_step(action: &ActionFacts, target: &str) -> String {
+    let lasts = if action.has_undo { ", for: 0.5..2T" } else { "" };
+    let is_free = action.target == "any" && !action.names_target;
+    let target = if is_free { format!(", target: {target}") } else { String::new() };
+    format!("{ACTION}: {{ name: {}{target}{lasts} }}", action.name)
+}
+
+impl<'a> Draft<'a> {
+    fn new(
+        subject: &'a Subject,
+        suite: Suite,
+        options: &'a EpisodeOptions,
+        banned: &'a [String],
+        random: ChaCha12Rng,
+    ) -> Self {
+        Self {
+            subject,
+            options,
+            facts: suite.system.facts(),
+            suite,
+            failover_ns: subject.failover_ns,
+            random,
+            banned: banned.iter().map(String::as_str).collect(),
+            lease_times: None,
+        }
+    }
+
+    /// The faults that the guide asks for, or else a fault pattern.
+    fn faults(&mut self, guide: &Guide, seed: u64, options: &SearchOptions) -> Option<FaultPlan> {
+        let plan = if self.subject.faults == FaultSource::Mix {
+            self.of_mix()?
+        } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
+            return Some(plan);
+        } else if let Some(plan) =
+            guide.maintenance.and_then(|topic| self.of_maintenance(topic, &options.maintenance))
+        {
+            return Some(plan);
+        } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| self.of_crash_points(choice))
+        {
+            return Some(plan);
+        } else if options.takes_patterns_in_turn {
+            self.of_patterns(fault_patterns::in_turn("pattern", guide.pattern_turn.unwrap_or(seed)))?
+        } else {
+            self.of_patterns("$pattern")?
+        };
+        Some(self.in_turns(plan, self.options.turns))
+    }
+
+    /// Repeats the steps. A slow store sometimes heals each fault as soon as it has got over it.
+    fn in_turns(&mut self, plan: FaultPlan, repeat: u32) -> FaultPlan {
+        let heals_early = self.failover_ns >= self.options.slow_failover_ns
+            && self.chance(self.options.early_healing_share);
+        FaultPlan { repeat, ends_early: plan.ends_early || heals_early, ..plan }
+    }
+
+    /// Shortens the faults of one of the last episodes, so that it is healed before the time is over, and still gets its verdict.
+    fn fit_into(&mut self, time_left: Duration) {
+        let for_faults = time_left.saturating_sub(self.options.start_allowance).as_secs_f64();
+        let most_ns = round(for_faults * 1e9 * f64::from(self.suite.system.speed));
+        let least_ns = self.failovers(self.options.shortened_failovers_min);
+        self.suite.duration_ns = self.suite.duration_ns.min(most_ns.max(least_ns));
+    }
+
     fn pick<T: Copy>(&mut self, values: &[T]) -> T {
         values[self.random.random_range(0..values.len())]
     }
@@ -230,8 +272,14 @@ impl Draft<'_> {
         "hunt".clone_into(&mut self.suite.name);
         self.suite.warm_up_ns = 0;
         self.suite.duration_ns = self.failovers(self.options.duration_failovers);
-        let nodes =
-            if let Start::Saved(saved) = &guide.start { saved.nodes } else { self.pick(&self.subject.sizes) };
+        let nodes_min = guide.rounds.iter().map(|pair| pair.situation.description().nodes_min).max();
+        let mut sizes = self.subject.sizes.clone();
+        sizes.retain(|size| Some(*size) >= nodes_min);
+        let nodes = match &guide.start {
+            Start::Saved(saved) => saved.nodes,
+            _ if sizes.is_empty() => self.subject.sizes[0],
+            _ => self.pick(&sizes),
+        };
         self.subject.set_size(&mut self.suite.system, nodes);
         for (name, values) in &self.subject.varied {
             let Some(value) = values[1..].choose(&mut self.random) else { continue };
@@ -253,7 +301,8 @@ impl Draft<'_> {
             .entry("keys".to_owned())
             .and_modify(|count| *count = Param::Count(keys));
         if self.subject.faults != FaultSource::Mix {
-            if guide.maintenance.is_none_or(Maintenance::takes_large_values) {
+            let has_sizes = guide.has_sized_values || self.chance(self.options.value_sizes.share);
+            if has_sizes && guide.maintenance.is_none_or(Maintenance::takes_large_values) {
                 self.subject.value_range.draw(
                     &mut self.suite,
                     self.subject,
@@ -310,7 +359,8 @@ impl Draft<'_> {
             Stage::Run => "$activity; $activity",
         };
         steps.extend(self.expand(activity).or_else(|| self.expand("$idle"))?);
-        Some(FaultPlan::of_steps(steps))
+        let turns = if choice.stage == Stage::FirstStart { 1 } else { self.options.crash_point_turns };
+        Some(self.in_turns(FaultPlan::of_steps(steps), turns))
     }
 
     /// Spreads the upgrades of all nodes among the steps. One that is skipped comes again in the next turn.
@@ -327,15 +377,13 @@ impl Draft<'_> {
         }
     }
 
-    /// The steps and the permanent fault of an episode that begins with the first of these patterns that the store can take.
-    fn of_patterns(&mut self, preferred: &[&str]) -> Option<FaultPlan> {
+    /// The steps and the permanent fault of an episode that begins with this pattern, or with another one if the store cannot take it.
+    fn of_patterns(&mut self, preferred: &str) -> Option<FaultPlan> {
         let faults_min = *self.options.faults.start();
         let faults_max = *self.options.faults.end();
         // Few patterns fit a store that does not report its leader.
-        let mut steps = preferred
-            .iter()
-            .chain(&["$substitute", "$fault-after-write"])
-            .find_map(|text| self.expand(text))?;
+        let mut steps =
+            [preferred, "$pattern", "$fault-after-write"].iter().find_map(|text| self.expand(text))?;
         // A second pattern meets the cluster as the first one has left it.
         let second = self.expand("$second-pattern").unwrap_or_default();
         if faults_in(&steps) + faults_in(&second) <= faults_max {
@@ -355,10 +403,15 @@ impl Draft<'_> {
             steps.splice(at..at, action);
         }
         steps.extend(self.expand("$final-wait")?);
+        Some(self.with_permanent_fault(steps))
+    }
+
+    /// The plan of these steps, which sometimes leaves a node broken during the recovery.
+    fn with_permanent_fault(&mut self, steps: Vec<FaultStep>) -> FaultPlan {
         // After a change of the members, one node may be more than a minority.
         let has_permanent = !faults(&steps).any(changes_members) && self.chance(self.options.permanent_share);
         let permanent = if has_permanent { self.permanent_fault() } else { None };
-        Some(FaultPlan { permanent, ..FaultPlan::of_steps(steps) })
+        FaultPlan { permanent, ..FaultPlan::of_steps(steps) }
     }
 
     /// A fault of one node that stays during the recovery, if the store can do without a node.
@@ -371,12 +424,7 @@ impl Draft<'_> {
 
     /// The alternatives that this store has for `$store-action`, and for `$member-change` if it takes one change at a time.
     fn store_alternatives(&self) -> Vec<(&'static str, Vec<String>)> {
-        let step = |action: &stores::action::ActionFacts| {
-            let lasts = if action.has_undo { ", for: 0.5..2T" } else { "" };
-            let target =
-                if action.target == "any" && !action.names_target { ", target: <actor|any|all>" } else { "" };
-            format!("{ACTION}: {{ name: {}{target}{lasts} }}", action.name)
-        };
+        let step = |action| action_step(action, "<actor|any|all>");
         let mut alternatives = vec![("store-action", self.facts.actions().map(step).collect())];
         if self.facts.roles.iter().any(|role| role.rejoin.is_some()) {
             alternatives.push(("member-change", vec!["$rejoin".to_owned()]));
@@ -387,14 +435,27 @@ impl Draft<'_> {
 
     /// Steps of the grammar that the store can take.
     fn expand(&mut self, text: &str) -> Option<Vec<FaultStep>> {
+        self.expand_with(text, Vec::new(), *self.options.faults.end())
+    }
+
+    /// The same, with `own` alternatives for some names.
+    fn expand_with(
+        &mut self,
+        text: &str,
+        mut own: Vec<(&'static str, Vec<String>)>,
+        faults_max: usize,
+    ) -> Option<Vec<FaultStep>> {
         // The reader refuses `target: actor` unless a moment comes before it. In the episode, an earlier step provides that moment.
         let text = format!("wait: write; {text}");
-        let alternatives = self.store_alternatives();
+        own.extend(self.store_alternatives());
         (0..TRIES).find_map(|_| {
-            let drawn = fault_patterns::expand(&text, &alternatives, self.failover_ns, &mut self.random);
+            let drawn = fault_patterns::expand(&text, &own, self.failover_ns, &mut self.random);
+            // Reading takes far longer than drawing.
+            if self.banned.iter().any(|fault| fault_patterns::has_step(&drawn, fault)) {
+                return None;
+            }
             let steps = self.subject.store.read_steps(&drawn, &self.suite.system).ok()?.split_off(1);
-            (faults_in(&steps) <= *self.options.faults.end() && !has_any(&steps, &self.banned))
-                .then_some(steps)
+            (faults_in(&steps) <= faults_max && !has_any(&steps, &self.banned)).then_some(steps)
         })
     }
 

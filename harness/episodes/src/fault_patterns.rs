@@ -38,7 +38,7 @@ fn is_in_name(sign: char) -> bool {
 }
 
 /// Whether a text of the grammar has a step with this fault.
-fn has_step(text: &str, fault: &str) -> bool {
+pub(super) fn has_step(text: &str, fault: &str) -> bool {
     text.match_indices(&format!("{fault}: {{")).any(|(at, _)| !text[..at].ends_with(is_in_name))
 }
 
@@ -77,6 +77,11 @@ fn alternatives(name: &str) -> &'static [String] {
 /// The names of all faults that a hunt draws.
 pub fn drawn_faults() -> Vec<&'static str> {
     traits::all().filter(|(_, traits)| traits.is_drawn_by_hunts).map(|(name, _)| name).collect()
+}
+
+/// The faults that rounds inject, apart from the actions of a store file.
+pub(super) fn injected_faults() -> impl Iterator<Item = &'static str> {
+    GRAMMAR.iter().filter_map(|(name, _)| name.strip_prefix("inject-"))
 }
 
 /// Whether a fault with these settings cannot be done while this is lacking.

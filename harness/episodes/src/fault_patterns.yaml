@@ -9,6 +9,119 @@
 # A fault that has `is_drawn_by_hunts` in its description and stands nowhere below is drawn too, with its default settings:
 # it gets an alternative of `pattern` and one of `fault`.
 
+# Rounds. Most episodes consist of them. `$node` is the node that goes through the situation, and `$the-fault` one of the `inject-` names.
+# The actor is the leader until a `wait` for a moment names another node.
+round-start: [$wait-for-leader]
+round-end: ["heal: [partition, hold-traffic, network, disk-slow, messages]; wait: 0.05..0.3T"]
+# Slow links and disks make short states long enough to hit.
+slowness:
+  - ""
+  - ""
+  - $latency
+  - "disk-slow: { target: <$node|$node|successors>, sync: 0.1..0.6T }"
+  - "<$bad-entries|$bad-votes|$bad-snapshots|$latency>"
+
+# The situations, by their ids in situations/mod.rs.
+leads-bare-majority: ["$lagging-followers; $bare-majority; $the-fault; $second-majority"]
+completes-majority: [$leads-bare-majority]
+leads-minority: ["$cut-off-leader; wait: 0.02..0.3T; $the-fault; $until-replaced; $ending"]
+follows-minority: ["partition: { shape: split, target: pair }; wait: 0.05..0.3T; $the-fault; $until-replaced; $ending"]
+unreplicated-tail:
+  - "$replace-leader; $short-delay; $the-fault; $ending"
+  - "$replace-leader; $short-delay; $the-fault; $ending"
+  # The leader is frozen while it is replaced, and wakes up where only clients reach it.
+  - "partition: { shape: isolate, target: actor }; wait: 0.01..0.1T; pause: { target: actor, limit: none }; after: elected; after: write; heal: pause;
+    wait: 0.05..0.3T; $the-fault; $ending"
+log-repaired: ["$replace-leader; $heal-links; <wait: 0.05..0.3T|wait: 0.3..1.2T|after: truncate>; $the-fault; $ending"]
+voted:
+  - "$lose-leader; wait: <vote|vote|campaign>; $the-fault; wait: 0.5..1T; $ending"
+  # Two candidates cannot reach each other, so both ask the node between them.
+  - "network: { target: actor, delay: 0.05..0.1T, for: 4T }; $separate-halves; $kill-and-restart; wait: vote; <|wait: vote>; $the-fault; wait: 1.5T; $ending"
+  # The same for a store with pre-votes. The node grants both, and one grant arrives only after it has voted for the other candidate.
+  - "$separate-halves; $kill-and-restart; wait: restart;
+    hold-traffic: { target: actor, peer: predecessors, for: 1.8..1.9T }; hold-traffic: { target: actor, peer: successors, for: 1.3T };
+    wait: 1T; network: { target: actor, peer: successors, direction: incoming, delay: 0.2..0.25T, for: 1.5T };
+    wait: healed; wait: vote; $the-fault; wait: 1.5T; $ending"
+elected: ["$lose-leader; wait: elected; <|after: write; $short-delay>; <|$heal-links>; $the-fault; $ending"]
+stale-messages:
+  - "hold-traffic: { target: actor, direction: <outgoing|both> }; wait: elected; after: write; $short-delay; heal: hold-traffic; $the-fault; $ending"
+catching-up:
+  - "$cut-off-node; wait: 0.4..1.5T; $maybe-snapshot; $heal-links; wait: 0.02..0.5T; $the-fault; $ending"
+  - "$take-down-node; wait: 0.4..1.5T; $maybe-snapshot; heal: kill; after: restart; $short-delay; $the-fault; $ending"
+took-snapshot: ["<take-snapshot: { target: all }|>; wait: snapshot; $short-delay; $the-fault; $ending"]
+installed-snapshot:
+  - "<$cut-off-node|$take-down-node>; wait: 1..2.5T; $maybe-snapshot; heal: [partition, hold-traffic, kill]; after: install; $short-delay; $the-fault; $ending"
+restarted: ["$restart-node; after: restart; $short-delay; $the-fault; $ending"]
+new-members: ["$member-change; <after: healed|after: config|wait: 0.3..0.8T>; $short-delay; $the-fault; $ending"]
+other: ["$short-delay; $the-fault; $ending"]
+
+minority: [actor, pair]
+cut-off-leader:
+  - "partition: { shape: isolate, target: actor }"
+  - "partition: { shape: split, target: $minority }"
+  - "partition: { shape: split, target: $minority }"
+  - "<partition: { shape: one-way,|hold-traffic: {> target: actor, direction: outgoing }"
+replace-leader: ["$cut-off-leader; after: elected; after: write"]
+lose-leader: [$cut-off-leader, $cut-off-leader, "<kill|pause>: { target: actor, limit: none, for: 1.2..2T }"]
+until-replaced: ["wait: 0.7..1T; after: write; wait: 0.1..0.3T"]
+cut-off-node: ["<partition: { shape: isolate,|partition: { shape: isolate,|hold-traffic: { direction: incoming,> target: $node }"]
+take-down-node: ["kill: { target: $node, limit: none }"]
+lagging-followers: ["", "", "partition: { shape: isolate, target: successors }; wait: 0.2..0.7T"]
+maybe-snapshot: ["", "take-snapshot: { target: actor+rest }; wait: 0.2T"]
+heal-links: ["heal: [partition, hold-traffic]"]
+
+# The ways to make the node matter. Any two majorities share a node, and the first way makes it the only one: it then has to carry
+# the newest writes from one majority to the next, and it is the only node of the second one that may lead.
+ending:
+  - "$bare-majority; $second-majority"
+  - "$bare-majority; $second-majority"
+  - "$bare-majority; $second-majority"
+  - "$bare-majority; $second-majority"
+  - "$heal-links; after: write; $any-crash target: all, limit: none, for: 0.01..0.2T }; after: restart; after: write"
+  - "$heal-links; wait: 0.3..0.6T"
+bare-majority: ["$heal-links; partition: { shape: split, target: actor+successors }; wait: 0.15T; after: write; wait: 0.05..0.3T"]
+second-majority:
+  - "<|$any-crash target: $node, limit: none, for: 0.1T }; wait: 0.1T>;
+    $heal-links; partition: { shape: split, target: $node+predecessors }; wait: 0.3T; after: write; wait: 0.1..0.5T"
+any-crash: ["kill: {", "kill: {", "power-failure: {", "power-failure: { unsynced: <lost|some>,", "stop: { then: kill, grace: 2T,"]
+restart-node: ["$any-crash target: $node, limit: none, for: 0.01T }"]
+# Half of the nodes that have survived a fault are restarted, because the damage may be only on their disks.
+after-fault: ["wait: 0.1..0.5T; <|$checking-restart>"]
+checking-restart: ["$restart-node; wait: 0.1..0.3T", "$restart-node; wait: 0.1..0.3T", $inject-read-error]
+
+# The faults of the rounds. Each action of a store file is one more.
+inject-kill: ["kill: { target: <$node|$node|$node|$node|all>, limit: none, for: $downtime }; wait: 0.2..0.6T"]
+inject-power-failure:
+  - "power-failure: { target: <$node|$node|$node|all>, unsynced: <lost|lost|some>, limit: none, for: $downtime }; wait: 0.2..0.6T"
+inject-stop: ["$stop-signal target: $node, for: $downtime }; wait: 0.2..0.6T"]
+downtime: [0.01T, 0.01T, 0.3..1.5T]
+inject-pause: ["pause: { target: $node, limit: none }; wait: 0.8..2T; heal: pause; $after-fault"]
+inject-partition:
+  - "partition: { shape: isolate, target: $node }; wait: 1..1.8T; $after-fault"
+  - "partition: { shape: isolate, target: $node }; wait: 1..1.8T; $after-fault"
+  - "partition: { shape: one-way, target: $node, direction: <outgoing|incoming> }; wait: 1..1.8T; $after-fault"
+inject-hold-traffic: ["hold-traffic: { target: $node, direction: <outgoing|incoming> }; wait: 0.5..1.8T; $after-fault"]
+inject-network:
+  - "network: { target: $node, direction: <incoming|outgoing|both>, delay: 0.1..0.6T }; wait: 0.3T; $after-fault"
+  - "network: { target: $node, links: <nodes|all>, delay: 0.1T, jitter: 0.1T, loss: <5|20>% }; wait: 0.3T; $after-fault"
+inject-connections: ["connections: { target: $node, how: <reset|stall>, links: <nodes|all>, for: 0.3..1.5T }; $after-fault"]
+inject-clock:
+  - "clock: { target: $node, clocks: wall, change: <back|back|forward|freeze>, by: 5..20T, for: 2..4T }; $after-fault"
+  - "clock: { target: $node, clocks: both, change: slow, drift: 9%, for: 2..4T }; $after-fault"
+inject-disk-slow: ["disk-slow: { target: $node, <sync: 0.3..1T|hold: syncs>, for: 1..2T }; $after-fault"]
+inject-disk-error:
+  - "disk-error: { target: $node, on: <sync|sync|write>, errors: <1|1|0>, limit: none }; wait: 0.2..0.6T; heal: disk-error; $after-fault"
+inject-disk-full: ["disk-full: { target: $node, as: <full|full|read-only>, limit: none }; wait: 0.3..1T; heal: disk-full; $after-fault"]
+# Most stores read their files only when they start. A lower share lets a later read fail. A node that refuses to start is correct.
+inject-read-error:
+  - "disk-error: { target: $node, on: read, errors: 1, share: <100|100|50|20>%, limit: none }; wait: 0.05T;
+    kill: { target: $node, limit: none, for: 0.01T }; wait: 1..1.5T; heal: disk-error; wait: 0.1T"
+inject-campaign: ["campaign: { target: <$node|neighbour> }; $after-fault"]
+inject-transfer-leader: ["transfer-leader: { target: neighbour }; $after-fault"]
+inject-take-snapshot: ["take-snapshot: { target: $node }; $after-fault"]
+inject-remove-member: ["remove-member: { target: $node, for: 0.5..1.5T }; wait: 0.3..1T"]
+
+# Patterns. The other episodes draw faults freely, or force an order of events that no round has.
 pattern:
   # Any fault at any moment.
   - "wait: leader; $leader-failure; $fault-at-moment; $fault-at-moment"
@@ -18,39 +131,27 @@ pattern:
   - "wait: leader; $any-partition; wait: elected; $short-delay; $any-partition; wait: elected; $short-delay; <$any-partition|$crash>"
   - "$latency; wait: leader; $any-partition; wait: <elected|vote>; $any-partition; wait: elected; wait: <commit|ack|write>; $any-partition"
   - "$latency; wait: leader; $isolate; wait: elected; $isolate; wait: elected; wait: <commit|commit|write>; <$isolate|$crash>"
-  # A deposed leader comes back while its successor fails.
-  - "wait: leader; $any-partition; wait: healed; $short-delay; $fault-elsewhere"
   # Votes are late or come twice, and voters restart.
   - "$bad-votes; wait: leader; $leader-failure; wait: <vote|campaign|elected>; <$quick-restart|$quick-restart|$any-partition|$force-election>"
   - "$bad-votes; wait: leader; $leader-failure; wait: <campaign|0.5..0.7T>; $force-election; wait: <vote|campaign>; <$force-election|$quick-restart|>"
-  - $voter-restarts
-  - $late-pre-vote
-  # Two majorities in a row have as few nodes in common as possible.
-  - $majority-loses-power
-  - $majority-catches-up
   # The leader is cut off, and an election begins early, perhaps after a restart of the voters.
   - "$wait-for-leader; $isolate; campaign: { target: neighbour }"
   - "$wait-for-leader; $isolate; kill: { target: others, limit: none, for: 0.01T }; wait: restart; campaign: { target: actor }"
-  # The leader is cut off while its clock is wrong, while it takes a snapshot, or while it hands over.
-  - "$wait-for-leader; $isolate; $clock"
-  - "$wait-for-leader; $isolate; $short-delay; take-snapshot: { target: actor }; wait: healed"
+  # The leader is cut off while it hands over.
   - "$wait-for-leader; $delay-incoming; transfer-leader: { target: neighbour }; <|wait: transfer; $drop-incoming>"
   # A disk fails or lags, and then the power fails.
   - "wait: <leader|ack|write>; $bad-disk; wait: healed; $short-delay; $power-failure-many"
   - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $power-failure-all"
-  - "wait: leader; <$leader-failure|$force-election>; wait: <vote|campaign|truncate>; $power-failure-many"
-  - "wait: leader; disk-slow: { target: <actor|pair|others>, sync: 0.1..0.5T, for: 2..3T }; <$cut-off-neighbour|>; wait: 0.5..1T; $crash-many"
   - "wait: <write|commit|snapshot>; $crash-many; <$fault-at-moment|>"
   # Old messages arrive under a new leader.
-  - $stale-leader
-  - "wait: leader; $stale-messages; wait: 0.1..0.5T; $leader-failure; <$fault-at-moment|>"
+  - "wait: leader; $late-messages; wait: 0.1..0.5T; $leader-failure; <$fault-at-moment|>"
   - "$bad-entries; wait: leader; $leader-failure; wait: <elected|healed>; <$fault|>"
   # One slow link keeps old answers on their way while the leader is cut off.
   - "wait: leader; network: { target: actor, peer: neighbour, direction: <incoming|both>, delay: 0.5..2T, for: 3..5T }; wait: 0..1T; <$any-partition|$pause|$cut-off-rest>"
   # One link stays cut through many elections.
   - "network: { target: n1, peer: n2, loss: 100% }; wait: leader; <wait: 2..3T|$leader-failure; wait: elected; wait: 1..2T>"
-  # A node falls behind and needs a snapshot.
-  - "<$bad-snapshots|$bad-snapshots|>; wait: <leader|ack>; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$fault|$leader-failure>"
+  # Snapshots are late or come twice, and nodes crash in them.
+  - "$bad-snapshots; wait: <leader|ack>; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$fault|$leader-failure>"
   - "$replayed-snapshots; wait: ack; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
   - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: all }; wait: <0.02..0.15T|snapshot>; <$crash|$crash-many>"
   - "wait: <leader|ack>; $crash-in-snapshot; wait: 0.1T; <$fault-elsewhere|>"
@@ -61,49 +162,10 @@ pattern:
   - "$wait-for-leader; $isolate; wait: 0.1..0.4T; $member-change; wait: elected; wait: commit; take-snapshot: { target: all }; wait: install"
   - "wait: leader; $member-change; wait: 0.2..0.5T; $member-change; wait: config; $short-delay; <$any-partition|$crash|$crash-many>"
 
-# What a store gets when it is the turn of a pattern that it cannot take. Actions and faults on single messages force a rare order of events.
-# Without them that takes timing, which succeeds less often, so those patterns get more turns.
-substitute: [$late-pre-vote, $late-pre-vote, $stale-leader, $majority-loses-power, $majority-catches-up, $majority-catches-up, $pattern, $pattern, $pattern]
-
-# The messages of a leader arrive after its successor has acknowledged a write, and has been cut off.
-stale-leader:
-  - "$wait-for-leader; hold-traffic: { target: actor, direction: <outgoing|both>, for: 2.5..3T }; wait: elected; wait: write;
-    partition: { shape: isolate, target: actor, for: 3..3.5T }; wait: 2T"
-# Two candidates cannot reach each other, and the node between them restarts after its vote.
-voter-restarts:
-  - "$wait-for-leader; network: { target: actor, delay: 0.05..0.1T, for: 4T }; $separate-halves; $kill-and-restart; wait: vote; <|wait: vote>;
-    $quick-restart; wait: 2T"
-# The same for a store with pre-votes. The node grants both of them. One grant arrives only after the node has voted for the other
-# candidate, and has restarted. The delay keeps the winner's first entry away from it until then.
-late-pre-vote:
-  - "$wait-for-leader; $separate-halves; $kill-and-restart; wait: restart;
-    hold-traffic: { target: actor, peer: predecessors, for: 1.8..1.9T }; hold-traffic: { target: actor, peer: successors, for: 1.3T };
-    wait: 1T; network: { target: actor, peer: successors, direction: incoming, delay: 0.2..0.25T, for: 1.5T };
-    wait: healed; wait: vote; $kill-and-restart; wait: 2T"
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]
-# The smallest majority takes writes. Its nodes with slow disks lose power, and must form the next majority without its other nodes.
-majority-loses-power:
-  - "$wait-for-leader; network: { target: actor, peer: predecessors, loss: 100%, for: 1.2T };
-    <$leader-loses-power|$leader-loses-power|$followers-lose-power>; wait: 2.5T"
-leader-loses-power:
-  - "disk-slow: { target: actor, sync: 0.6T, for: 1.2T }; wait: 0.3..0.5T;
-    partition: { shape: isolate, target: successors, for: 3.5T }; power-failure: { target: actor, limit: none, for: 0.3T }"
-followers-lose-power:
-  - "disk-slow: { target: successors, sync: 0.6T, for: 1.2T }; wait: 0.3..0.5T;
-    partition: { shape: isolate, target: actor, for: 3.5T }; power-failure: { target: successors, limit: none, for: 0.3T }"
-# Followers lose messages, and catch up on slow disks, so the leader repeats itself. It depends on them for its majority, and crashes
-# between their first sync and their second.
-majority-catches-up:
-  - "$wait-for-leader; disk-slow: { target: successors, sync: 0.9T, for: 2.5T }; network: { target: actor, peer: successors, loss: 100%, for: 0.7T };
-    wait: 0.3T; network: { target: actor, peer: predecessors, loss: 100%, for: 2.2T };
-    wait: 0.3T; connections: { target: successors, how: reset, for: 0.3T };
-    wait: 1.5..1.8T; kill: { target: actor, limit: none, for: 2.5T }; wait: 2.5T"
-# For reads at a deposed leader. It was frozen while it was replaced, and wakes up where only clients reach it.
-leader-wakes-alone:
-  - "$wait-for-leader; partition: { shape: isolate, target: actor, for: 3T }; pause: { target: actor, limit: none, for: 2..2.3T }; wait: 3.5T"
-# The replies of its smallest majority queue up, so it still gets them after it was replaced. The delays add up in small steps,
-# because TCP would stall after one large step.
+# For reads at a deposed leader. The replies of its smallest majority queue up, so it still gets them after it was replaced. The delays
+# add up in small steps, because TCP would stall after one large step.
 congested-leader:
   - "$wait-for-leader; $late-replies 0.2T }; wait: 1.1T; $late-replies 0.35T }; wait: 1.3T; $late-replies 0.55T }; wait: 1.7T;
     $late-replies 0.7..1T }; wait: 4T; network: { target: actor, peer: predecessors, loss: 100% }; wait: 2.4..3T;
@@ -143,6 +205,8 @@ operation:
   - "wait: <snapshot|install|elected|restart>; $stop; wait: healed; wait: 0.5T"
   - $replacement
   - $replacement
+# A member leaves for good. The restarts that follow must not bring it back. No fault is active until a later write is committed.
+lasting-removal: ["$wait-for-leader; remove-member: { target: neighbour, back: false }; wait: 2T; wait: write; <take-snapshot: { target: all }|>; wait: 1T"]
 # A member is replaced, and then the leader is stopped, so that the new one matters.
 replacement: ["$wait-for-leader; $member-change; wait: <healed|config>; $wait-for-leader; $sigterm target: actor, for: 1..2T }; wait: healed"]
 replication-lag: ["wait: write; network: { target: all, delay: 0.02..0.08T, for: 1T }; wait: 0.3..0.5T; wait: write"]
@@ -212,7 +276,6 @@ any-partition:
   - $isolate-or-split
   - "partition: { shape: one-way, target: actor, direction: <outgoing|outgoing|incoming>, for: 1.2..3T }"
 drop-incoming: ["partition: { shape: one-way, target: actor, direction: incoming, for: 1..2T }"]
-cut-off-neighbour: ["network: { target: actor, peer: neighbour, loss: 100%, for: 2.5..4T }"]
 delay-incoming: ["network: { target: actor, direction: incoming, delay: 0.1..0.3T, for: 1..2T }"]
 cut-off-rest: ["network: { target: actor, peer: rest, loss: 100%, for: 2.5..4T }"]
 fault-elsewhere:
@@ -270,7 +333,7 @@ bad-votes: ["messages: { target: all, kinds: <[vote-reply]|[request-vote]|[reque
 bad-entries: ["messages: { target: all, kinds: <[append-entries]|[append-entries, probe]|[append-reply, heartbeat-reply]>, $duplicate-or-delay }"]
 bad-snapshots: ["messages: { target: all, kinds: <[install-snapshot]|[install-snapshot]|[install-reply]>, $duplicate-or-delay }"]
 replayed-snapshots: ["messages: { target: all, kinds: [install-snapshot, install-reply, probe], how: replay, for: 3..5T }"]
-stale-messages:
+late-messages:
   - "hold-traffic: { target: actor, peer: <neighbour|others>, direction: outgoing, for: 2..3T }"
   - "hold-traffic: { target: actor, peer: <neighbour|others>, direction: incoming, for: 2..4T }"
   # TCP delivers nothing twice, so only the bundled node can do these.

@@ -93,8 +93,8 @@ impl Start {
             None | Some(Maintenance::Restarts | Maintenance::DeposedLeader) => self,
             // The memory and the files of many keys would hide a leak, or look like one.
             Some(Maintenance::Elections(_) | Maintenance::Cycles(_)) => Start::New,
-            // No later episode may inherit damaged files, or members at other addresses.
-            Some(Maintenance::Fault(_)) => Start::New,
+            // No later episode may inherit damaged files, or other members.
+            Some(Maintenance::Fault(_) | Maintenance::LastingRemoval) => Start::New,
             // A grown cluster cannot have the workload `lease`.
             Some(Maintenance::StuckLeader) => Start::New,
         }

@@ -3,7 +3,8 @@
 //! Invariant: every episode is the text of an ordinary suite, and goes through the ordinary reader and judge. Nothing here decides a
 //! verdict, and nothing here knows a bug.
 //!
-//! Start reading at `subject`, which is the fixed part of all episodes, and at `episode`, which draws the rest from `fault_patterns.yaml`.
+//! Start reading at `subject`, which is the fixed part of all episodes, at `situations`, which is what they cover, and at `episode`,
+//! which draws the rest from `fault_patterns.yaml`.
 
 pub mod calibration;
 pub mod coverage;
@@ -20,6 +21,7 @@ pub mod options;
 pub mod profile;
 pub mod run_pool;
 pub mod scope;
+pub mod situations;
 pub mod store;
 pub mod subject;
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! Decides which episodes are about the life of a cluster in production instead of a fault pattern: planned restarts, new addresses,
-//! damaged files, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
+//! Decides which episodes are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
+//! new addresses, damaged files, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
 //! `episode/maintenance.rs` draws their steps.
 //!
 //! Invariant: they take turns by the number of the episode and not by chance, so a short hunt has the common ones too.
@@ -36,6 +36,14 @@ impl OptionalFault {
 }
 
 impl Subject {
+    pub(super) fn can_remove_a_member_for_good(&self) -> bool {
+        let mut system = self.suite().system.clone();
+        system.nodes = self.sizes[0];
+        can_spare_a_node(&system.facts(), system.nodes)
+            && !self.upgrades()
+            && self.store.read_steps("remove-member: { back: false }", &system).is_ok()
+    }
+
     /// Lets some episodes draw these faults. Call it after the number of nodes is fixed.
     pub fn include(&mut self, faults: &[OptionalFault]) -> Result<(), Failure> {
         for fault in faults {
@@ -53,6 +61,8 @@ impl Subject {
 pub enum Maintenance {
     /// A stop of the whole cluster, and another planned restart or replacement.
     Restarts,
+    /// A member leaves for good, and the others restart.
+    LastingRemoval,
     Fault(OptionalFault),
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
@@ -65,7 +75,7 @@ pub enum Maintenance {
 }
 
 impl Maintenance {
-    /// The topic of the drawn episode of this number. `None` if it gets fault patterns or crash points.
+    /// The topic of the drawn episode of this number. `None` if it gets rounds, fault patterns or crash points.
     pub fn of_episode(
         number: u64,
         subject: &Subject,
@@ -84,6 +94,9 @@ impl Maintenance {
         }
         if options.restarts.includes(number) {
             return Some(Self::Restarts);
+        }
+        if options.lasting_removal.includes(number) && subject.can_remove_a_member_for_good() {
+            return Some(Self::LastingRemoval);
         }
         if options.stuck_leader.includes(number) && subject.bases.iter().any(has_leases) {
             return Some(Self::StuckLeader);
@@ -167,14 +180,14 @@ mod tests {
     }
 
     #[test]
-    fn leaks_and_restarts_come_early_and_most_episodes_are_left_for_the_patterns() {
+    fn leaks_and_restarts_come_early_and_most_episodes_are_left_for_the_rounds() {
         let all = topics(&subject("etcd-gateway"), 600);
-        assert!(matches!(all[..2], [Maintenance::Elections(_), Maintenance::Restarts]), "{all:?}");
+        use Maintenance::{Elections, LastingRemoval, Restarts, StuckLeader};
+        assert!(matches!(all[..4], [LastingRemoval, Elections(_), Restarts, StuckLeader]), "{all:?}");
         assert!(
             all.len() <= 25 && !all.iter().any(|topic| matches!(topic, Maintenance::Fault(_))),
             "{all:?}"
         );
-        assert_eq!(all[2], Maintenance::StuckLeader);
         assert!(topics(&subject("nats"), 10).iter().all(|topic| *topic == Maintenance::Restarts));
     }
 
@@ -202,11 +215,11 @@ mod tests {
     #[test]
     fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
         let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
-        assert!(topics(&subject, 600)[..4].contains(&Maintenance::DeposedLeader));
+        assert!(topics(&subject, 600)[..5].contains(&Maintenance::DeposedLeader));
         for seed in 0..10 {
             let suite = drawn(&subject, Maintenance::DeposedLeader, seed);
             let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();
-            assert_eq!(kinds, ["network", "partition", "pause"].into());
+            assert_eq!(kinds, ["network"].into());
             assert_eq!(suite.workload.kind, "register");
             assert!(!suite.faults.unwrap().ends_early);
         }

@@ -4,6 +4,7 @@
 //! options on planted bugs.
 
 use std::ops::{Range, RangeInclusive};
+use std::time::Duration;
 
 use rundir::{CrashEffect, Side};
 
@@ -22,11 +23,16 @@ pub struct SearchOptions {
     pub record_points_every: u64,
     /// The search stops expecting a point, or a pair of a moment and a fault, after this many episodes have waited for it in vain.
     pub misses_max: u64,
+    /// Of the episodes that are left, one in this many has fault patterns, and the others have rounds.
+    pub patterns_every: u64,
+    /// The same for a store with failpoints and faults on single messages, which only patterns use in full.
+    pub patterns_every_with_failpoints: u64,
     /// Whether episodes take the fault patterns in turn, so that a short hunt misses none by chance.
     pub takes_patterns_in_turn: bool,
     /// This many episodes are drawn, and the one with the most untried pairs of a moment and a fault is run.
     pub candidates: u64,
     pub opening: OpeningOptions,
+    pub rounds: RoundOptions,
     pub points: PointOptions,
     pub findings: FindingOptions,
     pub episode: EpisodeOptions,
@@ -39,8 +45,48 @@ pub struct SearchOptions {
 pub struct OpeningOptions {
     /// This many episodes come before the turns of maintenance and of grown clusters, unless the user has asked for maintenance.
     pub plain_episodes: u64,
-    /// Crash points do not get their higher share until every fault pattern has had a turn, or until this time has passed.
+    /// This episode writes values of all sizes. The others do so by chance.
+    pub first_sized_values_episode: u64,
+    /// From this episode on, crash points are armed as soon as any is known, so that the shortest hunt has some.
+    pub first_crash_point_episode: u64,
+    /// Crash points do not get their higher share until this time has passed.
     pub seconds_max: f64,
+}
+
+/// The rounds of an episode. The weight of a pair of a situation and a fault is the product of the factors that apply to it.
+#[derive(Clone, Debug)]
+pub struct RoundOptions {
+    pub per_episode: usize,
+    /// The longest time for all of them.
+    pub failovers_max: f64,
+    /// The faults that are common in production. The others weigh 1.
+    pub fault_weights: &'static [(&'static str, f64)],
+    /// The factor for a fault or an action that this hunt has not aimed at any situation yet. A root of it applies until that has had an effect.
+    pub new_fault_factor: f64,
+    /// After n tries, the weight of a pair is divided by (1 + n) to this power.
+    pub pair_decay: i32,
+    /// The same for a situation that has had n rounds more than the rarest one. The root of its faults so far counts as rounds.
+    pub situation_decay: i32,
+}
+
+impl RoundOptions {
+    const TUNED: Self = Self {
+        per_episode: 3,
+        failovers_max: 26.0,
+        fault_weights: &[
+            ("kill", 5.0),
+            ("power-failure", 5.0),
+            ("partition", 5.0),
+            ("pause", 2.0),
+            ("stop", 2.0),
+        ],
+        new_fault_factor: 30.0,
+        pair_decay: 2,
+        situation_decay: 2,
+    };
+
+    const UNIFORM: Self =
+        Self { fault_weights: &[], new_fault_factor: 1.0, pair_decay: 0, situation_decay: 0, ..Self::TUNED };
 }
 
 /// Some of the drawn episodes, by their numbers from 0 on.
@@ -61,6 +107,8 @@ impl EveryNth {
 pub struct MaintenanceOptions {
     /// This interval shares no factor with those of [`AuditOptions`], so restarts meet new, large and old clusters.
     pub restarts: EveryNth,
+    /// Only for a store file with membership actions.
+    pub lasting_removal: EveryNth,
     pub new_address: EveryNth,
     pub requested: EveryNth,
     /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
@@ -89,7 +137,8 @@ pub struct MaintenanceOptions {
 
 impl MaintenanceOptions {
     const USUAL: Self = Self {
-        restarts: EveryNth { first: 2, every: 7 },
+        restarts: EveryNth { first: 2, every: 11 },
+        lasting_removal: EveryNth { first: 0, every: 25 },
         new_address: EveryNth { first: 5, every: 17 },
         requested: EveryNth { first: 0, every: 3 },
         stuck_leader: EveryNth { first: 6, every: 20 },
@@ -189,6 +238,8 @@ pub struct FindingOptions {
     pub early_follow_up_every: usize,
     /// The same for the second half, when the causes of the known bugs matter more.
     pub late_follow_up_every: usize,
+    /// Kept suites come first for at most this share of the search. After that they get one in `late_retest_every` episodes.
+    pub retest_time_share: f64,
     /// Each kept suite is run this often before anything else.
     pub first_kept_runs: u64,
     /// One that needs more passes to be called fixed goes on at once, up to this many runs.
@@ -207,6 +258,9 @@ pub struct EpisodeOptions {
     pub faults: RangeInclusive<usize>,
     /// The longest time for all turns.
     pub duration_failovers: f64,
+    /// The true time that one of the last episodes is expected to need before its faults, and the least time that those still get.
+    pub start_allowance: Duration,
+    pub shortened_failovers_min: f64,
     /// The most turns. Starting a cluster costs more than a turn.
     pub turns: u32,
     /// The most turns with crash points. Each injection cuts a snapshot or a recovery short, so it needs one of its own.
@@ -277,14 +331,22 @@ pub struct LeaseOptions {
 impl SearchOptions {
     /// The options of `raftcheck hunt`.
     pub const TUNED: Self = Self {
-        crash_point_share: 0.35,
-        crash_point_share_while_unhit: 0.6,
+        crash_point_share: 0.25,
+        crash_point_share_while_unhit: 0.5,
         crash_point_share_with_failpoints: 0.1,
-        record_points_every: 4,
+        record_points_every: 8,
         misses_max: 3,
+        patterns_every: 5,
+        patterns_every_with_failpoints: 2,
         takes_patterns_in_turn: true,
         candidates: 3,
-        opening: OpeningOptions { plain_episodes: 4, seconds_max: 60.0 },
+        opening: OpeningOptions {
+            plain_episodes: 4,
+            first_sized_values_episode: 1,
+            first_crash_point_episode: 2,
+            seconds_max: 60.0,
+        },
+        rounds: RoundOptions::TUNED,
         points: PointOptions::TUNED,
         findings: FindingOptions::TUNED,
         episode: EpisodeOptions::USUAL,
@@ -297,6 +359,7 @@ impl SearchOptions {
         crash_point_share_while_unhit: Self::TUNED.crash_point_share,
         takes_patterns_in_turn: false,
         candidates: 1,
+        rounds: RoundOptions::UNIFORM,
         points: PointOptions::UNIFORM,
         findings: FindingOptions { avoidance: 0.0, ..FindingOptions::TUNED },
         ..Self::TUNED
@@ -385,6 +448,7 @@ impl FindingOptions {
         follow_up_runs: 2,
         early_follow_up_every: 3,
         late_follow_up_every: 2,
+        retest_time_share: 0.5,
         first_kept_runs: 3,
         prompt_retests: 6,
         retest_every: 2,
@@ -397,6 +461,8 @@ impl EpisodeOptions {
     const USUAL: Self = Self {
         faults: 2..=6,
         duration_failovers: 12.0,
+        start_allowance: Duration::from_millis(1500),
+        shortened_failovers_min: 5.0,
         turns: 4,
         crash_point_turns: 12,
         slow_failover_ns: 500_000_000,
@@ -424,7 +490,7 @@ impl EpisodeOptions {
         mix_actor_share: 0.5,
         mix_moment_share: 2.0 / 3.0,
         value_sizes: ValueSizeOptions {
-            share: 0.4,
+            share: 0.25,
             full_range_share: 0.3,
             modest_bytes: 256 << 10,
             timeout_ns_per_kib: 1_000_000,

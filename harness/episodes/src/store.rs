@@ -2,7 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use suite::{FaultStep, Problems, Suite, SystemUse, Vocabulary};
+use rundir::audit::START_FILES;
+use suite::{FaultStep, Problems, Suite, SystemUse, Vocabulary, write};
+use util::exit::Failure;
+
+/// The time for each check of an episode. A history that needs longer is not worth the wait.
+const CHECK_NS: u64 = 5_000_000_000;
 
 /// A store, with the vocabulary for reading suites about it.
 #[derive(Clone)]
@@ -31,6 +36,17 @@ impl Store {
     /// Reads steps of faults for a system of this store, with commas between them.
     pub fn read_steps(&self, steps: &str, system: &SystemUse) -> Result<Vec<FaultStep>, Problems> {
         suite::read_steps(steps, system, &self.word, &self.vocabulary)
+    }
+
+    /// The suite of an episode as it is read back from its text, and that text.
+    pub(super) fn written_and_read(&self, suite: &Suite) -> Result<(Suite, String), Failure> {
+        // The text is for the run directory, which has its own link to the files that the nodes start from.
+        let mut written = suite.clone();
+        written.relocate_start_files(START_FILES);
+        let text = write::suite(&written, &self.word);
+        let mut suite = Suite { audit: suite.audit.clone(), ..self.read(&text).map_err(Failure::harness)? };
+        suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
+        Ok((suite, text))
     }
 
     /// Reads a suite about this store. A warning is an error here: it says that a violation may be no bug of the store.

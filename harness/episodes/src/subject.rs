@@ -32,18 +32,14 @@ const GROUP_WITH_A_SPARE_MIN: u16 = 3;
 /// The most episodes side by side, unless the user asks for more or the processors are idle.
 const USUAL_JOBS_MAX: usize = 64;
 
-/// Each workload that the store cannot do is replaced by one that it can.
-const WORKLOADS: [&str; 9] = [
-    "register",
-    "register, mix: { read: 9, write: 2 }",
-    "append",
-    "set, mix: { add: 3, members: 1 }",
-    "queue",
-    "log",
-    "transactions",
-    "watch",
-    "lease",
-];
+/// The workloads of a hunt: each kind of the registry, some of them with a mix that finds more than their default.
+fn workloads() -> impl Iterator<Item = &'static str> {
+    workloads::registry().iter().flat_map(|kind| match kind.name {
+        "register" => vec!["register", "register, mix: { read: 9, write: 2 }"],
+        "set" => vec!["set, mix: { add: 3, members: 1 }"],
+        name => vec![name],
+    })
+}
 
 /// The origin of the faults of episodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -113,7 +109,8 @@ impl Subject {
     pub fn of_store(name: &str, sets: &[String], vocabulary: &Vocabulary) -> Result<Self, Failure> {
         let mut bases = Vec::new();
         let mut problem = None;
-        for workload in WORKLOADS {
+        // The reader replaces each workload that the store cannot do by one that it can.
+        for workload in workloads() {
             let text = format!(
                 "version: 1\nname: hunt\nsystem: {{ nodes: 3, data: memory }}\nworkload: {{ kind: {workload} }}\nduration: 1s\n"
             );
@@ -192,9 +189,15 @@ impl Subject {
         }
     }
 
-    /// The kinds of workloads that a hunt of a store draws from.
-    pub(super) fn drawn_workloads() -> impl Iterator<Item = &'static str> {
-        WORKLOADS.into_iter().filter_map(|workload| workload.split(',').next())
+    /// The kinds of its workloads, each once.
+    pub fn workload_kinds(&self) -> Vec<&str> {
+        let mut kinds = Vec::new();
+        for kind in self.bases.iter().map(|base| base.workload.kind.as_str()) {
+            if !kinds.contains(&kind) {
+                kinds.push(kind);
+            }
+        }
+        kinds
     }
 
     /// A suite that stands for all episodes.

@@ -9,6 +9,8 @@ use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 
 use super::episode::{Episode, Guide};
 use super::options::SearchOptions;
+use super::situations::choice::Offer;
+use super::situations::{Pair, READ_ERROR, Situation};
 use super::subject::{FaultSource, Subject};
 use super::{episode, fault_patterns, profile};
 
@@ -39,7 +41,7 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     for _ in 0..testkit::rounds(1000) {
         let steps = fault_patterns::expand(
             "$background; $second-pattern; $fault-at-moment; $first-start-activity; $recovery-activity; $restart-all; $idle; $final-wait; \
-             $fault-after-write; $substitute; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $long-absence; $permanent",
+             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $long-absence; $permanent",
             &[],
             subject.failover_ns,
             &mut random,
@@ -60,10 +62,33 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
     let subject =
         Subject { failover_ns: 200_000_000, ..Subject::of_store("store.yaml", &[], &vocabulary).unwrap() };
     let texts: Vec<String> = (0..40).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
-    for step in ["hold-traffic", "wait: vote", "predecessors"] {
+    for step in ["hold-traffic", "wait: vote"] {
         assert!(texts.iter().any(|text| text.contains(step)), "{step}");
     }
     assert!(texts.iter().all(|text| !text.contains("- messages")));
+}
+
+/// A round that the reader refuses is silently left out, so only this test notices it.
+#[test]
+fn a_store_file_with_every_feature_takes_a_round_of_each_situation_and_fault() {
+    let mut subject = subject("etcd-gateway", &[]);
+    subject.fix_nodes(5);
+    let offer = Offer::of(&subject);
+    assert_eq!(offer.situations, Situation::ALL);
+    let lacking =
+        fault_patterns::injected_faults().filter(|fault| !offer.faults.iter().any(|own| own == fault));
+    assert_eq!(Vec::from_iter(lacking), [""; 0]);
+    for (seed, (situation, fault)) in
+        (0..).zip(offer.situations.iter().cycle().zip(offer.faults.iter().cycle())).take(60)
+    {
+        let rounds = vec![Pair { situation: *situation, fault: fault.clone() }];
+        // Leases rule out faults of the clocks.
+        let guide = Guide { rounds, avoided: vec!["lease".to_owned()], ..Guide::default() };
+        let Episode { text, .. } =
+            episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap();
+        let step = if fault == READ_ERROR { "on: read" } else { fault };
+        assert!(text.contains(step), "{situation:?} and {fault}: {text}");
+    }
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Finds the sizes of values that a store accepts, and gives them to some episodes.
 //!
-//! The probe writes ever larger values to a cluster without faults, and reads each back. Invariant: nothing in the probe is a finding.
-//! A store may hold only numbers, and its file or client program may put values where few bytes fit. An episode gets only the sizes that
-//! came back intact, or that the store file promises.
+//! The probe writes ever larger values to a cluster without faults, and reads each back. A store may hold only numbers, and may refuse
+//! any size. But if it holds small texts, and acknowledges a larger one that does not come back intact, an ordinary run with that size turns
+//! that into a finding. Invariant: an episode gets only the sizes that came back intact, or that the store file promises.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +14,8 @@ use rand::RngExt;
 use rand_chacha::ChaCha12Rng;
 use report::Silent;
 use rundir::layout::RunDir;
-use runs::Supervision;
+use runs::failover::Sample;
+use runs::{RunRequest, Supervision};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
 use util::exit::Failure;
@@ -45,6 +46,9 @@ const TIME_LEFT_MIN: Duration = Duration::from_secs(12);
 const SHARE_OF_TIME: u32 = 4;
 /// The least timeout of a call of the probe. A value that needs longer would make the episodes slow.
 const TIMEOUT_NS_MIN: u64 = 1_000_000_000;
+/// The length and the rate of the run that repeats the loss of a value.
+const CONFIRMATION_NS: u64 = 4_000_000_000;
+const CONFIRMATION_RATE: f64 = 200.0;
 const VALUE_SIZE: &str = "value-size";
 const EMPTY_VALUES: &str = "empty-values";
 
@@ -57,12 +61,12 @@ pub struct ValueRange {
     pub(super) has_empty: bool,
 }
 
-fn takes_sizes(suite: &Suite) -> bool {
+pub(super) fn takes_sizes(suite: &Suite) -> bool {
     suite.workload.settings.0.contains_key(VALUE_SIZE)
 }
 
 impl ValueRange {
-    /// Gives some episodes values of these sizes.
+    /// Gives an episode values of these sizes.
     pub(super) fn draw(
         self,
         suite: &mut Suite,
@@ -70,7 +74,7 @@ impl ValueRange {
         options: &ValueSizeOptions,
         random: &mut ChaCha12Rng,
     ) {
-        if self == Self::default() || !takes_sizes(suite) || !random.random_bool(options.share) {
+        if self == Self::default() || !takes_sizes(suite) {
             return;
         }
         let is_full = random.random_bool(options.full_range_share);
@@ -105,6 +109,15 @@ impl ValueRange {
             has_empty: of_empty_key.map(|(_, reply)| *reply).eq(&expected),
         }
     }
+}
+
+/// The size at which the probe has ended, if that value was acknowledged and a read returned something else.
+fn lost_bytes(history: &Recording, intact_bytes: u64) -> Option<u64> {
+    let bytes = PROBED_BYTES.into_iter().find(|bytes| *bytes > intact_bytes)?;
+    let written = probe_value(bytes).value();
+    let mut answered = history.operations().filter(|call| call.reply().is_some());
+    answered.find(|call| matches!(call.op, Op::Write { value, .. } if *value == written))?;
+    answered.any(|call| call.op.is_read()).then_some(bytes)
 }
 
 /// The calls of an episode get at least this long, so that its largest value can be read.
@@ -195,7 +208,37 @@ impl Subject {
         if recorded.record.is_none() && probed == ValueRange::default() {
             return Ok(None);
         }
+        if probed.largest_bytes > 0
+            && let Some(bytes) = lost_bytes(&recorded.history, probed.largest_bytes)
+        {
+            self.confirm_loss(bytes, pool, deadline)?;
+        }
         Ok(Some(ValueRange { has_empty: probed.has_empty, ..stated.unwrap_or(probed) }))
+    }
+
+    /// Runs a suite without faults that writes values of this size. The search takes its violation as a finding.
+    fn confirm_loss(&mut self, bytes: u64, pool: &RunPool, deadline: Instant) -> Result<(), Failure> {
+        let Some(base) = self.bases.iter().find(|base| takes_sizes(base)) else { return Ok(()) };
+        let mut suite = Suite { duration_ns: CONFIRMATION_NS, ..self.measuring_suite(1) };
+        suite.checks.clone_from(&base.checks);
+        suite.workload.kind.clone_from(&base.workload.kind);
+        suite.workload.settings.clone_from(&base.workload.settings);
+        suite.workload.settings.0.insert(VALUE_SIZE.to_owned(), Param::Count(bytes));
+        suite.workload.rate =
+            Some(suite.system.facts().limits.rate().unwrap_or(f64::INFINITY).min(CONFIRMATION_RATE));
+        let (suite, text) = self.store.written_and_read(&suite)?;
+        let request = RunRequest { version: &pool.version, ..RunRequest::new(&suite, &text, "", 1) };
+        let run = Sample::take(&pool.runner, &request, &pool.out, Some(deadline))?;
+        let size = units::bytes_text(bytes);
+        self.remarks.push(format!(
+            "the store acknowledged a value of {size}, and did not return it intact. The episodes use smaller values. If that size is \
+             beyond what the store or its client program supports, state `limits: {{ value-size: SIZE }}` under `client`"
+        ));
+        match run {
+            Some(run) if run.is_violated() => self.keep_first_run(run)?,
+            other => other.iter().for_each(Sample::discard),
+        }
+        Ok(())
     }
 
     fn probe_suite(&self, sizes: &[u64]) -> Result<(Suite, String), Failure> {

@@ -61,6 +61,12 @@ impl Moment {
         Self::ABSENCES[self as usize]
     }
 
+    /// Whether it leaves its node in another state than before. The other moments come with every write, or are those of the harness.
+    pub fn changes_situation(self) -> bool {
+        use Moment::{Campaign, Elected, Install, Restart, Snapshot, Truncate, Vote};
+        matches!(self, Campaign | Vote | Elected | Truncate | Snapshot | Install | Restart)
+    }
+
     /// Whether the harness can see it in such a store.
     pub fn is_visible(self, store: &StoreFacts) -> bool {
         self.is_reported(store) || self.is_inferred(store)
@@ -86,21 +92,27 @@ pub const ACTOR: &str = "actor";
 pub const ACTOR_TARGETS: [&str; 7] =
     [ACTOR, "neighbour", "pair", "others", "rest", "successors", "predecessors"];
 
-/// The nodes that one of [`ACTOR_TARGETS`] means in a cluster of this size, as a target of the nemesis: `n1+n3`.
+/// Whether a target is one of [`ACTOR_TARGETS`], or a union of them such as `actor+successors`.
+pub fn is_around_actor(target: &str) -> bool {
+    target.split('+').all(|word| ACTOR_TARGETS.contains(&word))
+}
+
+/// The nodes that a target around the actor means in a cluster of this size, as a target of the nemesis: `n1+n3`.
 fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {
     let half = nodes / 2;
     let end = nodes + 1;
     // How many places after the actor the nodes come, in a ring by their numbers.
-    let places = match target {
-        "actor" => 0..1,
-        "neighbour" => 1..2,
-        "pair" => 0..2,
-        "others" => 1..end,
-        "rest" => 2..end,
-        "successors" => 1..half + 1,
-        "predecessors" => half + 1..end,
-        _ => return None,
+    let places_of = |word| match word {
+        "actor" => Some(0..1),
+        "neighbour" => Some(1..2),
+        "pair" => Some(0..2),
+        "others" => Some(1..end),
+        "rest" => Some(2..end),
+        "successors" => Some(1..half + 1),
+        "predecessors" => Some(half + 1..end),
+        _ => None,
     };
+    let places: Vec<_> = target.split('+').map(places_of).collect::<Option<_>>()?;
     let place = |node: &NodeId| {
         if actor.0 <= nodes {
             (node.0 + nodes - actor.0) % nodes
@@ -109,7 +121,7 @@ fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {
             (node.0 - 1 + nodes - actor.0 % nodes) % nodes + 1
         }
     };
-    let is_meant = |node: &NodeId| places.contains(&place(node));
+    let is_meant = |node: &NodeId| places.iter().any(|range| range.contains(&place(node)));
     Some((1..=nodes).map(NodeId).filter(is_meant).map(|node| node.to_string()).collect::<Vec<_>>().join("+"))
 }
 
@@ -118,7 +130,7 @@ pub fn aim(settings: &Params, actor: Option<NodeId>, nodes: u16) -> Result<Param
     let mut aimed = settings.clone();
     for name in ["target", "peer"] {
         if let Some(Param::Text(word)) = aimed.0.get_mut(name)
-            && ACTOR_TARGETS.contains(&word.as_str())
+            && is_around_actor(word)
         {
             let meant = nodes_of(word, actor.ok_or("its moment did not come")?, nodes)
                 .filter(|meant| !meant.is_empty());
@@ -136,7 +148,9 @@ mod tests {
         let meant = ACTOR_TARGETS.map(|target| nodes_of(target, NodeId(5), 5).unwrap());
         assert_eq!(meant, ["n5", "n1", "n1+n5", "n1+n2+n3+n4", "n2+n3+n4", "n1+n2", "n3+n4"]);
         assert_eq!(nodes_of("successors", NodeId(3), 4).unwrap(), "n1+n4", "a majority with the actor");
+        assert_eq!(nodes_of("neighbour+predecessors", NodeId(5), 5).unwrap(), "n1+n3+n4");
         assert_eq!(nodes_of("leader", NodeId(1), 3), None);
+        assert!(!is_around_actor("actor+n2") && !is_around_actor("actor+"));
     }
 
     #[test]

@@ -215,10 +215,7 @@ impl Stored {
 
     pub(crate) fn new(file: PathBuf, summary: Summary) -> Self {
         let findings = summary.findings.iter().flat_map(Finding::members).chain(summary.accepted());
-        let runs = findings
-            .map(|finding| &finding.directory)
-            .chain(&summary.undecided_runs)
-            .chain(summary.logged_runs.values());
+        let runs = findings.map(|finding| &finding.directory).chain(summary.runs_without_finding());
         let time = summary.started.or_else(|| runs.filter_map(|run| run_time(run.as_ref())).max());
         // The header of a kept suite has the times before these.
         Self { file, time: time.unwrap_or(Timestamp::default().next().next()), summary }

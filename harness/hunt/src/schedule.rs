@@ -9,6 +9,8 @@ use episodes::fault_patterns;
 use episodes::grown::Start;
 use episodes::maintenance::Maintenance;
 use episodes::options::SearchOptions;
+use episodes::situations::Pair;
+use episodes::situations::choice::{Offer, PairChooser};
 use episodes::subject::{FaultSource, Subject};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
@@ -30,6 +32,7 @@ const LATER_STAGES: &[Stage] = &[Stage::Recovery, Stage::Run];
 /// The inputs of the decision that stay the same throughout a search.
 pub(super) struct Scheduler<'a> {
     pub(super) subject: &'a Subject,
+    pub(super) offer: &'a Offer,
     pub(super) options: &'a SearchOptions,
     pub(super) kept: &'a [KeptSuite],
     /// The seed of the first episode.
@@ -102,7 +105,8 @@ impl Source {
             return Ok(episode);
         }
         // Avoiding the known findings has left no fault.
-        let unsteered = Guide { banned: left_out, start: guide.start, ..Guide::default() };
+        let unsteered =
+            Guide { banned: left_out, start: guide.start, time_left: guide.time_left, ..Guide::default() };
         episode::draw(subject, seed, &unsteered, options)?.ok_or_else(|| {
             Failure::usage(
                 "no fault is left that a hunt can do to this store. Leave out fewer with --without",
@@ -118,7 +122,9 @@ impl Scheduler<'_> {
         state.begun += 1;
         let mut seed = self.seed.wrapping_add(number as u64);
         let mut purpose = Purpose::Search;
-        let source = if let Some(kept) = self.next_kept(state, number) {
+        let began_at = *state.search_began_at.get_or_insert(time_used);
+        let search_used = (time_used - began_at) / (1.0 - began_at).max(f64::EPSILON);
+        let source = if let Some(kept) = self.next_kept(state, number, search_used) {
             let (aim, Episode { suite, text }) = state.retests.begin(kept);
             purpose = Purpose::Retest { file: kept.file.clone(), aim };
             Source::Ready(Box::new(Episode { suite: at_usable_speed(suite, state), text }))
@@ -139,9 +145,13 @@ impl Scheduler<'_> {
         Scheduled { seed, purpose, records_points, source }
     }
 
-    /// Every kept suite comes first. Those that need more passes then share the time with the search.
-    fn next_kept(&self, state: &State, number: usize) -> Option<&KeptSuite> {
+    /// Every kept suite comes first. Those that need more passes then share the time with the search. `search_used` is the share of the
+    /// time after the calibration that has passed.
+    fn next_kept(&self, state: &State, number: usize, search_used: f64) -> Option<&KeptSuite> {
         let options = &self.options.findings;
+        if search_used >= options.retest_time_share && number % options.late_retest_every != 1 {
+            return None;
+        }
         state.next_kept(self.kept, |kept| {
             let begun = state.retests.begun(kept);
             // Follow-ups take the multiples of their own interval.
@@ -186,36 +196,86 @@ impl Scheduler<'_> {
             random,
         );
         let banned = [state.left_out(self.subject), avoided.faults].concat();
-        let turn = number.checked_sub(self.plain_episodes());
-        let maintenance = turn.and_then(|turn| {
-            Maintenance::of_episode(turn, self.subject, time_left, &self.options.maintenance)
-        });
-        let start = turn.map_or(Start::New, |turn| {
-            Start::of_episode(turn, &state.reuse, self.subject, &self.options.audit).for_topic(maintenance)
-        });
-        let mut crash_points = None;
-        if maintenance.is_none() && random.random_bool(self.crash_point_share(state, time_left)) {
+        let mut guide =
+            Guide { banned, avoided: avoided.workloads, time_left: Some(time_left), ..Guide::default() };
+        guide.introduced_workload = self.workload_to_introduce(state, number);
+        if guide.introduced_workload.is_some() {
+            guide.rounds = self.rounds(state, &guide, self.options.rounds.per_episode - 1, random);
+            return guide;
+        }
+        let number = number - state.introduced_workloads as u64;
+        guide.has_sized_values =
+            number == self.options.opening.first_sized_values_episode && number < self.plain_episodes();
+        if let Some(turn) = number.checked_sub(self.plain_episodes()) {
+            guide.maintenance =
+                Maintenance::of_episode(turn, self.subject, time_left, &self.options.maintenance);
+            guide.start = Start::of_episode(turn, &state.reuse, self.subject, &self.options.audit)
+                .for_topic(guide.maintenance);
+        }
+        if guide.maintenance.is_some() {
+            return guide;
+        }
+        let share = self.crash_point_share(state, time_left);
+        let is_overdue = share > 0.0
+            && !state.has_armed_points
+            && number >= self.options.opening.first_crash_point_episode;
+        if random.random_bool(share) || is_overdue {
             let chooser = CrashPointChooser {
                 options: &self.options.points,
                 all_hunts: &state.coverage,
-                this_hunt: &summary.coverage,
-                stages: if start.is_new() { stages(self.subject) } else { LATER_STAGES },
-                banned: &banned,
+                this_hunt: &state.summary.coverage,
+                stages: if guide.start.is_new() { stages(self.subject) } else { LATER_STAGES },
+                banned: &guide.banned,
                 avoided: &avoided.points,
             };
-            crash_points = chooser.choose(random);
+            guide.crash_points = chooser.choose(random);
         }
-        let tried_pairs = state.coverage.tried_pairs(self.options.misses_max);
-        let pattern_turn =
-            (maintenance.is_none() && crash_points.is_none()).then(|| self.take_pattern_turn(state));
-        Guide {
-            banned,
-            avoided: avoided.workloads,
-            crash_points,
-            maintenance,
-            pattern_turn,
-            tried_pairs,
-            start,
+        if guide.crash_points.is_some() {
+            state.has_armed_points = true;
+            return guide;
+        }
+        state.free_turns += 1;
+        if !state.free_turns.is_multiple_of(self.patterns_every()) {
+            guide.rounds = self.rounds(state, &guide, self.options.rounds.per_episode, random);
+        }
+        if guide.rounds.is_empty() {
+            guide.pattern_turn = Some(self.take_pattern_turn(state));
+            guide.tried_pairs = state.coverage.tried_pairs(self.options.misses_max);
+        }
+        guide
+    }
+
+    /// Every other episode has a workload that the hunt has not drawn yet, until there is none.
+    fn workload_to_introduce(&self, state: &mut State, number: u64) -> Option<String> {
+        let is_due = self.subject.faults == FaultSource::Patterns && !number.is_multiple_of(2);
+        // The first kind is the usual one, and needs no introduction.
+        let kind = self
+            .subject
+            .workload_kinds()
+            .into_iter()
+            .nth(state.introduced_workloads + 1)
+            .filter(|_| is_due)?;
+        state.introduced_workloads += 1;
+        Some(kind.to_owned())
+    }
+
+    fn rounds(&self, state: &mut State, guide: &Guide, count: usize, random: &mut ChaCha12Rng) -> Vec<Pair> {
+        let largest = self.subject.sizes.iter().copied().max().unwrap_or(1);
+        let chooser = PairChooser {
+            options: &self.options.rounds,
+            offer: self.offer,
+            all_hunts: &state.coverage.situations,
+            this_hunt: &state.summary.coverage.situations,
+            banned: &guide.banned,
+            nodes_max: if let Start::Saved(saved) = &guide.start { saved.nodes } else { largest },
+        };
+        (0..count).filter_map(|_| chooser.choose(&mut state.aimed_pairs, random)).collect()
+    }
+
+    fn patterns_every(&self) -> u64 {
+        match self.subject.has_failpoints() {
+            true => self.options.patterns_every_with_failpoints,
+            false => self.options.patterns_every,
         }
     }
 
@@ -233,9 +293,8 @@ impl Scheduler<'_> {
         turn
     }
 
-    fn is_in_opening(&self, state: &State, time_left: Duration) -> bool {
-        state.pattern_turns < fault_patterns::turns_of_a_round()
-            && self.limit.saturating_sub(time_left).as_secs_f64() < self.options.opening.seconds_max
+    fn is_in_opening(&self, time_left: Duration) -> bool {
+        self.limit.saturating_sub(time_left).as_secs_f64() < self.options.opening.seconds_max
     }
 
     fn crash_point_share(&self, state: &State, time_left: Duration) -> f64 {
@@ -243,7 +302,7 @@ impl Scheduler<'_> {
             0.0
         } else if self.subject.has_failpoints() {
             self.options.crash_point_share_with_failpoints
-        } else if !self.is_in_opening(state, time_left)
+        } else if !self.is_in_opening(time_left)
             && state.summary.coverage.has_unhit_point(self.options.misses_max)
         {
             self.options.crash_point_share_while_unhit
@@ -280,9 +339,9 @@ mod tests {
         Subject { failover_ns: 500_000_000, ..subject }
     }
 
-    fn scheduler(subject: &Subject) -> Scheduler<'_> {
+    fn scheduler<'a>(subject: &'a Subject, offer: &'a Offer) -> Scheduler<'a> {
         let limit = Duration::from_secs(600);
-        Scheduler { subject, options: OPTIONS, kept: &[], seed: 7, part: Part::WHOLE, limit }
+        Scheduler { subject, offer, options: OPTIONS, kept: &[], seed: 7, part: Part::WHOLE, limit }
     }
 
     /// The state of a hunt that knows one crash point, and has not hit it.
@@ -296,7 +355,8 @@ mod tests {
 
     fn guides(subject: &Subject, count: usize) -> Vec<Guide> {
         let mut state = with_unhit_point();
-        let next = |_| match scheduler(subject).next(&mut state, 0.0).source {
+        let offer = Offer::of(subject);
+        let next = |_| match scheduler(subject, &offer).next(&mut state, 0.0).source {
             Source::Draw { guide, .. } => *guide,
             Source::Ready(_) => panic!("no suite is kept"),
         };
@@ -305,7 +365,7 @@ mod tests {
 
     #[test]
     fn other_episodes_make_a_hunt_skip_no_pattern() {
-        let guides = guides(&subject(), 40);
+        let guides = guides(&subject(), 160);
         assert!(guides.iter().any(|guide| guide.crash_points.is_some()));
         assert!(guides.iter().any(|guide| guide.maintenance.is_some()));
         let turns: Vec<u64> = guides.iter().filter_map(|guide| guide.pattern_turn).collect();
@@ -323,16 +383,44 @@ mod tests {
     }
 
     #[test]
-    fn crash_points_get_their_higher_share_after_a_round_of_patterns_or_in_a_slow_hunt() {
+    fn each_workload_each_action_and_crash_points_come_early() {
         let subject = subject();
-        let scheduler = scheduler(&subject);
-        let mut state = with_unhit_point();
+        let guides = guides(&subject, 24);
+        let introduced: Vec<&str> =
+            guides[..10].iter().filter_map(|guide| guide.introduced_workload.as_deref()).collect();
+        assert_eq!(introduced, ["set", "lock", "watch", "lease"]);
+        assert!(guides[..6].iter().any(|guide| guide.crash_points.is_some()));
+        assert!(guides[..10].iter().any(|guide| guide.maintenance == Some(Maintenance::LastingRemoval)));
+        let faults: Vec<&str> =
+            guides.iter().flat_map(|guide| &guide.rounds).map(|pair| &*pair.fault).collect();
+        for fault in ["compact", "defragment", "read-error", "transfer-leader", "remove-member"] {
+            assert!(faults.contains(&fault), "{fault}: {faults:?}");
+        }
+    }
+
+    #[test]
+    fn kept_suites_come_first_for_only_half_of_the_search() {
+        let (subject, offer) = (subject(), Offer::default());
+        let suite = |number| KeptSuite::new(format!("{number}.yaml"), subject.suite().clone(), String::new());
+        let kept: Vec<KeptSuite> = (0..100).map(suite).collect();
+        let scheduler = Scheduler { kept: &kept, ..scheduler(&subject, &offer) };
+        let mut state = State::default();
+        // The calibration has taken two fifths of the time.
+        let mut is_retest =
+            |percent| scheduler.next(&mut state, f64::from(percent) / 100.0).purpose.kept_file().is_some();
+        assert!((40..69).all(&mut is_retest));
+        assert_eq!((71..95).filter(|percent| is_retest(*percent)).count(), 4);
+    }
+
+    #[test]
+    fn crash_points_get_their_higher_share_after_the_opening() {
+        let (subject, offer) = (subject(), Offer::default());
+        let scheduler = scheduler(&subject, &offer);
+        let state = with_unhit_point();
         let share = |state: &State, seconds| {
             scheduler.crash_point_share(state, scheduler.limit - Duration::from_secs_f64(seconds))
         };
         assert_eq!(share(&state, 0.0), OPTIONS.crash_point_share);
         assert_eq!(share(&state, OPTIONS.opening.seconds_max), OPTIONS.crash_point_share_while_unhit);
-        state.pattern_turns = fault_patterns::turns_of_a_round();
-        assert_eq!(share(&state, 0.0), OPTIONS.crash_point_share_while_unhit);
     }
 }

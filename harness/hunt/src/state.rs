@@ -6,6 +6,7 @@ use episodes::coverage::Coverage;
 use episodes::exercised::DRAWN_EPISODES_MIN;
 use episodes::grown::Reuse;
 use episodes::options::FindingOptions;
+use episodes::situations::PairCounts;
 use episodes::subject::{FaultSource, Subject};
 use episodes::{calibration, fault_patterns, run_pool};
 use judge::Judged;
@@ -46,8 +47,15 @@ pub(super) struct State {
     /// How many episodes have begun, and how many of them were drawn.
     pub(super) begun: usize,
     pub(super) drawn: u64,
-    /// How many of the drawn episodes were left to the fault patterns.
+    /// The share of the time that had passed at the first episode.
+    pub(super) search_began_at: Option<f64>,
+    /// How many of the drawn episodes were the first of a workload, were left to rounds or fault patterns, and got a pattern.
+    pub(super) introduced_workloads: usize,
+    pub(super) free_turns: u64,
     pub(super) pattern_turns: u64,
+    pub(super) has_armed_points: bool,
+    /// How many rounds have aimed at each pair.
+    pub(super) aimed_pairs: PairCounts,
     pub(super) reuse: Reuse,
     /// The faults that this host cannot do.
     pub(super) banned: Vec<&'static str>,

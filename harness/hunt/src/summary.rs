@@ -86,6 +86,15 @@ pub struct Summary {
     pub coverage: Coverage,
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
+    /// What did not fit into the time, each with the command that finishes it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfinished_work: Vec<String>,
+    /// The runs of the episodes among that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfinished_runs: Vec<String>,
+    /// Whether that includes a cluster which was still down after its time for recovery. The hunt then cannot pass.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unconfirmed_outage: bool,
     pub interrupted: bool,
     /// Whether the hunt was still running when it wrote this. Such a result is also `interrupted`, for readers that do not know this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -158,6 +167,11 @@ impl Summary {
     pub(super) fn refers_to(&self, judged: &judge::Judged) -> bool {
         let directory = util::files::shown(&judged.directory);
         self.leaks.refers_to(judged) || self.logged_runs.values().any(|run| *run == directory)
+    }
+
+    /// The directories of the episodes that were kept although they are no findings.
+    pub fn runs_without_finding(&self) -> impl Iterator<Item = &String> {
+        self.undecided_runs.iter().chain(&self.unfinished_runs).chain(self.logged_runs.values())
     }
 
     /// The findings that `accepted.txt` accepts.
@@ -249,6 +263,9 @@ impl Summary {
         self.add_findings(other.findings);
         self.undecided_runs.extend(other.undecided_runs);
         add_new(&mut self.remarks, other.remarks);
+        add_new(&mut self.unfinished_work, other.unfinished_work);
+        self.unfinished_runs.extend(other.unfinished_runs);
+        self.has_unconfirmed_outage |= other.has_unconfirmed_outage;
     }
 
     /// Adds the findings that it does not have yet.
@@ -298,7 +315,10 @@ impl Summary {
             Exit::Inconclusive
         } else if self.interrupted {
             Exit::Interrupted
-        } else if !self.missing.is_empty() || sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN {
+        } else if !self.missing.is_empty()
+            || self.has_unconfirmed_outage
+            || sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN
+        {
             Exit::Inconclusive
         } else if !self.shortfalls().is_empty() {
             Exit::Vacuous
@@ -339,6 +359,9 @@ impl Summary {
                 self.reached.values().filter(|count| **count > 0).count(),
                 self.reached.len()
             );
+        }
+        if let (reached, all @ 1..) = self.coverage.situations.share() {
+            let _ = write!(line, "; {reached} of {all} pairs of a situation and a fault");
         }
         if let Some(points) = self.coverage.line() {
             let _ = write!(line, "; {points}");
@@ -436,6 +459,13 @@ impl Summary {
                 "Parts that keep the merge from passing".to_owned(),
                 self.problems.iter().map(|one| one.why.clone()).collect(),
             ),
+            (
+                "Did not fit into --for".to_owned(),
+                self.unfinished_work
+                    .iter()
+                    .map(|line| checker::history::visible(line).into_owned())
+                    .collect(),
+            ),
             ("Remarks".to_owned(), self.error.iter().chain(&self.remarks).cloned().collect()),
             ("Known findings".to_owned(), review::lines(&self.earlier)),
             (
@@ -470,6 +500,9 @@ impl Summary {
                 ("INCONCLUSIVE", "a hunt was killed, or is still running")
             }
             Exit::Inconclusive if !self.missing.is_empty() => ("INCONCLUSIVE", "a part is missing"),
+            Exit::Inconclusive if self.has_unconfirmed_outage => {
+                ("INCONCLUSIVE", "a cluster did not recover, and the time was over before that was confirmed")
+            }
             Exit::Inconclusive | Exit::Vacuous if self.exit_of_episodes() != self.exit() => (
                 if self.exit() == Exit::Vacuous { "VACUOUS" } else { "INCONCLUSIVE" },
                 "a part has not passed",

@@ -6,6 +6,7 @@
 use episodes::exercised::{self, ExercisedTotals, Needs, Skipped};
 use episodes::run_files;
 use episodes::scope::Scope;
+use episodes::situations::observed::Reached;
 use episodes::subject::FaultSource;
 use judge::{Check, Judged, Required};
 use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
@@ -26,6 +27,7 @@ pub(super) struct Finished<'a> {
     pub(super) is_retest: bool,
     pub(super) judged: &'a Judged,
     pub(super) record: Option<&'a RunRecord>,
+    pub(super) reached: &'a Reached,
 }
 
 impl Finished<'_> {
@@ -96,6 +98,7 @@ impl Finished<'_> {
             Err(_) if !had_fault => return totals.vacuous.extend([("no fault was injected".to_owned(), 1)]),
             Err(omission) => return totals.vacuous.extend([(omission.to_string(), 1)]),
         }
+        scope.add_pairs(self.reached);
         totals.counting = 1;
     }
 

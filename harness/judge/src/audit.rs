@@ -2,6 +2,7 @@
 //!
 //! Invariant: a replica counts as audited only if its own state has answered for every key of the sample. All others are named.
 
+mod members;
 pub mod rules;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,8 +49,18 @@ pub struct AuditCoverage {
     pub earlier_faults: BTreeMap<String, String>,
     pub audited: BTreeMap<NodeId, ReadMethod>,
     pub unaudited: BTreeMap<NodeId, Gap>,
+    /// How many replicas have listed their members after one was removed for good. It is 0 if their lists decide nothing.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub member_lists: u64,
     /// The times of the hits of crash points at which a loss of the newest write would not have been seen.
     pub blind_hits: Vec<Nanos>,
+}
+
+/// The part of the audit that is about the members, among what was not checked.
+const MEMBERSHIP: &str = "membership";
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// The audit's part of a verdict.
@@ -80,6 +91,8 @@ pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> Judged
     let hits: Vec<Nanos> = run.strikes.iter().map(|hit| hit.at).collect();
     let coverage = coverage(&record, &hits, &recorded.history);
     let mut unchecked = remarks(&coverage);
+    let doubt = record.removal.as_ref().and_then(members::doubt);
+    unchecked.extend(doubt.map(|why| Omission::unjudged(Item::Check(MEMBERSHIP.to_owned()), why)));
     let check = match verdict(&record) {
         Ok(verdict) => Some(check(verdict)),
         Err(why) if plan.demands.may_lack_audit || plan.demands.is_kept_suite => {
@@ -99,6 +112,9 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     }
     if let Some(round) = rules::lasting_digest_difference(record) {
         return Ok(different_digests(record, round));
+    }
+    if let Some(wrong) = record.removal.as_ref().and_then(members::violation) {
+        return Ok(wrong);
     }
     if rules::do_most_replicas_lag(record) {
         return Err(
@@ -242,6 +258,11 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
         earlier_faults: if may_be_old_damage { record.earlier_faults.clone() } else { BTreeMap::new() },
         audited,
         unaudited,
+        member_lists: record
+            .removal
+            .as_ref()
+            .filter(|removal| members::doubt(removal).is_none())
+            .map_or(0, |removal| removal.lists.len() as u64),
         blind_hits: hits.iter().copied().filter(|hit| hides_loss(history, newest_read(*hit), *hit)).collect(),
     }
 }

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use checker::params::Param;
 use nemesis::traits::{self, Silence};
+use rundir::plan::Plan;
 use rundir::{FaultSpan, MemorySample, Nanos, Phase, ResourceUsage};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
@@ -54,6 +55,12 @@ impl Resource {
             Self::Memory => "memory",
         }
     }
+}
+
+/// Whether a run of this plan may have enough cycles of one fault. Only the order of steps is known beforehand.
+pub fn may_show_leaks(plan: &Plan) -> bool {
+    let mut series = plan.faults.chunk_by(|one, next| one.kind == next.kind);
+    plan.suite.script.is_some() || !plan.has_steps() || series.any(|series| series.len() > CYCLES_MIN)
 }
 
 /// The search for leaks in one run.

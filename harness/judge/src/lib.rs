@@ -38,7 +38,7 @@ pub use exercised::{
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
-pub use leaks::{Leak, LeakCheck, Resource};
+pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
 pub use limits::{JudgeLimits, MemoryCeiling};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;

@@ -81,6 +81,8 @@ struct Record {
     file: LineFile,
     /// The kind of each fault so far, and its target in words.
     known: BTreeMap<FaultId, (String, String)>,
+    /// The members that faults were to remove until the end of the run.
+    to_remove: Vec<NodeId>,
 }
 
 impl FaultExecutor {
@@ -93,7 +95,11 @@ impl FaultExecutor {
     ) -> Result<Self> {
         let ledger = dir.file("ledger.jsonl");
         let ledger = File::create(&ledger).map_err(|error| util::files::named(&ledger, error))?;
-        let record = Record { file: LineFile::create(&dir.file("faults.jsonl"))?, known: BTreeMap::new() };
+        let record = Record {
+            file: LineFile::create(&dir.file("faults.jsonl"))?,
+            known: BTreeMap::new(),
+            to_remove: Vec::new(),
+        };
         let system = &plan.suite.system;
         let is_scripted = plan.suite.script.is_some();
         Ok(Self {
@@ -165,6 +171,7 @@ impl FaultExecutor {
         let AimedFault { kind, what, target, fault } = aimed;
         let requested = self.clock.now();
         let this = Arc::clone(self);
+        self.record().to_remove.extend(target.removed_for_good());
         let begun = self.nemesis.begin(id, &kind, target);
         self.record().known.insert(id, (kind, what));
         async move {
@@ -262,6 +269,11 @@ impl FaultExecutor {
             Ok(false) => {}
             Err(error) => tracing::warn!("{node} crashed from a fault that was already over: {error}"),
         }
+    }
+
+    /// The members that faults have removed, and that the healing has not taken back.
+    pub(super) fn removed_for_good(&self) -> Vec<NodeId> {
+        self.record().to_remove.iter().copied().filter(|node| self.control.is_outside(*node)).collect()
     }
 
     /// The faults in force as short texts.

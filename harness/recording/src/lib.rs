@@ -407,7 +407,7 @@ fn timeline(
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         faults,
         exits: exits::Exits::new(cluster.clone(), clock, suite.script.is_some()),
-        memory: Memory::create(dir, clock.speed())?,
+        memory: Memory::create(dir, plan)?,
         traffic: traffic::Traffic::create(dir, &cluster, clock.speed())?,
         cluster,
         clients,

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use cluster::cluster::Cluster;
 use rundir::layout::RunDir;
+use rundir::plan::Plan;
 use rundir::{MEMORY, MemorySample, Nanos};
 
 use crate::error::Result;
@@ -22,14 +23,15 @@ pub(super) struct Memory {
     file: LineFile,
     next: Nanos,
     every: Nanos,
-    /// When the descriptors and threads are counted again.
+    /// When the descriptors and threads are counted again. That is never in a run which cannot show a leak.
     next_count: Nanos,
 }
 
 impl Memory {
-    pub(super) fn create(dir: &RunDir, speed: u32) -> Result<Self> {
+    pub(super) fn create(dir: &RunDir, plan: &Plan) -> Result<Self> {
         let file = LineFile::create(&dir.file(MEMORY))?;
-        Ok(Self { file, next: 0, every: EVERY * Nanos::from(speed), next_count: 0 })
+        let next_count = if judge::may_show_leaks(plan) { 0 } else { Nanos::MAX };
+        Ok(Self { file, next: 0, every: EVERY * Nanos::from(plan.suite.system.speed), next_count })
     }
 
     /// When the next sample is due.

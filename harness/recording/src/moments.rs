@@ -8,17 +8,22 @@ use std::time::Duration;
 use director::player::ScriptEvent;
 use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
-use events::{Followed, NodeEvent, Source};
-use rundir::{Nanos, Phase};
+use events::{EventKinds, Followed, NodeEvent, Source};
+use rundir::{MomentRecord, Nanos, Phase};
 use stores::system::{NodeId, Role};
 
 use super::error::Result;
 use super::timeline::Timeline;
+use super::watch::NodeWatch;
 
-/// How often the events are read while a fault or a step waits for a moment.
+/// How often the events are read while a step of a scenario waits for a moment, or a fault for one of a trace.
 const WATCH_OFTEN: Duration = Duration::from_millis(1);
+/// The same while a fault waits for a line of a log, or for traffic.
+const WATCH_LOGS: Duration = Duration::from_millis(3);
 /// How often they are read at other times.
 const WATCH_SELDOM: Duration = Duration::from_millis(20);
+/// The most moments whose times are recorded.
+const MOMENT_TIMES_MAX: usize = 1000;
 
 impl Timeline {
     /// Counts a moment and notifies the director, if anything in this run waits for moments.
@@ -31,7 +36,15 @@ impl Timeline {
         }
         let Some(counts) = self.moments.as_mut() else { return Ok(None) };
         *counts.entry(moment).or_default() += 1;
+        if moment.changes_situation() && self.state.moment_times.len() < MOMENT_TIMES_MAX {
+            self.state.moment_times.push(MomentRecord { moment, node: actor, at });
+        }
         self.handle_at(self.clock.now(), DirectorEvent::Moment { moment, actor, at })
+    }
+
+    /// Whether a moment is awaited that only the nodes can show. The harness knows the others without asking.
+    pub(super) fn awaits_news_of_nodes(&self) -> bool {
+        self.director.awaited().any(|moment| !matches!(moment, Moment::Write | Moment::Healed))
     }
 
     pub(super) fn next_watch(&self) -> Nanos {
@@ -42,14 +55,30 @@ impl Timeline {
         {
             return Nanos::MAX;
         }
-        let pause = if self.director.awaited().next().is_some() { WATCH_OFTEN } else { WATCH_SELDOM };
-        self.state.last_watch + self.clock.span(pause)
+        self.state.last_watch + self.clock.span(self.watch_interval())
+    }
+
+    /// Reading the logs takes several system calls for each node, so it is done only as often as the awaited moment needs.
+    fn watch_interval(&self) -> Duration {
+        if !self.awaits_news_of_nodes() {
+            WATCH_SELDOM
+        } else if self.scripted.is_some() || self.facts.events.traced != EventKinds::NONE {
+            WATCH_OFTEN
+        } else if self.facts.roles.iter().any(|role| role.logs.events().next().is_some())
+            || self.director.awaited().any(|moment| moment.is_inferred(&self.facts))
+        {
+            WATCH_LOGS
+        } else {
+            WATCH_SELDOM
+        }
     }
 
     /// Reads the new events, if that is due or a condition asks for them.
     pub(super) fn watch_events(&mut self) -> Result<Option<RunEnd>> {
         let now = self.clock.now();
-        let is_due = self.watch.is_some() && (now >= self.next_watch() || self.director.wants().events);
+        let has_news = self.watch.as_ref().is_some_and(NodeWatch::has_unread) && self.awaits_news_of_nodes();
+        let is_due =
+            self.watch.is_some() && (has_news || now >= self.next_watch() || self.director.wants().events);
         if !is_due {
             return Ok(None);
         }

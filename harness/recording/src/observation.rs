@@ -15,7 +15,9 @@ use super::clock::RunClock;
 const TIMEOUT: Duration = Duration::from_millis(300);
 /// The usual time between two rounds, by the clock of the nodes.
 const USUAL: Duration = Duration::from_millis(100);
-/// The time between two rounds while the run waits for a change. It is the least at any speed.
+/// The same in true time, at least. A node answers no sooner because its clock is fast.
+const USUAL_MIN: Duration = Duration::from_millis(60);
+/// The time between two rounds while the run waits for a change.
 const OFTEN: Duration = Duration::from_millis(20);
 /// The time between two rounds while only the progress line shows the views.
 const SELDOM: Duration = Duration::from_millis(300);
@@ -49,7 +51,7 @@ pub(super) fn lifetime(timeout: Duration) -> Duration {
 /// The time of the round after the one at `last`.
 pub(super) fn next(clock: &RunClock, last: Nanos, need: Need) -> Nanos {
     let after = |pause| last + clock.span(pause);
-    let usual = after(OFTEN.max(USUAL / clock.speed()));
+    let usual = after(USUAL_MIN.max(USUAL / clock.speed()));
     match need {
         Need::Waiting => after(OFTEN),
         Need::Always => usual,
@@ -119,7 +121,7 @@ mod tests {
         assert_eq!(rounds(1, Need::From(1050 * MS)), [300, 600, 750, 850, 950, 1050]);
         assert_eq!(rounds(1, Need::From(200 * MS)), [100, 200]);
         // A node answers no sooner because its clock is fast.
-        assert_eq!(rounds(4, Need::From(3000 * MS)), [1200, 1800, 1900, 2000]);
+        assert_eq!(rounds(4, Need::From(3000 * MS)), [1200, 1800, 2040, 2280]);
     }
 
     #[test]
@@ -138,7 +140,7 @@ mod tests {
     #[test]
     fn a_fast_clock_does_not_flood_the_nodes() {
         assert_eq!(rounds(1, Need::Waiting), [20, 40]);
-        assert_eq!(rounds(4, Need::Always), [100, 200]);
-        assert_eq!(rounds(10, Need::Always), [200, 400]);
+        assert_eq!(rounds(4, Need::Always), [240, 480]);
+        assert_eq!(rounds(10, Need::Always), [600, 1200]);
     }
 }

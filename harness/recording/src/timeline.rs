@@ -19,7 +19,9 @@ use events::EventKind;
 use events::moment::Moment;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use rundir::plan::Plan;
-use rundir::{EndRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord, is_between_final_reads};
+use rundir::{
+    EndRecord, MomentRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord, is_between_final_reads,
+};
 use stores::client::{Client, Completion};
 use stores::system::{Direct, NodeId, Outlook, ReadMode, StoreFacts, View, WriteMode};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
@@ -136,6 +138,7 @@ pub(super) struct TimelineState {
     pub(super) election: events::ElectionTraffic,
     /// Whether the traffic between the nodes is read. `None` until the faults begin.
     pub(super) is_tapped: Option<bool>,
+    pub(super) moment_times: Vec<MomentRecord>,
     next_progress: Nanos,
     warm_up_errors: CallErrors,
 }
@@ -169,6 +172,7 @@ impl Timeline {
             recovered_after: state.recovered_after,
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
+            moment_times: state.moment_times.clone(),
             leaders: has_roles.then(|| state.leaders.seen.clone()),
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
             restarts: Some(self.exits.restarts()),
@@ -188,6 +192,7 @@ impl Timeline {
 
     /// Closes the history, and keeps what later questions to the cluster need.
     pub(super) fn into_probes<'a>(self, plan: &'a Plan, prober: &Prober) -> PostRunProbes<'a> {
+        let removed_for_good = self.faults.removed_for_good();
         let mut incoming = self.incoming;
         let events = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
@@ -213,7 +218,7 @@ impl Timeline {
             prober: prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
             examples: self.state.examples,
             leaders: self.state.leaders,
-            removed: self.director.removed_members(),
+            removed: self.director.removed_members().into_iter().chain(removed_for_good).collect(),
             absent_until: BTreeMap::new(),
             wait,
         }
@@ -409,7 +414,7 @@ impl Timeline {
 
     fn next_observation(&self) -> Nanos {
         let awaits_views = self.watch.as_ref().is_some_and(NodeWatch::needs_views)
-            && (self.director.awaited().next().is_some() || self.director.wants().events);
+            && (self.awaits_news_of_nodes() || self.director.wants().events);
         let need = if awaits_views || (self.phase() == Phase::Settling && !self.director.is_holding()) {
             Need::Waiting
         } else if self.moments.is_some()

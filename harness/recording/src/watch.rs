@@ -104,6 +104,11 @@ impl NodeWatch {
         self.asked_for.has(kind)
     }
 
+    /// Whether a view or an exit has given an event since the last reading.
+    pub(super) fn has_unread(&self) -> bool {
+        !self.new.is_empty()
+    }
+
     /// Whether it must be read during all of the run.
     pub(super) fn records_reports(&self) -> bool {
         self.reports.is_some()

@@ -49,6 +49,31 @@ pub struct AuditRecord {
     pub writes_in_digests: usize,
     /// Why these replicas were not read.
     pub gaps: BTreeMap<NodeId, Gap>,
+    /// `None` unless a member was removed for good, and a later write has shown that the removal is committed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub removal: Option<Removal>,
+}
+
+/// A committed removal of a member, and whether the replicas that have all audited keys still know of it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Removal {
+    pub node: NodeId,
+    /// When it was asked for, and when a leader had listed the members without the node.
+    pub start: Nanos,
+    pub end: Nanos,
+    /// How long a list with the node must last to be wrong.
+    pub patience_ns: Nanos,
+    pub lists: BTreeMap<NodeId, MemberList>,
+}
+
+/// The last answer of a node to `membership`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MemberList {
+    pub voters: Vec<NodeId>,
+    pub is_leader: bool,
+    /// When the node first gave this answer in this role, and when it was last asked.
+    pub since: Nanos,
+    pub until: Nanos,
 }
 
 /// The acknowledged call that gave a key its final state. Both times are 0 if an earlier run made it.

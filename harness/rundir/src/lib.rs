@@ -83,6 +83,9 @@ pub struct RunRecord {
     /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub moments: BTreeMap<String, u64>,
+    /// When and where the first of those moments happened that change the situation of a node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moment_times: Vec<MomentRecord>,
     /// The nodes that began to lead, in order. `None` if the store does not report its leader, and in older runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leaders: Option<Vec<LeaderRecord>>,
@@ -128,6 +131,13 @@ pub struct RunRecord {
     pub undecided_start: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub guests: Option<guests::GuestRecord>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MomentRecord {
+    pub moment: events::moment::Moment,
+    pub node: NodeId,
+    pub at: Nanos,
 }
 
 /// A cluster that never came up after a crash point was hit during its first start.
@@ -194,6 +204,7 @@ impl RunRecord {
             recovered_after: None,
             missed: None,
             moments: BTreeMap::new(),
+            moment_times: Vec::new(),
             leaders: None,
             leader_answer: None,
             restarts: None,

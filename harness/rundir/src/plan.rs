@@ -297,10 +297,7 @@ pub fn inferred_moment(suite: &Suite) -> Option<Moment> {
     let mut moments: Vec<Moment> = suite.script.iter().flat_map(Script::moments).collect();
     if let Some(faults) = &suite.faults {
         moments.extend(faults.uses().filter_map(|used| moment_in(&used.settings)));
-        moments.extend(faults.steps.iter().filter_map(|step| match step {
-            FaultStep::Wait(moment) => Some(*moment),
-            _ => None,
-        }));
+        moments.extend(faults.steps.iter().filter_map(FaultStep::moment));
     }
     let facts = suite.system.facts();
     moments.into_iter().find(|moment| moment.is_inferred(&facts))

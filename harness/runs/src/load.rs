@@ -6,7 +6,7 @@ use std::fs;
 use std::time::{Duration, Instant};
 
 /// Episodes that fill the processors would slow one another down.
-const BUSY_SHARE_MAX: f64 = 0.7;
+const BUSY_SHARE_MAX: f64 = 0.75;
 /// Above this share of the processors, a time that is measured with faster clocks may be that of the host and not that of the store.
 const SATURATED: f64 = 0.85;
 /// A new episode needs this long to show its load.
@@ -22,11 +22,13 @@ pub fn cores() -> usize {
 pub struct Load {
     since: Instant,
     busy_seconds: Option<f64>,
+    /// Whether the window before this one has left room for the episodes that were running.
+    had_room: bool,
 }
 
 impl Load {
     pub fn from_now() -> Self {
-        Self { since: Instant::now(), busy_seconds: busy_seconds() }
+        Self { since: Instant::now(), busy_seconds: busy_seconds(), had_room: false }
     }
 
     /// The busy share of the processors that this program may use. 1 if the host does not report it.
@@ -45,7 +47,13 @@ impl Load {
             return false;
         }
         let share = std::mem::replace(self, Self::from_now()).share();
-        share < BUSY_SHARE_MAX && free_ram_share().is_some_and(|free| free > FREE_SHARE_MIN)
+        self.had_room = share < SATURATED && free_ram_share().is_some_and(|free| free > FREE_SHARE_MIN);
+        self.had_room && share < BUSY_SHARE_MAX
+    }
+
+    /// Whether an episode that has ended may be replaced at once. Short episodes would otherwise end faster than they are admitted.
+    pub fn admits_replacement(&mut self) -> bool {
+        self.admits() || self.had_room
     }
 }
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use judge::Judged;
+use nemesis::ledger::LedgerEntry;
 use rundir::layout::RunDir;
 use rundir::{FaultSpan, Phase, RunRecord};
 
@@ -14,6 +15,10 @@ pub fn record(judged: &Judged) -> Option<RunRecord> {
 
 pub fn fault_spans(judged: &Judged) -> Vec<FaultSpan> {
     RunDir::open(&judged.directory).map(|dir| dir.fault_spans()).unwrap_or_default()
+}
+
+pub fn ledger(judged: &Judged) -> Vec<LedgerEntry> {
+    RunDir::open(&judged.directory).and_then(|dir| dir.ledger_entries()).unwrap_or_default()
 }
 
 /// When a phase began, in nanoseconds since the start of the run.

@@ -4,7 +4,7 @@
 //! a word: its rules, its bounds and its checks. The run then makes all checks that fit.
 //! Steps and matrices are not changed, because they are written for one store. Portable ones are fitted by [`crate::scenario`].
 
-use events::moment::{ACTOR_TARGETS, Moment, aim};
+use events::moment::{Moment, aim, is_around_actor};
 use stores::system::NodeId;
 
 use crate::decode::{self, SystemSection};
@@ -424,7 +424,7 @@ fn drop_unseen_moment(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec
     };
     let moment = entries.iter().find(|entry| entry.key == WHEN).and_then(|entry| Moment::named(&word(entry)));
     let Some(moment) = moment.filter(|moment| !moment.is_reported(&store.facts)) else { return };
-    entries.retain(|entry| entry.key != WHEN && !ACTOR_TARGETS.contains(&word(entry).as_str()));
+    entries.retain(|entry| entry.key != WHEN && !is_around_actor(&word(entry)));
     notes.push(format!(
         "`when: {}` is left out: {} does not show that moment",
         moment.name(),

@@ -43,7 +43,7 @@ pub use entries::{
 pub use fit::takes_leader_out;
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
-    SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse,
+    SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
 };
 pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};

@@ -177,17 +177,34 @@ pub enum FaultStep {
     Fault(FaultUse),
     /// Waits this many nanoseconds.
     Delay(u64),
-    /// Waits for a moment, or until its time is over.
+    /// Waits for a moment, or until its time is over. The node of the moment becomes the actor.
     Wait(Moment),
+    /// Waits likewise, but the actor stays the same.
+    After(Moment),
+    /// Ends the faults of these kinds that earlier steps have begun.
+    Heal(Vec<String>),
 }
 
 impl FaultStep {
-    /// `None` for a step that only waits.
+    /// `None` for a step that begins no fault.
     pub fn fault(&self) -> Option<&FaultUse> {
         match self {
             FaultStep::Fault(used) => Some(used),
             _ => None,
         }
+    }
+
+    /// The moment that it waits for.
+    pub fn moment(&self) -> Option<Moment> {
+        match self {
+            FaultStep::Wait(moment) | FaultStep::After(moment) => Some(*moment),
+            _ => None,
+        }
+    }
+
+    /// Whether it ends the faults of this kind.
+    pub fn heals(&self, fault: &str) -> bool {
+        matches!(self, FaultStep::Heal(kinds) if kinds.iter().any(|kind| kind == fault))
     }
 }
 
@@ -214,8 +231,9 @@ impl FaultPlan {
 
     /// The steps of all turns. A fault that lasts until the final healing begins in the first turn only.
     pub fn all_steps(&self) -> impl Iterator<Item = &FaultStep> {
-        let stays = |used: &FaultUse| {
+        let stays = move |used: &FaultUse| {
             !used.settings.0.contains_key("for")
+                && !self.steps.iter().any(|step| step.heals(&used.fault))
                 && nemesis::faults::find(&used.fault)
                     .is_some_and(|kind| kind.settings.iter().any(|setting| setting.name == "for"))
         };
@@ -223,6 +241,22 @@ impl FaultPlan {
             self.steps.iter().filter(move |step| turn == 0 || !step.fault().is_some_and(stays))
         })
     }
+}
+
+/// The steps with only those kinds in each `heal` of which a fault has begun since their last healing.
+pub fn without_idle_heals(mut steps: Vec<FaultStep>) -> Vec<FaultStep> {
+    let mut begun = std::collections::BTreeSet::new();
+    steps.retain_mut(|step| match step {
+        FaultStep::Heal(kinds) => {
+            kinds.retain(|kind| begun.remove(kind));
+            !kinds.is_empty()
+        }
+        _ => {
+            begun.extend(step.fault().map(|used| used.fault.clone()));
+            true
+        }
+    });
+    steps
 }
 
 /// The setting of a fault in a mix that names the moment to wait for.

@@ -179,7 +179,10 @@ fn kind(kind: SettingType) -> Value {
             object("Relative weights.", properties, &[])
         }
         SettingType::Target => {
-            json!({ "anyOf": [words(SELECTORS.into_iter().chain(ACTOR_TARGETS)), node()] })
+            let around_actor = ACTOR_TARGETS.join("|");
+            let union =
+                json!({ "type": "string", "pattern": format!("^({around_actor})(\\+({around_actor}))+$") });
+            json!({ "anyOf": [words(SELECTORS.into_iter().chain(ACTOR_TARGETS)), node(), union] })
         }
         SettingType::Groups => json!({
             "type": "array", "items": { "type": "array", "minItems": 1, "items": node() },
@@ -359,7 +362,11 @@ fn faults(vocabulary: &Vocabulary) -> Value {
         || entries.iter().flat_map(|entry| named(entry, [("seed", seed.clone()), ("role", role.clone())]));
     let wait = any_of("A moment or a duration.", [when.clone(), duration("A time.", None)].into_iter());
     let wait = object("A wait.", Map::from_iter([("wait".to_owned(), wait)]), &["wait"]);
-    let step = any_of("A fault or a wait.", single().chain([wait]));
+    let after = Map::from_iter([("after".to_owned(), when.clone())]);
+    let after = object("A wait that keeps the actor.", after, &["after"]);
+    let kinds = one_or_more("Kinds of faults.", words(entries.iter().map(|entry| entry.name)));
+    let heal = object("Ends earlier faults.", Map::from_iter([("heal".to_owned(), kinds)]), &["heal"]);
+    let step = any_of("A fault, a wait or the end of faults.", single().chain([wait, after, heal]));
     let properties = [
         ("every", every),
         ("mix", mix),

@@ -104,6 +104,11 @@ pub fn step(step: &FaultStep) -> String {
         FaultStep::Fault(used) => fault(used),
         FaultStep::Delay(ns) => format!("wait: {}", duration_text(*ns)),
         FaultStep::Wait(moment) => format!("wait: {}", moment.name()),
+        FaultStep::After(moment) => format!("after: {}", moment.name()),
+        FaultStep::Heal(kinds) => match &kinds[..] {
+            [only] => format!("heal: {only}"),
+            _ => format!("heal: [{}]", kinds.join(", ")),
+        },
     }
 }
 

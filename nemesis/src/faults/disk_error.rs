@@ -8,6 +8,9 @@
 //! that. **A node that stops is correct**, and is restarted when the fault ends. Without `/dev/fuse`, [only syncs fail, and
 //! nothing is lost](disks.md#without-fuse).
 //!
+//! Most stores read their files only when they start. So in steps, a node whose reads fail can also be killed or stopped.
+//! The kernel tries a failed read once more. That attempt fails too, and does not count toward `errors`.
+//!
 //! You see how many syncs, writes and reads got an error.
 
 use cluster::disk::DiskFault;

@@ -43,6 +43,7 @@ mod upgrade;
 use std::sync::LazyLock;
 
 pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
+pub use remove_member::removes_for_good;
 
 use crate::description::FaultTraits;
 use crate::fault::FaultKind;

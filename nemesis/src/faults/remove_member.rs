@@ -8,11 +8,15 @@
 //! others (thesis, section 4.2.3). It returns with its data, so it may vote at once. With `target: leader`, the leader removes
 //! itself.
 //!
+//! With `back: false` the member is shut down after its removal, and the cluster goes on without it. [The audit](workloads.md#the-audit)
+//! then checks that no node lists it again. That needs a store file, and `faults: steps`.
+//!
 //! You see the entry that removed the member, and the leader that added it again.
 
 use cluster::order::OrderKind;
+use cluster::system::StoreFacts;
 use rand::Rng;
-use vocabulary::params::Params;
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
@@ -26,7 +30,16 @@ pub(crate) const KIND: FaultKind = FaultKind {
     name: "remove-member",
     summary: "Removes a member, and adds it again at the end.",
     source: include_str!("remove_member.rs"),
-    settings: &[TARGET, FOR],
+    settings: &[
+        TARGET,
+        FOR,
+        Setting {
+            name: "back",
+            kind: SettingType::Flag,
+            default: Some("true"),
+            doc: "Whether the member is added again when the fault ends.",
+        },
+    ],
     needs,
     build,
 };
@@ -37,8 +50,18 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
     silences_target: None,
     acts_on_links: false,
     is_drawn_by_hunts: true,
-    overrides: Overrides::NONE,
+    overrides: Overrides { unsupported: Some(unsupported), ..Overrides::NONE },
 };
+
+/// Whether a fault is a `remove-member` with `back: false`.
+pub fn removes_for_good(fault: &str, params: &Params) -> bool {
+    fault == KIND.name && params.0.get("back") == Some(&Param::Flag(false))
+}
+
+fn unsupported(params: &Params, store: &StoreFacts) -> Option<String> {
+    (removes_for_good(KIND.name, params) && store.roles.is_empty())
+        .then(|| "`back: false` needs a store file. Use `change-members`".to_owned())
+}
 
 struct RemoveMember {
     selector: Selector,

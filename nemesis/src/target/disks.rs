@@ -22,6 +22,12 @@ impl FaultyDisks {
     pub(super) fn is_only_slow(&self) -> bool {
         !stops_writing(&self.trouble) && self.trouble.flip_ppm == 0
     }
+
+    /// Whether nothing fails but reads. Most programs read their files only when they start.
+    pub(super) fn fails_only_reads(&self) -> bool {
+        let DiskFault { read_error_ppm, errors_max, .. } = self.trouble;
+        self.trouble == DiskFault { read_error_ppm, errors_max, ..DiskFault::default() }
+    }
 }
 
 impl Family for FaultyDisks {

@@ -144,6 +144,23 @@ impl Target {
         self.family().processes()
     }
 
+    /// The nodes that the fault is about. Of a fault of links, those are the nodes with the most such links.
+    pub fn aimed_at(&self) -> Vec<NodeId> {
+        match self {
+            Target::Ordered(ordered) => ordered.nodes.clone(),
+            Target::Acted(acted) => acted.targets.clone(),
+            _ => self.family().touched(),
+        }
+    }
+
+    /// The member that is removed until the end of the run.
+    pub fn removed_for_good(&self) -> Option<NodeId> {
+        match self {
+            Target::Rejoined(rejoined) if rejoined.stays_out => Some(rejoined.node),
+            _ => None,
+        }
+    }
+
     /// How many of those nodes it hits at the same time.
     pub fn processes_at_once(&self) -> usize {
         match self {
@@ -152,12 +169,12 @@ impl Target {
         }
     }
 
-    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or an armed crash point
-    /// that waits for them. A fault of another family may hit these nodes meanwhile.
+    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or failing reads and
+    /// armed crash points that wait for them. A fault of another family may hit these nodes meanwhile.
     pub fn is_ambient(&self) -> bool {
         match self {
             Target::Clocks(_) | Target::Trapped(_) => true,
-            Target::DiskTroubled(disks) => disks.is_only_slow(),
+            Target::DiskTroubled(disks) => disks.is_only_slow() || disks.fails_only_reads(),
             _ => false,
         }
     }

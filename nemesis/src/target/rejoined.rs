@@ -37,11 +37,15 @@ pub struct Rejoined {
     /// The nodes that may lead.
     pub among: Vec<NodeId>,
     pub patience_ms: u64,
+    /// Whether the node is shut down after its removal, and never comes back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stays_out: bool,
 }
 
 impl Family for Rejoined {
     fn describe(&self) -> String {
         match self.newcomer {
+            None if self.stays_out => format!("{} removed for good", self.node),
             None => format!("{} no member", self.node),
             Some(MemberRole::Learner) => format!("{} a new learner", self.node),
             Some(_) => format!("{} a new voter", self.node),
@@ -81,6 +85,10 @@ impl Family for Rejoined {
     /// A member that is half-way back leaves and joins once more, so this ends in the same state from any other one.
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async move {
+            // A node that still runs may be a member, so it is taken back like any other.
+            if self.stays_out && control.process(self.node) == ProcessState::Down {
+                return Ok(Undone::new(format!("{} stays removed", self.node)));
+            }
             let deadline = Instant::now() + Duration::from_millis(self.patience_ms);
             let left = self.leave(control, deadline).await.map_err(NotUndone::Cluster)?;
             match self.newcomer {
@@ -99,6 +107,7 @@ impl Rejoined {
     /// The target of `remove-member` or `add-member`, for a store that takes members back in this way.
     pub(crate) fn of(
         target: Target,
+        stays_out: bool,
         how: Rejoin,
         recovery: Option<Duration>,
         among: Vec<NodeId>,
@@ -118,7 +127,7 @@ impl Rejoined {
             return Err(format!("{id} has a member removed already"));
         }
         let patience_ms = recovery.unwrap_or_default().max(RETRY_LIMIT).as_millis() as u64;
-        Ok(Target::Rejoined(Self { node, newcomer, how, among, patience_ms }))
+        Ok(Target::Rejoined(Self { node, newcomer, how, among, patience_ms, stays_out }))
     }
 
     async fn leader(&self, control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
@@ -165,7 +174,7 @@ impl Rejoined {
         let is_fine = |result: Result<(), ControlError>| {
             result.or_else(|error| if let ControlError::WrongState(_) = error { Ok(()) } else { Err(error) })
         };
-        if self.how.is_empty || self.newcomer.is_some() {
+        if self.how.is_empty || self.newcomer.is_some() || self.stays_out {
             is_fine(control.signal(node, NodeSignal::Kill).await).map_err(failed)?;
         }
         if self.how.is_empty {

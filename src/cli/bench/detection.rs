@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use super::halves::Half;
 use crate::cli::{amount, stores};
 use crate::episodes::options::SearchOptions;
 use crate::episodes::run_pool::RunPool;
@@ -44,7 +45,10 @@ pub(super) struct Args {
     /// Only the values that contain one of these texts
     #[arg(long, value_name = "TEXT", num_args = 1..)]
     only: Vec<String>,
-    /// Only the 15 values that the score through a store file is measured on
+    /// Only one half of the values that can show through a store file
+    #[arg(long, value_enum)]
+    half: Option<Half>,
+    /// Only 15 values that earlier releases were developed against
     #[arg(long)]
     sample: bool,
     /// With `--checks store-file`, the raftcheck program that runs the nodes; this one if not given
@@ -146,6 +150,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .iter()
         .copied()
         .filter(|value| !args.sample || SAMPLE.contains(value))
+        .filter(|value| args.half.is_none() || Half::of(value) == args.half)
         .filter(|value| args.only.is_empty() || args.only.iter().any(|text| value.contains(text)))
         .collect();
     if values.is_empty() {

@@ -4,6 +4,7 @@ mod checker;
 mod detection;
 mod greedy;
 mod groups;
+mod halves;
 mod large;
 mod mechanisms;
 mod network;

@@ -105,7 +105,7 @@ impl Results {
             self.runs.retain(|run| !is_undecided_episode(run));
         }
         for Stored { summary, .. } in &self.hunts {
-            for kept in summary.undecided_runs.iter().chain(summary.logged_runs.values()) {
+            for kept in summary.runs_without_finding() {
                 let name = Path::new(kept).file_name();
                 self.runs.retain(|run| run.request.is_some() || run.directory.file_name() != name);
             }

@@ -5,13 +5,14 @@ use std::path::Path;
 
 use checker::verdict::counted;
 use episodes::coverage::PointCoverage;
+use episodes::situations::{PairCounts, Situation};
 use hunt::finding::Finding;
 use hunt::lifecycle::record::Record;
 use hunt::lifecycle::{FindingState, Review};
 use hunt::results::Stored;
 use hunt::summary::Summary;
 use report::html::Tone;
-use report::html::overview::{self, Part, Reach, Run, State};
+use report::html::overview::{self, Grid, Part, Reach, Run, State};
 use util::exit::Exit;
 
 use super::folder::StoredRun;
@@ -84,6 +85,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
         suites: Vec::new(),
         tested: summary.scope.tested(),
         not_tested: summary.scope.not_tested(),
+        grid: pairs(&summary.coverage.situations),
         reach: reach(&summary),
         notes: if is_outdated { vec![OUTDATED.to_owned()] } else { notes(&summary) },
     }
@@ -208,6 +210,25 @@ fn reach(summary: &Summary) -> Vec<Reach> {
     ]
 }
 
+fn pairs(counts: &PairCounts) -> Option<Grid> {
+    let faults = counts.faults();
+    let row = |situation: Situation| {
+        let cells = faults.iter().map(|fault| counts.get(situation, fault)).collect();
+        (situation.description().phrase.to_owned(), cells)
+    };
+    let (reached, all) = counts.share();
+    (all > 0).then(|| Grid {
+        title: "Situations and faults",
+        caption: format!(
+            "{reached} of {all} pairs were reached. A number says how often the fault hit a node in that situation. \
+             A later hunt in this folder tries the empty cells first."
+        ),
+        corner: "a node that",
+        columns: faults.iter().map(|fault| (*fault).to_owned()).collect(),
+        rows: counts.situations().into_iter().map(row).collect(),
+    })
+}
+
 fn notes(summary: &Summary) -> Vec<String> {
     let mut notes = if summary.exit() == Exit::Vacuous { summary.shortfalls() } else { Vec::new() };
     notes.extend(summary.missing.iter().map(|part| format!("The part {part} has no result.")));
@@ -224,6 +245,7 @@ fn notes(summary: &Summary) -> Vec<String> {
     );
     notes.extend(summary.leaks.lines().iter().map(|line| format!("Possible leak: {line}")));
     notes.extend(summary.problems.iter().map(|problem| problem.why.clone()));
+    notes.extend(summary.unfinished_work.iter().map(|work| format!("The time was too short for {work}")));
     notes.extend(summary.error.iter().chain(&summary.remarks).cloned());
     notes
 }

@@ -15,6 +15,7 @@ mod exchange;
 mod facts;
 mod fill;
 mod http;
+mod json_pointer;
 mod kind;
 mod launch;
 pub mod maelstrom;

@@ -30,6 +30,7 @@ use crate::system::{
     AfterRemoval, Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode,
     System, Unavailable, View, WriteMode,
 };
+use crate::view::Membership;
 
 /// How long one try to prepare a new cluster may take.
 const PREPARE_LIMIT: Duration = Duration::from_secs(5);
@@ -329,6 +330,14 @@ impl System for Described {
 
     fn observe_fresh<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         Box::pin(self.watcher.fresh_look(self.subject(node), timeout))
+    }
+
+    fn listed_members<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        timeout: Duration,
+    ) -> BoxFuture<'a, Option<Membership>> {
+        Box::pin(async move { self.watcher.members(&self.subject(node), Instant::now() + timeout).await })
     }
 
     fn why_unready<'a>(

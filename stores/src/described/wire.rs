@@ -15,6 +15,7 @@ use tokio::net::{TcpSocket, TcpStream};
 
 use super::exchange::{self, Exchange};
 use super::fill::{Escaping, PlaceholderValues, fill};
+use super::json_pointer::{point, point_in_text};
 use super::resp::Connection;
 use super::tls::Tls;
 use super::{RequestTemplate, Transport, http};
@@ -75,22 +76,8 @@ impl StoreAnswer {
     pub(super) fn part(&self, pointer: &str) -> Option<Json> {
         match &self.json {
             Some(json) => point(json, pointer),
-            None => point(&serde_json::from_str(&self.text).ok()?, pointer),
+            None => point_in_text(&self.text, pointer),
         }
-    }
-}
-
-/// Follows a pointer of RFC 6901. In a list, `-1` is the last item, and `*` gives what the rest of the pointer finds in each item.
-fn point(json: &Json, pointer: &str) -> Option<Json> {
-    if let Some(part) = json.pointer(pointer) {
-        return Some(part.clone());
-    }
-    let (first, rest) = pointer.split_at(pointer.get(1..)?.find('/').map_or(pointer.len(), |at| at + 1));
-    match (first, json) {
-        ("/*", Json::Array(items)) => items.iter().map(|item| point(item, rest)).collect(),
-        ("/-1", Json::Array(items)) => point(items.last()?, rest),
-        _ if rest.is_empty() => None,
-        _ => point(json.pointer(first)?, rest),
     }
 }
 

@@ -25,6 +25,7 @@ impl Draft<'_> {
     ) -> Option<FaultPlan> {
         match topic {
             Maintenance::Restarts => self.of_restarts(options),
+            Maintenance::LastingRemoval => self.of_lasting_removal(options),
             Maintenance::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
             Maintenance::Fault(damage) => self.of_damage(damage),
             Maintenance::StuckLeader if self.lease_times.is_none() => None,
@@ -41,24 +42,34 @@ impl Draft<'_> {
         }
     }
 
-    fn in_turns(&self, steps: Vec<FaultStep>) -> FaultPlan {
-        FaultPlan { repeat: self.options.turns, ..FaultPlan::of_steps(steps) }
+    fn repeated(&mut self, steps: Vec<FaultStep>) -> FaultPlan {
+        self.in_turns(FaultPlan::of_steps(steps), self.options.turns)
+    }
+
+    pub(super) fn stop_of_cluster(&mut self) -> Option<Vec<FaultStep>> {
+        self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"))
+    }
+
+    fn of_lasting_removal(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+        let removal = self.expand("$lasting-removal")?;
+        let restarts = joined([self.expand("$restart"), self.stop_of_cluster()])?;
+        self.suite.duration_ns = self.failovers(options.restarts_failovers);
+        Some(FaultPlan::of_steps([removal, restarts].concat()))
     }
 
     fn of_restarts(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
-        let cluster_stop = self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"));
-        let steps = joined([cluster_stop, self.expand("$operation")])?;
+        let steps = joined([self.stop_of_cluster(), self.expand("$operation")])?;
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
         // A shutdown puts only the newest writes at risk, and the first write after the restart would hide their loss.
         if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
             *share = Param::Number(options.write_once_share);
         }
-        Some(self.in_turns(steps))
+        Some(self.repeated(steps))
     }
 
-    /// The congestion lasts until the final healing, so it comes last, and the steps have one turn.
+    /// The congestion lasts until the final healing, so the steps have one turn.
     fn of_deposed_leader(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
-        let steps = joined([self.expand("$leader-wakes-alone"), self.expand("$congested-leader")])?;
+        let steps = self.expand("$congested-leader")?;
         self.suite.duration_ns = self.failovers(options.deposed_leader_failovers_max);
         Some(FaultPlan::of_steps(steps))
     }
@@ -66,7 +77,7 @@ impl Draft<'_> {
     /// A node that its peers cannot find any more goes unnoticed until they need it for a majority, so another node stays down.
     fn of_new_addresses(&mut self) -> Option<FaultPlan> {
         let steps = self.expand("$new-address")?;
-        Some(FaultPlan { permanent: self.permanent_fault(), ..self.in_turns(steps) })
+        Some(FaultPlan { permanent: self.permanent_fault(), ..self.repeated(steps) })
     }
 
     /// All damage hits one node, so the other nodes keep all acknowledged data between them.
@@ -80,7 +91,7 @@ impl Draft<'_> {
         let steps = self.expand(&format!("$before-damage; {step}; $after-damage"))?;
         // A node that has lost its vote or its log cannot keep the rules of Raft. It only must not answer wrongly.
         self.subject.store.keep_client_checks(&mut self.suite);
-        Some(self.in_turns(steps))
+        Some(self.repeated(steps))
     }
 
     /// Few clients make few calls, so that connection pools and the growing log hide no leak.

@@ -4,8 +4,12 @@ use checker::verdict::counted;
 use judge::{AuditCoverage, Covered, Exercised};
 use suite::Suite;
 
-use super::{DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, LARGE_VALUES, MANY_KEYS, Scope, Topic};
+use super::{
+    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, Scope, Topic,
+};
 use crate::optional_fault::OptionalFault;
+use crate::situations::Situation;
+use crate::situations::observed::Reached;
 use crate::value_sizes::ValueRange;
 
 /// A cluster that begins with this many keys has "thousands".
@@ -22,11 +26,21 @@ impl Scope {
         self.add_episode(suite, exercised);
     }
 
+    /// Adds the pairs of an episode that counts. Only they tell one action from another, and failing reads from failing writes.
+    pub fn add_pairs(&mut self, reached: &Reached) {
+        for pair in reached.pairs.iter().filter(|pair| pair.situation != Situation::Other) {
+            self.count(Topic::Situations, pair.situation.description().phrase, 1);
+        }
+        for name in reached.faults.iter().filter(|name| nemesis::faults::find(name).is_none()) {
+            self.count(Topic::Faults, name, 1);
+        }
+    }
+
     fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
         self.count(Topic::Workloads, &suite.workload.kind, 1);
         self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
         let damage = OptionalFault::damage_in(suite);
-        for (kind, count) in &exercised.struck {
+        for (kind, count) in exercised.struck.iter().filter(|(kind, _)| *kind != nemesis::traits::ACTION) {
             let name = match damage {
                 Some(fault) if kind == OptionalFault::DAMAGING_FAULT => fault.name(),
                 _ => kind,
@@ -54,6 +68,7 @@ impl Scope {
             (MANY_KEYS, audit.keys_at_start >= MANY_KEYS_MIN),
             (EARLIER_FILES, audit.earlier_runs > 0),
             (DELETED_KEYS, audit.deleted > 0),
+            (FEWER_MEMBERS, audit.member_lists > 0),
         ] {
             if is_tested {
                 self.count(Topic::Data, name, 1);

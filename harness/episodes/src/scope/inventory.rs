@@ -2,7 +2,7 @@
 
 use events::moment::Moment;
 use judge::{NotTested, Resource};
-use nemesis::traits::FaultClass;
+use nemesis::traits::{ACTION, FaultClass};
 use rundir::CRASH_AT;
 use stores::facts::Addressing;
 use suite::Problems;
@@ -11,10 +11,15 @@ use yaml::diagnostics::StoreLack;
 use super::{DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, LARGE_VALUES, MANY_KEYS, Scope, Topic};
 use crate::fault_patterns;
 use crate::optional_fault::OptionalFault;
+use crate::situations::choice::Offer;
+use crate::situations::{READ_ERROR, Situation};
 use crate::subject::{FaultSource, Subject};
 
 /// The remedy for the workloads that need calls of their own. One line for each would bury the rest.
 const MORE_CALLS: &str = "if the store has such calls, add them to `client` (see raftcheck list store-keys)";
+
+const ONLY_IN_SUITES: &str = "a hunt injects these only if it is given a suite that names them";
+const NOT_OF_THIS_STORE: &str = "not possible with this store";
 
 fn add_keys(keys: &[impl AsRef<str>]) -> NotTested {
     NotTested::MissingKeys { keys: keys.iter().map(|key| key.as_ref().to_owned()).collect() }
@@ -34,10 +39,13 @@ fn lacks(problems: &Problems) -> impl Iterator<Item = &StoreLack> {
 
 impl Scope {
     /// A suite says itself what it tests, so only a hunt of a store lists what it does not.
-    pub fn of(subject: &Subject) -> Self {
+    pub fn of(subject: &Subject, offer: &Offer) -> Self {
         let mut scope = Self::default();
         if subject.faults == FaultSource::Patterns {
             scope.list_faults(subject);
+            scope.list_undrawn_faults(subject);
+            scope.list_actions(subject, offer);
+            scope.list_situations(subject, offer);
             scope.list_workloads(subject);
             scope.list_data(subject);
             for resource in Resource::ALL {
@@ -59,6 +67,7 @@ impl Scope {
             match subject.store.read_steps(&format!("{}: {{ {settings} }}", kind.name), &system) {
                 // Episodes of a store without a file remove members with `change-members`.
                 Ok(_) if kind.name == "remove-member" && !subject.store.has_file() => {}
+                _ if kind.name == ACTION => {}
                 Ok(_) => self.count(Topic::Faults, kind.name, 0),
                 Err(problems) => self.list_refused_fault(kind.name, &problems),
             }
@@ -74,16 +83,9 @@ impl Scope {
         {
             self.leave_out(Topic::Faults, "change-address", add_option("--with new-address"));
         }
+        self.count(Topic::Faults, "upgrade", 0);
         if !subject.upgrades() {
             self.leave_out(Topic::Faults, "upgrade", add_option("--upgrade-from PROGRAM"));
-        }
-        for (moment, faults, key) in [
-            (Moment::Elected, "faults aimed at the leader", "leader"),
-            (Moment::Snapshot, "faults at snapshots", "logs"),
-        ] {
-            if !subject.moments().any(|visible| visible == moment) && subject.store.has_file() {
-                self.leave_out(Topic::Faults, faults, add_keys(&[key]));
-            }
         }
     }
 
@@ -108,14 +110,74 @@ impl Scope {
         }
     }
 
+    /// The rest of the registry, so that no fault is missing from both lists.
+    fn list_undrawn_faults(&mut self, subject: &Subject) {
+        let mut system = subject.suite().system.clone();
+        (system.nodes, system.spares) = (subject.sizes[0], 1);
+        for kind in nemesis::faults::registry() {
+            let is_listed =
+                self.items.get(&Topic::Faults).is_some_and(|faults| faults.contains_key(kind.name));
+            // These two are listed under the names of their actions, and under those of `--with`.
+            if is_listed || [ACTION, OptionalFault::DAMAGING_FAULT].contains(&kind.name) {
+                continue;
+            }
+            let reason = match subject.store.read_steps(&format!("{}: {{}}", kind.name), &system) {
+                Ok(_) => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned() },
+                Err(_) => unsupported(NOT_OF_THIS_STORE),
+            };
+            self.leave_out(Topic::Faults, kind.name, reason);
+        }
+    }
+
+    fn list_actions(&mut self, subject: &Subject, offer: &Offer) {
+        let facts = subject.suite().system.facts();
+        facts.actions().for_each(|action| self.count(Topic::Faults, &action.name, 0));
+        if offer.faults.iter().any(|fault| fault == READ_ERROR) {
+            self.count(Topic::Faults, READ_ERROR, 0);
+        }
+        if subject.can_remove_a_member_for_good() && offer.faults.iter().any(|fault| fault == "remove-member")
+        {
+            self.count(Topic::Data, super::FEWER_MEMBERS, 0);
+        }
+    }
+
+    fn list_situations(&mut self, subject: &Subject, offer: &Offer) {
+        let nodes = subject.sizes.iter().copied().max().unwrap_or(1);
+        for situation in Situation::ALL.into_iter().filter(|situation| *situation != Situation::Other) {
+            let description = situation.description();
+            let unseen =
+                description.moment.filter(|needed| subject.moments().all(|moment| moment != *needed));
+            let reason = match unseen {
+                _ if offer.situations.contains(&situation) => {
+                    self.count(Topic::Situations, description.phrase, 0);
+                    continue;
+                }
+                _ if nodes < description.nodes_min => {
+                    add_option(&format!("--nodes {}", description.nodes_min))
+                }
+                _ if !subject.store.has_file() => unsupported(NOT_OF_THIS_STORE),
+                Some(Moment::Snapshot | Moment::Install) => add_keys(&["logs"]),
+                Some(_) => add_keys(&["leader"]),
+                None if situation == Situation::NewMembers && subject.without.is_empty() => {
+                    add_keys(&["actions.remove-member", "actions.add-member"])
+                }
+                None if subject.without.is_empty() => unsupported(NOT_OF_THIS_STORE),
+                None => super::without(),
+            };
+            self.leave_out(Topic::Situations, description.phrase, reason);
+        }
+    }
+
     fn list_workloads(&mut self, subject: &Subject) {
-        for kind in Subject::drawn_workloads() {
+        for kind in workloads::registry().iter().map(|kind| kind.name) {
             if subject.bases.iter().any(|base| base.workload.kind == kind) {
                 self.count(Topic::Workloads, kind, 0);
             } else if subject.store.has_file() {
                 let remedy =
                     if kind == "lease" { add_keys(&["client.grant-lease"]) } else { unsupported(MORE_CALLS) };
                 self.leave_out(Topic::Workloads, kind, remedy);
+            } else {
+                self.leave_out(Topic::Workloads, kind, unsupported(NOT_OF_THIS_STORE));
             }
         }
     }

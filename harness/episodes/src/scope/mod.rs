@@ -23,11 +23,14 @@ const EARLIER_FILES: &str = "files of an earlier episode";
 const LARGE_VALUES: &str = "large values";
 const EMPTY_VALUES: &str = "empty values";
 const DELETED_KEYS: &str = "deleted keys";
+const FEWER_MEMBERS: &str = "a member that is removed for good";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Topic {
     Faults,
+    /// By their phrases. The table of pairs has the details, so only the missing ones are printed.
+    Situations,
     Workloads,
     Clusters,
     Data,
@@ -42,6 +45,7 @@ impl Topic {
     fn label(self) -> &'static str {
         match self {
             Self::Faults => "faults injected",
+            Self::Situations => "faults at a node that",
             Self::Workloads => "episodes by workload",
             Self::Clusters => "episodes by cluster",
             Self::Data => "episodes with",
@@ -56,6 +60,7 @@ impl Topic {
         match self {
             Self::Workloads if names.len() == 1 => format!("the {list} workload"),
             Self::Workloads => format!("the workloads {list}"),
+            Self::Situations => format!("faults at a node that {}", names.join(", or ")),
             Self::Leaks => format!("leaks of {list}"),
             _ => list,
         }
@@ -116,7 +121,11 @@ impl Scope {
     /// Notes that this host cannot inject these faults.
     pub fn exclude_faults(&mut self, faults: &[&str], lack: Lack, why: &str) {
         let why = Vec::from_iter(why.lines().map(str::trim)).join("; ");
-        for fault in faults {
+        let of_reads = faults.contains(&"disk-error").then_some(&crate::situations::READ_ERROR);
+        let is_listed =
+            |name: &&&str| self.items.get(&Topic::Faults).is_some_and(|all| all.contains_key(**name));
+        let of_reads = of_reads.filter(is_listed);
+        for fault in faults.iter().chain(of_reads) {
             self.leave_out(Topic::Faults, fault, NotTested::Host { lack: Some(lack), why: why.clone() });
         }
     }
@@ -152,7 +161,7 @@ impl Scope {
     /// One line for each topic, with the most frequent item first.
     pub fn tested(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for (topic, items) in &self.items {
+        for (topic, items) in self.items.iter().filter(|(topic, _)| **topic != Topic::Situations) {
             let mut tested: Vec<(&String, &Item)> = items.iter().filter(|(_, item)| item.count > 0).collect();
             tested.sort_by_key(|(_, item)| Reverse(item.count));
             let counts: Vec<String> =
@@ -212,6 +221,10 @@ mod tests {
         Subject::of_store("kv.yaml", &[], &vocabulary).unwrap()
     }
 
+    fn scope_of(subject: &Subject) -> Scope {
+        Scope::of(subject, &crate::situations::choice::Offer::of(subject))
+    }
+
     fn line_about(scope: &Scope, item: &str) -> String {
         let is_about = |line: &String| {
             line.split(": ").next().unwrap().split([',', ';']).any(|name| name.trim() == item)
@@ -221,7 +234,7 @@ mod tests {
 
     #[test]
     fn what_a_store_file_lacks_is_named_by_its_key() {
-        let scope = Scope::of(&minimal_store());
+        let scope = scope_of(&minimal_store());
         for (item, remedy) in [
             ("transfer-leader", "`actions.transfer-leader`"),
             ("remove-member", "`actions.remove-member`"),
@@ -234,15 +247,32 @@ mod tests {
         ] {
             assert!(line_about(&scope, item).contains(remedy), "{item}: {:#?}", scope.not_tested());
         }
-        assert_eq!(line_about(&scope, "messages"), "", "only the bundled node has this fault");
         assert!(scope.tested().is_empty());
+    }
+
+    #[test]
+    fn each_fault_action_and_workload_of_the_registries_is_listed() {
+        let built_in = ["raftkv", "etcd-gateway", "nats"];
+        let subjects = built_in.map(|name| Subject::of_store(name, &[], &suite::vocabulary()).unwrap());
+        for subject in subjects.iter().chain([&minimal_store()]) {
+            let text = scope_of(subject).not_tested().join("\n");
+            let facts = subject.suite().system.facts();
+            let faults = nemesis::faults::registry().iter().map(|kind| kind.name);
+            let names = faults
+                .filter(|name| !["action", "data-damage"].contains(name))
+                .chain(facts.actions().map(|action| &*action.name))
+                .chain(workloads::registry().iter().map(|kind| kind.name));
+            for name in names {
+                assert!(text.split([' ', ',', ';', ':', '\n']).any(|word| word == name), "{name}: {text}");
+            }
+        }
     }
 
     #[test]
     fn a_fault_that_the_user_leaves_out_is_not_tested() {
         let mut subject = minimal_store();
         subject.leave_out(&["clock".to_owned()]).unwrap();
-        assert!(line_about(&Scope::of(&subject), "clock").contains("--without"));
+        assert!(line_about(&scope_of(&subject), "clock").contains("--without"));
     }
 
     #[test]

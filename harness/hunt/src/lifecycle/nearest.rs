@@ -70,7 +70,7 @@ fn at_moments(suite: &Suite, record: &RunRecord) -> Option<(Suite, Vec<String>)>
     let mut suite = suite.clone();
     let mut names = Vec::new();
     for step in &mut suite.faults.as_mut()?.steps {
-        if let FaultStep::Wait(moment) = step
+        if let FaultStep::Wait(moment) | FaultStep::After(moment) = step
             && let Some(near) = moment_near(*moment, record)
         {
             *moment = near;

@@ -1,6 +1,6 @@
 //! Repeats an episode in which a resource has grown with more cycles, to tell a leak from a cache or a pool that is still filling.
 //!
-//! Invariant: the long episode outlasts `--for` only if the hunt is to fail on leaks, because its exit code then depends on it.
+//! Invariant: the long episode goes on until the deadline only if the hunt is to fail on leaks, because its exit code then depends on it.
 
 use episodes::episode::Episode;
 use episodes::run_pool;
@@ -42,7 +42,8 @@ impl Searching<'_> {
         let Some(Episode { suite, text }) = longer else { return Ok(()) };
         let demands = Demands { is_kept_suite: false, ..plan.demands };
         let plan = Plan { demands, ..run_pool::plan(suite, plan.seed)? };
-        let is_cancelled = || self.is_decided() || (!subject.fails_on_leaks && self.is_over());
+        let is_cancelled =
+            || self.is_decided() || self.is_past_deadline() || (!subject.fails_on_leaks && self.is_over());
         let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
         let long = self.search.pool.run(&plan, &text, supervision, &HealingWatch::default())?;
         self.take(&plan, &text, &Purpose::Search, &long)?;

@@ -1,11 +1,12 @@
 //! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
 //!
 //! `schedule` chooses each episode, `workers` runs it, `outcome` adds it to the result, `speed_check` tries findings at 1x,
-//! `rates` measures how often they come back, and `writer` keeps the files up to date.
+//! `rates` measures how often they come back, `deadline` keeps all that within the limit, and `writer` keeps the files up to date.
 //!
 //! Invariant: an episode that was cut off counts only if its closed files prove a violation. A finding is on disk before anything
 //! else is done about it.
 
+mod deadline;
 mod long_episode;
 mod outcome;
 mod rates;
@@ -24,6 +25,7 @@ use episodes::load::Load;
 use episodes::options::SearchOptions;
 use episodes::run_pool::RunPool;
 use episodes::scope::Scope;
+use episodes::situations::choice::Offer;
 use episodes::subject::{FaultSource, Subject};
 use runs::part::Part;
 use util::exit::Failure;
@@ -72,6 +74,7 @@ pub struct Search<'a> {
 
 struct Searching<'a> {
     search: &'a Search<'a>,
+    offer: Offer,
     /// The subject at 1x.
     slowed: Subject,
     state: Mutex<State>,
@@ -89,14 +92,16 @@ impl Search<'_> {
     ) -> Result<Summary, Failure> {
         let mut slowed = Subject { first_run: None, ..self.subject.clone() };
         slowed.set_speed(1);
+        let offer = Offer::of(self.subject);
         let state = State {
-            summary: self.empty_summary(),
+            summary: self.empty_summary(&offer),
             coverage: self.coverage.clone(),
             retests: self.retests.clone(),
             ..State::default()
         };
         let mut searching = Searching {
             search: self,
+            offer,
             slowed,
             state: Mutex::new(state),
             writer: Mutex::new(Writer::new(self, result)),
@@ -108,7 +113,7 @@ impl Search<'_> {
         }
         loop {
             searching.run_workers(&mut progress);
-            let deadline = Instant::now() + true_speed::LIMIT;
+            let deadline = searching.deadline().min(Instant::now() + true_speed::LIMIT);
             while let Some(finding) = searching.next_to_try(deadline) {
                 searching.try_at_true_speed(&finding, deadline);
             }
@@ -128,6 +133,9 @@ impl Search<'_> {
             None => {}
         }
         self.record_states(&mut summary);
+        if !interrupted {
+            searching.list_unfinished_work(&mut summary);
+        }
         searching.writer().save(&mut summary, &state.occurrences);
         Ok(summary)
     }
@@ -145,7 +153,7 @@ impl Search<'_> {
         }
     }
 
-    fn empty_summary(&self) -> Summary {
+    fn empty_summary(&self, offer: &Offer) -> Summary {
         let kept_going = self.keep_going.map(|accepted| KeptGoing {
             accepted: Vec::new(),
             file: accepted.file.display().to_string(),
@@ -162,9 +170,13 @@ impl Search<'_> {
             seed: Some(self.seed),
             exercised: Some(ExercisedTotals { needs: self.subject.needs(), ..ExercisedTotals::default() }),
             remarks: self.subject.remarks.clone(),
-            scope: Scope::of(self.subject),
+            scope: Scope::of(self.subject, offer),
             leaks: LeakTotals { is_failure: self.subject.fails_on_leaks, ..LeakTotals::default() },
-            coverage: Coverage { calibration: self.subject.calibration.clone(), ..Coverage::default() },
+            coverage: Coverage {
+                calibration: self.subject.calibration.clone(),
+                situations: offer.unreached(),
+                ..Coverage::default()
+            },
             kept_going,
             ..Summary::default()
         }
@@ -218,6 +230,6 @@ impl<'a> Searching<'a> {
     fn is_over(&self) -> bool {
         let episodes = self.state().summary.episodes;
         let has_enough = self.search.episodes_max.is_some_and(|most| episodes >= most);
-        has_enough || self.is_decided() || self.search.start.elapsed() >= self.search.limit
+        has_enough || self.is_decided() || self.is_time_over(&self.state())
     }
 }

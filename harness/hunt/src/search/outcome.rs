@@ -4,6 +4,7 @@ use episodes::coverage::Coverage;
 use episodes::grown::Reuse;
 use episodes::run_files;
 use episodes::run_pool::{self, Rate};
+use episodes::situations::observed;
 use episodes::subject::FaultSource;
 use judge::{Check, Judged, RECOVERS, Required};
 use rundir::audit::START_FILES;
@@ -12,7 +13,7 @@ use rundir::{Lack, OutageEnd, RunRecord};
 use runs::failover::Sample;
 use util::exit::{Exit, Failure};
 
-use super::Searching;
+use super::{Searching, deadline};
 use crate::cause::{Violated, violated_checks};
 use crate::finding::Finding;
 use crate::lifecycle::retest::Aim;
@@ -23,6 +24,7 @@ use crate::tally::Finished;
 /// A cluster may also stall because the machine is busy. So a stall that waiting has ended counts only if it comes back in one of this
 /// many new runs.
 const STALL_RUNS: usize = 3;
+const NO_TIME_FOR_NEW_RUNS: &str = "the cluster recovered too late once, and no time was left for new runs";
 
 impl Searching<'_> {
     /// The run of the calibration is an episode only if it has a violation. Its crash points count in any case.
@@ -85,22 +87,30 @@ impl Searching<'_> {
             state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
             return Ok(());
         }
+        let reached = record.as_ref().filter(|_| subject.faults == FaultSource::Patterns).map(|record| {
+            observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
+        });
+        let reached = reached.unwrap_or_default();
         Finished {
             suite: &plan.suite,
             faults: subject.faults,
             is_retest: purpose.kept_file().is_some(),
             judged,
             record: record.as_ref(),
+            reached: &reached,
         }
         .add_to(&mut state.summary);
         if let Some(record) = &record
             && subject.faults != FaultSource::AsWritten
         {
-            state.add_coverage(Coverage::of_run(
-                plan,
-                &without_blind_hits(record, judged),
-                &run_files::fault_spans(judged),
-            ));
+            let mut coverage =
+                Coverage::of_run(plan, &without_blind_hits(record, judged), &run_files::fault_spans(judged));
+            reached
+                .pairs
+                .iter()
+                .filter(|pair| self.offer.has(pair))
+                .for_each(|pair| coverage.situations.count(pair, 1));
+            state.add_coverage(coverage);
         }
         match purpose {
             _ if doubt.is_some() => {}
@@ -115,7 +125,11 @@ impl Searching<'_> {
         if violated.is_empty() {
             state.count_failure(judged);
         }
-        if let Some(doubt) = doubt {
+        if doubt == Some(NO_TIME_FOR_NEW_RUNS) {
+            let is_still_down = record.as_ref().is_some_and(has_never_recovered);
+            deadline::add_unfinished_recovery(&mut state.summary, judged, is_still_down);
+            *state.summary.undecided.entry(NO_TIME_FOR_NEW_RUNS.to_owned()).or_default() += 1;
+        } else if let Some(doubt) = doubt {
             state.add_undecided(doubt, judged);
         } else if let Some(run) = run
             && !violated.is_empty()
@@ -155,15 +169,12 @@ impl Searching<'_> {
     /// Why an episode that only failed to recover is no finding. `None` if it is one.
     fn doubt_about_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, Failure> {
         let plans = vec![plan.clone(); STALL_RUNS];
-        let runs = self
-            .search
-            .pool
-            .repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| self.is_over())?;
+        let runs = self.search.pool.repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| {
+            self.is_decided() || self.is_past_deadline()
+        })?;
         Ok(match Rate::of(RECOVERS, &runs) {
             rate if rate.failed > 0 => None,
-            _ if runs.len() < STALL_RUNS => {
-                Some("the cluster recovered too late once, and no time was left for new runs")
-            }
+            _ if runs.len() < STALL_RUNS => Some(NO_TIME_FOR_NEW_RUNS),
             _ => Some("the cluster recovered too late once, and that did not come back"),
         })
     }
@@ -176,6 +187,11 @@ fn without_blind_hits(record: &RunRecord, judged: &Judged) -> RunRecord {
         record.strikes.retain(|hit| !audit.blind_hits.contains(&hit.at));
     }
     record
+}
+
+/// Whether nobody has seen the outage end. The deadline has then cut short the wait that would have confirmed it.
+fn has_never_recovered(record: &RunRecord) -> bool {
+    record.recovered_after.is_none() && record.outage.is_none()
 }
 
 /// Whether the run had an outage that waiting did not end. A busy host does not explain that.

@@ -9,15 +9,15 @@ use report::terminal;
 use util::exit::Failure;
 
 use super::Searching;
+use super::deadline::RESERVE_SHARE;
 use crate::finding::Finding;
 use crate::lifecycle::FailureRate;
 
 const RUNS: u64 = 10;
 /// A suite that has failed this often without a pass needs no more runs.
 const FAILURES_ENOUGH: u64 = 5;
-/// Runs begin for at most this share of the time of the hunt, and at most this long. A run then has that long to finish.
-const TIME_SHARE: u32 = 4;
-const TIME_MAX: Duration = Duration::from_secs(30);
+/// Runs begin for at most this long. A run then has as long to finish, unless the deadline of the hunt comes first.
+pub(super) const TIME_MAX: Duration = Duration::from_secs(30);
 
 impl Searching<'_> {
     pub(super) fn measure_rates(&self) {
@@ -28,7 +28,8 @@ impl Searching<'_> {
         let what =
             format!("measuring the failure rate of {}", counted(findings.len() as u64, "new findings"));
         let _busy = terminal::busy(&what);
-        let end = Instant::now() + (self.search.limit / TIME_SHARE).min(TIME_MAX);
+        let end =
+            self.deadline().min(Instant::now() + self.search.limit.mul_f64(RESERVE_SHARE).min(TIME_MAX));
         for (done, finding) in findings.iter().enumerate() {
             let share = end.saturating_duration_since(Instant::now()) / (findings.len() - done) as u32;
             // A finding stands without its rate.
@@ -54,7 +55,7 @@ impl Searching<'_> {
         }
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let is_its = |name: &String| finding.violated.iter().any(|(own, _)| own == name);
-        let is_late = || Instant::now() >= deadline + TIME_MAX;
+        let is_late = || Instant::now() >= deadline + TIME_MAX || self.is_past_deadline();
         let mut rate = FailureRate::default();
         for batch in plans.chunks(self.search.pool.jobs.max(1)) {
             if Instant::now() >= deadline || (rate.failed == rate.runs && rate.failed >= FAILURES_ENOUGH) {

@@ -11,7 +11,7 @@ use super::{Search, Searching};
 use crate::dedup;
 use crate::finding::Finding;
 use crate::state::State;
-use crate::true_speed::{self, SpeedCheck, SpeedVerdict, TrueSpeed};
+use crate::true_speed::{SpeedCheck, SpeedVerdict, TrueSpeed};
 
 /// A sped-up finding that ends most episodes is tried at 1x when it has been found this often.
 const DOMINANT_COUNT_MIN: u64 = 3;
@@ -52,16 +52,18 @@ impl Searching<'_> {
         if self.search.keep_going.is_none() {
             return Self::untried(&state).next().cloned();
         }
-        if self.search.start.elapsed() < self.search.limit {
-            return self.urgent(&state).cloned();
-        }
-        let fails = |finding: &&Finding| !self.is_accepted(finding, &state);
+        if self.is_time_over(&state) { self.decisive_untried(&state) } else { self.urgent(&state) }.cloned()
+    }
+
+    /// A finding that was not tried at 1x, if the verdict of the hunt rests on such findings alone.
+    pub(super) fn decisive_untried<'s>(&self, state: &'s State) -> Option<&'s Finding> {
+        let fails = |finding: &&Finding| !self.is_accepted(finding, state);
         let stands =
             |finding: &Finding| state.is_confirmed(finding) || state.tried.contains(&finding.directory);
         if self.search.subject.has_given_speed || state.summary.findings.iter().filter(fails).any(stands) {
             return None;
         }
-        Self::untried(&state).find(fails).cloned()
+        Self::untried(state).find(fails)
     }
 
     /// Adds the result at 1x to the finding, or retracts the finding and goes on at 1x.
@@ -69,7 +71,10 @@ impl Searching<'_> {
         terminal::note(&format!(
             "{} was found with faster clocks. Trying it at 1x for up to {}; Ctrl-C skips that",
             finding.id(),
-            units::duration_text(true_speed::LIMIT.as_nanos() as u64)
+            units::duration_text(
+                deadline.saturating_duration_since(Instant::now()).as_secs_f64().ceil() as u64
+                    * 1_000_000_000
+            )
         ));
         self.state().tried.insert(finding.directory.clone());
         let verdict = self.check_speed(finding, deadline);

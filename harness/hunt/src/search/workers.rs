@@ -1,7 +1,7 @@
 //! Runs the episodes of a search side by side.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{PoisonError, mpsc};
+use std::sync::{OnceLock, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 
 use episodes::episode::Episode;
@@ -14,7 +14,7 @@ use rundir::{Phase, RunEvent};
 use runs::Supervision;
 use util::exit::Failure;
 
-use super::{Search, Searching};
+use super::{Search, Searching, deadline};
 use crate::cause::is_read_check;
 use crate::schedule::{Purpose, Scheduled, Scheduler};
 use crate::summary::Summary;
@@ -28,14 +28,26 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(3);
 /// How often an extra worker asks whether the host has room for it.
 const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Notes that an episode has healed its faults.
+/// Notes that an episode has healed its faults, and that its cluster has recovered or has had its time for that.
 #[derive(Default)]
-pub(super) struct HealingWatch(AtomicBool);
+pub(super) struct HealingWatch {
+    healed_at: OnceLock<Instant>,
+    has_waited: AtomicBool,
+}
+
+impl HealingWatch {
+    /// For how long the episode has been waiting for its cluster. `None` if it does not wait.
+    fn outage(&self) -> Option<Duration> {
+        self.healed_at.get().filter(|_| !self.has_waited.load(Ordering::Relaxed)).map(Instant::elapsed)
+    }
+}
 
 impl Reporter for HealingWatch {
     fn event(&self, _: &Plan, event: &RunEvent) {
-        if matches!(event, RunEvent::Phase { phase: Phase::Recovery, .. }) {
-            self.0.store(true, Ordering::Relaxed);
+        match event {
+            RunEvent::Phase { phase: Phase::Recovery, .. } => _ = self.healed_at.set(Instant::now()),
+            RunEvent::Phase { phase: Phase::Settling, .. } => self.has_waited.store(true, Ordering::Relaxed),
+            _ => {}
         }
     }
 
@@ -84,8 +96,13 @@ impl Searching<'_> {
     /// Runs episodes. A worker beyond the pool's jobs does so only while the host has room.
     fn work(&self, number: usize) {
         let is_extra = number >= self.search.pool.jobs;
+        let mut is_working = false;
         while !self.is_over() && !self.search.pool.is_interrupted() {
-            if is_extra && !self.load.lock().unwrap_or_else(PoisonError::into_inner).admits() {
+            is_working = !is_extra || {
+                let mut load = self.load.lock().unwrap_or_else(PoisonError::into_inner);
+                if is_working { load.admits_replacement() } else { load.admits() }
+            };
+            if !is_working {
                 std::thread::sleep(LOAD_POLL_INTERVAL);
             } else if let Err(failure) = self.run_episode() {
                 self.state().failure.get_or_insert(failure);
@@ -94,9 +111,10 @@ impl Searching<'_> {
     }
 
     fn run_episode(&self) -> Result<(), Failure> {
-        let Search { subject, options, kept, seed, part, start, limit, .. } = *self.search;
-        let scheduler = Scheduler { subject, options, kept, seed, part, limit };
+        let Search { subject, options, kept, seed, part, start, .. } = *self.search;
         let mut state = self.state();
+        let limit = self.search_time(&state);
+        let scheduler = Scheduler { subject, offer: &self.offer, options, kept, seed, part, limit };
         let Scheduled { seed, purpose, records_points, source } =
             scheduler.next(&mut state, start.elapsed().div_duration_f64(limit));
         let at_usable_speed = if state.is_slowed { &self.slowed } else { subject };
@@ -120,7 +138,11 @@ impl Searching<'_> {
         let saved = self.prepare_saving(&cluster, &mut plan)?;
         // The end of the time must not hide an outage. An episode that has none ends soon after its healing.
         let healing = HealingWatch::default();
-        let is_cancelled = || self.is_decided() || (self.is_over() && !healing.0.load(Ordering::Relaxed));
+        let is_cancelled = || {
+            self.is_decided()
+                || self.is_past_deadline()
+                || (self.is_over() && healing.healed_at.get().is_none())
+        };
         let is_sought =
             |check: &Check| check.is_unexpected() && !(needs_final_reads && is_read_check(&check.name));
         let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought };
@@ -128,6 +150,11 @@ impl Searching<'_> {
         plan.save_files_to = None;
         let saved =
             saved.filter(|saved| saved.is_usable(&options.audit) && grown::has_left_sound_files(&judged));
+        if let Some(outage) = healing.outage().filter(|_| self.is_past_deadline() && !self.is_decided()) {
+            let is_overdue = deadline::is_recovery_overdue(&plan.suite, outage);
+            deadline::add_unfinished_recovery(&mut self.state().summary, &judged, is_overdue);
+            return Ok(());
+        }
         self.take(&plan, &text, &purpose, &judged)?;
         if let Some(file) = file {
             let mut state = self.state();

@@ -50,6 +50,10 @@ impl<'a> Writer<'a> {
         self.saved.findings.iter().flat_map(Finding::members).filter(is_new).cloned().collect()
     }
 
+    pub(super) fn has_new_suites(&self) -> bool {
+        !self.suites.is_empty() && !self.saved.findings.is_empty()
+    }
+
     /// Sets the accepted findings aside, merges the others, writes everything, and removes what is not needed any more.
     /// `occurrences` are all occurrences of the findings.
     pub(super) fn save(&mut self, summary: &mut Summary, occurrences: &[Finding]) {

@@ -112,6 +112,10 @@ pub(super) fn rebuilt(suite: &Suite, rest: &mut dyn FnMut(usize, &FaultUse) -> O
                 steps.extend(rest.map(FaultStep::Fault));
             }
             (FaultStep::Wait(moment), Some(left_ns)) => steps.extend(in_place_of(*moment, left_ns, steady)),
+            (FaultStep::After(moment), Some(left_ns)) if !is_steady(*moment) => {
+                let delay = in_place_of(*moment, left_ns, steady);
+                steps.extend(delay.filter(|step| matches!(step, FaultStep::Delay(_))));
+            }
             _ => steps.push(step.clone()),
         }
     }
@@ -133,7 +137,8 @@ pub(super) fn time_ns(step: &FaultStep, moment_ns: u64) -> u64 {
     match step {
         FaultStep::Fault(used) => length_ns(used),
         FaultStep::Delay(ns) => *ns,
-        FaultStep::Wait(_) => moment_ns,
+        FaultStep::Wait(_) | FaultStep::After(_) => moment_ns,
+        FaultStep::Heal(_) => 0,
     }
 }
 
@@ -158,8 +163,9 @@ fn in_place_of(moment: Moment, left_ns: &mut u64, steady: Moment) -> Option<Faul
     }
 }
 
-/// Joins waits that meet, and gives the first fault that needs an actor a moment.
-pub(super) fn tidy(mut steps: Vec<FaultStep>, steady: Moment) -> Vec<FaultStep> {
+/// Joins waits that meet, drops each `heal` that has nothing to end, and gives the first fault that needs an actor a moment.
+pub(super) fn tidy(steps: Vec<FaultStep>, steady: Moment) -> Vec<FaultStep> {
+    let mut steps = suite::without_idle_heals(steps);
     steps.dedup_by(|next, first| match (first, next) {
         (FaultStep::Delay(first), FaultStep::Delay(next)) => {
             *first = first.saturating_add(*next);

@@ -10,6 +10,7 @@ use episodes::coverage::{ArmedPoints, Coverage};
 use episodes::crash_points::CrashPointChoice;
 use episodes::method::Method;
 use episodes::options::SearchOptions;
+use episodes::situations::choice::Offer;
 use episodes::subject::Subject;
 use nemesis::settings;
 use rand::SeedableRng;
@@ -72,7 +73,8 @@ impl<'a> Simulation<'a> {
     fn run(&self, episodes: usize) -> Hunted {
         let Self { subject, options, seed, .. } = *self;
         let limit = std::time::Duration::from_secs(600);
-        let scheduler = Scheduler { subject, options, kept: &[], seed, part: Part::WHOLE, limit };
+        let offer = &if self.draws_suites { Offer::of(subject) } else { Offer::default() };
+        let scheduler = Scheduler { subject, offer, options, kept: &[], seed, part: Part::WHOLE, limit };
         let mut state = State::default();
         let mut random = ChaCha12Rng::seed_from_u64(!seed);
         let episodes = (0..episodes)
@@ -160,7 +162,7 @@ fn steps_of(suite: &Suite) -> Vec<Fault> {
     let mut moment = None;
     for step in suite.faults.iter().flat_map(FaultPlan::all_steps) {
         match step {
-            FaultStep::Wait(awaited) => moment = Some(awaited.name()),
+            FaultStep::Wait(awaited) | FaultStep::After(awaited) => moment = Some(awaited.name()),
             FaultStep::Fault(used) if crash_points_of(used).is_none() => {
                 faults.push(Fault::Step { name: used.fault.clone(), class: class_of(used), moment });
             }

@@ -16,6 +16,8 @@ use rundir::audit::{
     AuditRecord, DigestRound, Found, Gap, KeyRead, KnownKey, Neighbour, ReadMethod, Reading, Side,
 };
 
+pub use super::members::{suspect_lists, wrong_member_list};
+
 /// The least number of newer writes that a replica must show, unless it shows a rewrite.
 const NEWER_KEYS: usize = 20;
 /// The number of writes, all over the key space, that must each change every digest.

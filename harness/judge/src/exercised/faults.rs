@@ -76,12 +76,10 @@ pub(super) fn missed_aim(plan: &Plan, recorded: &RecordedRun) -> Option<Omission
     }
     let steps = &plan.suite.faults.as_ref()?.steps;
     let last_fault = steps.iter().rposition(|step| step.fault().is_some())?;
-    steps[..last_fault].iter().find_map(|step| match step {
-        FaultStep::Wait(moment) if can_be_removed(*moment) && !record.moments.contains_key(moment.name()) => {
-            Some(unreached_moment(moment.name()))
-        }
-        _ => None,
-    })
+    let mut awaited = steps[..last_fault].iter().filter_map(FaultStep::moment);
+    let gone =
+        awaited.find(|moment| can_be_removed(*moment) && !record.moments.contains_key(moment.name()))?;
+    Some(unreached_moment(gone.name()))
 }
 
 /// The other moments are missing only because the store does not work, or because no fault was injected.

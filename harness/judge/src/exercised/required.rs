@@ -199,7 +199,8 @@ impl Required {
             || uses().flat_map(|used| nemesis::settings::words(&used.settings, "point").unwrap_or_default());
         self.crash_point.take_if(|point| points().all(|own| own != point));
         let awaited = |name: &String| {
-            steps(suite).any(|step| matches!(step, FaultStep::Wait(moment) if moment.name() == name && faults::can_be_removed(*moment)))
+            let mut moments = steps(suite).filter_map(FaultStep::moment);
+            moments.any(|moment| moment.name() == name && faults::can_be_removed(moment))
         };
         self.moments.retain(awaited);
         if !suite.workload.settings.0.contains_key("value-size") {

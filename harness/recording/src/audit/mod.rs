@@ -3,6 +3,7 @@
 //! Invariant: none of these calls is in the history. They have a file of their own, so they fit any workload.
 
 mod digests;
+mod members;
 mod reading;
 mod replicas;
 mod sample;
@@ -102,6 +103,9 @@ impl Auditor {
         };
         if !sample.is_empty() {
             wait.with("auditing the replicas", replicas::read_all(self, sample)).await?;
+        }
+        if let Some(removal) = self.committed_removal(dir, &spans) {
+            wait.with("auditing the members", self.read_member_lists(removal)).await?;
         }
         Some(self.keys().record.clone())
     }

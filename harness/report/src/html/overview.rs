@@ -53,8 +53,21 @@ pub struct Part {
     /// What a hunt has tested and what it has not, a line each.
     pub tested: Vec<String>,
     pub not_tested: Vec<String>,
+    pub grid: Option<Grid>,
     pub reach: Vec<Reach>,
     pub notes: Vec<String>,
+}
+
+/// How often each combination of two things was reached.
+#[derive(Debug)]
+pub struct Grid {
+    pub title: &'static str,
+    pub caption: String,
+    /// The heading of the first column.
+    pub corner: &'static str,
+    pub columns: Vec<String>,
+    /// A cell is `None` if its combination is impossible.
+    pub rows: Vec<(String, Vec<Option<u64>>)>,
 }
 
 /// Violations that seem to have one cause.
@@ -219,6 +232,7 @@ fn part(text: &mut String, part: &Part) {
     suites(text, &part.suites);
     list(text, "Tested", &part.tested);
     list(text, "Not tested", &part.not_tested);
+    part.grid.iter().for_each(|one| grid(text, one));
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
         text.push_str("<section><h2>What was reached, and what was not</h2>\n");
@@ -349,6 +363,30 @@ fn cells(text: &mut String, title: &str, unit: &str, rows: &[(&str, &Cell)]) {
     text.push_str("</tbody></table>");
     more(text, rows.len(), "rows");
     text.push_str("</section>\n");
+}
+
+fn grid(text: &mut String, Grid { title, caption, corner, columns, rows }: &Grid) {
+    let _ = write!(
+        text,
+        "<section><h2>{title}</h2><p class=\"hint\">{}</p>\n<div class=\"pairs\"><table><thead><tr><th>{corner}</th>",
+        short(caption)
+    );
+    for column in columns.iter().take(LISTED) {
+        let _ = write!(text, "<th scope=\"col\"><span>{}</span></th>", html(&clip(column, LONG)));
+    }
+    text.push_str("</tr></thead><tbody>\n");
+    for (name, cells) in rows {
+        let _ = write!(text, "<tr><th scope=\"row\">{}</th>", html(name));
+        for cell in cells.iter().take(LISTED) {
+            let _ = match cell {
+                Some(0) => write!(text, "<td class=\"unreached\"></td>"),
+                Some(count) => write!(text, "<td class=\"reached\">{count}</td>"),
+                None => write!(text, "<td>–</td>"),
+            };
+        }
+        text.push_str("</tr>\n");
+    }
+    text.push_str("</tbody></table></div></section>\n");
 }
 
 fn reached(text: &mut String, Reach { title, verb, unit, things }: &Reach) {

@@ -122,18 +122,54 @@ fn steps(
         }
     };
     let mut has_actor = false;
+    // A store file may have an action that is called like one of the newer steps.
+    let is_action =
+        |name: &str| system.entry.is_some_and(|store| store.facts.actions().any(|one| one.name == name));
     let read: Vec<Option<FaultStep>> = items
         .iter()
-        .map(|item| match &item.value {
-            YamlValue::Map(entries) if entries.len() == 1 && entries[0].key == "wait" => {
-                let step = moments::wait(&entries[0].value, system, out);
-                has_actor |= !matches!(step, Some(FaultStep::Delay(_)));
-                step
+        .map(|item| {
+            let only_entry = match &item.value {
+                YamlValue::Map(entries) if entries.len() == 1 => Some(&entries[0]),
+                _ => None,
+            };
+            let has_settings =
+                |node: &YamlNode| !matches!(node.value, YamlValue::Scalar(_) | YamlValue::List(_));
+            match only_entry.map(|entry| (entry.key.as_str(), &entry.value)) {
+                Some(("wait", value)) => {
+                    let step = moments::wait(value, system, out);
+                    has_actor |= !matches!(step, Some(FaultStep::Delay(_)));
+                    step
+                }
+                Some((name, value)) if is_action(name) && has_settings(value) => {
+                    fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault)
+                }
+                Some(("after", value)) => moments::moment(value, system, out).map(FaultStep::After),
+                Some(("heal", value)) => healed_kinds(value, vocabulary, out).map(FaultStep::Heal),
+                _ => {
+                    fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault)
+                }
             }
-            _ => fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault),
         })
         .collect();
     read.into_iter().collect()
+}
+
+/// Reads the value of `heal`: the name of a fault, or a list of them.
+fn healed_kinds(node: &YamlNode, vocabulary: &Vocabulary, out: &mut Diagnostics) -> Option<Vec<String>> {
+    let items = match &node.value {
+        YamlValue::List(items) if !items.is_empty() => &items[..],
+        _ => std::slice::from_ref(node),
+    };
+    let mut kind = |item: &YamlNode| {
+        let name = &scalar(item, "the name of a fault, such as `partition`", out)?.text;
+        let found = vocabulary.fault(name).map(|fault| fault.entry.name.to_owned());
+        if found.is_none() {
+            let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
+            out.push(unknown(&item.place, "fault", name, &names));
+        }
+        found
+    };
+    Vec::from_iter(items.iter().map(&mut kind)).into_iter().collect()
 }
 
 fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
@@ -356,6 +392,13 @@ pub(super) fn named_fault(
         out.push(
             Diagnostic::new(read.places.get("during").unwrap_or(named.place).clone(), message).help(help),
         );
+    }
+    if nemesis::faults::removes_for_good(found.entry.name, &read.params)
+        && (!matches!(place, Place::Steps { .. }) || read.places.contains_key("for"))
+    {
+        let message = "a member that does not come back is removed once, until the end of the run";
+        let help = "put it into `faults: steps`, without `for`. A scenario has the step `remove-member`";
+        out.push(Diagnostic::new(read.places.get("back").unwrap_or(named.place).clone(), message).help(help));
     }
     if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
         read.params.0.remove("for");

@@ -1,7 +1,7 @@
 //! The parts of `faults:` that tie faults to moments: `when`, `wait`, `repeat`, and the targets around an actor.
 
 use checker::params::{Param, Params};
-use events::moment::{ACTOR_TARGETS, Moment};
+use events::moment::{Moment, is_around_actor};
 
 use super::system::SystemSection;
 use super::unknown;
@@ -69,7 +69,7 @@ pub(super) fn take_actor_targets(settings: &mut YamlNode) -> Params {
     let YamlValue::Map(entries) = &mut settings.value else { return taken };
     for entry in entries.iter_mut().filter(|entry| matches!(entry.key.as_str(), "target" | "peer")) {
         if let YamlValue::Scalar(word) = &mut entry.value.value
-            && ACTOR_TARGETS.contains(&word.text.as_str())
+            && is_around_actor(&word.text)
         {
             taken
                 .0
