@@ -73,6 +73,8 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
 fn a_store_file_with_every_feature_takes_a_round_of_each_situation_and_fault() {
     let mut subject = subject("etcd-gateway", &[]);
     subject.fix_nodes(5);
+    // Leases rule out faults of the clocks.
+    subject.bases.retain(|base| base.workload.kind != "lease");
     let offer = Offer::of(&subject);
     assert_eq!(offer.situations, Situation::ALL);
     let lacking =
@@ -82,8 +84,7 @@ fn a_store_file_with_every_feature_takes_a_round_of_each_situation_and_fault() {
         (0..).zip(offer.situations.iter().cycle().zip(offer.faults.iter().cycle())).take(60)
     {
         let rounds = vec![Pair { situation: *situation, fault: fault.clone() }];
-        // Leases rule out faults of the clocks.
-        let guide = Guide { rounds, avoided: vec!["lease".to_owned()], ..Guide::default() };
+        let guide = Guide { rounds, ..Guide::default() };
         let Episode { text, .. } =
             episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap();
         let step = if fault == READ_ERROR { "on: read" } else { fault };
