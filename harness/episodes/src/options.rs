@@ -6,6 +6,7 @@
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
+use nemesis::traits::Silence;
 use rundir::{CrashEffect, Side};
 
 use super::method::Method;
@@ -59,8 +60,8 @@ pub struct RoundOptions {
     pub per_episode: usize,
     /// The longest time for all of them.
     pub failovers_max: f64,
-    /// The faults that are common in production. The others weigh 1.
-    pub fault_weights: &'static [(&'static str, f64)],
+    /// The faults that silence a node are the common ones in production. The others weigh 1.
+    pub fault_weights: &'static [(Silence, f64)],
     /// The factor for a fault or an action that this hunt has not aimed at any situation yet. A root of it applies until that has had an effect.
     pub new_fault_factor: f64,
     /// After n tries, the weight of a pair is divided by (1 + n) to this power.
@@ -74,11 +75,11 @@ impl RoundOptions {
         per_episode: 3,
         failovers_max: 26.0,
         fault_weights: &[
-            ("kill", 5.0),
-            ("power-failure", 5.0),
-            ("partition", 5.0),
-            ("pause", 2.0),
-            ("stop", 2.0),
+            (Silence::Killed, 5.0),
+            (Silence::PoweredOff, 5.0),
+            (Silence::CutOff, 5.0),
+            (Silence::Frozen, 2.0),
+            (Silence::ShutDown, 2.0),
         ],
         new_fault_factor: 30.0,
         pair_decay: 2,

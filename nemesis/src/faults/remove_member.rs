@@ -75,6 +75,9 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if nodes < 3 {
         return Err(format!("`remove-member` needs 3 nodes; {nodes} cannot spare one"));
     }
+    if params.0.get("back").is_some_and(|back| !matches!(back, Param::Flag(_))) {
+        return Err("`back` is `true` or `false`".to_owned());
+    }
     let selector = Selector::read(params, nodes)?;
     match selector {
         Selector::Majority | Selector::Minority | Selector::All | Selector::Several(_) => {

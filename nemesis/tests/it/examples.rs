@@ -108,10 +108,11 @@ fn params_of_the_wrong_type_are_refused_without_a_panic() {
             assert!(why.contains(setting.name), "{why}");
             wrong.0.remove(setting.name);
             // Programs that were written for 0.1.0 do not know the later settings.
-            let is_later =
-                matches!((kind.name, setting.name), (_, "peer" | "grace" | "then") | ("upgrade", "back"))
-                    || (kind.name == "crash-at"
-                        && !["target", "point", "skip", "limit"].contains(&setting.name));
+            let is_later = matches!(
+                (kind.name, setting.name),
+                (_, "peer" | "grace" | "then") | ("upgrade" | "remove-member", "back")
+            ) || (kind.name == "crash-at"
+                && !["target", "point", "skip", "limit"].contains(&setting.name));
             assert_eq!((kind.build)(&wrong, 3).is_ok(), is_later);
         }
         assert!(for_range(&Default::default()).is_err());

@@ -81,11 +81,9 @@ impl PairChooser<'_> {
 
     fn weight(&self, pair: &Pair, aimed: &PairCounts) -> f64 {
         let options = self.options;
-        let of_fault = options
-            .fault_weights
-            .iter()
-            .find(|(fault, _)| *fault == pair.fault)
-            .map_or(1.0, |(_, weight)| *weight);
+        let silence = nemesis::traits::silence(&pair.fault);
+        let weighted = options.fault_weights.iter().find(|(one, _)| Some(*one) == silence);
+        let of_fault = weighted.map_or(1.0, |(_, weight)| *weight);
         let sum =
             |counts| self.offer.situations.iter().map(|one| times(counts, *one, &pair.fault)).sum::<f64>();
         // A fault may have no effect, such as a full disk that nobody writes to. It then keeps a part of its lead.
