@@ -278,7 +278,7 @@ impl Nemesis {
     }
 
     /// Restarts a node that exited because of a fault that is over by now. Returns whether it did. One that another fault holds comes
-    /// back when that ends, and what ran on a spare host does not.
+    /// back when that ends. What ran on a spare host does not, and neither does a removed member.
     pub async fn bring_back(&self, node: NodeId) -> Result<bool, ControlError> {
         // An undoing that is under way may have seen it alive.
         let undoing = self.faults().undoing(node);
@@ -290,6 +290,9 @@ impl Nemesis {
         }
         if self.claims().holder(node).is_some() {
             self.faults().missing.insert(node);
+            return Ok(false);
+        }
+        if self.control.is_outside(node) {
             return Ok(false);
         }
         match self.control.start(node).await {

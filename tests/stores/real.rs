@@ -72,3 +72,25 @@ steps:
         "{faults}"
     );
 }
+
+#[test]
+fn a_member_that_leaves_etcd_for_good_stays_down_and_the_others_remember_that() {
+    if lacks_program("etcd", "a member that is removed for good") {
+        return;
+    }
+    let writes = ["wait: write"; 40].join(", ");
+    let suite = format!(
+        "version: 1
+name: removed
+system: {{ use: etcd-gateway, nodes: 3 }}
+workload: {{ kind: register, clients: 3, rate: 30/s }}
+audit: {{ keys: 10, rate: 20/s, reads: 10 }}
+duration: 60s
+faults: {{ within: 30s, steps: [wait: leader, remove-member: {{ target: neighbour, back: false }}, {writes}] }}
+"
+    );
+    let place = Place::new();
+    place.run(&suite, &[]).exits(0).prints(" 0 restarts");
+    let verdict = crate::support::json(&place.only_run().join("verdict.json"));
+    assert_eq!(verdict["exercised"]["audit"]["member_lists"], 2, "{verdict}");
+}
