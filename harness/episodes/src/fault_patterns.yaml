@@ -25,7 +25,9 @@ slowness:
 leads-bare-majority: ["$lagging-followers; $bare-majority; $the-fault; $second-majority"]
 completes-majority: [$leads-bare-majority]
 leads-minority: ["$cut-off-leader; wait: 0.02..0.3T; $the-fault; $until-replaced; $ending"]
-follows-minority: ["partition: { shape: split, target: pair }; wait: 0.05..0.3T; $the-fault; $until-replaced; $ending"]
+# A follower is in the same situation after a quick restart, so most of these rounds try that too. Only clusters of five have them.
+follows-minority:
+  - "partition: { shape: split, target: pair }; wait: 0.05..0.2T; <$quick-return|$quick-return|>; $the-fault; $until-replaced; $ending"
 unreplicated-tail:
   - "$replace-leader; $short-delay; $the-fault; $ending"
   - "$replace-leader; $short-delay; $the-fault; $ending"
@@ -66,6 +68,7 @@ lose-leader: [$cut-off-leader, $cut-off-leader, "<kill|pause>: { target: actor, 
 until-replaced: ["wait: 0.7..1T; after: write; wait: 0.1..0.3T"]
 cut-off-node: ["<partition: { shape: isolate,|partition: { shape: isolate,|hold-traffic: { direction: incoming,> target: $node }"]
 take-down-node: ["kill: { target: $node, limit: none }"]
+quick-return: ["kill: { target: $node, limit: none, for: 0.01T }; after: restart; wait: 0.1..0.3T"]
 lagging-followers: ["", "", "partition: { shape: isolate, target: successors }; wait: 0.2..0.7T"]
 maybe-snapshot: ["", "take-snapshot: { target: actor+rest }; wait: 0.2T"]
 heal-links: ["heal: [partition, hold-traffic]"]
