@@ -12,12 +12,14 @@ name, address, members, mode, marks = sys.argv[1:]
 first = members.split(",")[0]
 state = {"term": int(name == "n1")}
 values = {}
+mark = os.path.join(marks, "seen")
+is_first_cluster = not os.path.exists(mark)
 
 
 def is_first_time():
     """Whether no earlier cluster has come here."""
     try:
-        os.mkdir(os.path.join(marks, "seen"))
+        os.mkdir(mark)
     except FileExistsError:
         return False
     return True
@@ -51,8 +53,8 @@ def watch():
             break
     if mode == "noisy" and is_first_time():
         time.sleep(3)
-    if mode == "lies-once" and is_first_time():
-        state["lies"] = True
+    if mode == "lies-once":
+        os.makedirs(mark, exist_ok=True)
     state["term"] = 2
 
 
@@ -65,7 +67,8 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, body):
         if not self.path.startswith("/kv/"):
             return 200, json.dumps({"role": "primary" if state["term"] else "backup", "term": state["term"]})
-        if self.command == "GET" and "lies" in state:
+        # Every node lies after the first failover, so it does not matter which one the last reads go to.
+        if self.command == "GET" and mode == "lies-once" and is_first_cluster and os.path.exists(mark):
             return 404, ""
         if name != "n1":
             return 421, "no"
