@@ -4,6 +4,10 @@ use crate::support::{Done, Place, json, json_lines, slot};
 
 /// Runs these steps of faults on the bundled node behind an ordinary store file.
 fn run(place: &Place, steps: &str, arguments: &[&str]) -> Done {
+    run_within(place, "20s", steps, arguments)
+}
+
+fn run_within(place: &Place, within: &str, steps: &str, arguments: &[&str]) -> Done {
     let store = place.write("store.yaml", include_str!("../benches/raftkv-store-file.yaml"));
     let suite = format!(
         "version: 1
@@ -12,7 +16,7 @@ system: {{ use: {}, nodes: 3, data: memory }}
 workload: {{ kind: register, clients: 3, rate: 60/s }}
 warm-up: 0s
 duration: 60s
-faults: {{ within: 20s, steps: [{steps}] }}
+faults: {{ within: {within}, steps: [{steps}] }}
 quiesce: 30s
 expect: safe
 ",
@@ -49,6 +53,15 @@ fn one_majority_follows_another_without_a_gap() {
     };
     assert!(place_of(1, "installed") < place_of(0, "undone"), "{faults:?}");
     assert_ne!(faults[place_of(0, "installed")]["what"], faults[place_of(1, "installed")]["what"]);
+}
+
+#[test]
+fn steps_that_do_nothing_are_named() {
+    let _slot = slot();
+    let place = Place::new();
+    let steps = "pause: { target: n2, for: 100ms }, after: restart, heal: partition";
+    let done = run_within(&place, "2s", steps, &[]).exits(0).prints("`heal: partition` ended nothing");
+    done.prints("the steps went on after a timeout in 1 wait for `restart`");
 }
 
 #[test]

@@ -77,7 +77,9 @@ class Registers(http.server.BaseHTTPRequestHandler):
         draft = f"{REGISTERS}/{ADDRESS}-{threading.get_ident()}"
         length = int(self.headers["content-length"])
         value = self.rfile.read(length)
-        if len(value) == length:
+        if BUG == "drops-large" and length > 5000:
+            self.answer(200)
+        elif len(value) == length:
             with open(draft, "wb") as file:
                 file.write(value)
             os.rename(draft, REGISTERS + self.path)

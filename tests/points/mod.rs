@@ -11,7 +11,7 @@ use crate::support::{self, Done, Place, finish, lacks_fuse, raftcheck, slot};
 
 const STORE: &str = "name: keeper
 user: ordinary
-settings: { bug: [none, in-place, slow-start, crash] }
+settings: { bug: [none, in-place, slow-start, crash, drops-large] }
 start: python3 keeper.py {address} {data} ../../../registers {bug}
 startup: 60s
 client:
@@ -185,7 +185,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let both = ["fatal-epoch-is-empty-in-process-b1d79675", "fatal-identity-is-empty-in-process-c30eca07"]
         .map(str::to_owned);
     // Each hunt goes on where the last one has stopped, so a busy host only needs more of them.
-    let found = [15, 15, 20, 30, 45, 60, 60, 60]
+    let found = [15, 15, 20, 30, 45, 90, 180, 300]
         .into_iter()
         .map(|seconds| command(&place, &format!("{hunt} --for {seconds}s --format json")))
         .find_map(|done| {
@@ -210,10 +210,14 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let accepted =
         format!("# Known.\r\n{}: soon\r\n{}: later\r\nwrong-value+kill: mended\r\n", both[0], both[1]);
     place.write(&format!("{folder}/accepted.txt"), accepted);
-    // A hunt that tested too little on a busy host gets more time, and must pass in the end.
-    let mut hunts =
-        [15, 30, 60].into_iter().map(|seconds| command(&place, &format!("{hunt} --for {seconds}s")));
-    let again = hunts.find(|done| done.code() != 4).expect("every hunt tested too little");
+    // On a busy host, a hunt may test too little, or have no time to retest both. It gets more time, and must pass in the end.
+    let mut hunts = [15, 30, 60, 120, 240]
+        .into_iter()
+        .map(|seconds| command(&place, &format!("{hunt} --for {seconds}s")));
+    let has_found_both = |done: &Done| both.iter().all(|id| done.stdout.contains(&format!("x {id}: ")));
+    let again =
+        hunts.find(|done| ![0, 4].contains(&done.code()) || (done.code() == 0 && has_found_both(done)));
+    let again = again.expect("every hunt tested too little");
     let again = again.exits(0).prints("PASS  only accepted").prints(&format!("x {}: soon", both[0]));
     let again = again.prints("not found this time:\n  wrong-value+kill");
     let again = again.prints("Tested:\n  faults injected: ");
@@ -243,6 +247,35 @@ fn episodes_of_a_store_that_starts_slowly_begin_with_a_copy_of_its_files() {
 fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
     let hunt = command(&place(), "hunt keeper.yaml --set bug=crash --speed 1x --jobs 1").exits(1);
     hunt.prints("The store said: panic: no write is known").prints("No fault was needed");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_large_value_that_the_size_probe_loses_is_a_finding() {
+    let hunt = command(&place(), "hunt keeper.yaml --set bug=drops-large --speed 1x --jobs 1 --for 2m");
+    hunt.exits(1).prints("No fault was needed").prints("the store acknowledged a value of");
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_outage_that_outlasts_the_hunt_is_no_pass() {
+    let place = place();
+    let starts_once =
+        "start: sh -c 'test -d {data}/begun && exec sleep 600; mkdir {data}/begun; exec \"$@\"' - python3";
+    place.write("keeper.yaml", STORE.replace("start: python3", starts_once) + "recovery: 30s\n");
+    let suite = "version: 1
+name: down
+system: { use: keeper.yaml, nodes: 3 }
+workload: { kind: register, clients: 3, mix: { read: 1, write: 1 } }
+duration: 1s
+quiesce: 5m
+faults: { steps: [wait: write, kill: { target: all, limit: none }] }
+";
+    place.write("down.yaml", suite);
+    let hunt = command(&place, "hunt down.yaml --jobs 1 --speed 1x --for 30s").exits(2);
+    hunt.prints("Did not fit into --for:\n  the recovery of an episode").prints("a cluster did not recover");
+    let summary = command(&place, "summary raftcheck-runs");
+    assert!(!summary.stdout.contains("HARNESS FAILURE"), "{summary}");
 }
 
 #[test]

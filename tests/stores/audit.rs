@@ -98,6 +98,9 @@ fn a_follower_that_forgets_a_removal_is_found() {
     place(&keys).run(&suite, &["--seed", "1"]).exits(0);
     let forgetful = place(&keys).run(&suite, &["--set", "bug=forgets-removal", "--seed", "1"]);
     forgetful.exits(1).prints("n2 lists n4 as a voter");
+    let disturbed = suite.replace("steps: [", "steps: [network: { target: n3, delay: 1ms }, ");
+    let unproven = place(&keys).run(&disturbed, &["--set", "bug=forgets-removal", "--seed", "1"]);
+    unproven.exits(0).prints("not checked: whether the replicas remember the removal of a member");
 }
 
 #[test]

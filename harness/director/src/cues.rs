@@ -3,7 +3,7 @@
 //! Invariant: no wait blocks a run. If its moment does not come in time, the next step follows, and the actor stays the same.
 //! All times count from the start of the fault phase.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use events::moment::Moment;
 use rundir::Nanos;
@@ -58,6 +58,8 @@ pub struct Cues {
     open: Vec<Chain>,
     within: Nanos,
     has_steps: bool,
+    /// How often a step has waited for each moment in vain.
+    pub(super) missed: BTreeMap<Moment, u64>,
     pub(super) permanent: Option<u64>,
     /// Whether a fault ends soon after the store has got over it.
     pub(super) ends_early: bool,
@@ -117,7 +119,12 @@ impl Cues {
                 match chain.cues.pop_front() {
                     Some(Cue::Fault(fault)) => due.faults.push((fault, chain.actor)),
                     Some(Cue::Heal(id)) => due.healed.push(id),
-                    _ => chain.since = now,
+                    wait => {
+                        chain.since = now;
+                        if let Some(moment) = wait.and_then(Cue::moment).filter(|_| self.has_steps) {
+                            *self.missed.entry(moment).or_default() += 1;
+                        }
+                    }
                 }
             }
         }
@@ -178,6 +185,7 @@ mod tests {
         assert_eq!((cues.due(110).faults, cues.next_due()), (vec![], Some(117)));
         assert_eq!(cues.due(117).faults, [(FAULT, Some(NodeId(2)))]);
         assert!(cues.steps_are_done());
+        assert_eq!(cues.missed, [(Moment::Vote, 1)].into());
     }
 
     #[test]

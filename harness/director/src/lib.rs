@@ -270,6 +270,11 @@ impl Director {
         Self { cues, ..self }
     }
 
+    /// The moments that steps have waited for in vain, and how often.
+    pub fn missed_moments(&self) -> impl Iterator<Item = (Moment, u64)> {
+        self.cues.missed.iter().map(|(moment, count)| (*moment, *count))
+    }
+
     /// The moments that a fault or a step waits for now.
     pub fn awaited(&self) -> impl Iterator<Item = Moment> {
         let of_steps = self.player.iter().flat_map(|(player, _)| player.awaited());

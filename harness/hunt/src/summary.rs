@@ -415,8 +415,9 @@ impl Summary {
         let moments = never(&self.reached)
             .into_iter()
             .filter_map(|name| Some(Moment::named(&name)?.absence().to_owned()));
-        let faults =
-            never(&self.faults).into_iter().map(|name| format!("`{name}` was drawn and never injected"));
+        // "Not tested" has the actions by their names.
+        let faults = never(&self.faults).into_iter().filter(|name| name != nemesis::traits::ACTION);
+        let faults = faults.map(|name| format!("`{name}` was drawn and never injected"));
         let assertions = never(&self.assertions)
             .into_iter()
             .map(|message| format!("the assertion \"{}\"", checker::history::visible(&message)));

@@ -91,7 +91,10 @@ pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> Judged
     let hits: Vec<Nanos> = run.strikes.iter().map(|hit| hit.at).collect();
     let coverage = coverage(&record, &hits, &recorded.history);
     let mut unchecked = remarks(&coverage);
-    let doubt = record.removal.as_ref().and_then(members::doubt);
+    let doubt = match &record.removal {
+        Some(removal) => members::doubt(removal),
+        None => members::unproven_removal(plan, recorded),
+    };
     unchecked.extend(doubt.map(|why| Omission::unjudged(Item::Check(MEMBERSHIP.to_owned()), why)));
     let check = match verdict(&record) {
         Ok(verdict) => Some(check(verdict)),

@@ -162,7 +162,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         .or_else(|| unchecked::vacuity(suite, &recorded, &checks));
     let untested = recovery::untested_nodes(&plan, &recorded)
         .into_iter()
-        .chain(vacuity::untested_faults(&plan, &recorded));
+        .chain(vacuity::untested_faults(&plan, &recorded))
+        .chain(exercised::faults::idle_steps(&plan, &recorded));
     recorded.remarks.extend(untested);
     if suite.system.facts().has_stated_refusals {
         recorded.remarks.extend(refusals::remarks(&recorded.history));

@@ -172,6 +172,11 @@ impl Timeline {
             recovered_after: state.recovered_after,
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
+            missed_moments: self
+                .director
+                .missed_moments()
+                .map(|(moment, count)| (moment.name().to_owned(), count))
+                .collect(),
             moment_times: state.moment_times.clone(),
             leaders: has_roles.then(|| state.leaders.seen.clone()),
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),

@@ -83,7 +83,10 @@ pub struct RunRecord {
     /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub moments: BTreeMap<String, u64>,
-    /// When and where the first of those moments happened that change the situation of a node.
+    /// How often a step of `faults` has waited for each moment in vain, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub missed_moments: BTreeMap<String, u64>,
+    /// When and where the first moments happened that change the situation of a node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moment_times: Vec<MomentRecord>,
     /// The nodes that began to lead, in order. `None` if the store does not report its leader, and in older runs.
@@ -204,6 +207,7 @@ impl RunRecord {
             recovered_after: None,
             missed: None,
             moments: BTreeMap::new(),
+            missed_moments: BTreeMap::new(),
             moment_times: Vec::new(),
             leaders: None,
             leader_answer: None,

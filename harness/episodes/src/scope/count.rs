@@ -1,7 +1,7 @@
 //! Counts what one episode has tested.
 
 use checker::verdict::counted;
-use judge::{AuditCoverage, Covered, Exercised};
+use judge::{AuditCoverage, Covered, Exercised, NotTested};
 use suite::Suite;
 
 use super::{
@@ -33,6 +33,9 @@ impl Scope {
         }
         for name in reached.faults.iter().filter(|name| nemesis::faults::find(name).is_none()) {
             self.count(Topic::Faults, name, 1);
+        }
+        for (name, why) in &reached.refused_actions {
+            self.leave_out(Topic::Faults, name, NotTested::NoEffect { why: why.clone() });
         }
     }
 

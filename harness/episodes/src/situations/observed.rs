@@ -10,8 +10,9 @@ use cluster::control::{Endpoint, Link, LinkRule};
 use events::moment::Moment;
 use nemesis::ledger::LedgerEntry;
 use nemesis::target::Target;
+use nemesis::traits::ACTION;
 use rundir::plan::Plan;
-use rundir::{FaultSpan, MomentRecord, Nanos, RunRecord};
+use rundir::{FaultOutcome, FaultSpan, MomentRecord, Nanos, RunRecord};
 use stores::order::Order;
 use stores::system::NodeId;
 
@@ -56,6 +57,8 @@ pub struct Reached {
     pub faults: Vec<String>,
     /// One pair for each of them, and each situation of the nodes that it hit.
     pub pairs: Vec<Pair>,
+    /// The actions that were asked for and not done, each with the reason.
+    pub refused_actions: Vec<(String, String)>,
 }
 
 pub fn reached(plan: &Plan, record: &RunRecord, spans: &[FaultSpan], ledger: &[LedgerEntry]) -> Reached {
@@ -81,7 +84,16 @@ pub fn reached(plan: &Plan, record: &RunRecord, spans: &[FaultSpan], ledger: &[L
         moments: &record.moment_times,
         recent_ns: ((within_ns / WITHIN_FAILOVERS) as f64 * RECENT_FAILOVERS) as Nanos,
     };
-    Reached { pairs: course.pairs(), faults: course.faults.into_iter().map(|fault| fault.name).collect() }
+    let refused = |span: &FaultSpan| {
+        let planned = plan.fault(span.id?).filter(|planned| planned.kind == ACTION)?;
+        let FaultOutcome::Skipped { why } = &span.outcome else { return None };
+        Some((name_in_pair(&planned.kind, &planned.params), why.clone()))
+    };
+    Reached {
+        pairs: course.pairs(),
+        faults: course.faults.into_iter().map(|fault| fault.name).collect(),
+        refused_actions: spans.iter().filter_map(refused).collect(),
+    }
 }
 
 impl Course<'_> {

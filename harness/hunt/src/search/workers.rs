@@ -15,7 +15,7 @@ use runs::Supervision;
 use util::exit::Failure;
 
 use super::{Search, Searching, deadline};
-use crate::cause::is_read_check;
+use crate::cause::{is_read_check, violated_checks};
 use crate::schedule::{Purpose, Scheduled, Scheduler};
 use crate::summary::Summary;
 
@@ -150,7 +150,10 @@ impl Searching<'_> {
         plan.save_files_to = None;
         let saved =
             saved.filter(|saved| saved.is_usable(&options.audit) && grown::has_left_sound_files(&judged));
-        if let Some(outage) = healing.outage().filter(|_| self.is_past_deadline() && !self.is_decided()) {
+        let has_violation =
+            || episodes::run_files::record(&judged).is_some() && !violated_checks(&judged).is_empty();
+        let is_cut_off = self.is_past_deadline() && !self.is_decided() && !has_violation();
+        if let Some(outage) = healing.outage().filter(|_| is_cut_off) {
             let is_overdue = deadline::is_recovery_overdue(&plan.suite, outage);
             deadline::add_unfinished_recovery(&mut self.state().summary, &judged, is_overdue);
             return Ok(());

@@ -4,9 +4,11 @@
 
 use checker::verdict::{Evidence, Verdict};
 use rundir::audit::{MemberList, Removal};
+use rundir::plan::Plan;
 use stores::ids::list;
 use stores::system::NodeId;
 
+use crate::evidence::RecordedRun;
 use crate::violated;
 
 /// The lists that have the removed node, and that are wrong if they stay so.
@@ -38,6 +40,17 @@ pub(super) fn doubt(removal: &Removal) -> Option<String> {
         )
     };
     Some(format!("not checked: whether the replicas remember the removal of {removed}, because {why}"))
+}
+
+/// The note for a run that has removed a member for good, and has no lists because nothing shows that the removal is committed.
+pub(super) fn unproven_removal(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
+    let installed = recorded.faults.spans.iter().filter(|span| span.is_installed());
+    let mut faults = installed.filter_map(|span| plan.fault(span.id?));
+    faults.any(|fault| nemesis::faults::removes_for_good(&fault.kind, &fault.params)).then(|| {
+        "not checked: whether the replicas remember the removal of a member. That needs an audited write after the removal, \
+         with no other fault in between, because a new leader may take back a change that is not committed"
+            .to_owned()
+    })
 }
 
 pub(super) fn violation(removal: &Removal) -> Option<Verdict> {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
+use checker::verdict::counted;
 use events::moment::Moment;
 use nemesis::settings;
 use nemesis::target::Effect;
@@ -80,6 +81,32 @@ pub(super) fn missed_aim(plan: &Plan, recorded: &RecordedRun) -> Option<Omission
     let gone =
         awaited.find(|moment| can_be_removed(*moment) && !record.moments.contains_key(moment.name()))?;
     Some(unreached_moment(gone.name()))
+}
+
+/// The remarks on steps that did nothing. The faults around them came at other times than the suite says.
+pub(crate) fn idle_steps(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
+    let missed = recorded.record.iter().flat_map(|record| &record.missed_moments);
+    let waits =
+        Vec::from_iter(missed.map(|(name, count)| format!("{} for `{name}`", counted(*count, "waits"))));
+    let of_waits = (!waits.is_empty()).then(|| {
+        let waits = waits.join(", ");
+        format!(
+            "the steps went on after a timeout in {waits}. `within` under `faults` sets how long a step waits"
+        )
+    });
+    let steps = plan.suite.faults.as_ref().map_or(&[][..], |faults| &faults.steps);
+    let healed = steps.iter().flat_map(|step| match step {
+        FaultStep::Heal(kinds) => &kinds[..],
+        _ => &[],
+    });
+    // With `repeat`, a `heal` can end a fault of the turn before, so the order of the steps does not matter here.
+    let is_injected =
+        |kind: &&String| steps.iter().filter_map(FaultStep::fault).any(|used| used.fault == **kind);
+    let idle = BTreeSet::from_iter(healed.filter(|kind| !is_injected(kind)));
+    let of_heals = idle
+        .into_iter()
+        .map(|kind| format!("`heal: {kind}` ended nothing, because no step injects that fault"));
+    of_waits.into_iter().chain(of_heals).collect()
 }
 
 /// The other moments are missing only because the store does not work, or because no fault was injected.

@@ -3,7 +3,7 @@
 //! Invariant: it comes from the files of the run alone. A pass counts toward a claim only if [`Exercised::covers`] what the claim requires.
 
 mod clients;
-mod faults;
+pub(crate) mod faults;
 mod not_tested;
 mod omission;
 mod required;
