@@ -42,6 +42,7 @@ mod saved_runs;
 mod shrink;
 mod side_by_side;
 mod stale_messages;
+mod stalls;
 mod steps;
 mod stores;
 mod support;

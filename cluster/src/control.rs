@@ -14,6 +14,7 @@ use crate::order::Order;
 use crate::points::{ArmedCrashPoint, CrashPointHit};
 pub use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
+use crate::stalls::{Stall, StalledPlace};
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
@@ -148,6 +149,21 @@ pub trait ClusterControl: Send + Sync {
     /// Disarms crash points, and returns their hits. The nodes that it has killed are started again by then.
     fn disarm_crash_point<'a>(&'a self, _armed: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
         Box::pin(async { Vec::new() })
+    }
+
+    /// Stalls threads from now on, also in later starts of the nodes. Returns the proof.
+    fn begin_stall<'a>(&'a self, _stall: &'a Stall) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(async {
+            Err(ControlError::Unsupported("the threads of these nodes cannot be stalled".to_owned()))
+        })
+    }
+
+    /// Stalls no further thread. Those that are held go on at their time.
+    fn end_stall(&self, _stall: &Stall) {}
+
+    /// The places at which this fault has stalled a thread so far.
+    fn stalled(&self, _stall: &Stall) -> Vec<StalledPlace> {
+        Vec::new()
     }
 
     /// The shard that a node has last named as its own.

@@ -61,6 +61,7 @@ impl FaultClass {
     pub const DISK_ERROR: Self = Self { id: "disk-error", phrase: "a failing disk" };
     pub const SLOW_DISK: Self = Self { id: "slow-disk", phrase: "a slow disk" };
     pub const PAUSE: Self = Self { id: "pause", phrase: "a pause" };
+    pub const STALL: Self = Self { id: "stall-thread", phrase: "a stalled thread" };
     pub const NETWORK: Self = Self { id: "network", phrase: "a bad network" };
     pub const CLOCK: Self = Self { id: "clock", phrase: "a wrong clock" };
     pub const MEMBERS: Self = Self { id: "members", phrase: "a change of members" };

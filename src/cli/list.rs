@@ -54,6 +54,8 @@ enum Topic {
     Suites,
     /// The keys of a store file
     StoreKeys,
+    /// The functions of the program NAME, for `stall-thread`
+    Functions,
 }
 
 const TOPICS: [Topic; 10] = [
@@ -92,6 +94,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         (Some(Topic::StoreKeys), _) if args.markdown => suite::store_reference(),
         #[cfg(feature = "developer-tools")]
         _ if args.markdown => reference::faults(),
+        (Some(Topic::Functions), program) => super::functions::list(program.as_deref())?,
         (None, _) => TOPICS.iter().map(|topic| overview(*topic, vocabulary)).collect::<Vec<_>>().join("\n"),
         (Some(topic), None) => overview(topic, vocabulary),
         (Some(topic), Some(name)) => page(topic, name, vocabulary)?,
@@ -137,6 +140,7 @@ fn title(topic: Topic) -> &'static str {
     match topic {
         Topic::Stores => "stores",
         Topic::StoreKeys => "keys of a store file",
+        Topic::Functions => "functions",
         Topic::Workloads => "workloads",
         Topic::Faults => "faults",
         Topic::Checks => "checks",
@@ -190,6 +194,8 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
         Topic::Suites => builtin_suites::all().map(carried_suite).collect(),
         Topic::Stores => vocabulary.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
+        // Only a program has them.
+        Topic::Functions => Vec::new(),
         Topic::Steps => suite::verbs().iter().map(|(verb, what)| sentence(verb, what)).collect(),
         Topic::Conditions => {
             Function::ALL.iter().map(|function| sentence(function.name(), function.summary())).collect()

@@ -14,6 +14,7 @@ mod doctor;
 mod explain;
 mod failure;
 mod finding;
+mod functions;
 mod generate;
 mod help;
 mod hunt;

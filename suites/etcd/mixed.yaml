@@ -21,6 +21,7 @@ faults:
     - pause: { target: leader, for: 1s..3s }
     - cascade: { target: majority, how: kill, every: 500ms, for: 1s..2s }
     - rolling-restart: { target: minority, how: stop, out: 500ms, between: 500ms }
+    - stall-thread: { target: any, for: 1s..3s }
     - starve: { target: leader, share: 20%, period: 200ms, for: 1s..3s }
     - descriptors: { target: any, for: 500ms..1s }
     - memory: { target: any, for: 1s..3s }

@@ -50,7 +50,9 @@ const DATA: &[Case] = &[
 ];
 
 /// These need the controls or the file editor of the bundled node, or are requests to the store that the witness cannot feel.
+/// A stall is not meant to reach every process, and has its tests in `tests/stalls`.
 const NOT_FOR_STORE_FILES: &[&str] = &[
+    "stall-thread",
     "messages",
     "crash-at",
     "reconfigure",

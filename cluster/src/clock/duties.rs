@@ -5,10 +5,10 @@
 use std::sync::atomic::Ordering;
 
 use super::page::{ClockPage, TracerCounter, now};
-use super::patch::{PatchData, PatchError, patch, registers};
+use super::patch::{PatchData, PatchError, patch};
 use super::waits::Waits;
 use super::{filter, readings, results};
-use crate::tracer::calls::{go_on, trace};
+use crate::tracer::calls::{go_on, registers, trace};
 use crate::tracer::{Duties, Tracing};
 
 pub(super) struct ClockDuties<'a> {

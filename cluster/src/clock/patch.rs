@@ -7,7 +7,7 @@
 
 use super::page::{BYTES, SIGNATURE, SIGNATURE_AT};
 use super::vdso::Vdso;
-use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, trace, trace_into};
+use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, registers, trace};
 
 /// The data that a tracer gets before it is forked.
 pub(super) struct PatchData {
@@ -214,15 +214,6 @@ fn self_syscall(base: u64, data: &PatchData) -> u64 {
 }
 
 const NO_FD: u64 = u64::MAX;
-
-pub(super) fn registers(pid: i32) -> Result<libc::user_regs_struct, ()> {
-    // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
-    unsafe {
-        let mut registers: libc::user_regs_struct = std::mem::zeroed();
-        trace_into(libc::PTRACE_GETREGS, pid, 0, &raw mut registers as u64)?;
-        Ok(registers)
-    }
-}
 
 pub(super) fn set_registers(pid: i32, registers: &libc::user_regs_struct) -> Outcome<()> {
     trace(libc::PTRACE_SETREGS, pid, 0, std::ptr::from_ref(registers) as u64)

@@ -7,9 +7,10 @@
 use std::mem::offset_of;
 
 use super::page::{ClockPage, MONOTONIC, SECOND};
-use super::patch::{read, registers, set_registers, write};
+use super::patch::{read, set_registers, write};
 use super::times::{Unit, is_real_time_timer};
 use super::waits::{decode, encode, load, unscaled};
+use crate::tracer::calls::registers;
 
 /// `times` counts hundredths of a second.
 const TICK_NS: u64 = 10_000_000;

@@ -12,8 +12,9 @@
 //! Reference: ptrace(2), restart_syscall(2).
 
 use super::page::{ClockPage, ClockRecord, MONOTONIC, SECOND, SPEED_ONE};
-use super::patch::{read, registers, set_registers, write};
+use super::patch::{read, set_registers, write};
 use super::times::{Time, Unit, Until, time_of};
+use crate::tracer::calls::registers;
 
 type Registers = libc::user_regs_struct;
 

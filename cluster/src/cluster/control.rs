@@ -19,6 +19,7 @@ use crate::process::NodeProcess;
 use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::spawn;
+use crate::stalls::{Stall, StalledPlace};
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
@@ -161,6 +162,18 @@ impl ClusterControl for Cluster {
 
     fn disarm_crash_point<'a>(&'a self, armed: &'a ArmedCrashPoint) -> BoxFuture<'a, Vec<CrashPointHit>> {
         Box::pin(self.disarm(armed))
+    }
+
+    fn begin_stall<'a>(&'a self, stall: &'a Stall) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(self.begin_stalling(stall))
+    }
+
+    fn end_stall(&self, stall: &Stall) {
+        self.end_stalling(stall);
+    }
+
+    fn stalled(&self, stall: &Stall) -> Vec<StalledPlace> {
+        self.stalled_by(stall)
     }
 
     fn shard(&self, node: NodeId) -> Option<String> {

@@ -16,6 +16,7 @@ mod log_keeper;
 mod node;
 mod pace;
 mod ready;
+mod stalls;
 mod starting;
 
 use std::fs;
@@ -48,6 +49,7 @@ use crate::process_state::NodeSignal;
 use crate::procfs;
 use crate::programs::Programs;
 use crate::spawn;
+use crate::stalls::Stalling;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
@@ -225,6 +227,8 @@ pub struct Cluster {
     /// `None` if crash points are not watched.
     points: Option<Arc<CrashPointRegistry>>,
     armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
+    /// Every fault that has stalled threads, also those that are over.
+    stallings: Mutex<Vec<Arc<Stalling>>>,
     this: Weak<Self>,
 }
 
@@ -386,6 +390,7 @@ impl Cluster {
             exits,
             points: Default::default(),
             armed_points: Mutex::default(),
+            stallings: Mutex::default(),
             this: Default::default(),
         })
     }

@@ -23,6 +23,7 @@ use crate::output::NodeOutput;
 use crate::process::{LATE_EXIT, NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
+use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 
@@ -46,6 +47,7 @@ pub(super) struct NodeHost {
     /// The guard of the file of assertions of its latest start.
     assertions: Mutex<Option<AssertionGuard>>,
     pub(super) deaths: Deaths,
+    pub(super) stalls: Arc<NodeStalls>,
     pub(super) tail: Mutex<super::lines::LogTail>,
     /// Whether it has left its cluster, or is leaving or joining it.
     pub(super) is_outside: AtomicBool,
@@ -173,6 +175,7 @@ impl NodeHost {
             output,
             assertions: Mutex::default(),
             deaths: Deaths::default(),
+            stalls: NodeStalls::new(id),
             tail: Mutex::default(),
             is_outside: AtomicBool::new(false),
             was_edited: AtomicBool::new(false),

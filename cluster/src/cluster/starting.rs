@@ -56,6 +56,7 @@ impl Cluster {
         let interposers = Interposers {
             points: points.as_ref(),
             exits: (!self.system.is_one_process()).then_some(&ends),
+            stalls: Some(&node.stalls),
             machine: Some(&node.machine),
             output: Some(&node.output),
             clock: node.machine.clock(),
@@ -250,6 +251,9 @@ async fn report_exit(
     let disk_errors =
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
+        if process.asked().is_none() && disk_errors == 0 && !process.limits().may_crash_node() {
+            host.iter().for_each(|host| host.stalls.note_failure(status));
+        }
         // Nobody listens any more at the end of a run.
         let _ = exits.sender.send(NodeExited {
             node,

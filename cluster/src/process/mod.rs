@@ -30,9 +30,10 @@ use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
 use crate::spawn;
+use crate::stalls::{CallStaller, NodeStalls};
 use crate::system::NodeCommand;
 pub use crate::tracer::ProcessExit;
-use crate::tracer::{Tracer, TracerState};
+use crate::tracer::{Breakpoints, Tracer, TracerState};
 use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
@@ -63,6 +64,25 @@ pub struct Interposers<'a> {
     pub points: Option<&'a LifeWatch>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub exits: Option<&'a mpsc::UnboundedSender<ProcessExit>>,
+    /// The stalls of its threads.
+    pub stalls: Option<&'a Arc<NodeStalls>>,
+}
+
+impl Interposers<'_> {
+    /// `None` if nothing needs one.
+    fn start_tracer(&self) -> io::Result<Option<Tracer>> {
+        let stalls = self.stalls.filter(|stalls| stalls.means().breakpoints);
+        let breakpoints = if stalls.is_some() { Breakpoints::Possible } else { Breakpoints::Never };
+        let mut tracer = match self.clock {
+            Some(clock) => Some(clock.tracer(breakpoints)?),
+            None if self.exits.is_some() || stalls.is_some() => Tracer::exits_only(breakpoints)?,
+            None => None,
+        };
+        if let Some((stalls, (id, stops))) = stalls.zip(tracer.as_mut().and_then(Tracer::take_stops)) {
+            stalls.serve(id, stops)?;
+        }
+        Ok(tracer)
+    }
 }
 
 /// A started node.
@@ -134,16 +154,15 @@ impl NodeProcess {
         interposers: Interposers<'_>,
     ) -> io::Result<Arc<Self>> {
         let mark = Mark::new()?;
-        let mut tracer = match (interposers.clock, interposers.exits) {
-            (Some(clock), _) => Some(clock.tracer()?),
-            (None, Some(_)) => Tracer::exits_only()?,
-            (None, None) => None,
-        };
+        let mut tracer = interposers.start_tracer()?;
         let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn CallHandler>);
         let watched =
             interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
-        let listening =
-            calls::listen(points.into_iter().chain(watched).chain(crate::loads::handler()).collect())?;
+        let stalled = interposers.stalls.filter(|stalls| stalls.means().system_calls);
+        let stalled =
+            stalled.map(|stalls| Box::new(CallStaller::new(Arc::clone(stalls))) as Box<dyn CallHandler>);
+        let handlers = points.into_iter().chain(watched).chain(crate::loads::handler()).chain(stalled);
+        let listening = calls::listen(handlers.collect())?;
         let hooks = PreExecHooks {
             mark,
             filter: listening.as_ref().map(CallListening::fd),

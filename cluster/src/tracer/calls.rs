@@ -41,6 +41,16 @@ pub(crate) fn go_on(thread: i32, signal: i32) {
     let _ = trace(libc::PTRACE_CONT, thread, 0, signal as u64);
 }
 
+#[cfg(target_arch = "x86_64")]
+pub(crate) fn registers(pid: i32) -> Result<libc::user_regs_struct, ()> {
+    // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
+    unsafe {
+        let mut registers: libc::user_regs_struct = std::mem::zeroed();
+        trace_into(libc::PTRACE_GETREGS, pid, 0, &raw mut registers as u64)?;
+        Ok(registers)
+    }
+}
+
 /// Opens a file with a short path.
 pub(crate) fn open(path: fmt::Arguments<'_>) -> Option<File> {
     let mut name = [0u8; 64];
@@ -62,10 +72,9 @@ pub(crate) fn read_file<'a>(path: fmt::Arguments<'_>, buffer: &'a mut [u8]) -> O
     Some(&buffer[..filled])
 }
 
-/// Closes all descriptors of this process but two.
-pub(super) fn close_all_but(one: RawFd, other: RawFd) {
-    let low = one.min(other);
-    let high = one.max(other);
+/// Closes all descriptors of this process but these. One may be named twice.
+pub(super) fn close_all_but(kept: &mut [RawFd]) {
+    kept.sort_unstable();
     // SAFETY: nothing in this process uses the descriptors any more.
     let close = |first: i32, last: i32| unsafe {
         // Linux has `close_range` from 5.9 on.
@@ -75,7 +84,10 @@ pub(super) fn close_all_but(one: RawFd, other: RawFd) {
             }
         }
     };
-    close(0, low - 1);
-    close(low + 1, high - 1);
-    close(high + 1, i32::MAX);
+    let mut first = 0;
+    for fd in kept {
+        close(first, *fd - 1);
+        first = *fd + 1;
+    }
+    close(first, i32::MAX);
 }

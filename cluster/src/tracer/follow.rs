@@ -8,6 +8,7 @@ use std::os::fd::RawFd;
 use super::calls::{SYSCALL_STOP, close_all_but, errno, go_on, trace};
 use super::exits::ExitReporter;
 use super::shared::TracerState;
+use super::stops::StopReporter;
 
 /// The most threads that are counted as stopped.
 const STOPPED_MAX: usize = 1 << 16;
@@ -51,20 +52,29 @@ pub(super) struct Follower<'a, D> {
     duties: D,
     state: &'a TracerState,
     exits: ExitReporter,
+    /// `None` unless the node may get breakpoints.
+    stops: Option<StopReporter>,
     /// The threads that a stop of their group holds.
     stopped: Vec<i32>,
 }
 
 impl<'a, D: Duties> Follower<'a, D> {
     /// Called before the fork, because it allocates.
-    pub(super) fn new(duties: D, state: &'a TracerState, exits: ExitReporter) -> Self {
-        Self { duties, state, exits, stopped: Vec::with_capacity(STOPPED_MAX) }
+    pub(super) fn new(
+        duties: D,
+        state: &'a TracerState,
+        exits: ExitReporter,
+        stops: Option<StopReporter>,
+    ) -> Self {
+        Self { duties, state, exits, stops, stopped: Vec::with_capacity(STOPPED_MAX) }
     }
 
     /// Seizes the process that asks on the socket, and follows it.
     pub(super) fn run(mut self, socket: RawFd) -> ! {
         // All other descriptors of this process belong to the harness. A socket or a pipe that stayed open here would never end.
-        close_all_but(socket, self.exits.fd());
+        let [reports, answers] = self.stops.as_ref().map_or([socket; 2], StopReporter::fds);
+        close_all_but(&mut [socket, self.exits.fd(), reports, answers]);
+        self.stops.iter_mut().for_each(StopReporter::watch_children);
         // SAFETY: the name is a C string.
         unsafe { libc::prctl(libc::PR_SET_NAME, c"node-tracer".as_ptr()) };
         let mut caller = [0u8; 4];
@@ -83,7 +93,7 @@ impl<'a, D: Duties> Follower<'a, D> {
 
     /// Handles one event. `None` once no traced process is left.
     fn next(&mut self) -> Option<()> {
-        let (thread, end) = peek()?;
+        let (thread, end) = self.peek()?;
         if let Some(status) = end
             && super::exits::is_process(thread)
         {
@@ -92,7 +102,7 @@ impl<'a, D: Duties> Follower<'a, D> {
         }
         // A thread that was killed since the look stays a zombie, and is the subject of a later one.
         let kind = if end.is_some() { libc::WEXITED } else { libc::WSTOPPED };
-        let Some(taken) = wait(libc::P_PID, thread, kind | libc::WNOHANG) else { return Some(()) };
+        let Ok(Some(taken)) = wait(libc::P_PID, thread, kind | libc::WNOHANG) else { return Some(()) };
         self.no_longer_stopped(thread);
         match end {
             Some(_) => self.duties.forget(thread),
@@ -112,7 +122,10 @@ impl<'a, D: Duties> Follower<'a, D> {
                 }
             }
             (libc::PTRACE_EVENT_EXEC, _) => match self.duties.executed(thread) {
-                Tracing::Keep => go_on(thread, 0),
+                Tracing::Keep => match &self.stops {
+                    Some(stops) => stops.report_exec(thread),
+                    None => go_on(thread, 0),
+                },
                 Tracing::Release => {
                     self.state.note_released();
                     let _ = trace(libc::PTRACE_DETACH, thread, 0, 0);
@@ -123,9 +136,35 @@ impl<'a, D: Duties> Follower<'a, D> {
                 self.duties.call_ends(thread);
                 go_on(thread, 0);
             }
-            (0, signal) => go_on(thread, signal),
+            (0, signal) => match &self.stops {
+                Some(stops) if signal == libc::SIGTRAP => stops.report_trap(thread),
+                _ => go_on(thread, signal),
+            },
             _ => go_on(thread, 0),
         }
+    }
+
+    /// Waits until a thread stops or ends, and leaves that event in place. Returns the thread, and its wait status if it has exited.
+    fn peek(&self) -> Option<(i32, Option<i32>)> {
+        const LOOK: i32 = libc::WEXITED | libc::WSTOPPED | libc::WNOWAIT;
+        let event = match &self.stops {
+            None => wait(libc::P_ALL, 0, LOOK).ok()??,
+            Some(stops) => loop {
+                stops.obey()?;
+                match wait(libc::P_ALL, 0, LOOK | libc::WNOHANG).ok()? {
+                    Some(event) => break event,
+                    None => stops.sleep(),
+                }
+            },
+        };
+        // SAFETY: waitid has filled in the fields of a child.
+        let (thread, status) = unsafe { (event.si_pid(), event.si_status()) };
+        let end = match event.si_code {
+            libc::CLD_EXITED => Some(status << 8),
+            libc::CLD_KILLED | libc::CLD_DUMPED => Some(status),
+            _ => None,
+        };
+        Some((thread, end))
     }
 
     fn no_longer_stopped(&mut self, thread: i32) {
@@ -136,25 +175,12 @@ impl<'a, D: Duties> Follower<'a, D> {
     }
 }
 
-/// Waits until a thread stops or ends, and leaves that event in place. Returns the thread, and its wait status if it has exited.
-fn peek() -> Option<(i32, Option<i32>)> {
-    let event = wait(libc::P_ALL, 0, libc::WEXITED | libc::WSTOPPED | libc::WNOWAIT)?;
-    // SAFETY: waitid has filled in the fields of a child.
-    let (thread, status) = unsafe { (event.si_pid(), event.si_status()) };
-    let end = match event.si_code {
-        libc::CLD_EXITED => Some(status << 8),
-        libc::CLD_KILLED | libc::CLD_DUMPED => Some(status),
-        _ => None,
-    };
-    Some((thread, end))
-}
-
-/// All signals are blocked in a tracer, so nothing interrupts this.
-fn wait(kind: libc::idtype_t, id: i32, flags: i32) -> Option<libc::siginfo_t> {
+/// `Err` if there is no such thread. All signals are blocked in a tracer, so nothing interrupts this.
+fn wait(kind: libc::idtype_t, id: i32, flags: i32) -> Result<Option<libc::siginfo_t>, ()> {
     // SAFETY: all zeroes is a valid siginfo_t, and the pointer is valid for the call.
     unsafe {
         let mut event: libc::siginfo_t = std::mem::zeroed();
         let waited = libc::waitid(kind, id as libc::id_t, &raw mut event, flags | libc::__WALL);
-        (waited == 0 && event.si_pid() != 0).then_some(event)
+        if waited == 0 { Ok((event.si_pid() != 0).then_some(event)) } else { Err(()) }
     }
 }

@@ -1,7 +1,7 @@
 //! The tracer of a node: a process inside the sandbox that follows everything the node starts.
 //!
 //! It is forked before the node, and seizes the node's first process before that executes its program. It reports the processes that
-//! fail ([`exits`]), and does its [`Duties`], such as those of the clocks. Signals, stops and exits of the traced processes go on as
+//! fail ([`exits`]) and the threads at breakpoints ([`stops`]), and does its [`Duties`], such as those of the clocks. Signals, stops and exits of the traced processes go on as
 //! without it.
 //!
 //! Invariants: no traced process outlives its tracer (PTRACE_O_EXITKILL), and the tracer ends with the last of them; it
@@ -13,6 +13,7 @@ mod exits;
 mod exits_only;
 mod follow;
 mod shared;
+mod stops;
 
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
@@ -28,6 +29,7 @@ use exits_only::ExitsOnly;
 use follow::Follower;
 pub(crate) use follow::{Duties, Tracing};
 pub(crate) use shared::TracerState;
+pub(crate) use stops::{Resume, Stop, Stops, Waited};
 
 /// With this variable set to `off`, only clocks bring a node under a tracer. You can then attach a debugger.
 const TRACER_VARIABLE: &str = "RAFTCHECK_TRACER";
@@ -45,7 +47,15 @@ pub(crate) struct Tracer {
     filter: Filter,
     state: Arc<TracerState>,
     exits: Option<Exits>,
+    stops: Option<Stops>,
     reaped: bool,
+}
+
+/// Whether the harness may set breakpoints in the traced processes. It must then answer the tracer's [`Stops`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Breakpoints {
+    Never,
+    Possible,
 }
 
 /// The system calls that a tracer needs to see. A process with such a filter cannot run without its tracer.
@@ -57,17 +67,19 @@ pub(crate) struct TracerSocket(RawFd, Filter);
 
 impl Tracer {
     /// A tracer that only reports ends. The node runs without it where the host forbids tracing. `None` if it is switched off.
-    pub(crate) fn exits_only() -> io::Result<Option<Self>> {
-        (!is_switched_off()).then(|| Self::start(ExitsOnly)).transpose()
+    pub(crate) fn exits_only(breakpoints: Breakpoints) -> io::Result<Option<Self>> {
+        (!is_switched_off()).then(|| Self::start(ExitsOnly, breakpoints)).transpose()
     }
 
-    pub(crate) fn start(duties: impl Duties) -> io::Result<Self> {
+    pub(crate) fn start(duties: impl Duties, breakpoints: Breakpoints) -> io::Result<Self> {
         let (socket, inner) =
             socketpair(AddressFamily::Unix, SockType::SeqPacket, None, SockFlag::SOCK_CLOEXEC)?;
         let filter = duties.filter();
         let state = Arc::new(TracerState::new()?);
         let (exits, reporter) = exits::pipe()?;
-        let follower = Follower::new(duties, &state, reporter);
+        let (stops, stop_reporter) =
+            (breakpoints == Breakpoints::Possible).then(stops::pipes).transpose()?.unzip();
+        let follower = Follower::new(duties, &state, reporter, stop_reporter);
         let mut before = SigSet::empty();
         // A handler of this process has no meaning in the tracer, which shares its pipes.
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&SigSet::all()), Some(&mut before))?;
@@ -80,7 +92,7 @@ impl Tracer {
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&before), None)?;
         forked?;
         drop(follower);
-        Ok(Self { pid, socket: Some(socket), filter, state, exits: Some(exits), reaped: false })
+        Ok(Self { pid, socket: Some(socket), filter, state, exits: Some(exits), stops, reaped: false })
     }
 
     /// What it knows about the node.
@@ -91,6 +103,11 @@ impl Tracer {
     /// The processes that fail. There is one receiver.
     pub(crate) fn take_exits(&mut self) -> Option<Exits> {
         self.exits.take()
+    }
+
+    /// Its process id, and the threads that wait for the harness. There is one receiver.
+    pub(crate) fn take_stops(&mut self) -> Option<(i32, Stops)> {
+        Some(self.pid).zip(self.stops.take())
     }
 
     /// The socket on which the node's first process calls [`TracerSocket::enter`].

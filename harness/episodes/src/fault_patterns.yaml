@@ -228,6 +228,15 @@ lost-files:
 before-damage: ["wait: write; wait: 0.5..1T; <take-snapshot: { target: all }; wait: 0.3T|>; <$replication-lag|>"]
 after-damage: ["wait: 0.5..1T; <wait: leader; $leader-failure|wait: leader; $leader-failure|wait: write; $crash|>; wait: 1.5..2.5T"]
 
+# Stalled threads, on request. The other steps make the rare code run, and show what a race has left on the disk.
+stall-thread: ["stall-thread: { target: all, hold: <0.02..0.08|0.02..0.08|0.1..0.3>T }"]
+under-stalls:
+  - "wait: write; wait: 0.3..0.7T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"
+  - "wait: write; wait: 0.3..0.7T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"
+  - $activity
+  - $activity-with-actions
+  - "$activity; $restart"
+
 # One cycle of an episode that looks for leaks. It has one fault, and some node runs through all cycles.
 election-cycle: ["$wait-for-leader; pause: { target: actor, limit: none, for: 1.7T }; wait: healed; wait: 0.2T"]
 leak-cycle:

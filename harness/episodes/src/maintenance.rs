@@ -1,5 +1,5 @@
 //! Decides which episodes are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! new addresses, damaged files, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
+//! new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
 //! `episode/maintenance.rs` draws their steps.
 //!
 //! Invariant: they take turns by the number of the episode and not by chance, so a short hunt has the common ones too.
@@ -21,6 +21,8 @@ impl OptionalFault {
         let has_minority = |nodes: &u16| can_spare_a_node(&facts, *nodes);
         if subject.faults != FaultSource::Patterns {
             Some("a suite brings its own faults. Hunt a store instead")
+        } else if self == Self::StallThread {
+            None
         } else if facts.keeps == Keeps::Nothing {
             Some("the store file says `keeps: nothing`, so no node is restarted")
         } else if self == Self::NewAddress {
@@ -87,6 +89,9 @@ impl Maintenance {
         }
         if let Some(topic) = Self::of_leak_check(number, subject, time_left, options) {
             return Some(topic);
+        }
+        if options.stalls.includes(number) && subject.with.contains(&OptionalFault::StallThread) {
+            return Some(Self::Fault(OptionalFault::StallThread));
         }
         if options.requested.includes(number) && !subject.with.is_empty() {
             let turn = number / options.requested.every % subject.with.len() as u64;

@@ -5,16 +5,18 @@ use std::str::FromStr;
 use suite::{FaultPlan, Suite};
 use util::suggest::one_of;
 
-/// A fault that a hunt draws on request, because consensus does not promise to survive it, or because it may be unfair to the store.
+/// A fault that a hunt draws on request, because consensus does not promise to survive it, because it may be unfair to the store,
+/// or because it changes the code of the nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OptionalFault {
     BitRot,
     LostFiles,
     NewAddress,
+    StallThread,
 }
 
 impl OptionalFault {
-    const ALL: [Self; 3] = [Self::BitRot, Self::LostFiles, Self::NewAddress];
+    const ALL: [Self; 4] = [Self::BitRot, Self::LostFiles, Self::NewAddress, Self::StallThread];
     /// Those that damage files, and the fault that injects them.
     pub(super) const DAMAGE: [Self; 2] = [Self::BitRot, Self::LostFiles];
     pub(super) const DAMAGING_FAULT: &str = "data-damage";
@@ -36,6 +38,7 @@ impl OptionalFault {
             Self::BitRot => "bit-rot",
             Self::LostFiles => "lost-files",
             Self::NewAddress => "new-address",
+            Self::StallThread => nemesis::faults::STALL_THREAD,
         }
     }
 }

@@ -112,6 +112,8 @@ pub struct MaintenanceOptions {
     pub lasting_removal: EveryNth,
     pub new_address: EveryNth,
     pub requested: EveryNth,
+    /// Only on request. Each episode has other places, so stalls get more turns than the other faults of `--with`.
+    pub stalls: EveryNth,
     /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
     pub stuck_leader: EveryNth,
     /// Only for a store that was seen to fail over.
@@ -142,6 +144,7 @@ impl MaintenanceOptions {
         lasting_removal: EveryNth { first: 0, every: 25 },
         new_address: EveryNth { first: 5, every: 17 },
         requested: EveryNth { first: 0, every: 3 },
+        stalls: EveryNth { first: 1, every: 3 },
         stuck_leader: EveryNth { first: 6, every: 20 },
         deposed_leader: EveryNth { first: 7, every: 24 },
         deposed_leader_failovers_max: 30.0,
@@ -266,6 +269,9 @@ pub struct EpisodeOptions {
     pub turns: u32,
     /// The most turns with crash points. Each injection cuts a snapshot or a recovery short, so it needs one of its own.
     pub crash_point_turns: u32,
+    /// The most turns with stalled threads, and the longest time for them. A race needs many tries, and a restart soon after it.
+    pub stalls_turns: u32,
+    pub stalls_failovers: f64,
     /// From this failover time on, some episodes heal each fault as soon as the store has got over it.
     pub slow_failover_ns: u64,
     pub early_healing_share: f64,
@@ -466,6 +472,8 @@ impl EpisodeOptions {
         shortened_failovers_min: 5.0,
         turns: 4,
         crash_point_turns: 12,
+        stalls_turns: 16,
+        stalls_failovers: 14.0,
         slow_failover_ns: 500_000_000,
         early_healing_share: 0.5,
         slower_timers_share: 0.2,

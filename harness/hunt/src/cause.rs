@@ -111,6 +111,9 @@ pub struct Cause {
     /// The points of all injections before it, the likeliest culprit first.
     #[serde(skip)]
     pub suspects: Vec<String>,
+    /// The functions and system calls at which threads were stalled before it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stalled_places: Vec<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
     /// From the start of the hunt to the first occurrence, in true seconds.
@@ -232,7 +235,11 @@ impl Violated<'_> {
         } else {
             String::new()
         };
-        let timed = self.timed_faults(&spans);
+        let stalled =
+            self.record.stalled_places.iter().filter(|(_, first)| **first <= until.unwrap_or(u64::MAX));
+        let stalled_places: Vec<String> = stalled.map(|(place, _)| place.clone()).collect();
+        let mut timed = self.timed_faults(&spans);
+        timed.retain(|fault| fault.class != FaultClass::STALL.id || !stalled_places.is_empty());
         let faults = (timed.len() + injections.len()) as u64;
         let trigger = self.trigger(&timed, &injections);
         let stop_became_kill =
@@ -246,6 +253,9 @@ impl Violated<'_> {
             let before =
                 fault_classes.get(&class).map(|phrase| format!("{phrase}, and ")).unwrap_or_default();
             fault_classes.insert(class, format!("{before}{}{among}", self.injection_phrase(injection)));
+        }
+        if let Some(phrase) = fault_classes.get_mut(FaultClass::STALL.id) {
+            *phrase = format!("stalls of threads in `{}`", stalled_places.join("`, `"));
         }
         if check.name == judge::AUDIT {
             for (class, phrase) in self.judged.exercised.audit.iter().flat_map(|audit| &audit.earlier_faults)
@@ -278,6 +288,7 @@ impl Violated<'_> {
             trigger,
             point: last.map(|injection| injection.point.clone()),
             suspects: injections.iter().map(|injection| injection.point.clone()).collect(),
+            stalled_places,
             workloads: [self.subject.workload_of(&self.plan.suite)].into(),
             count: 1,
             first_after_seconds: after_seconds,

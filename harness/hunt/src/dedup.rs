@@ -10,10 +10,10 @@ use super::finding::Finding;
 /// The findings, the worst first. An occurrence without a cause is a finding of its own.
 pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
     occurrences.sort_by_key(|one| {
-        let size = one
-            .cause
-            .as_ref()
-            .map(|cause| (cause.fault_classes.len(), rarity(cause), one.true_speed.is_some(), cause.faults));
+        let size = one.cause.as_ref().map(|cause| {
+            let places = cause.stalled_places.len();
+            (cause.fault_classes.len(), rarity(cause), places, one.true_speed.is_some(), cause.faults)
+        });
         // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
         let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
         (lacks_message, size, milliseconds(one.after_seconds))

@@ -37,6 +37,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         trigger: None,
         point: None,
         suspects: Vec::new(),
+        stalled_places: Vec::new(),
         workloads: [workload.to_owned()].into(),
         count: 1,
         first_after_seconds: 1.0,

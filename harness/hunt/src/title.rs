@@ -118,6 +118,7 @@ fn phrase(class: &str, cause: &Cause) -> String {
     match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
         Some(FaultClass::NETWORK) => "a network fault".to_owned(),
         Some(FaultClass::KILL) if cause.is_after_graceful_stops => "a stop with SIGTERM".to_owned(),
+        Some(FaultClass::STALL) if let [place] = &cause.stalled_places[..] => format!("a stall in `{place}`"),
         Some(known) => known.phrase.to_owned(),
         None => format!("`{class}`"),
     }

@@ -27,6 +27,8 @@ pub(super) struct RunContext<'a> {
     pub(super) is_setup_error: bool,
     /// The host cannot run it, for this reason.
     pub(super) unavailable: Option<&'a str>,
+    /// The harness itself may have made a node fail, for this reason.
+    pub(super) doubt: Option<&'a str>,
     /// The user cut the run short.
     pub(super) interrupted: Option<Interrupted>,
     /// Why the scenario could not be played to its end.
@@ -59,6 +61,9 @@ pub(super) fn result(
     if let Some(reason) = context.harness {
         let exit = if context.is_setup_error { Exit::Usage } else { Exit::Harness };
         return (exit, format!("no verdict: {}", first_line(reason)));
+    }
+    if let Some(reason) = context.doubt {
+        return (Exit::Inconclusive, format!("no verdict: {reason}"));
     }
     if let Some(interrupted) = context.interrupted {
         let how = match interrupted {

@@ -137,8 +137,9 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     checks.extend(recovery::always(suite, &recorded));
     let of_guests = guests::amend(suite, &recorded, &mut checks);
     recorded.remarks.extend(of_guests);
-    if unscaled.is_some() {
-        // The harness has set the clocks of a node against its timers. No real machine does that.
+    let breakpoint_doubt = recorded.record.as_ref().and_then(|record| record.breakpoint_doubt.clone());
+    if unscaled.is_some() || breakpoint_doubt.is_some() {
+        // The harness has set the clocks of a node against its timers, or has changed its code. No real machine does that.
         checks.clear();
     }
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
@@ -205,6 +206,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
             harness: harness.as_deref(),
             is_setup_error,
             unavailable: unavailable.as_deref(),
+            doubt: breakpoint_doubt.as_deref(),
             interrupted: match end {
                 _ if at_once => Some(Interrupted::AtOnce),
                 Some(EndRecord::Interrupted) => Some(Interrupted::InOrder),

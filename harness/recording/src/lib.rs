@@ -45,6 +45,7 @@ use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
+use cluster::stalls::StallMeans;
 use director::player::LastClient;
 use director::{Background, Cues, Director, DirectorSettings, RunEnd};
 use error::{RecordingError, Result, failed};
@@ -158,6 +159,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let pace =
         Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
     let (cluster, exits) = Cluster::build(pace, &options, points::watch(&plan)?)?;
+    cluster.allow_stalls(if args.guests.stalls { StallMeans::ALL } else { plan.stall_means() });
     let faults = Arc::new(FaultExecutor::new(&plan, cluster.clone(), &dir, clock)?);
     if args.guests.live {
         // Any later step may ask for a line.

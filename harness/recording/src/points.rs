@@ -1,4 +1,4 @@
-//! The crash points of a run: whether they are watched, and their part of the record.
+//! The crash points of a run: whether they are watched, and their part of the record, with that of the stalled threads.
 
 use cluster::cluster::{Cluster, CrashPoints};
 use rundir::plan::Plan;
@@ -17,7 +17,7 @@ pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
     }
 }
 
-/// A record with nothing but the crash points and their hits.
+/// A record with nothing but the crash points, their hits, and the stalls.
 pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     let points =
         cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
@@ -29,5 +29,12 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         how: hit.effect,
         side: hit.side,
     });
-    RunRecord { points: points.collect(), strikes: hits.collect(), ..RunRecord::empty() }
+    // The earliest fault comes last, so its time stays.
+    let stalled = cluster.stalled_places().into_iter().rev().map(|one| (one.place, clock.at(one.first)));
+    RunRecord {
+        points: points.collect(),
+        strikes: hits.collect(),
+        stalled_places: stalled.collect(),
+        ..RunRecord::empty()
+    }
 }

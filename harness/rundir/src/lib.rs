@@ -116,6 +116,12 @@ pub struct RunRecord {
     /// Which node used a timer that did not follow its clocks, and what to do. Such a run has no verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unscaled_time: Option<String>,
+    /// Which node may have failed because of a breakpoint, and what to do. Such a run has no verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub breakpoint_doubt: Option<String>,
+    /// The places at which threads were stalled, each with the time of its first stall.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub stalled_places: BTreeMap<String, Nanos>,
     /// How many lines of the nodes' logs were compared with patterns.
     #[serde(default)]
     pub log_lines: u64,
@@ -218,6 +224,8 @@ impl RunRecord {
             deaths: Vec::new(),
             may_lack_deaths: false,
             unscaled_time: None,
+            breakpoint_doubt: None,
+            stalled_places: BTreeMap::new(),
             log_lines: 0,
             catch_up: None,
             points: Vec::new(),

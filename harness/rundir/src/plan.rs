@@ -12,6 +12,7 @@ use checker::params::{Param, Params};
 use cluster::bridge::ONLY_CUTS;
 use cluster::cluster::FailingDisk;
 use cluster::network::{NO_TAP, NetworkKind};
+use cluster::stalls::StallMeans;
 use events::moment::Moment;
 use nemesis::claims::FaultId;
 use nemesis::schedule::{self, Mix, MixEntry, Planned};
@@ -230,6 +231,14 @@ impl Plan {
         let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
         let mut uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
         uses.any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
+    }
+
+    /// What the nodes need for the faults that stall their threads.
+    pub fn stall_means(&self) -> StallMeans {
+        let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
+        let uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
+        uses.map(|one| nemesis::faults::stall_means(&one.fault, &one.settings))
+            .fold(StallMeans::default(), StallMeans::and)
     }
 
     /// The disks that the faults need; `None` if a plain directory does.

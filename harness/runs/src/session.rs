@@ -54,9 +54,10 @@ pub struct Guests<'a> {
     pub socket: Option<&'a Path>,
     /// Whether they give more steps, after those of the suite.
     pub is_live: bool,
-    /// Whether those steps may let disks fail, and move clocks.
+    /// Whether those steps may let disks fail, move clocks, and stall threads.
     pub has_disks: bool,
     pub has_clocks: bool,
+    pub has_stalls: bool,
     /// The command that the caller runs beside the faults, if any. The run waits until it is given the exit code.
     pub command: &'a [OsString],
 }
@@ -70,7 +71,12 @@ impl Guests<'_> {
 
     /// The arguments of the recording process.
     fn arguments(self) -> Vec<OsString> {
-        let flags = [(self.is_live, "--live"), (self.has_disks, "--disks"), (self.has_clocks, "--clocks")];
+        let flags = [
+            (self.is_live, "--live"),
+            (self.has_disks, "--disks"),
+            (self.has_clocks, "--clocks"),
+            (self.has_stalls, "--stalls"),
+        ];
         let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.into());
         let socket = self.socket.into_iter().flat_map(|socket| ["--socket".into(), socket.into()]);
         flags

@@ -32,6 +32,7 @@ mod power_failure;
 mod reconfigure;
 mod remove_member;
 mod rolling_restart;
+mod stall_thread;
 mod starve;
 mod stop;
 mod take_snapshot;
@@ -44,6 +45,7 @@ use std::sync::LazyLock;
 
 pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
 pub use remove_member::removes_for_good;
+pub use stall_thread::{NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places};
 
 use crate::description::FaultTraits;
 use crate::fault::FaultKind;
@@ -63,6 +65,7 @@ pub(crate) static FAULTS: &[(FaultKind, FaultTraits)] = &[
     (rolling_restart::KIND, rolling_restart::TRAITS),
     (change_address::KIND, change_address::TRAITS),
     (crash_at::KIND, crash_at::TRAITS),
+    (stall_thread::KIND, stall_thread::TRAITS),
     (starve::KIND, starve::TRAITS),
     (descriptors::KIND, descriptors::TRAITS),
     (memory::KIND, memory::TRAITS),

@@ -19,10 +19,12 @@ mod orders;
 mod processes;
 pub mod rejoined;
 pub mod restarts;
+mod stalls;
 pub mod twins;
 
 use cluster::control::{ClusterControl, Link, LinkRule};
 use cluster::points::ArmedCrashPoint;
+use cluster::stalls::Stall;
 use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
@@ -91,6 +93,8 @@ pub enum Target {
     Rejoined(Rejoined),
     /// Nodes with armed crash points at their file operations.
     Trapped(ArmedCrashPoint),
+    /// Nodes whose threads are stalled.
+    Stalled(Stall),
 }
 
 impl Target {
@@ -116,6 +120,7 @@ impl Target {
             Target::Acted(family) => family,
             Target::Rejoined(family) => family,
             Target::Trapped(family) => family,
+            Target::Stalled(family) => family,
         }
     }
 
@@ -169,11 +174,11 @@ impl Target {
         }
     }
 
-    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or failing reads and
+    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks and threads, or failing reads and
     /// armed crash points that wait for them. A fault of another family may hit these nodes meanwhile.
     pub fn is_ambient(&self) -> bool {
         match self {
-            Target::Clocks(_) | Target::Trapped(_) => true,
+            Target::Clocks(_) | Target::Trapped(_) | Target::Stalled(_) => true,
             Target::DiskTroubled(disks) => disks.is_only_slow() || disks.fails_only_reads(),
             _ => false,
         }

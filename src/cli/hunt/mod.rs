@@ -46,7 +46,7 @@ pub(super) struct Args {
     /// Leave out these faults or actions, such as power-failure,clock
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     without: Vec<String>,
-    /// Also draw these faults: bit-rot and lost-files on one node, or new-address
+    /// Also draw these faults: stall-thread, new-address, or bit-rot and lost-files on one node
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     with: Vec<OptionalFault>,
     /// Fail if the file descriptors, threads or memory of the nodes grow steadily. By default that is only reported

@@ -41,7 +41,7 @@ Examples:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 #[command(group = clap::ArgGroup::new("guest").multiple(true).args(["attach", "steps", "socket"])
-    .conflicts_with_all(["store", "nodes", "spares", "set", "checks", "disks", "clocks", "seed", "out", "save", "no_prompt", "junit"]))]
+    .conflicts_with_all(["store", "nodes", "spares", "set", "checks", "disks", "clocks", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
 pub(super) struct Args {
     /// A store file, or the name of a built-in store
     #[arg(value_name = "FILE|NAME", default_value = "raftkv")]
@@ -64,6 +64,9 @@ pub(super) struct Args {
     /// Give each node its own clock, as the fault `clock` needs
     #[arg(long)]
     clocks: bool,
+    /// Let steps hold single threads, as the fault `stall-thread` does
+    #[arg(long)]
+    stalls: bool,
     /// The seed of the nodes and the faults; random if not given
     #[arg(long)]
     seed: Option<u64>,
@@ -175,6 +178,9 @@ fn command_line(args: &Args) -> String {
     if args.clocks {
         line += " --clocks";
     }
+    if args.stalls {
+        line += " --stalls";
+    }
     line
 }
 
@@ -183,6 +189,7 @@ fn session(args: &Args, host: &Host<'_>, request: RunRequest<'_>) -> Result<Judg
         is_live: true,
         has_disks: args.disks,
         has_clocks: args.clocks,
+        has_stalls: args.stalls,
         command: &args.command,
         socket: None,
     };

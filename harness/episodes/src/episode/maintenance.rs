@@ -27,6 +27,7 @@ impl Draft<'_> {
             Maintenance::Restarts => self.of_restarts(options),
             Maintenance::LastingRemoval => self.of_lasting_removal(options),
             Maintenance::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
+            Maintenance::Fault(OptionalFault::StallThread) => self.of_stalls(),
             Maintenance::Fault(damage) => self.of_damage(damage),
             Maintenance::StuckLeader if self.lease_times.is_none() => None,
             Maintenance::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
@@ -78,6 +79,16 @@ impl Draft<'_> {
     fn of_new_addresses(&mut self) -> Option<FaultPlan> {
         let steps = self.expand("$new-address")?;
         Some(FaultPlan { permanent: self.permanent_fault(), ..self.repeated(steps) })
+    }
+
+    /// The stalls begin in the first turn, and last until the final healing.
+    fn of_stalls(&mut self) -> Option<FaultPlan> {
+        let steps = joined([
+            self.expand("$stall-thread"),
+            self.expand("$under-stalls").or_else(|| self.expand("$idle")),
+        ])?;
+        self.suite.duration_ns = self.failovers(self.options.stalls_failovers);
+        Some(self.in_turns(FaultPlan::of_steps(steps), self.options.stalls_turns))
     }
 
     /// All damage hits one node, so the other nodes keep all acknowledged data between them.

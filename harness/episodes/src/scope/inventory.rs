@@ -83,6 +83,14 @@ impl Scope {
         {
             self.leave_out(Topic::Faults, "change-address", add_option("--with new-address"));
         }
+        self.count(Topic::Faults, OptionalFault::StallThread.name(), 0);
+        if !subject.with.contains(&OptionalFault::StallThread) {
+            self.leave_out(
+                Topic::Faults,
+                OptionalFault::StallThread.name(),
+                add_option("--with stall-thread"),
+            );
+        }
         self.count(Topic::Faults, "upgrade", 0);
         if !subject.upgrades() {
             self.leave_out(Topic::Faults, "upgrade", add_option("--upgrade-from PROGRAM"));

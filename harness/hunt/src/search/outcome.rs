@@ -1,6 +1,7 @@
 //! Adds a judged episode to the search: as coverage, as a finding, or as an episode without a verdict.
 
 use episodes::coverage::Coverage;
+use episodes::episode::Episode;
 use episodes::grown::Reuse;
 use episodes::run_files;
 use episodes::run_pool::{self, Rate};
@@ -11,6 +12,7 @@ use rundir::audit::START_FILES;
 use rundir::plan::Plan;
 use rundir::{Lack, OutageEnd, RunRecord};
 use runs::failover::Sample;
+use suite::Suite;
 use util::exit::{Exit, Failure};
 
 use super::{Searching, deadline};
@@ -18,6 +20,7 @@ use crate::cause::{Violated, violated_checks};
 use crate::finding::Finding;
 use crate::lifecycle::retest::Aim;
 use crate::schedule::Purpose;
+use crate::shrink;
 use crate::state::State;
 use crate::tally::Finished;
 
@@ -135,9 +138,11 @@ impl Searching<'_> {
             && !violated.is_empty()
         {
             let occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
+            let named = self.with_stalled_places(&plan.suite, run.record);
+            let (suite, text) = named.as_ref().map_or((&plan.suite, text), |one| (&one.suite, &one.text));
             let with_suite =
                 |one| Finding { suite: text.to_owned(), file: purpose.kept_file().cloned(), ..one };
-            self.add_occurrences(&mut state, occurrences.into_iter().map(with_suite).collect(), plan);
+            self.add_occurrences(&mut state, occurrences.into_iter().map(with_suite).collect(), suite);
             self.save_progress(&state);
         } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
         {
@@ -148,7 +153,14 @@ impl Searching<'_> {
         Ok(())
     }
 
-    fn add_occurrences(&self, state: &mut State, mut occurrences: Vec<Finding>, plan: &Plan) {
+    /// The episode that names the places which a run has drawn for its stalls. `None` if it has drawn none.
+    fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
+        let subject = Some(self.search.subject).filter(|subject| subject.faults != FaultSource::AsWritten)?;
+        let places = Vec::from_iter(record.stalled_places.keys().cloned());
+        Episode::of(&shrink::stalls::only_at(suite, &places)?, subject).ok()
+    }
+
+    fn add_occurrences(&self, state: &mut State, mut occurrences: Vec<Finding>, suite: &Suite) {
         if self.search.keep_going.is_none() {
             let anomaly = occurrences.iter().filter_map(|one| one.cause.as_ref()?.anomaly).max();
             occurrences.truncate(1);
@@ -160,7 +172,7 @@ impl Searching<'_> {
         for finding in occurrences {
             self.writer().add_run(&finding.directory);
             // The simpler suites of the finding outlive the saved cluster.
-            let mut suite = plan.suite.clone();
+            let mut suite = suite.clone();
             suite.relocate_start_files(finding.directory().join(START_FILES));
             state.add_occurrence(finding, &suite, self.search.subject, &self.search.options.findings);
         }

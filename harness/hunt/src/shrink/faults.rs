@@ -9,10 +9,11 @@ use nemesis::settings;
 use rundir::CrashEffect;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
 
+use super::stalls;
 use crate::cause::class_of;
 use crate::replay::failover_ns;
 
-/// Something that a suite can do without: a fault, one point of a `crash-at`, or a step of a scenario.
+/// Something that a suite can do without: a fault, one point of a `crash-at`, one place of a stall, or a step of a scenario.
 pub(super) struct Part {
     pub(super) words: String,
     /// The id of its fault class. `None` if it is no fault.
@@ -29,7 +30,8 @@ pub(super) fn is_at_crash_points(used: &FaultUse) -> bool {
 }
 
 fn injections(used: &FaultUse) -> usize {
-    settings::count(&used.settings, "strikes").map_or(1, |count| count as usize)
+    let places = stalls::named_places(used).map_or(1, |places| places.len());
+    settings::count(&used.settings, "strikes").map_or(places, |count| count as usize)
 }
 
 pub(super) fn count(suite: &Suite) -> usize {
@@ -77,7 +79,14 @@ pub(super) fn parts(suite: &Suite) -> Vec<Part> {
         Some(points) => {
             points.iter().filter_map(|one| at_points(used, &[one])).map(|one| part(&one, true)).collect()
         }
-        None => vec![part(used, false)],
+        None => match stalls::named_places(used) {
+            Some(places) => places
+                .iter()
+                .filter_map(|one| stalls::at_places(used, &[one]))
+                .map(|one| part(&one, false))
+                .collect(),
+            None => vec![part(used, false)],
+        },
     };
     uses(suite).flat_map(of_use).collect()
 }
@@ -91,7 +100,13 @@ pub(super) fn without(suite: &Suite, is_gone: &dyn Fn(usize) -> bool) -> Suite {
             points.retain(|_| stays());
             at_points(used, &points)
         }
-        None => stays().then(|| used.clone()),
+        None => match stalls::named_places(used) {
+            Some(mut places) => {
+                places.retain(|_| stays());
+                stalls::at_places(used, &places)
+            }
+            None => stays().then(|| used.clone()),
+        },
     })
 }
 

@@ -7,6 +7,7 @@ use suite::Suite;
 
 use super::draft::Draft;
 use super::faults::Part;
+use super::stalls;
 use crate::cause::Cause;
 
 /// Simpler suites that may show the same violation, the boldest first.
@@ -23,6 +24,10 @@ pub(crate) fn follow_ups(suite: &Suite, cause: &Cause, subject: &Subject) -> Vec
     let mut of_new_cluster = whole.clone();
     of_new_cluster.suite.audit.iter_mut().for_each(|audit| audit.from = None);
     let mut drafts = vec![of_new_cluster];
+    if cause.stalled_places.len() > 1 {
+        let at_one = |place| stalls::only_at(suite, std::slice::from_ref(place));
+        drafts.extend(cause.stalled_places.iter().filter_map(at_one).map(Draft::from));
+    }
     if !cause.suspects.is_empty() {
         drafts.extend(with_fewer_points(&whole, cause));
     } else if !classes.is_empty() {

@@ -16,6 +16,7 @@ mod scenario;
 mod search;
 mod shrunk;
 mod simplify;
+pub(crate) mod stalls;
 #[cfg(test)]
 mod tests;
 mod trials;

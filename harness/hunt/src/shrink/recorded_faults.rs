@@ -68,6 +68,8 @@ impl RecordedFaults {
         if is_mix {
             suite.faults = Some(mix_as_steps(plan));
         }
+        let stalled = recorded.record.iter().flat_map(|record| record.stalled_places.keys().cloned());
+        let suite = super::stalls::only_at(&suite, &Vec::from_iter(stalled)).unwrap_or(suite);
         let whole = Draft::of(suite, &recorded.text)?;
         let (start, last) = match (&whole.scenario, &plan.suite.script) {
             (Some(steps), Some(script)) => {

@@ -51,6 +51,9 @@ pub(super) struct GuestArgs {
     /// Give each node its own clock
     #[arg(long)]
     pub(super) clocks: bool,
+    /// Let steps stall the threads of the nodes
+    #[arg(long)]
+    pub(super) stalls: bool,
 }
 
 pub(super) struct Guests {

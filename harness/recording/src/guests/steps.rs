@@ -66,6 +66,9 @@ impl LiveSteps {
             _ if crate::clocks(&plan.suite) == ClockSource::PerNode && !self.args.clocks => {
                 "this step needs a clock for each node: start `raftcheck up` with --clocks"
             }
+            _ if plan.stall_means() != Default::default() && !self.args.stalls => {
+                "this step stalls threads: start `raftcheck up` with --stalls"
+            }
             _ => return Ok(()),
         }
         .to_owned())

@@ -1,0 +1,78 @@
+//! Finds the sites in the machine code of a function.
+//!
+//! Invariant: a body that may contain data has no sites. It is trusted only if it decodes to its very end, and if each jump within it
+//! lands on an instruction.
+
+use std::ops::Range;
+
+use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, OpKind};
+
+/// The executable sections of a program, each with its address.
+#[derive(Debug)]
+pub(super) struct Text(Vec<(u64, Vec<u8>)>);
+
+impl Text {
+    pub(super) fn new(sections: Vec<(u64, Vec<u8>)>) -> Self {
+        Self(sections)
+    }
+
+    pub(super) fn bytes(&self, range: &Range<u64>) -> Option<&[u8]> {
+        self.0.iter().find_map(|(start, bytes)| {
+            let offset = |address: u64| usize::try_from(address.checked_sub(*start)?).ok();
+            bytes.get(offset(range.start)?..offset(range.end)?)
+        })
+    }
+
+    /// The entry of a body, its calls and its atomic operations. Locks that are not calls consist of those.
+    pub(super) fn sites(&self, body: &Range<u64>) -> Vec<u64> {
+        let is_site = |one: &Instruction| {
+            let swaps_memory = one.mnemonic() == Mnemonic::Xchg && one.op0_kind() == OpKind::Memory;
+            let is_entry = one.ip() == body.start && one.mnemonic() != Mnemonic::Int3;
+            is_entry || one.mnemonic() == Mnemonic::Call || one.has_lock_prefix() || swaps_memory
+        };
+        self.instructions(body).iter().filter(|one| is_site(one)).map(Instruction::ip).collect()
+    }
+
+    /// The addresses that a body calls directly.
+    pub(super) fn callees(&self, body: &Range<u64>) -> Vec<u64> {
+        let instructions = self.instructions(body);
+        instructions.iter().filter(|one| one.mnemonic() == Mnemonic::Call).filter_map(branch_target).collect()
+    }
+
+    fn instructions(&self, body: &Range<u64>) -> Vec<Instruction> {
+        let bytes = self.bytes(body).unwrap_or_default();
+        let all: Vec<Instruction> =
+            Decoder::with_ip(64, bytes, body.start, DecoderOptions::NONE).into_iter().collect();
+        let is_start = |address: u64| all.binary_search_by_key(&address, Instruction::ip).is_ok();
+        let mut jumps = all.iter().filter_map(branch_target).filter(|target| body.contains(target));
+        let is_code = !all.iter().any(Instruction::is_invalid) && jumps.all(is_start);
+        if is_code { all } else { Vec::new() }
+    }
+}
+
+fn branch_target(instruction: &Instruction) -> Option<u64> {
+    (instruction.op0_kind() == OpKind::NearBranch64).then(|| instruction.near_branch_target())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sites(code: &[u8]) -> Vec<u64> {
+        Text::new(vec![(100, code.to_vec())]).sites(&(100..100 + code.len() as u64))
+    }
+
+    #[test]
+    fn the_entry_calls_and_atomic_operations_are_sites() {
+        // push rbp; mov eax, 0xe8e8e8e8; call; lock inc [rdi]; xchg [rdi], eax; xchg ax, ax; ret
+        let code = b"\x55\xb8\xe8\xe8\xe8\xe8\xe8\x00\x10\x00\x00\xf0\xff\x07\x87\x07\x66\x90\xc3";
+        assert_eq!(sites(code), [100, 106, 111, 114]);
+    }
+
+    #[test]
+    fn a_body_that_may_have_data_has_no_sites() {
+        // A call that the end of the body cuts, and a jump over a byte that looks like the beginning of a call.
+        assert_eq!(sites(b"\x55\xe8\x00\x10"), [0; 0]);
+        assert_eq!(sites(b"\xeb\x01\xe8\x90\x90\x90\x90\xc3"), [0; 0]);
+    }
+}

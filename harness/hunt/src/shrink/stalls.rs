@@ -1,0 +1,62 @@
+//! Names the places of the faults that stall threads. Pure.
+//!
+//! A fault with `at: any` draws other places in each run. With their names, it stalls there every time, also after a rebuild.
+
+use checker::params::Param;
+use nemesis::faults::{STALL_PLACES, stalled_places};
+use suite::{FaultUse, Suite};
+
+use super::faults;
+
+/// The places that a fault names. `None` if it draws them, or stalls nothing.
+pub(super) fn named_places(used: &FaultUse) -> Option<Vec<&str>> {
+    stalled_places(&used.fault, &used.settings).filter(|places| !places.is_empty())
+}
+
+/// The fault that stalls at these places alone. `None` if there are none.
+pub(super) fn at_places(used: &FaultUse, places: &[&str]) -> Option<FaultUse> {
+    let list = places.iter().map(|place| Param::Text((*place).to_owned())).collect();
+    let mut used = used.clone();
+    used.settings.0.insert(STALL_PLACES.to_owned(), Param::List(list));
+    (!places.is_empty()).then_some(used)
+}
+
+/// The suite whose steps stall at none but these places. `None` if that changes nothing.
+pub(crate) fn only_at(suite: &Suite, places: &[String]) -> Option<Suite> {
+    let has_steps = suite.faults.as_ref().is_some_and(|plan| !plan.steps.is_empty());
+    if places.is_empty() || !has_steps {
+        return None;
+    }
+    let mut is_changed = false;
+    let narrowed = faults::rebuilt(suite, &mut |_, used| {
+        let Some(own) = stalled_places(&used.fault, &used.settings) else { return Some(used.clone()) };
+        let mut left = Vec::from_iter(places.iter().map(String::as_str));
+        left.retain(|place| own.is_empty() || own.contains(place));
+        is_changed |= left.len() != own.len();
+        at_places(used, &left)
+    });
+    is_changed.then_some(narrowed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn suite(steps: &str) -> Suite {
+        let text = format!(
+            "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nworkload: {{ kind: register }}\nduration: 9s\n\
+             faults: {{ steps: [{steps}, wait: 1s, kill: {{ target: n1 }}] }}\n"
+        );
+        suite::read_file("s", text.as_bytes(), &[], &suite::vocabulary()).unwrap().suites.remove(0)
+    }
+
+    #[test]
+    fn drawn_places_get_their_names_and_are_then_parts_of_their_own() {
+        let places = ["kv::commit", "raft.(*raft).step"].map(str::to_owned);
+        let named = only_at(&suite("stall-thread: { target: all }"), &places).unwrap();
+        assert_eq!(named, suite("stall-thread: { target: all, at: ['kv::commit', 'raft.(*raft).step'] }"));
+        assert_eq!(only_at(&named, &places), None);
+        assert_eq!((faults::count(&named), faults::parts(&named).len()), (3, 3));
+        assert_eq!(Some(faults::without(&named, &|part| part == 1)), only_at(&named, &places[..1]));
+    }
+}
