@@ -227,7 +227,7 @@ impl Call {
         self.0.pid as i32
     }
 
-    pub(crate) fn number(&self) -> libc::c_long {
+    pub(super) fn number(&self) -> libc::c_long {
         self.0.data.nr.into()
     }
 

@@ -1,6 +1,6 @@
 //! The system calls of a node that the kernel hands to the harness before it carries them out.
 //!
-//! Linux allows one listener for a process, so watched syncs, crash points, stalls and the list of loaded files share it.
+//! Linux allows one listener for a process, so watched syncs, crash points and the list of loaded files share it.
 //! Invariant: the thread that answers runs before the process does, because even a failed `exec` writes.
 
 mod files;
@@ -9,10 +9,10 @@ mod loading;
 mod view;
 
 use std::io;
-use std::sync::{Arc, OnceLock, mpsc};
+use std::sync::{Arc, LazyLock, mpsc};
 use std::time::Instant;
 
-use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
+use crate::seccomp::{RETURN, op};
 use crate::spawn;
 pub(crate) use files::{FileCall, Operation};
 pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeout_until};
@@ -34,16 +34,6 @@ pub(crate) trait CallHandler: Send {
 
     /// Sees such a call before it goes on.
     fn sees_load(&mut self, _: &LoadCall) {}
-
-    /// The calls at which threads are stalled, if it wants those and nothing else. They are the same for every node.
-    fn stalled_calls(&self) -> Vec<libc::c_long> {
-        Vec::new()
-    }
-
-    /// True if it lets this call go on later. It is asked if no handler takes the call.
-    fn delays(&mut self, _: &Arc<Listener>, _: &Call) -> bool {
-        false
-    }
 
     /// True if it answers this call, now or later.
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool;
@@ -79,39 +69,22 @@ pub(crate) fn listen(handlers: Vec<Box<dyn CallHandler>>) -> io::Result<Option<C
 
 /// The filter that hands over what these handlers want, and no more.
 fn filter_for(handlers: &[Box<dyn CallHandler>]) -> &'static [libc::sock_filter] {
-    /// One for each combination of wishes.
-    static FILTERS: [OnceLock<Vec<libc::sock_filter>>; 16] = [const { OnceLock::new() }; 16];
-    let all = handlers.iter().any(|handler| handler.wants_all());
-    let loads = handlers.iter().any(|handler| handler.wants_loads());
-    let (syncs, stalls) =
-        (watches_changes(handlers), handlers.iter().find(|handler| !handler.stalled_calls().is_empty()));
-    let wishes =
-        [all, syncs, loads, stalls.is_some()].into_iter().fold(0, |bits, wish| bits << 1 | usize::from(wish));
-    FILTERS[wishes].get_or_init(|| {
-        let of_changes: &[libc::sock_filter] = match () {
-            () if all => files::filter(),
-            () if syncs => &listener::SYNCS,
-            () => &[op(RETURN, libc::SECCOMP_RET_ALLOW)],
-        };
-        let filter = if loads { loading::filter_before(of_changes) } else { of_changes.to_vec() };
-        stalls.map_or(filter.clone(), |handler| handing_over(&handler.stalled_calls(), &filter))
-    })
-}
-
-/// A filter that hands these calls over, and leaves all others to `rest`.
-fn handing_over(calls: &[libc::c_long], rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
-    let test =
-        |call: &libc::c_long| [jump(EQUAL, *call as u32, 0, 1), op(RETURN, libc::SECCOMP_RET_USER_NOTIF)];
-    let tests: Vec<libc::sock_filter> = [LOAD_CALL].into_iter().chain(calls.iter().flat_map(test)).collect();
-    [&[LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 0, tests.len() as u8)], &tests[..], rest].concat()
-}
-
-fn watches_changes(handlers: &[Box<dyn CallHandler>]) -> bool {
-    handlers.iter().any(|handler| !handler.wants_loads() && handler.stalled_calls().is_empty())
+    type Filter = LazyLock<Vec<libc::sock_filter>>;
+    static LOADS: Filter = LazyLock::new(|| loading::filter_before(&[op(RETURN, libc::SECCOMP_RET_ALLOW)]));
+    static LOADS_AND_SYNCS: Filter = LazyLock::new(|| loading::filter_before(&listener::SYNCS));
+    static LOADS_AND_CHANGES: Filter = LazyLock::new(|| loading::filter_before(files::filter()));
+    let wants_all = handlers.iter().any(|handler| handler.wants_all());
+    match handlers.iter().filter(|handler| handler.wants_loads()).count() {
+        0 if wants_all => files::filter(),
+        0 => &listener::SYNCS,
+        _ if wants_all => &LOADS_AND_CHANGES,
+        loaders if loaders < handlers.len() => &LOADS_AND_SYNCS,
+        _ => &LOADS,
+    }
 }
 
 fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
-    let watches_changes = watches_changes(&handlers);
+    let watches_changes = handlers.iter().any(|handler| !handler.wants_loads());
     loop {
         match listener.next_event(handlers.iter().filter_map(|handler| handler.answer_due()).min()) {
             ListenerEvent::Call(call) => {
@@ -124,7 +97,7 @@ fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
                 let is_taken = handlers
                     .iter_mut()
                     .any(|handler| files.iter().any(|file| handler.takes(listener, &call, file)));
-                if !is_taken && !handlers.iter_mut().any(|handler| handler.delays(listener, &call)) {
+                if !is_taken {
                     listener.answer(call.id(), Reply::GoOn);
                 }
             }

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use events::moment::Moment;
 use nemesis::schedule::Planned;
 use rundir::plan::{Plan, moment_of};
 use stores::system::StoreFacts;
@@ -102,9 +103,16 @@ fn cues_of_steps(faults: &FaultPlan, plan: &Plan) -> VecDeque<Cue> {
     let is_timed = |fault: &&Planned| plan.first_start_faults().all(|first| first.id != fault.id);
     let mut begun: Vec<&Planned> = Vec::new();
     let mut cues = VecDeque::new();
+    let is_of_nodes = |kind: &str| nemesis::traits::of(kind).is_some_and(|traits| !traits.acts_on_links);
+    let mut frees_nodes = false;
     for step in faults.all_steps() {
+        let follows_healing = std::mem::take(&mut frees_nodes);
         match step {
-            FaultStep::Fault(_) => {
+            FaultStep::Fault(used) => {
+                // A node takes one such fault at a time, so this one would be skipped while the healing is under way.
+                if follows_healing && is_of_nodes(&used.fault) {
+                    cues.push_back(Cue::After(Moment::Healed));
+                }
                 let fault = planned.next().filter(is_timed);
                 begun.extend(fault);
                 cues.extend(fault.map(time_of).map(Cue::Fault));
@@ -113,8 +121,9 @@ fn cues_of_steps(faults: &FaultPlan, plan: &Plan) -> VecDeque<Cue> {
             FaultStep::Wait(moment) => cues.push_back(Cue::Wait(*moment)),
             FaultStep::After(moment) => cues.push_back(Cue::After(*moment)),
             FaultStep::Heal(_) => {
-                let healed = begun.extract_if(.., |fault| step.heals(&fault.kind));
-                cues.extend(healed.map(|fault| Cue::Heal(fault.id.0)));
+                let healed = Vec::from_iter(begun.extract_if(.., |fault| step.heals(&fault.kind)));
+                frees_nodes = healed.iter().any(|fault| is_of_nodes(&fault.kind));
+                cues.extend(healed.iter().map(|fault| Cue::Heal(fault.id.0)));
             }
         }
     }

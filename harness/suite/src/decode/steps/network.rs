@@ -113,8 +113,10 @@ impl<'r, 'n> Reader<'r, 'n> {
             if text == "all" {
                 return Some(Verb::Heal(Heal::All));
             }
-            if self.faults.contains(text) {
-                return Some(Verb::Heal(Heal::Fault(text.to_owned())));
+            // At the prompt, the label of `disk-slow` is `disk_slow`.
+            let labels = [text.to_owned(), text.replace('-', "_")];
+            if let Some(label) = labels.into_iter().find(|label| self.faults.contains(label.as_str())) {
+                return Some(Verb::Heal(Heal::Fault(label)));
             }
         }
         let is_link =
