@@ -5,6 +5,7 @@
 //                  The race is harmless unless that takes 4 ms, so it hardly shows without a stall.
 //   forks          Each connection gets a process.
 //   traps          Each request executes a breakpoint of its own, and its handler must see it.
+//   ticks          A timer interrupts it all the time, and it aborts if that lets a write to its file fail.
 //   checks-itself  It aborts if its code has changed.
 #include <arpa/inet.h>
 #include <pthread.h>
@@ -13,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -100,6 +102,16 @@ static void *check_code(void *nothing) {
     return nothing;
 }
 
+// Only this thread takes the signals of the timer.
+static void *write_under_ticks(void *nothing) {
+    sigaction(SIGALRM, &(struct sigaction){ .sa_handler = note_trap }, NULL);
+    setitimer(ITIMER_REAL, &(struct itimerval){ { 0, 500 }, { 0, 500 } }, NULL);
+    int file = fileno(tmpfile());
+    while (pwrite(file, "x", 1, 0) == 1) usleep(100);
+    abort();
+    return nothing;
+}
+
 int main(int count, char **arguments) {
     if (count != 3) return 64;
     mode = arguments[2];
@@ -112,6 +124,11 @@ int main(int count, char **arguments) {
     signal(SIGCHLD, SIG_IGN);
     pthread_t thread;
     if (is("checks-itself")) pthread_create(&thread, NULL, check_code, NULL);
+    if (is("ticks")) pthread_create(&thread, NULL, write_under_ticks, NULL);
+    sigset_t alarm;
+    sigemptyset(&alarm);
+    sigaddset(&alarm, SIGALRM);
+    pthread_sigmask(SIG_BLOCK, &alarm, NULL);
 
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(8000), .sin_addr.s_addr = inet_addr(arguments[1]) };

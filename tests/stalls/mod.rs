@@ -8,7 +8,7 @@ const STORE: &str = r#"name: cell
 nodes: 1
 user: ordinary
 keeps: nothing
-settings: { mode: [plain, race, forks, traps, checks-itself] }
+settings: { mode: [plain, race, forks, traps, ticks, checks-itself] }
 start: sh -c '{folder}/cell {address} {mode}; exit $?'
 client:
   port: 8000
@@ -70,8 +70,13 @@ fn a_stall_in_an_inlined_function_shows_its_race() {
 }
 
 #[test]
-fn a_correct_store_survives_stalls_also_if_it_forks_or_has_breakpoints_of_its_own() {
-    for (mode, at) in [("plain", "any"), ("forks", "any"), ("traps", "[swap, serve]")] {
+fn a_correct_store_survives_stalls_also_with_forks_traps_and_timers_of_its_own() {
+    for (mode, at) in [
+        ("plain", "any"),
+        ("forks", "any"),
+        ("traps", "[swap, serve]"),
+        ("ticks", "[syscall send, syscall pwrite]"),
+    ] {
         let Some(place) = place("-g") else { return };
         run(&place, mode, at).exits(0);
         let record = json(&place.only_run().join("run.json"));
@@ -110,6 +115,24 @@ fn a_node_that_a_breakpoint_may_have_crashed_gets_no_verdict() {
         let done = run_for(&place, mode, at, 8).exits(2);
         done.prints("so the breakpoints of `stall-thread` may be the cause");
     }
+}
+
+#[test]
+fn a_stall_can_follow_the_healing_of_another_and_a_place_without_stalls_is_named() {
+    let Some(place) = place("-g") else { return };
+    let writes = ["wait: write"; 20].join(", ");
+    let suite = format!(
+        "version: 1
+name: stalls
+system: {{ use: ./cell.yaml, nodes: 1 }}
+workload: {{ kind: register, clients: 3, rate: 100/s }}
+duration: 60s
+faults:
+  within: 20s
+  steps: [stall-thread: {{ at: serve }}, {writes}, heal: stall-thread, stall-thread: {{ at: [answer, unused] }}, {writes}]
+"
+    );
+    place.run(&suite, &[]).exits(0).prints("2 faults installed").prints("no thread was stalled at `unused`");
 }
 
 #[test]

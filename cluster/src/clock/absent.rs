@@ -35,7 +35,7 @@ impl NodeClock {
         Err(WHY.to_owned())
     }
 
-    pub(crate) fn tracer(&self, _: crate::tracer::Breakpoints) -> io::Result<Tracer> {
+    pub(crate) fn tracer(&self, _: crate::tracer::Stopping) -> io::Result<Tracer> {
         match self.0 {}
     }
 

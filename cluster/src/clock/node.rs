@@ -21,7 +21,7 @@ use super::{
     COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, ClockTrial, RawClock, TRUE_SPEED_PPM,
     code,
 };
-use crate::tracer::{Breakpoints, Tracer};
+use crate::tracer::{Stopping, Tracer};
 
 /// How far ahead the instant of a change is chosen, and how much of that must be left when it is published.
 const LEAD: Duration = Duration::from_micros(300);
@@ -82,10 +82,10 @@ impl NodeClock {
     }
 
     /// Starts the tracer of a process that is about to be started.
-    pub(crate) fn tracer(&self, breakpoints: Breakpoints) -> io::Result<Tracer> {
+    pub(crate) fn tracer(&self, stopping: Stopping) -> io::Result<Tracer> {
         let vdso = Vdso::own().map_err(io::Error::other)?;
         let data = PatchData { vdso, code: code::bytes(), segment: self.page.segment() };
-        Tracer::start(ClockDuties::new(data, &self.page), breakpoints)
+        Tracer::start(ClockDuties::new(data, &self.page), stopping)
     }
 
     /// Changes a family of clocks and returns the instant from which on all of the node's processes see the change.
@@ -206,7 +206,7 @@ impl NodeClock {
     pub fn trial() -> Result<ClockTrial, String> {
         let begun = Instant::now();
         let clock = Self::new().map_err(|error| error.to_string())?;
-        let mut tracer = clock.tracer(Breakpoints::Never).map_err(|error| error.to_string())?;
+        let mut tracer = clock.tracer(Stopping::Nothing).map_err(|error| error.to_string())?;
         let mut command = std::process::Command::new("/bin/sh");
         command.args(["-c", ":"]).stdin(std::process::Stdio::null());
         if let Some(socket) = tracer.socket() {

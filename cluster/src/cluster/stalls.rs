@@ -7,12 +7,15 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use stores::error::ControlError;
 
 use super::Cluster;
+use crate::clock::NodeClock;
 use crate::stalls::{Armed, NodeStalls, Stall, StallMeans, StalledPlace, Stalling};
+use crate::tracer;
 
 impl Cluster {
     /// Lets faults stall the threads of the nodes by these means. Call this once, before the nodes start.
     pub fn allow_stalls(&self, means: StallMeans) {
-        let system_calls = means.system_calls && crate::disk::watched::trial().is_ok();
+        // Under the filter, a node could not even start without its tracer. Clocks need the same of the host.
+        let system_calls = means.system_calls && !tracer::is_switched_off() && NodeClock::trial().is_ok();
         self.nodes.iter().for_each(|node| node.stalls.allow(StallMeans { system_calls, ..means }));
     }
 
@@ -53,6 +56,7 @@ impl Cluster {
     pub(super) fn end_stalling(&self, stall: &Stall) {
         for stalling in self.stallings().iter().filter(|stalling| stalling.stall == *stall) {
             self.nodes.iter().for_each(|node| node.stalls.end(stalling));
+            stalling.forget_sites();
         }
     }
 
@@ -91,10 +95,10 @@ fn proof(stalling: &Stalling, means: StallMeans, nodes: &[Armed]) -> Result<Stri
     let places = &stalling.stall.places;
     let names_calls = stalling.functions().count() < places.len();
     let breakpoints: usize = nodes.iter().map(|node| node.breakpoints).sum();
-    let at_calls = "the kernel asks before the system calls";
+    let at_calls = "the tracer sees the system calls";
     match breakpoints {
         _ if names_calls && !means.system_calls => {
-            Err("this host has no seccomp listeners for system calls".to_owned())
+            Err("system calls need the tracer, which needs ptrace and seccomp on x86-64".to_owned())
         }
         0 if stalling.functions().next().is_some() => {
             Err("no breakpoint could be set in these functions".to_owned())

@@ -60,7 +60,7 @@ pub enum NoFunctions {
     Unreadable(String),
     #[error("is an interpreter or a script, so the functions of the store are not in it")]
     Interpreted,
-    #[error("is no program for x86-64")]
+    #[error("is no program for x86-64, or is damaged")]
     OtherProcessor,
     #[error(
         "has no names of functions. Build it without `strip`, `-s` or `strip = true`. A program in Go needs only Go 1.18 or later"

@@ -83,7 +83,24 @@ pub(super) fn of_symbol(symbol: &str) -> String {
     // Without that beginning, the name of a function in C could be taken for a type.
     let of_cpp =
         symbol.starts_with("_Z").then(|| Symbol::new(symbol).ok()?.demangle_with_options(&options).ok());
-    of_cpp.flatten().unwrap_or_else(|| without_module_version(symbol))
+    of_cpp.flatten().map_or_else(|| without_module_version(symbol), |name| plain_cpp_name(&name))
+}
+
+/// The name without its arguments of templates and functions, and without the lambdas in it.
+fn plain_cpp_name(name: &str) -> String {
+    let name = name.replace("(anonymous namespace)::", "");
+    let (mut plain, mut depth) = (String::new(), 0u32);
+    for (at, sign) in name.char_indices() {
+        match sign {
+            '{' if depth == 0 => break,
+            _ if depth == 0 && plain.rsplit(':').next() == Some("operator") => return plain + &name[at..],
+            '<' | '(' | '[' => depth += 1,
+            '>' | ')' | ']' => depth = depth.saturating_sub(1),
+            _ if depth == 0 => plain.push(sign),
+            _ => {}
+        }
+    }
+    plain.trim_end_matches(':').trim_end_matches(" const").to_owned()
 }
 
 fn without_suffixes(mut symbol: &str) -> &str {
@@ -111,8 +128,7 @@ fn without_module_version(symbol: &str) -> String {
 pub(super) fn is_own(name: &str) -> bool {
     if let Some((module, _)) = name.trim_start_matches(['<', '&']).split_once("::") {
         // `<usize as core::fmt::Display>::fmt` has a blank in its first part.
-        let is_namespace = module == "(anonymous namespace)" || !module.contains(' ');
-        return is_namespace && !module.starts_with('_') && !LIBRARY_MODULES.contains(&module);
+        return !module.contains(' ') && !module.starts_with('_') && !LIBRARY_MODULES.contains(&module);
     }
     match name.split_once('/') {
         // The path of a package of Go begins with a host, unless it is in the standard library.
@@ -158,6 +174,9 @@ mod tests {
             ("i", "i"),
             ("_ZN2kv4node4step28_$u7b$$u7b$closure$u7d$$u7d$17h0123456789abcdefE.llvm.123", "kv::node::step"),
             ("_ZN2kv4Node6AppendEiPKc", "kv::Node::Append"),
+            ("_ZN2kv5StoreIiE3casEi", "kv::Store::cas"),
+            ("_ZZN2kv3runEiENKUlvE_clEv", "kv::run"),
+            ("_ZNK2kv3KeyltERKS0_", "kv::Key::operator<"),
             ("go.etcd.io/raft/v3.(*raft).becomeLeader.func1.2", "go.etcd.io/raft.(*raft).becomeLeader"),
             (
                 "go.etcd.io/etcd/server/v3/etcdserver/api/v2store.New",

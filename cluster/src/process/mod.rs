@@ -30,10 +30,10 @@ use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
 use crate::spawn;
-use crate::stalls::{CallStaller, NodeStalls};
+use crate::stalls::{NodeStalls, StallMeans};
 use crate::system::NodeCommand;
 pub use crate::tracer::ProcessExit;
-use crate::tracer::{Breakpoints, Tracer, TracerState};
+use crate::tracer::{Stopping, Tracer, TracerState};
 use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
@@ -71,14 +71,17 @@ pub struct Interposers<'a> {
 impl Interposers<'_> {
     /// `None` if nothing needs one.
     fn start_tracer(&self) -> io::Result<Option<Tracer>> {
-        let stalls = self.stalls.filter(|stalls| stalls.means().breakpoints);
-        let breakpoints = if stalls.is_some() { Breakpoints::Possible } else { Breakpoints::Never };
-        let mut tracer = match self.clock {
-            Some(clock) => Some(clock.tracer(breakpoints)?),
-            None if self.exits.is_some() || stalls.is_some() => Tracer::exits_only(breakpoints)?,
-            None => None,
+        let stopping = match self.stalls.map(|stalls| stalls.means()).unwrap_or_default() {
+            StallMeans { system_calls: true, .. } => Stopping::AtCalls(crate::stalls::call_filter()),
+            StallMeans { breakpoints: true, .. } => Stopping::AtBreakpoints,
+            StallMeans { .. } => Stopping::Nothing,
         };
-        if let Some((stalls, (id, stops))) = stalls.zip(tracer.as_mut().and_then(Tracer::take_stops)) {
+        let mut tracer = match (self.clock, self.exits, stopping) {
+            (Some(clock), ..) => Some(clock.tracer(stopping)?),
+            (None, None, Stopping::Nothing) => None,
+            (None, ..) => Tracer::exits_only(stopping)?,
+        };
+        if let Some((stalls, (id, stops))) = self.stalls.zip(tracer.as_mut().and_then(Tracer::take_stops)) {
             stalls.serve(id, stops)?;
         }
         Ok(tracer)
@@ -158,11 +161,8 @@ impl NodeProcess {
         let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn CallHandler>);
         let watched =
             interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
-        let stalled = interposers.stalls.filter(|stalls| stalls.means().system_calls);
-        let stalled =
-            stalled.map(|stalls| Box::new(CallStaller::new(Arc::clone(stalls))) as Box<dyn CallHandler>);
-        let handlers = points.into_iter().chain(watched).chain(crate::loads::handler()).chain(stalled);
-        let listening = calls::listen(handlers.collect())?;
+        let listening =
+            calls::listen(points.into_iter().chain(watched).chain(crate::loads::handler()).collect())?;
         let hooks = PreExecHooks {
             mark,
             filter: listening.as_ref().map(CallListening::fd),

@@ -1,10 +1,10 @@
 //! Stalls single threads of a node while its other threads go on: at breakpoints in native programs, and at system calls in others.
 //!
-//! `schedule` decides which arrivals are held, `breakpoints` serves one node's tracer, and `system_calls` its seccomp listener.
+//! `schedule` decides which arrivals are held, and `node` serves the tracer of one node.
 //! Invariant: a stall changes nothing but the time. Where a breakpoint may have done more, [`NodeStalls::doubt`] says so.
 
-mod breakpoints;
 mod image;
+mod node;
 mod schedule;
 mod system_calls;
 
@@ -19,11 +19,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::code::{Program, Site};
 use crate::system::NodeId;
-pub(crate) use breakpoints::Armed;
-pub use breakpoints::NodeStalls;
 use image::FileId;
+pub(crate) use node::Armed;
+pub use node::NodeStalls;
 use schedule::Schedule;
-pub(crate) use system_calls::CallStaller;
+pub(crate) use system_calls::filter as call_filter;
 pub use system_calls::{system_call_of, system_calls};
 
 /// Without named places, the functions of a program are drawn until they have this many sites. Each costs a write at each start.
@@ -110,6 +110,11 @@ impl Stalling {
     /// The names among its places that are functions.
     pub(crate) fn functions(&self) -> impl Iterator<Item = &str> {
         self.stall.places.iter().map(String::as_str).filter(|place| system_call_of(place).is_none())
+    }
+
+    /// Frees the memory of a fault that is over. Only its counts are still needed.
+    pub(crate) fn forget_sites(&self) {
+        self.sites.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
     fn schedule(&self) -> MutexGuard<'_, Schedule> {

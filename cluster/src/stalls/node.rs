@@ -1,4 +1,4 @@
-//! Sets the breakpoints of one node, and serves the threads that come to them.
+//! Sets the breakpoints of one node, and serves the threads that its tracer has stopped.
 //!
 //! A breakpoint is removed before its thread is held, so the other threads pass the place meanwhile.
 //! Invariant: an address that has had a breakpoint is recognised for as long as the node runs. A thread may have executed it just before
@@ -8,11 +8,12 @@ use std::collections::HashMap;
 use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 use std::time::Instant;
 
 use super::image::{self, FileId, Image, NoImage};
 use super::schedule::{Arrival, Decision};
+use super::system_calls::CallStaller;
 use super::{PlacedSite, StallMeans, Stalling};
 use crate::code::Program;
 use crate::spawn;
@@ -40,6 +41,7 @@ struct State {
 #[derive(Debug, Default)]
 struct Life {
     tracer: Option<i32>,
+    stops: Weak<Stops>,
     /// By the id of their process.
     images: HashMap<i32, Arc<Image>>,
     had_breakpoints: bool,
@@ -79,7 +81,9 @@ impl NodeStalls {
 
     /// Serves a new start of the node until its tracer is gone. It must run before the first process is started.
     pub(crate) fn serve(self: &Arc<Self>, tracer: i32, stops: Stops) -> io::Result<()> {
-        self.state().life = Life { tracer: Some(tracer), ..Life::default() };
+        let (stops, mut state) = (Arc::new(stops), self.state());
+        state.life = Life { tracer: Some(tracer), stops: Arc::downgrade(&stops), ..Life::default() };
+        state.ask_for_calls();
         let this = Arc::clone(self);
         spawn::thread("stalls", move || this.serve_stops(&stops)).map(drop)
     }
@@ -93,6 +97,7 @@ impl NodeStalls {
         }
         let mut state = self.state();
         state.active = Some(Arc::clone(stalling));
+        state.ask_for_calls();
         let mut armed = Armed::default();
         for process in processes.iter().filter(|_| stalling.has_breakpoints()) {
             match state.image(*process) {
@@ -110,9 +115,11 @@ impl NodeStalls {
     /// Removes the breakpoints. Threads that are held go on at their time.
     pub(crate) fn end(&self, stalling: &Arc<Stalling>) {
         let mut state = self.state();
-        if state.active.take_if(|active| Arc::ptr_eq(active, stalling)).is_some()
-            && stalling.has_breakpoints()
-        {
+        if state.active.take_if(|active| Arc::ptr_eq(active, stalling)).is_none() {
+            return;
+        }
+        state.ask_for_calls();
+        if stalling.has_breakpoints() {
             for image in state.life.images.values() {
                 let sites = stalling.sites_in(image.file, &image.program);
                 sites.iter().for_each(|placed| _ = image.remove_breakpoint(placed.site.address));
@@ -156,6 +163,7 @@ impl NodeStalls {
 
     fn serve_stops(&self, stops: &Stops) {
         let mut tasks: Vec<(Instant, Task)> = Vec::new();
+        let mut calls = CallStaller::default();
         loop {
             match stops.wait(tasks.iter().map(|(due, _)| *due).min()) {
                 Waited::Stop(Stop::Executed { process }) => {
@@ -164,6 +172,10 @@ impl NodeStalls {
                 }
                 Waited::Stop(Stop::Trapped { thread, address }) => {
                     tasks.extend(self.trapped(thread, address))
+                }
+                Waited::Stop(Stop::Calling { thread, mark }) => {
+                    let due = calls.stall(self, thread, mark).unwrap_or_else(Instant::now);
+                    tasks.push((due, Task::Resume(thread, Resume::AsItIs)));
                 }
                 Waited::Nothing => {}
                 Waited::End => return,
@@ -219,9 +231,19 @@ impl Stalling {
     fn has_breakpoints(&self) -> bool {
         self.stall.places.is_empty() || self.functions().next().is_some()
     }
+
+    fn has_system_calls(&self) -> bool {
+        self.stall.places.is_empty() || self.functions().count() < self.stall.places.len()
+    }
 }
 
 impl State {
+    /// Tells the tracer whether system calls are of interest now.
+    fn ask_for_calls(&self) {
+        let wants_calls = self.active.as_ref().is_some_and(|active| active.has_system_calls());
+        self.life.stops.upgrade().iter().for_each(|stops| stops.report_calls(wants_calls));
+    }
+
     fn executed(&mut self, process: i32) {
         self.life.images.remove(&process);
         if let Some(stalling) = self.active.clone().filter(|active| active.has_breakpoints())

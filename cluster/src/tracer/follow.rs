@@ -52,8 +52,10 @@ pub(super) struct Follower<'a, D> {
     duties: D,
     state: &'a TracerState,
     exits: ExitReporter,
-    /// `None` unless the node may get breakpoints.
+    /// `None` unless the threads of the node may be stalled.
     stops: Option<StopReporter>,
+    /// Whether system calls are handed over. They would fail in a process that has been released.
+    has_filter: bool,
     /// The threads that a stop of their group holds.
     stopped: Vec<i32>,
 }
@@ -65,8 +67,9 @@ impl<'a, D: Duties> Follower<'a, D> {
         state: &'a TracerState,
         exits: ExitReporter,
         stops: Option<StopReporter>,
+        has_filter: bool,
     ) -> Self {
-        Self { duties, state, exits, stops, stopped: Vec::with_capacity(STOPPED_MAX) }
+        Self { duties, state, exits, stops, has_filter, stopped: Vec::with_capacity(STOPPED_MAX) }
     }
 
     /// Seizes the process that asks on the socket, and follows it.
@@ -80,7 +83,7 @@ impl<'a, D: Duties> Follower<'a, D> {
         let mut caller = [0u8; 4];
         // SAFETY: the buffer is as long as is said.
         if unsafe { libc::recv(socket, caller.as_mut_ptr().cast(), 4, 0) } == 4 {
-            let options = OPTIONS | self.duties.filter().map_or(0, |_| libc::PTRACE_O_TRACESECCOMP);
+            let options = OPTIONS | if self.has_filter { libc::PTRACE_O_TRACESECCOMP } else { 0 };
             let seized = trace(libc::PTRACE_SEIZE, i32::from_ne_bytes(caller), 0, options as u64);
             let answer = seized.map(|()| self.state.note_seized()).map_or_else(|()| errno(), |()| 0);
             // SAFETY: as above. One that does not listen any more has been killed.
@@ -121,17 +124,19 @@ impl<'a, D: Duties> Follower<'a, D> {
                     self.state.set_stopped(self.stopped.len());
                 }
             }
-            (libc::PTRACE_EVENT_EXEC, _) => match self.duties.executed(thread) {
-                Tracing::Keep => match &self.stops {
-                    Some(stops) => stops.report_exec(thread),
-                    None => go_on(thread, 0),
-                },
-                Tracing::Release => {
+            (libc::PTRACE_EVENT_EXEC, _) => match (self.duties.executed(thread), &self.stops) {
+                (Tracing::Release, _) if !self.has_filter => {
                     self.state.note_released();
                     let _ = trace(libc::PTRACE_DETACH, thread, 0, 0);
                 }
+                (_, Some(stops)) => stops.report_exec(thread),
+                (_, None) => go_on(thread, 0),
             },
-            (libc::PTRACE_EVENT_SECCOMP, _) => self.duties.call_begins(thread),
+            (libc::PTRACE_EVENT_SECCOMP, _) => {
+                if !self.stops.as_ref().is_some_and(|stops| stops.takes_call(thread)) {
+                    self.duties.call_begins(thread);
+                }
+            }
             (0, SYSCALL_STOP) => {
                 self.duties.call_ends(thread);
                 go_on(thread, 0);

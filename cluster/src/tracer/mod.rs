@@ -44,42 +44,46 @@ pub(crate) struct Tracer {
     pid: i32,
     /// The end of the socket that the node's first process turns to; closed once that has been started.
     socket: Option<OwnedFd>,
-    filter: Filter,
+    filters: Filters,
     state: Arc<TracerState>,
     exits: Option<Exits>,
     stops: Option<Stops>,
     reaped: bool,
 }
 
-/// Whether the harness may set breakpoints in the traced processes. It must then answer the tracer's [`Stops`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Breakpoints {
-    Never,
-    Possible,
+/// Which threads a tracer stops for the harness. Unless that is none, the harness must answer the tracer's [`Stops`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Stopping {
+    Nothing,
+    AtBreakpoints,
+    /// Also those at the system calls that this filter marks.
+    AtCalls(&'static [libc::sock_filter]),
 }
 
-/// The system calls that a tracer needs to see. A process with such a filter cannot run without its tracer.
-type Filter = Option<&'static [libc::sock_filter]>;
+/// The system calls that a tracer needs to see. A process with such filters cannot run without its tracer.
+type Filters = [Option<&'static [libc::sock_filter]>; 2];
 
 /// The socket by which a starting process asks to be traced.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TracerSocket(RawFd, Filter);
+pub(crate) struct TracerSocket(RawFd, Filters);
 
 impl Tracer {
     /// A tracer that only reports ends. The node runs without it where the host forbids tracing. `None` if it is switched off.
-    pub(crate) fn exits_only(breakpoints: Breakpoints) -> io::Result<Option<Self>> {
-        (!is_switched_off()).then(|| Self::start(ExitsOnly, breakpoints)).transpose()
+    pub(crate) fn exits_only(stopping: Stopping) -> io::Result<Option<Self>> {
+        (!is_switched_off()).then(|| Self::start(ExitsOnly, stopping)).transpose()
     }
 
-    pub(crate) fn start(duties: impl Duties, breakpoints: Breakpoints) -> io::Result<Self> {
+    pub(crate) fn start(duties: impl Duties, stopping: Stopping) -> io::Result<Self> {
         let (socket, inner) =
             socketpair(AddressFamily::Unix, SockType::SeqPacket, None, SockFlag::SOCK_CLOEXEC)?;
-        let filter = duties.filter();
+        let of_stalls = if let Stopping::AtCalls(filter) = stopping { Some(filter) } else { None };
+        let filters = [duties.filter(), of_stalls];
         let state = Arc::new(TracerState::new()?);
         let (exits, reporter) = exits::pipe()?;
         let (stops, stop_reporter) =
-            (breakpoints == Breakpoints::Possible).then(stops::pipes).transpose()?.unzip();
-        let follower = Follower::new(duties, &state, reporter, stop_reporter);
+            (!matches!(stopping, Stopping::Nothing)).then(stops::pipes).transpose()?.unzip();
+        let follower =
+            Follower::new(duties, &state, reporter, stop_reporter, filters.iter().any(Option::is_some));
         let mut before = SigSet::empty();
         // A handler of this process has no meaning in the tracer, which shares its pipes.
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&SigSet::all()), Some(&mut before))?;
@@ -92,7 +96,7 @@ impl Tracer {
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&before), None)?;
         forked?;
         drop(follower);
-        Ok(Self { pid, socket: Some(socket), filter, state, exits: Some(exits), stops, reaped: false })
+        Ok(Self { pid, socket: Some(socket), filters, state, exits: Some(exits), stops, reaped: false })
     }
 
     /// What it knows about the node.
@@ -112,7 +116,7 @@ impl Tracer {
 
     /// The socket on which the node's first process calls [`TracerSocket::enter`].
     pub(crate) fn socket(&self) -> Option<TracerSocket> {
-        self.socket.as_ref().map(|socket| TracerSocket(socket.as_raw_fd(), self.filter))
+        self.socket.as_ref().map(|socket| TracerSocket(socket.as_raw_fd(), self.filters))
     }
 
     /// To be called once the first process has been started, or will never be.
@@ -146,10 +150,11 @@ impl TracerSocket {
     /// Has the calling process traced from its next exec on. Called between fork and exec: async-signal-safe.
     pub(crate) fn enter(self) -> io::Result<()> {
         let asked = self.ask();
-        match self.1 {
-            Some(filter) => asked.and_then(|()| seccomp::install(filter, 0)).map(drop),
-            None => Ok(()),
+        let mut filters = self.1.into_iter().flatten().peekable();
+        if filters.peek().is_none() {
+            return Ok(());
         }
+        asked.and_then(|()| filters.try_for_each(|filter| seccomp::install(filter, 0).map(drop)))
     }
 
     fn ask(self) -> io::Result<()> {

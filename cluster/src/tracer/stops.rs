@@ -1,8 +1,9 @@
-//! Threads that stay stopped until the harness lets them go on: at a breakpoint, and after loading a program.
+//! Threads that stay stopped until the harness lets them go on: at a breakpoint, before a system call, and after loading a program.
 //!
 //! The tracer only reports and obeys, because it may not allocate. [`crate::stalls`] decides.
 //! Invariant: each message is one write to a pipe, so it arrives whole. Each report gets one answer.
 
+use std::cell::Cell;
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd, RawFd};
@@ -11,7 +12,7 @@ use std::time::Instant;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::poll::{PollFd, PollFlags, poll};
 
-use super::calls::go_on;
+use super::calls::{go_on, trace_into};
 use crate::calls::timeout_until;
 
 const MESSAGE_BYTES: usize = 16;
@@ -23,6 +24,8 @@ pub(crate) enum Stop {
     Executed { process: i32 },
     /// A thread has executed the breakpoint instruction at this address.
     Trapped { thread: i32, address: u64 },
+    /// A thread is about to make the system call that the filter of stalls has marked with this number.
+    Calling { thread: i32, mark: u16 },
 }
 
 /// How a thread goes on.
@@ -55,6 +58,7 @@ pub(super) struct StopReporter {
     answers: OwnedFd,
     /// Readable when a traced thread has changed its state.
     child_signals: RawFd,
+    reports_calls: Cell<bool>,
 }
 
 pub(super) fn pipes() -> io::Result<(Stops, StopReporter)> {
@@ -62,12 +66,13 @@ pub(super) fn pipes() -> io::Result<(Stops, StopReporter)> {
     let (answers, write_answers) = nix::unistd::pipe2(OFlag::O_CLOEXEC)?;
     fcntl(&answers, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
     let stops = Stops { reports: read_reports.into(), answers: write_answers.into() };
-    Ok((stops, StopReporter { reports, answers, child_signals: -1 }))
+    Ok((stops, StopReporter { reports, answers, child_signals: -1, reports_calls: Cell::new(false) }))
 }
 
-/// An address of 0 stands for none.
-fn message(thread: i32, signal: i32, address: u64) -> [u8; MESSAGE_BYTES] {
-    (u128::from(thread as u32) << 96 | u128::from(signal as u32) << 64 | u128::from(address)).to_ne_bytes()
+/// The code is the mark of a system call in a report, and a signal in an answer. In all three parts, 0 stands for none. An answer
+/// without a thread says by its code whether system calls are reported.
+fn message(thread: i32, code: i32, address: u64) -> [u8; MESSAGE_BYTES] {
+    (u128::from(thread as u32) << 96 | u128::from(code as u32) << 64 | u128::from(address)).to_ne_bytes()
 }
 
 fn parts(message: [u8; MESSAGE_BYTES]) -> (i32, i32, u64) {
@@ -83,7 +88,8 @@ impl Stops {
         }
         let mut report = [0; MESSAGE_BYTES];
         match (&self.reports).read_exact(&mut report).map(|()| parts(report)) {
-            Ok((process, _, 0)) => Waited::Stop(Stop::Executed { process }),
+            Ok((process, 0, 0)) => Waited::Stop(Stop::Executed { process }),
+            Ok((thread, mark, 0)) => Waited::Stop(Stop::Calling { thread, mark: mark as u16 }),
             Ok((thread, _, address)) => Waited::Stop(Stop::Trapped { thread, address }),
             Err(_) => Waited::End,
         }
@@ -95,6 +101,15 @@ impl Stops {
             Resume::At(address) => message(thread, 0, address),
             Resume::WithTrap => message(thread, libc::SIGTRAP, 0),
         };
+        self.send(answer);
+    }
+
+    /// While no fault needs them, the tracer lets system calls go on by itself. That halves their cost.
+    pub(crate) fn report_calls(&self, is_wanted: bool) {
+        self.send(message(0, is_wanted.into(), 0));
+    }
+
+    fn send(&self, answer: [u8; MESSAGE_BYTES]) {
         // A tracer that is gone has taken its threads along.
         let _ = (&self.answers).write_all(&answer);
     }
@@ -120,6 +135,21 @@ impl StopReporter {
         let _ = nix::unistd::write(&self.reports, &message(process, 0, 0));
     }
 
+    /// A filter has handed over a call. False if that was not the filter of stalls, which alone gives marks.
+    pub(super) fn takes_call(&self, thread: i32) -> bool {
+        let mut mark: libc::c_ulong = 0;
+        // SAFETY: the kernel writes one such number.
+        let _ = unsafe { trace_into(libc::PTRACE_GETEVENTMSG, thread, 0, &raw mut mark as u64) };
+        match mark {
+            0 => return false,
+            _ if self.reports_calls.get() => {
+                _ = nix::unistd::write(&self.reports, &message(thread, mark as i32, 0))
+            }
+            _ => go_on(thread, 0),
+        }
+        true
+    }
+
     /// A thread has got SIGTRAP. Only that of a breakpoint instruction is reported.
     pub(super) fn report_trap(&self, thread: i32) {
         match breakpoint_address(thread) {
@@ -137,11 +167,14 @@ impl StopReporter {
                 Ok(_) => return None,
                 Err(_) => return Some(()),
             }
-            let (thread, signal, address) = parts(answer);
-            if address != 0 {
-                jump(thread, address);
+            match parts(answer) {
+                (0, is_wanted, _) => self.reports_calls.set(is_wanted != 0),
+                (thread, signal, 0) => go_on(thread, signal),
+                (thread, signal, address) => {
+                    jump(thread, address);
+                    go_on(thread, signal);
+                }
             }
-            go_on(thread, signal);
         }
     }
 
@@ -164,7 +197,7 @@ fn breakpoint_address(thread: i32) -> Option<u64> {
     // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
     let signal = unsafe {
         let mut signal: libc::siginfo_t = std::mem::zeroed();
-        super::calls::trace_into(libc::PTRACE_GETSIGINFO, thread, 0, &raw mut signal as u64).ok()?;
+        trace_into(libc::PTRACE_GETSIGINFO, thread, 0, &raw mut signal as u64).ok()?;
         signal
     };
     // The thread stands behind the instruction, which has one byte.

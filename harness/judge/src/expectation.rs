@@ -163,6 +163,7 @@ mod tests {
             interrupted: Some(Interrupted::AtOnce),
             missed: None,
             unavailable: None,
+            doubt: None,
             unread: None,
             vacuous: Some("no leader changed"),
         };

@@ -164,7 +164,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let untested = recovery::untested_nodes(&plan, &recorded)
         .into_iter()
         .chain(vacuity::untested_faults(&plan, &recorded))
-        .chain(exercised::faults::idle_steps(&plan, &recorded));
+        .chain(exercised::faults::idle_steps(&plan, &recorded))
+        .chain(exercised::faults::unreached_places(&plan, &recorded));
     recorded.remarks.extend(untested);
     if suite.system.facts().has_stated_refusals {
         recorded.remarks.extend(refusals::remarks(&recorded.history));

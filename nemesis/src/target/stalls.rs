@@ -44,11 +44,16 @@ impl Family for Stall {
     }
 
     fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
-        let stalled: Vec<String> = control.stalled(self).iter().map(in_words).collect();
+        let stalled = control.stalled(self);
         if stalled.is_empty() {
             return Effect::None("no thread came to one of the places".to_owned());
         }
-        Effect::Seen(format!("stalls: {}", stalled.join("; ")))
+        let unreached = self.places.iter().filter(|place| stalled.iter().all(|one| one.place != **place));
+        let unreached = unreached.map(|place| format!("none in `{}`", place.escape_debug()));
+        Effect::Seen(format!(
+            "stalls: {}",
+            Vec::from_iter(stalled.iter().map(in_words).chain(unreached)).join("; ")
+        ))
     }
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {

@@ -109,6 +109,18 @@ pub(crate) fn idle_steps(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     of_waits.into_iter().chain(of_heals).collect()
 }
 
+/// The remark on the named places at which no thread was stalled, in a run that has stalled at others.
+pub(crate) fn unreached_places(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
+    let stalled =
+        &recorded.record.as_ref().filter(|record| !record.stalled_places.is_empty())?.stalled_places;
+    let named =
+        plan.faults.iter().filter_map(|fault| nemesis::faults::stalled_places(&fault.kind, &fault.params));
+    let unreached =
+        Vec::from_iter(BTreeSet::from_iter(named.flatten().filter(|place| !stalled.contains_key(*place))));
+    (!unreached.is_empty())
+        .then(|| format!("no thread was stalled at `{}`", visible(&unreached.join("`, `"))))
+}
+
 /// The other moments are missing only because the store does not work, or because no fault was injected.
 pub(super) fn can_be_removed(moment: Moment) -> bool {
     !matches!(moment, Moment::Write | Moment::Leader | Moment::Healed | Moment::Restart)
