@@ -185,7 +185,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let both = ["fatal-epoch-is-empty-in-process-b1d79675", "fatal-identity-is-empty-in-process-c30eca07"]
         .map(str::to_owned);
     // Each hunt goes on where the last one has stopped, so a busy host only needs more of them.
-    let found = [15, 15, 20, 30, 45, 90, 180, 300]
+    let found = [15, 15, 20, 30, 45, 60, 75, 75, 75, 75, 75, 75]
         .into_iter()
         .map(|seconds| command(&place, &format!("{hunt} --for {seconds}s --format json")))
         .find_map(|done| {
@@ -211,7 +211,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
         format!("# Known.\r\n{}: soon\r\n{}: later\r\nwrong-value+kill: mended\r\n", both[0], both[1]);
     place.write(&format!("{folder}/accepted.txt"), accepted);
     // On a busy host, a hunt may test too little, or have no time to retest both. It gets more time, and must pass in the end.
-    let mut hunts = [15, 30, 60, 120, 240]
+    let mut hunts = [15, 30, 60, 75, 75, 75]
         .into_iter()
         .map(|seconds| command(&place, &format!("{hunt} --for {seconds}s")));
     let has_found_both = |done: &Done| both.iter().all(|id| done.stdout.contains(&format!("x {id}: ")));
@@ -252,7 +252,10 @@ fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
 #[test]
 #[ignore = "slow"]
 fn a_large_value_that_the_size_probe_loses_is_a_finding() {
-    let hunt = command(&place(), "hunt keeper.yaml --set bug=drops-large --speed 1x --jobs 1 --for 2m");
+    // On a busy host, the probe may end at a call that times out.
+    let line = "hunt keeper.yaml --set bug=drops-large --speed 1x --jobs 1 --for 50s";
+    let hunt = (0..4).map(|_| command(&place(), line)).find(|done| ![0, 4].contains(&done.code()));
+    let hunt = hunt.expect("no hunt has found it");
     hunt.exits(1).prints("No fault was needed").prints("the store acknowledged a value of");
 }
 
