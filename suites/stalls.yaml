@@ -8,7 +8,7 @@ duration: 10s
 faults:
   every: 500ms..1s
   mix:
-    - stall-thread: { target: all, for: 1s..2s, weight: 2 }
+    - stall-thread: { target: any, for: 1s..2s, weight: 2 }
     - partition: { shape: isolate-leader, for: 500ms..1s }
 quiesce: 5s
 checks:

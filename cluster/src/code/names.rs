@@ -11,7 +11,7 @@ const INTERPRETERS: [&str; 19] = [
 ];
 
 /// The first parts of the names in runtimes and in common libraries of Rust and C++.
-const LIBRARY_MODULES: [&str; 30] = [
+const LIBRARY_MODULES: [&str; 32] = [
     "absl",
     "addr2line",
     "alloc",
@@ -32,11 +32,13 @@ const LIBRARY_MODULES: [&str; 30] = [
     "hashbrown",
     "http",
     "hyper",
+    "itoa",
     "log",
     "mio",
     "regex_automata",
     "rustls",
     "serde",
+    "serde_core",
     "serde_json",
     "std",
     "tokio",
