@@ -17,7 +17,7 @@ use object::{Architecture, Endianness, Object, ObjectSection, ObjectSymbol, Sect
 
 use decode::Text;
 
-/// The debug information of a program with more code of its own is not read. That would hold up a fault for seconds.
+/// The debug information of a program with more code of its own is not read. The fault would have to wait for a look-up of each site.
 const RESOLVED_BYTES_MAX: u64 = 1 << 20;
 const SUGGESTIONS: usize = 3;
 

@@ -104,7 +104,7 @@ impl Stops {
         self.send(answer);
     }
 
-    /// While no fault needs them, the tracer lets system calls go on by itself. That halves their cost.
+    /// While no fault needs them, the tracer lets system calls go on by itself. That spares each a round trip to the harness.
     pub(crate) fn report_calls(&self, is_wanted: bool) {
         self.send(message(0, is_wanted.into(), 0));
     }
