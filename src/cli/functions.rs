@@ -10,11 +10,9 @@ use util::exit::Failure;
 pub(super) fn list(program: Option<&str>) -> Result<String, Failure> {
     let name =
         program.ok_or_else(|| Failure::usage("name the program: raftcheck list functions ./server"))?;
-    let folders = std::env::var_os("PATH")
-        .filter(|_| !name.contains('/') && !Path::new(name).is_file())
-        .unwrap_or_default();
-    let on_path = std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|file| file.is_file());
-    let program = Program::read(&on_path.unwrap_or_else(|| name.into())).map_err(|why| {
+    let path = Path::new(name);
+    let on_path = suite::find_program(path).filter(|_| !path.is_file());
+    let program = Program::read(on_path.as_deref().unwrap_or(path)).map_err(|why| {
         let other = "Without functions, `stall-thread` holds threads at system calls";
         Failure::usage(format!("`{}` {why}. {other}", visible(name)))
     })?;

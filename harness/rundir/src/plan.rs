@@ -226,28 +226,29 @@ impl Plan {
         self.first_start_faults().map(delay).fold(0, u64::saturating_add)
     }
 
+    /// The faults of the suite, in any notation.
+    fn fault_uses(&self) -> impl Iterator<Item = &suite::FaultUse> {
+        let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
+        self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps)
+    }
+
     /// Whether a fault waits for an operation on a file.
     pub fn strikes_at_files(&self) -> bool {
-        let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
-        let mut uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
-        uses.any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
+        self.fault_uses().any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
     }
 
     /// What the nodes need for the faults that stall their threads.
     pub fn stall_means(&self) -> StallMeans {
-        let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
-        let uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
-        uses.map(|one| nemesis::faults::stall_means(&one.fault, &one.settings))
-            .fold(StallMeans::default(), StallMeans::and)
+        let means = self.fault_uses().map(|one| nemesis::faults::stall_means(&one.fault, &one.settings));
+        means.fold(StallMeans::default(), StallMeans::and)
     }
 
     /// The disks that the faults need; `None` if a plain directory does.
     pub fn disk(&self) -> Option<FailingDisk> {
-        let script = self.suite.script.as_ref();
-        let steps = script.map(Script::faults).unwrap_or_default();
-        let uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
-        let lost = script.is_some_and(Script::loses_power).then(FailingDisk::default);
-        let needed = uses.filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
+        let lost = self.suite.script.as_ref().is_some_and(Script::loses_power).then(FailingDisk::default);
+        let needed = self
+            .fault_uses()
+            .filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
         needed.chain(lost).reduce(FailingDisk::and)
     }
 

@@ -42,7 +42,7 @@ impl SystemUse {
 }
 
 /// The executable that a shell would start.
-fn find(path: &Path) -> Option<PathBuf> {
+pub fn find(path: &Path) -> Option<PathBuf> {
     let is_program = |path: &PathBuf| {
         path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
     };
