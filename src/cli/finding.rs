@@ -37,7 +37,9 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     let findings: Vec<&Finding> = results.iter().rev().flat_map(findings_of).collect();
     let mut named: Vec<&Finding> = findings.iter().copied().filter(|one| one.id() == id).collect();
     if named.is_empty() {
-        let had_id = |one: &&Finding| one.cause.as_ref().is_some_and(|cause| cause.old_id() == id);
+        let had_id = |one: &&Finding| {
+            one.former_ids.contains(&id) || one.cause.as_ref().is_some_and(|cause| cause.old_id() == id)
+        };
         named = findings.iter().copied().filter(had_id).collect();
     }
     if named.is_empty() {

@@ -1,4 +1,4 @@
-//! `raftcheck list functions PROGRAM`: the names that `stall-thread` takes.
+//! `raftcheck list functions PROGRAM`: the names that stalls, crash points and moments take.
 
 use std::path::Path;
 

@@ -131,6 +131,7 @@ int main(int count, char **arguments) {
     pthread_sigmask(SIG_BLOCK, &alarm, NULL);
 
     int listener = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
     struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(8000), .sin_addr.s_addr = inet_addr(arguments[1]) };
     if (bind(listener, (struct sockaddr *)&address, sizeof address) != 0 || listen(listener, 128) != 0) return 1;
     for (;;) {

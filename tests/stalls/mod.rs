@@ -1,4 +1,7 @@
-//! Stalled threads in programs that know nothing of them. `cell.c` is position-independent, and a shell starts it.
+//! Stalled threads, and faults at functions, in programs that know nothing of them. `cell.c` is position-independent, and a shell starts it.
+
+mod functions;
+mod hunts;
 
 use std::process::Command;
 
@@ -12,6 +15,7 @@ settings: { mode: [plain, race, forks, traps, ticks, checks-itself] }
 start: sh -c '{folder}/cell {address} {mode}; exit $?'
 client:
   port: 8000
+  limits: { value-size: 32B }
   read: { get: "/{key}", missing: 404 }
   write: { put: "/{key}/{value}" }
   cas: { put: "/{key}/{new}/{expected}", mismatch: 412 }
@@ -70,6 +74,22 @@ fn a_stall_in_an_inlined_function_shows_its_race() {
 }
 
 #[test]
+fn a_stall_with_callees_shows_the_race_in_a_helper_whether_that_is_inlined_or_not() {
+    for caller in ["answer", "serve"] {
+        let Some(place) = place("-g") else { return };
+        let done = run(&place, "race", &format!("{caller}, callees: true"));
+        // `serve` calls `answer`, into which `swap` is inlined, so the race is two calls away from it.
+        if caller == "answer" {
+            done.exits(1).prints("linearizable");
+        }
+        let lines = json(&place.only_run().join("run.json"))["stalled_lines"][caller].to_string();
+        let in_answer =
+            include_str!("cell.c").lines().position(|line| line.contains("int parts = sscanf")).unwrap() + 1;
+        assert!(lines.contains(&format!("cell.c:{in_answer}")), "{lines}");
+    }
+}
+
+#[test]
 fn a_correct_store_survives_stalls_also_with_forks_traps_and_timers_of_its_own() {
     for (mode, at) in [
         ("plain", "any"),
@@ -113,7 +133,7 @@ fn a_node_that_a_breakpoint_may_have_crashed_gets_no_verdict() {
     for (mode, at) in [("checks-itself", "unused"), ("traps", "note_trap")] {
         let Some(place) = place("-g") else { return };
         let done = run_for(&place, mode, at, 8).exits(2);
-        done.prints("so the breakpoints of `stall-thread` may be the cause");
+        done.prints("breakpoints may be the cause");
     }
 }
 

@@ -137,6 +137,16 @@ pub(super) fn filter() -> &'static [libc::sock_filter] {
     &FILTER
 }
 
+/// Whether this is one of these calls, and none that can also wait for a pipe, a socket or a device.
+#[cfg(target_arch = "x86_64")]
+pub(crate) fn is_on_files_only(number: libc::c_long) -> bool {
+    let may_wait = |operation: &Operation, names: &Names| {
+        matches!(names, Names::Opened(_))
+            || (*operation == Operation::Write && matches!(names, Names::Descriptor(_)))
+    };
+    CALLS.iter().any(|(call, operation, names)| *call == number && !may_wait(operation, names))
+}
+
 /// What a call is about to do.
 pub(crate) struct FileCall {
     /// As the calling thread sees it.

@@ -14,6 +14,8 @@ use std::time::Instant;
 
 use crate::seccomp::{RETURN, op};
 use crate::spawn;
+#[cfg(target_arch = "x86_64")]
+pub(crate) use files::is_on_files_only;
 pub(crate) use files::{FileCall, Operation};
 pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeout_until};
 use listener::{CallFilter, ListenerEvent};

@@ -266,6 +266,9 @@ impl Cluster {
             Ok(false) => return Err(down()),
             Err(error) => return Err(ControlError::Failed(format!("cannot signal {id}: {error}"))),
         }
+        if signal == NodeSignal::Pause {
+            self.node(id)?.stalls.stop_held_threads();
+        }
         // A thread that waits for its disk could not die. It never sees the error: it has been killed.
         let disk = if signal == NodeSignal::Kill { self.node(id)?.disk.as_ref() } else { None };
         let _fail_pending_io = disk.and_then(FaultyStorage::fail_waiting);

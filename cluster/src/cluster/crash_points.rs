@@ -13,14 +13,19 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::oneshot;
 
 use super::Cluster;
+use super::functions::WatchedFunction;
 use super::node::NodeHost;
 use super::starting::first_answer;
 use crate::control::ClusterControl;
 use crate::disk::{DiskEdit, Survival};
-use crate::points::{ArmedCrashPoint, Arrival, CrashEffect, CrashPointHit, Side, Stage};
+use crate::points::{
+    ArmedCrashPoint, Arrival, CrashEffect, CrashPointHit, CrashPointRegistry, Held, HeldCall, Side, Stage,
+    function_of,
+};
 use crate::process::{NodeProcess, ThrottleState};
 use crate::process_state::NodeSignal;
 use crate::spawn;
+use crate::stalls::FunctionEntry;
 use crate::system::NodeId;
 
 /// The interval for polling the nodes that got an error.
@@ -36,6 +41,8 @@ struct Injector {
     cluster: Arc<Cluster>,
     armed: ArmedCrashPoint,
     arrivals: UnboundedReceiver<Arrival>,
+    /// The breakpoints for those of its points that are functions.
+    entries: Vec<WatchedFunction>,
     /// The processes that got an error, and may exit because of it.
     erred: Vec<(NodeId, Arc<NodeProcess>)>,
 }
@@ -62,16 +69,32 @@ impl Cluster {
     pub(super) fn arm_crash_point_now(&self, armed: &ArmedCrashPoint) -> Result<(), ControlError> {
         let unwatched = || ControlError::Unsupported("the files of these nodes are not watched".to_owned());
         let (registry, cluster) = self.points.as_ref().zip(self.this.upgrade()).ok_or_else(unwatched)?;
-        let injector = Injector {
-            cluster,
-            armed: armed.clone(),
-            arrivals: registry.set(armed.clone()),
-            erred: Vec::new(),
-        };
+        let arrivals = registry.set(armed.clone());
+        let entries = self.watch_entries_of(armed, registry).map_err(|why| {
+            registry.remove_armed(armed);
+            ControlError::Unsupported(why)
+        })?;
+        let injector = Injector { cluster, armed: armed.clone(), arrivals, entries, erred: Vec::new() };
         let (sender, hits) = oneshot::channel();
         spawn::task(async move { drop(sender.send(injector.run().await)) });
         self.armed_points.lock().unwrap_or_else(PoisonError::into_inner).push((armed.clone(), hits));
         Ok(())
+    }
+
+    fn watch_entries_of(
+        &self,
+        armed: &ArmedCrashPoint,
+        registry: &Arc<CrashPointRegistry>,
+    ) -> Result<Vec<WatchedFunction>, String> {
+        let functions = armed.points.iter().filter_map(|point| Some((point, function_of(point)?)));
+        let watch = |(point, function): (&String, &str)| {
+            let (point, registry) = (point.clone(), Arc::clone(registry));
+            let arrive = move |entry: FunctionEntry| {
+                _ = registry.arrive(entry.node, point.clone(), || Held::Entry(entry))
+            };
+            self.watch_function(function, &armed.nodes, arrive)
+        };
+        functions.map(watch).collect()
     }
 
     pub(super) async fn disarm(&self, armed: &ArmedCrashPoint) -> Vec<CrashPointHit> {
@@ -105,6 +128,9 @@ impl Injector {
                 hits.push(hit);
             }
             let has_more = (hits.len() as u64) < self.armed.strikes;
+            if !has_more {
+                self.entries.clear();
+            }
             // Clients need a cluster that works between two injections. In other stages the next point may come at once.
             let rests = self.armed.stage == Some(Stage::Run);
             if matches!(self.armed.blow, CrashEffect::Kill | CrashEffect::PowerFailure) {
@@ -174,7 +200,7 @@ impl Injector {
         let is_member = |host: &&NodeHost| !host.is_outside.load(Ordering::SeqCst);
         let with_process = |arrival: Arrival| {
             let process = self.cluster.node(arrival.node).ok().filter(is_member)?.running()?;
-            arrival.call.is_waiting().then_some((arrival, process))
+            arrival.held.is_waiting().then_some((arrival, process))
         };
         arrived.into_iter().filter_map(with_process).collect()
     }
@@ -185,7 +211,11 @@ impl Injector {
         let ArmedCrashPoint { blow: effect, side, .. } = self.armed;
         let mut ready = Vec::new();
         for (arrival, process) in caught {
-            if side == Side::Before || arrival.call.finish_and_stop().await {
+            let is_ready = match arrival.held.call() {
+                Some(call) if side == Side::After => call.finish_and_stop().await,
+                _ => true,
+            };
+            if is_ready {
                 ready.push((arrival, process));
             } else {
                 let _ = process.hold(ThrottleState::Going);
@@ -207,7 +237,7 @@ impl Injector {
             }
             CrashEffect::Error => {
                 ready.iter().for_each(|(_, process)| process.note_error());
-                ready.retain(|(arrival, _)| arrival.call.fail());
+                ready.retain(|(arrival, _)| arrival.held.call().is_some_and(HeldCall::fail));
                 self.erred.extend(ready.iter().map(|(arrival, process)| (arrival.node, Arc::clone(process))));
             }
             CrashEffect::Hold => self.wait(Duration::from_millis(self.armed.down_ms)).await,

@@ -10,6 +10,7 @@ mod crash_points;
 mod damage;
 mod deaths;
 mod edits;
+mod functions;
 mod lines;
 mod log_files;
 mod log_keeper;
@@ -57,6 +58,7 @@ use crate::timed_log::LineKind;
 use crate::usage::ResourceUsage;
 pub use copies::link_folder;
 pub use deaths::ProcessDeath;
+pub use functions::{WatchedCoverage, WatchedFunction};
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
@@ -226,6 +228,8 @@ pub struct Cluster {
     exits: Reporter,
     /// `None` if crash points are not watched.
     points: Option<Arc<CrashPointRegistry>>,
+    /// Whether the changes of files are among those points.
+    watches_files: bool,
     armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
     /// Every fault that has stalled threads, also those that are over.
     stallings: Mutex<Vec<Arc<Stalling>>>,
@@ -236,6 +240,8 @@ pub struct Cluster {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CrashPoints {
     Unwatched,
+    /// The files are not followed, but the entries of functions can be crash points.
+    AtFunctions,
     Watched,
 }
 
@@ -290,7 +296,8 @@ impl Cluster {
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
         let (exits, exits_receiver) = mpsc::unbounded_channel();
         let mut cluster = Self::prepare(options, exits)?;
-        cluster.points = (points == CrashPoints::Watched).then(CrashPointRegistry::new);
+        cluster.points = (points != CrashPoints::Unwatched).then(CrashPointRegistry::new);
+        cluster.watches_files = points == CrashPoints::Watched;
         if let Err(error) = pace.set_tcp_timers(&cluster.hosts) {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
@@ -389,6 +396,7 @@ impl Cluster {
             programs,
             exits,
             points: Default::default(),
+            watches_files: false,
             armed_points: Mutex::default(),
             stallings: Mutex::default(),
             this: Default::default(),

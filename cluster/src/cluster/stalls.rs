@@ -6,7 +6,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 
 use stores::error::ControlError;
 
-use super::Cluster;
+use super::{Cluster, functions};
 use crate::clock::NodeClock;
 use crate::stalls::{Armed, NodeStalls, Stall, StallMeans, StalledPlace, Stalling};
 use crate::tracer;
@@ -33,10 +33,7 @@ impl Cluster {
         let mut nodes: Vec<(Arc<NodeStalls>, Vec<i32>)> = Vec::new();
         for id in &stall.nodes {
             let node = self.node(*id)?;
-            nodes.push((
-                Arc::clone(&node.stalls),
-                node.running().map(|process| process.members()).unwrap_or_default(),
-            ));
+            nodes.push((Arc::clone(&node.stalls), functions::processes_of(node)));
         }
         let means = nodes.first().map(|(node, _)| node.means()).unwrap_or_default();
         let stalling = Stalling::new(stall.clone());
@@ -76,22 +73,8 @@ impl Cluster {
 
 /// What is in place, or why the fault cannot work.
 fn proof(stalling: &Stalling, means: StallMeans, nodes: &[Armed]) -> Result<String, String> {
-    let programs = || nodes.iter().flat_map(|node| &node.programs);
-    let obstacle = || {
-        // A wrapper script starts the store, so the last process says most.
-        let last = nodes.iter().flat_map(|node| &node.obstacles).next_back();
-        last.cloned().unwrap_or_else(|| "no program of the node is running".to_owned())
-    };
-    for name in stalling.functions() {
-        let shown = name.escape_debug();
-        let Some(program) = programs().next_back() else {
-            return Err(format!("the function `{shown}` cannot be found: {}", obstacle()));
-        };
-        if programs().all(|program| program.named(name).next().is_none()) {
-            let closest = program.closest(name).join("`, `");
-            return Err(format!("the program has no function `{shown}`. The closest names are `{closest}`"));
-        }
-    }
+    let obstacle = || functions::obstacle(nodes);
+    stalling.functions().try_for_each(|name| functions::find(name, nodes))?;
     let places = &stalling.stall.places;
     let names_calls = stalling.functions().count() < places.len();
     let breakpoints: usize = nodes.iter().map(|node| node.breakpoints).sum();

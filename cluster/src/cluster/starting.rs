@@ -49,10 +49,9 @@ impl Cluster {
         let data_host = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
         let (ends, failed_processes) = tokio::sync::mpsc::unbounded_channel();
         let is_recovering = Arc::new(AtomicBool::new(node.lock().is_some()));
-        let points = self
-            .points
-            .clone()
-            .map(|book| LifeWatch::new(book, host, spec.data_dir.clone(), Arc::clone(&is_recovering)));
+        self.points.iter().for_each(|registry| registry.note_start(host, Arc::clone(&is_recovering)));
+        let of_files = self.points.clone().filter(|_| self.watches_files);
+        let points = of_files.map(|registry| LifeWatch::new(registry, host, spec.data_dir.clone()));
         let interposers = Interposers {
             points: points.as_ref(),
             exits: (!self.system.is_one_process()).then_some(&ends),
@@ -94,7 +93,7 @@ impl Cluster {
             self.exits.clone(),
             self.points.clone(),
         ));
-        if points.is_some() && is_recovering.load(Ordering::Relaxed) {
+        if self.points.is_some() && is_recovering.load(Ordering::Relaxed) {
             let system = Arc::clone(&self.system);
             let process = Arc::clone(&process);
             spawn::task(async move {

@@ -6,14 +6,28 @@
 use std::ops::Range;
 
 use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, OpKind};
+use object::{Object, ObjectSection, SectionKind};
 
 /// The executable sections of a program, each with its address.
 #[derive(Debug)]
 pub(super) struct Text(Vec<(u64, Vec<u8>)>);
 
 impl Text {
+    #[cfg(test)]
     pub(super) fn new(sections: Vec<(u64, Vec<u8>)>) -> Self {
         Self(sections)
+    }
+
+    pub(super) fn of<'a>(file: &impl Object<'a>) -> Self {
+        let sections = file.sections().filter(|section| section.kind() == SectionKind::Text);
+        Self(sections.filter_map(|one| Some((one.address(), one.data().ok()?.to_vec()))).collect())
+    }
+
+    /// The addresses at which this byte stands.
+    pub(super) fn find(&self, wanted: u8) -> impl Iterator<Item = u64> {
+        let bytes =
+            self.0.iter().flat_map(|(start, bytes)| (0..).map(|at| start.wrapping_add(at)).zip(bytes));
+        bytes.filter(move |(_, byte)| **byte == wanted).map(|(address, _)| address)
     }
 
     pub(super) fn bytes(&self, range: &Range<u64>) -> Option<&[u8]> {

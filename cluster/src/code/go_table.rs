@@ -9,53 +9,74 @@ use std::ops::Range;
 use object::{Object, ObjectSection};
 
 use super::decode::Text;
-use super::{Bodies, names};
+use super::{Bodies, add_body};
 
 /// The second name is that in a position-independent program.
 const SECTIONS: [&str; 2] = [".gopclntab", ".data.rel.ro.gopclntab"];
 /// Those of Go 1.18, and of Go 1.20 and later.
 const MAGIC_NUMBERS: [u32; 2] = [0xffff_fff0, 0xffff_fff1];
 /// The calls of this many functions are compared with the table.
-const SAMPLE: usize = 200;
+const SAMPLE: usize = 100;
+/// The offset of `text` in `moduledata`.
+const MODULE_TEXT: usize = 22 * 8;
+/// The start of the code is looked for this far into its section.
+const FOREIGN_BYTES_MAX: u64 = 8192;
+const ALIGNMENT: usize = 16;
+
+type Function<'a> = (&'a str, Range<u64>);
 
 pub(super) fn bodies<'a>(file: &impl Object<'a>, text: &Text) -> Bodies {
-    let table = SECTIONS.iter().find_map(|name| file.section_by_name(name)?.data().ok());
-    let text_start = file.section_by_name(".text").map_or(0, |section| section.address());
-    let functions =
-        table.and_then(|table| read(table, text_start)).filter(|all| agrees_with_calls(all, text));
+    let data = |name: &str| file.section_by_name(name)?.data().ok();
     let mut bodies = Bodies::new();
-    for (name, body) in functions.into_iter().flatten() {
-        bodies.entry(names::of_symbol(name)).or_default().push(body);
+    let Some((stated_start, functions)) = SECTIONS.into_iter().find_map(data).and_then(read) else {
+        return bodies;
+    };
+    // From Go 1.26 on, the table leaves the start of the code to the runtime's `moduledata`. In a position-independent program, only the
+    // loader fills that in. A linker of C puts some code of its own first.
+    let of_module = data(".go.module")
+        .and_then(|module| Some(u64::from_le_bytes(*module.get(MODULE_TEXT..)?.first_chunk()?)));
+    let section = file.section_by_name(".text").map_or(0, |section| section.address());
+    let guesses = (0..FOREIGN_BYTES_MAX).step_by(ALIGNMENT).map(|offset| section.wrapping_add(offset));
+    let mut starts = [stated_start].into_iter().chain(of_module).chain(guesses);
+    if let Some(start) = starts.find(|start| agrees_with_calls(&functions, *start, text)) {
+        functions.iter().for_each(|(name, body)| add_body(&mut bodies, name, moved(body, start)));
     }
     bodies
 }
 
-/// The functions in the order of their addresses. A header that leaves the start of the code to the loader gets `text_start`.
-fn read(table: &[u8], text_start: u64) -> Option<Vec<(&str, Range<u64>)>> {
+fn moved(body: &Range<u64>, start: u64) -> Range<u64> {
+    start.saturating_add(body.start)..start.saturating_add(body.end)
+}
+
+/// The start of the code as the header has it, and the functions in the order of their offsets from there.
+fn read(table: &[u8]) -> Option<(u64, Vec<Function<'_>>)> {
     let small = |at: usize| Some(u32::from_le_bytes(*table.get(at..)?.first_chunk()?));
     let field = |number: usize| Some(u64::from_le_bytes(*table.get(8 + 8 * number..)?.first_chunk()?));
     if !MAGIC_NUMBERS.contains(&small(0)?) {
         return None;
     }
-    let start = Some(field(2)?).filter(|start| *start != 0).unwrap_or(text_start);
     let inside = |offset: u64| usize::try_from(offset).ok().filter(|offset| *offset <= table.len());
     let (count, names, entries) = (inside(field(0)?)?, inside(field(3)?)?, inside(field(7)?)?);
-    let address = |index: usize| start.checked_add(small(entries + 8 * index)?.into());
+    let address = |index: usize| small(entries + 8 * index).map(u64::from);
     let function = |index: usize| {
         let record = entries + small(entries + 8 * index + 4)? as usize;
         let name = CStr::from_bytes_until_nul(table.get(names + small(record + 4)? as usize..)?).ok()?;
         let body = Some(address(index)?..address(index + 1)?).filter(|body| body.start <= body.end)?;
         Some((name.to_str().ok()?, body))
     };
-    (0..count).map(function).collect()
+    field(2).zip((0..count).map(function).collect())
 }
 
 /// With a wrong start of the code, few calls would lead to the entry of a function. With the right one, nearly all do.
-fn agrees_with_calls(functions: &[(&str, Range<u64>)], text: &Text) -> bool {
+fn agrees_with_calls(functions: &[Function<'_>], start: u64, text: &Text) -> bool {
     let sample = functions.iter().step_by(functions.len() / SAMPLE + 1);
-    let callees: Vec<u64> = sample.flat_map(|(_, body)| text.callees(body)).collect();
-    let is_entry = |callee: &&u64| functions.binary_search_by_key(*callee, |(_, body)| body.start).is_ok();
-    callees.iter().filter(is_entry).count() * 4 > callees.len() * 3
+    let callees: Vec<u64> = sample.flat_map(|(_, body)| text.callees(&moved(body, start))).collect();
+    let is_entry = |callee: &&u64| {
+        functions.binary_search_by_key(&callee.wrapping_sub(start), |(_, body)| body.start).is_ok()
+    };
+    let hits = callees.iter().filter(is_entry).count();
+    // Misplaced bodies seldom decode at all, so a few calls prove nothing.
+    hits * 4 > callees.len() * 3 && hits * 2 >= functions.len().min(SAMPLE)
 }
 
 #[cfg(test)]
@@ -72,11 +93,11 @@ mod tests {
     #[test]
     fn a_table_counts_only_if_the_calls_lead_to_its_functions() {
         let text = Text::new(vec![(96, b"\x90\x90\x90\x90\xe8\x01\x00\x00\x00\xc3\xc3".to_vec())]);
-        let (stated, relocated) = (table(100), table(0));
-        let functions = read(&stated, 96).unwrap();
-        assert_eq!(functions, [("main.a", 100..106), ("main.b", 106..107)]);
-        assert!(agrees_with_calls(&functions, &text));
-        assert!(!agrees_with_calls(&read(&relocated, 96).unwrap(), &text));
-        assert!((0..stated.len()).all(|length| read(&stated[..length], 96).is_none()));
+        let table = table(100);
+        let (start, functions) = read(&table).unwrap();
+        assert_eq!((start, &functions[..]), (100, &[("main.a", 0..6), ("main.b", 6..7)][..]));
+        assert!(agrees_with_calls(&functions, 100, &text));
+        assert!(!agrees_with_calls(&functions, 96, &text));
+        assert!((0..table.len()).all(|length| read(&table[..length]).is_none()));
     }
 }

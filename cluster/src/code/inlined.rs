@@ -21,16 +21,16 @@ struct Frame {
     line: Option<String>,
 }
 
-/// The sites of these functions, by the names of the functions of the source. `None` without debug information.
-pub(super) fn sites<'a, 'b>(
+/// The sites of these bodies, by the names of the functions of the source. `None` without debug information.
+pub(super) fn sites<'a>(
     file: &impl Object<'a>,
     text: &Text,
-    functions: impl Iterator<Item = (&'b String, &'b Vec<Range<u64>>)>,
+    bodies: &[(&String, &Range<u64>)],
 ) -> Option<BTreeMap<String, Vec<Site>>> {
     let debug = debug_information(file)?;
     let mut stacks: Vec<(u64, Vec<Frame>)> = Vec::new();
-    for (name, bodies) in functions {
-        let addresses = bodies.iter().flat_map(|body| text.sites(body));
+    for (name, body) in bodies {
+        let addresses = text.sites(body).into_iter();
         stacks.extend(addresses.map(|address| (address, frames(&debug, address, name))));
     }
     let mut lines: BTreeMap<&str, BTreeSet<&Option<String>>> = BTreeMap::new();
@@ -41,11 +41,12 @@ pub(super) fn sites<'a, 'b>(
         |frame: &&Frame| names::is_own(&frame.function) && lines[frame.function.as_str()].len() > 1;
     let mut sites: BTreeMap<String, Vec<Site>> = BTreeMap::new();
     for (address, frames) in &stacks {
-        let frame = frames.iter().find(is_telling).or(frames.last())?;
-        sites
-            .entry(frame.function.clone())
-            .or_default()
-            .push(Site { address: *address, line: frame.line.clone() });
+        let mut telling = frames.iter().filter(is_telling).chain(frames.last());
+        let frame = telling.next()?;
+        let inlined_into =
+            telling.find(|outer| outer.function != frame.function).map(|outer| outer.function.clone());
+        let site = Site { address: *address, line: frame.line.clone(), inlined_into };
+        sites.entry(frame.function.clone()).or_default().push(site);
     }
     Some(sites)
 }

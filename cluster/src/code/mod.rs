@@ -1,11 +1,13 @@
 //! The functions of a native program, and the instructions in them at which a thread can be stalled.
 //!
 //! Invariant: a site is the first byte of an instruction, because a breakpoint anywhere else would change what the program does.
-//! All addresses are those of the file. Deliberately not read: shared libraries, and debug information in other files.
+//! All addresses are those of the file. Deliberately not read: debug information in other files.
 
 mod decode;
 mod go_table;
 mod inlined;
+mod libraries;
+mod loader;
 mod names;
 
 use std::collections::BTreeMap;
@@ -13,19 +15,25 @@ use std::ops::Range;
 use std::path::Path;
 
 use object::read::elf::ElfFile64;
-use object::{Architecture, Endianness, Object, ObjectSection, ObjectSymbol, SectionKind, SymbolKind};
+use object::{Architecture, Endianness, Object, ObjectSegment, ObjectSymbol, SymbolKind};
 
 use decode::Text;
+pub(crate) use libraries::{FileRole, role_of};
+pub(crate) use loader::LoaderHook;
 
 /// The debug information of a program with more code of its own is not read. The fault would have to wait for a look-up of each site.
 const RESOLVED_BYTES_MAX: u64 = 1 << 20;
 const SUGGESTIONS: usize = 3;
+const DIRECT_CALL_BYTES: u64 = 5;
 
-/// A native program with names for its functions.
+/// A native program or library with names for its functions.
 #[derive(Debug)]
 pub struct Program {
-    entry: u64,
+    /// The address of the first byte of its file.
+    base: u64,
     text: Text,
+    /// Whether its functions are those of Go's table, which has nothing but code.
+    has_go_table: bool,
     /// Sorted by name.
     functions: Vec<Function>,
 }
@@ -34,14 +42,17 @@ pub struct Program {
 #[derive(Debug)]
 pub struct Function {
     name: String,
-    code: Code,
+    /// Empty if it was inlined everywhere.
+    bodies: Vec<Body>,
+    /// Its sites by the debug information. Without that, the bodies are decoded when they are needed.
+    resolved: Option<Vec<Site>>,
 }
 
-#[derive(Debug)]
-enum Code {
-    /// They are decoded when they are needed.
-    Bodies(Vec<Range<u64>>),
-    Sites(Vec<Site>),
+/// The code of one symbol.
+#[derive(Clone, Debug)]
+struct Body {
+    range: Range<u64>,
+    kind: names::BodyKind,
 }
 
 /// The entry of a function, a call, or an atomic operation.
@@ -50,6 +61,8 @@ pub(crate) struct Site {
     pub(crate) address: u64,
     /// Such as "kv.c:57".
     pub(crate) line: Option<String>,
+    /// The function into which that of the site was inlined there.
+    inlined_into: Option<String>,
 }
 
 /// Why the functions of a program are not known. Each text goes on after the name of the program.
@@ -68,7 +81,7 @@ pub enum NoFunctions {
     Stripped,
 }
 
-type Bodies = BTreeMap<String, Vec<Range<u64>>>;
+type Bodies = BTreeMap<String, Vec<Body>>;
 
 impl Program {
     /// Reads a program. The path may be a link such as `/proc/PID/exe`.
@@ -88,30 +101,35 @@ impl Program {
         if bytes.starts_with(b"#!") {
             return Err(NoFunctions::Interpreted);
         }
-        let file = ElfFile64::<Endianness>::parse(bytes).ok();
-        let file = file.filter(|file| file.architecture() == Architecture::X86_64);
-        let file = file.ok_or(NoFunctions::OtherProcessor)?;
-        let sections = file.sections().filter(|section| section.kind() == SectionKind::Text);
-        let text =
-            Text::new(sections.filter_map(|one| Some((one.address(), one.data().ok()?.to_vec()))).collect());
+        let file = elf(bytes).ok_or(NoFunctions::OtherProcessor)?;
+        let text = Text::of(&file);
         let mut bodies = bodies_of_symbols(file.symbols());
+        let mut has_go_table = false;
         if bodies.is_empty() {
             bodies = go_table::bodies(&file, &text);
+            has_go_table = !bodies.is_empty();
         }
         if bodies.is_empty() {
             bodies = bodies_of_symbols(file.dynamic_symbols());
         }
-        let own = || bodies.iter().filter(|(name, _)| names::is_own(name));
-        let own_bytes: u64 = own().flat_map(|(_, all)| all).map(|body| body.end - body.start).sum();
+        let own = bodies.iter().filter(|(name, _)| names::is_own(name));
+        let own = Vec::from_iter(own.flat_map(|(name, all)| all.iter().map(move |body| (name, &body.range))));
+        let own_bytes: u64 = own.iter().map(|(_, body)| body.end - body.start).fold(0, u64::saturating_add);
         if own_bytes == 0 {
             return Err(NoFunctions::Stripped);
         }
-        let resolved =
-            (own_bytes <= RESOLVED_BYTES_MAX).then(|| inlined::sites(&file, &text, own())).flatten();
-        let mut code = BTreeMap::from_iter(bodies.into_iter().map(|(name, all)| (name, Code::Bodies(all))));
-        code.extend(resolved.into_iter().flatten().map(|(name, sites)| (name, Code::Sites(sites))));
-        let functions = code.into_iter().map(|(name, code)| Function { name, code }).collect();
-        Ok(Self { entry: file.entry(), text, functions })
+        let resolved = (own_bytes <= RESOLVED_BYTES_MAX).then(|| inlined::sites(&file, &text, &own));
+        let mut resolved = resolved.flatten().unwrap_or_default();
+        for name in resolved.keys() {
+            bodies.entry(name.clone()).or_default();
+        }
+        let function = |(name, bodies)| Function { resolved: resolved.remove(&name), name, bodies };
+        Ok(Self {
+            base: base_of(&file),
+            has_go_table,
+            functions: bodies.into_iter().map(function).collect(),
+            text,
+        })
     }
 
     /// The functions of the store itself, without those of its runtime and of common libraries.
@@ -126,27 +144,57 @@ impl Program {
         self.functions.iter().filter(move |function| fits(&function.name))
     }
 
-    /// The names that are most like this one.
-    pub(crate) fn closest(&self, name: &str) -> Vec<&str> {
-        let mut all = Vec::from_iter(self.own_functions().map(Function::name));
-        all.sort_by_cached_key(|full| names::distance(full, name));
-        all.truncate(SUGGESTIONS);
-        all
+    /// The sites of a line of the source, such as `kv.c:57`.
+    pub(crate) fn sites_at_line(&self, line: &str) -> Vec<Site> {
+        let all = self.functions.iter().flat_map(|function| function.resolved.iter().flatten());
+        all.filter(|site| site.line.as_deref() == Some(line)).cloned().collect()
     }
 
     pub(crate) fn sites(&self, function: &Function) -> Vec<Site> {
-        match &function.code {
-            Code::Sites(sites) => sites.clone(),
-            Code::Bodies(bodies) => {
-                let addresses = bodies.iter().flat_map(|body| self.text.sites(body));
-                addresses.map(|address| Site { address, line: None }).collect()
-            }
-        }
+        function.resolved.clone().unwrap_or_else(|| {
+            let addresses = function.bodies.iter().flat_map(|body| self.text.sites(&body.range));
+            addresses.map(|address| Site { address, line: None, inlined_into: None }).collect()
+        })
     }
 
-    /// The address of its first instruction. The kernel tells where that lies in a process.
-    pub(crate) fn entry(&self) -> u64 {
-        self.entry
+    /// The sites of the store's own functions that this one calls directly.
+    pub(crate) fn sites_of_callees(&self, function: &Function) -> Vec<Site> {
+        let calls = self
+            .sites(function)
+            .into_iter()
+            .map(|site| site.address..site.address.saturating_add(DIRECT_CALL_BYTES));
+        let targets = Vec::from_iter(calls.flat_map(|call| self.text.callees(&call)));
+        let sites_of = |other: &Function| match other
+            .bodies
+            .iter()
+            .any(|body| targets.contains(&body.range.start))
+        {
+            true => self.sites(other),
+            false => {
+                let resolved = other.resolved.iter().flatten();
+                resolved.filter(|site| site.inlined_into.as_ref() == Some(&function.name)).cloned().collect()
+            }
+        };
+        self.own_functions().filter(|other| other.name != function.name).flat_map(sites_of).collect()
+    }
+
+    /// The sites at which a thread is first seen in a function. An inlined copy has no entry, so any of its sites may be the first.
+    pub(crate) fn entries(&self, function: &Function) -> Vec<u64> {
+        // The body of an async function of Rust is a closure, and the function around it is often gone.
+        let kind = function.bodies.iter().map(|body| body.kind).min();
+        let entered = function.bodies.iter().filter(|body| Some(body.kind) == kind);
+        let is_code = |body: &&Body| {
+            self.has_go_table || self.text.sites(&body.range).first() == Some(&body.range.start)
+        };
+        let sites = function.resolved.iter().flatten().map(|site| site.address);
+        let inlined =
+            sites.filter(|address| function.bodies.iter().all(|body| !body.range.contains(address)));
+        entered.filter(is_code).map(|body| body.range.start).chain(inlined).collect()
+    }
+
+    /// The address at which its file begins, if the loader does not move it.
+    pub(crate) fn base(&self) -> u64 {
+        self.base
     }
 
     pub(crate) fn byte_at(&self, address: u64) -> Option<u8> {
@@ -158,6 +206,42 @@ impl Function {
     pub fn name(&self) -> &str {
         &self.name
     }
+
+    /// Its package, module or source file, if that is known, and its name within that.
+    pub(crate) fn group_and_name(&self) -> (Option<&str>, &str) {
+        let line = || self.resolved.iter().flatten().find_map(|site| site.line.as_deref());
+        match names::split_package(&self.name) {
+            Some((package, name)) => (Some(package), name),
+            None => (line().and_then(|line| Some(line.rsplit_once(':')?.0)), &self.name),
+        }
+    }
+}
+
+/// The names in these programs that are most like this one.
+pub(crate) fn closest<'a>(programs: impl Iterator<Item = &'a Program>, name: &str) -> Vec<&'a str> {
+    let mut all = Vec::from_iter(programs.flat_map(Program::own_functions).map(Function::name));
+    all.sort_unstable();
+    all.dedup();
+    all.sort_by_cached_key(|full| names::distance(full, name));
+    all.truncate(SUGGESTIONS);
+    all
+}
+
+/// Whether a place is meant as a line of the source.
+pub(crate) fn is_line(place: &str) -> bool {
+    place.rsplit_once(':').is_some_and(|(_, number)| number.parse::<u32>().is_ok())
+}
+
+fn elf(bytes: &[u8]) -> Option<ElfFile64<'_, Endianness>> {
+    ElfFile64::parse(bytes).ok().filter(|file| file.architecture() == Architecture::X86_64)
+}
+
+fn base_of(file: &ElfFile64<'_, Endianness>) -> u64 {
+    file.segments().next().map_or(0, |first| first.address().wrapping_sub(first.file_range().0))
+}
+
+fn add_body(bodies: &mut Bodies, symbol: &str, range: Range<u64>) {
+    bodies.entry(names::of_symbol(symbol)).or_default().push(Body { range, kind: names::body_kind(symbol) });
 }
 
 fn bodies_of_symbols<'a>(symbols: impl Iterator<Item = impl ObjectSymbol<'a>>) -> Bodies {
@@ -166,7 +250,7 @@ fn bodies_of_symbols<'a>(symbols: impl Iterator<Item = impl ObjectSymbol<'a>>) -
         symbols.filter(|one| one.kind() == SymbolKind::Text && one.is_definition() && one.size() > 0)
     {
         if let (Ok(name), Some(end)) = (symbol.name(), symbol.address().checked_add(symbol.size())) {
-            bodies.entry(names::of_symbol(name)).or_default().push(symbol.address()..end);
+            add_body(&mut bodies, name, symbol.address()..end);
         }
     }
     bodies
@@ -183,7 +267,9 @@ mod tests {
         assert_eq!(Vec::from_iter(found.iter().map(|one| one.name())), ["cluster::code::Program::read"]);
         assert!(program.sites(found[0]).len() > 3);
         assert_eq!(program.named("gram::read").count(), 0);
-        assert_eq!(program.closest("Program::raed")[0], "cluster::code::Program::read");
+        assert_eq!(closest([&program].into_iter(), "Program::raed")[0], "cluster::code::Program::read");
+        assert_eq!(program.entries(found[0]).len(), 1);
+        assert_eq!(found[0].group_and_name(), (Some("cluster::code"), "Program::read"));
     }
 
     #[test]

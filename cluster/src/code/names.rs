@@ -70,6 +70,47 @@ const LIBRARY_PACKAGES: [&str; 16] = [
 const SUFFIXES: [&str; 11] =
     ["", "abi", "cold", "constprop", "deferwrap", "func", "gowrap", "isra", "llvm", "lto_priv", "part"];
 
+/// What the code of a symbol is to the function that it is named after. The one that a call enters comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum BodyKind {
+    /// The function itself, or a copy that the compiler has specialised.
+    Whole,
+    Closure,
+    /// A piece that the compiler has moved out.
+    Piece,
+}
+
+pub(super) fn body_kind(symbol: &str) -> BodyKind {
+    let rest = without_suffixes(symbol);
+    let mut suffixes = symbol[rest.len()..].split('.').map(|one| one.trim_end_matches(char::is_numeric));
+    let is_rust_closure =
+        || rustc_demangle::try_demangle(rest).is_ok_and(|name| name.to_string().contains("{closure"));
+    match suffixes.find(|suffix| ["cold", "part", "func", "gowrap", "deferwrap"].contains(suffix)) {
+        Some("cold" | "part") => BodyKind::Piece,
+        Some(_) => BodyKind::Closure,
+        // In C++, that beginning stands for a name inside a function.
+        None if rest.starts_with("_ZZ") || is_rust_closure() => BodyKind::Closure,
+        None => BodyKind::Whole,
+    }
+}
+
+/// The package or module of a name, and the rest. `None` for a name without one, as in C.
+pub(super) fn split_package(name: &str) -> Option<(&str, &str)> {
+    if name.contains("::") {
+        // The name of a trait's method begins with the path of its type, as in `<kv::Log as Drop>::drop`.
+        let path = name.trim_start_matches(['<', '&']);
+        let end_of_path = path.find(|sign: char| !sign.is_alphanumeric() && !"_:".contains(sign));
+        let mut ends = path[..end_of_path.unwrap_or(path.len())].match_indices("::").map(|(at, _)| at);
+        let before_type = ends.clone().find(|at| path[at + 2..].starts_with(char::is_uppercase));
+        let end = before_type.or_else(|| ends.by_ref().last())?;
+        return Some((&path[..end], if path.len() == name.len() { &path[end + 2..] } else { name }));
+    }
+    // The arguments of a generic function of Go have paths of their own.
+    let path_start = name.split(['(', '[']).next()?.rfind('/').unwrap_or(0);
+    let end = path_start + name[path_start..].find('.')?;
+    Some((&name[..end], &name[end + 1..]))
+}
+
 pub(super) fn is_interpreter(file_name: &str) -> bool {
     INTERPRETERS
         .contains(&file_name.trim_end_matches(|sign: char| sign.is_ascii_digit() || ".-".contains(sign)))
@@ -139,8 +180,8 @@ pub(super) fn is_own(name: &str) -> bool {
         }
         Some((first, _)) => !is_standard_package(first),
         None => match name.split_once('.') {
-            Some((package, _)) => !is_standard_package(package),
-            None => !name.starts_with('_'),
+            Some((package, _)) => !is_standard_package(package) && !package.starts_with('_'),
+            None => !name.starts_with('_') && !name.starts_with("x_cgo") && !name.starts_with("crosscall"),
         },
     }
 }
@@ -187,6 +228,26 @@ mod tests {
         ] {
             assert_eq!(of_symbol(symbol), name);
         }
+    }
+
+    #[test]
+    fn a_name_is_split_after_its_package() {
+        for (name, parts) in [
+            ("commit", None),
+            ("main.serve", Some(("main", "serve"))),
+            ("go.etcd.io/raft.(*raft).Step", Some(("go.etcd.io/raft", "(*raft).Step"))),
+            ("kv/set.Of[a.io/b.C]", Some(("kv/set", "Of[a.io/b.C]"))),
+            ("kv::log::Log::append", Some(("kv::log", "Log::append"))),
+            ("kv::log::open", Some(("kv::log", "open"))),
+            ("<kv::Log as core::ops::Drop>::drop", Some(("kv", "<kv::Log as core::ops::Drop>::drop"))),
+        ] {
+            assert_eq!(split_package(name), parts);
+        }
+        let symbols = ["commit.isra.0", "main.serve.func1", "_ZZN2kv3runEiENKUlvE_clEv", "commit.cold"];
+        assert_eq!(
+            symbols.map(body_kind),
+            [BodyKind::Whole, BodyKind::Closure, BodyKind::Closure, BodyKind::Piece]
+        );
     }
 
     #[test]

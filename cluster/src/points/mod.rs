@@ -1,4 +1,4 @@
-//! Crash points in any program: each kind of change that a node makes to its data directory.
+//! Crash points in any program: each kind of change that a node makes to its data directory, and the entries of named functions.
 //!
 //! The kernel asks before each such call. The [`CrashPointRegistry`] counts it, and hands it to an [`ArmedCrashPoint`] that waits for it.
 //! The cluster then injects the fault. Invariant: a call at which nothing is injected goes on unchanged.
@@ -16,9 +16,10 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
 use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
+use crate::stalls::FunctionEntry;
 use crate::system::NodeId;
 pub(crate) use held::HeldCall;
-pub use name::{ANY, advice, fits, is_pattern, without_numbers};
+pub use name::{ANY, advice, fits, function_of, is_pattern, without_numbers};
 
 /// A store with more points than these has random names for its files.
 const POINTS_MAX: usize = 1000;
@@ -134,12 +135,35 @@ pub struct CrashPointHit {
     pub losses: Vec<String>,
 }
 
-/// A call that waits at an armed crash point.
+/// A thread that waits at an armed crash point.
 pub(crate) struct Arrival {
     pub(crate) node: NodeId,
     pub(crate) point: String,
     pub(crate) stage: Stage,
-    pub(crate) call: HeldCall,
+    pub(crate) held: Held,
+}
+
+/// The thread goes on when this is dropped.
+pub(crate) enum Held {
+    Call(HeldCall),
+    Entry(FunctionEntry),
+}
+
+impl Held {
+    pub(crate) fn is_waiting(&self) -> bool {
+        match self {
+            Held::Call(call) => call.is_waiting(),
+            Held::Entry(entry) => entry.is_waiting(),
+        }
+    }
+
+    /// Only a call can fail, or be carried out first.
+    pub(crate) fn call(&self) -> Option<&HeldCall> {
+        match self {
+            Held::Call(call) => Some(call),
+            Held::Entry(_) => None,
+        }
+    }
 }
 
 /// The crash points of one cluster, and which of them are armed.
@@ -149,6 +173,8 @@ pub(crate) struct CrashPointRegistry(Mutex<RegistryState>);
 #[derive(Debug)]
 struct RegistryState {
     is_first_start: bool,
+    /// Whether each node is between a restart and its `ready`.
+    is_recovering: BTreeMap<NodeId, Arc<AtomicBool>>,
     passes: BTreeMap<(String, Stage), u64>,
     armed_points: Vec<ArmedEntry>,
     hits: Vec<CrashPointHit>,
@@ -206,6 +232,7 @@ impl CrashPointRegistry {
     pub(crate) fn new() -> Arc<Self> {
         Arc::new(Self(Mutex::new(RegistryState {
             is_first_start: true,
+            is_recovering: Default::default(),
             passes: Default::default(),
             armed_points: Vec::new(),
             hits: Vec::new(),
@@ -253,6 +280,38 @@ impl CrashPointRegistry {
         self.locked().last.remove(&node).unwrap_or_default()
     }
 
+    /// Notes a start of a node. The flag says whether that is still recovering.
+    pub(crate) fn note_start(&self, node: NodeId, is_recovering: Arc<AtomicBool>) {
+        self.locked().is_recovering.insert(node, is_recovering);
+    }
+
+    /// Counts that a node has come to a point, and hands its thread to an armed crash point that catches it. False if none does.
+    pub(crate) fn arrive(&self, node: NodeId, point: String, hold: impl FnOnce() -> Held) -> bool {
+        let mut locked = self.locked();
+        let stage = match locked.is_recovering.get(&node) {
+            _ if locked.is_first_start => Stage::FirstStart,
+            Some(flag) if flag.load(Ordering::Relaxed) => Stage::Recovery,
+            _ => Stage::Run,
+        };
+        let key = (point.clone(), stage);
+        if locked.passes.len() < POINTS_MAX || locked.passes.contains_key(&key) {
+            *locked.passes.entry(key).or_default() += 1;
+        }
+        let last = locked.last.entry(node).or_default();
+        if last.back().is_some_and(|(_, known)| *known == point) {
+            last.pop_back();
+        } else if last.len() == LAST_POINTS {
+            last.pop_front();
+        }
+        last.push_back((Instant::now(), point.clone()));
+        let catching =
+            locked.armed_points.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
+        let Some(set) = catching else { return false };
+        // If nobody listens any more, the dropped thread goes on.
+        let _ = set.arrivals.send(Arrival { node, point, stage, held: hold() });
+        true
+    }
+
     fn locked(&self) -> MutexGuard<'_, RegistryState> {
         // A panic can leave no more than a count behind.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
@@ -265,18 +324,12 @@ pub struct LifeWatch {
     book: Arc<CrashPointRegistry>,
     node: NodeId,
     data: DataView,
-    is_recovering: Arc<AtomicBool>,
     last: HashMap<PathBuf, Operation>,
 }
 
 impl LifeWatch {
-    pub(crate) fn new(
-        book: Arc<CrashPointRegistry>,
-        node: NodeId,
-        data: PathBuf,
-        is_recovering: Arc<AtomicBool>,
-    ) -> Self {
-        Self { book, node, data: DataView::of(data), is_recovering, last: HashMap::new() }
+    pub(crate) fn new(book: Arc<CrashPointRegistry>, node: NodeId, data: PathBuf) -> Self {
+        Self { book, node, data: DataView::of(data), last: HashMap::new() }
     }
 }
 
@@ -293,29 +346,6 @@ impl CallHandler for LifeWatch {
             self.last.clear();
         }
         let point = operation.point(&path.to_string_lossy(), self.last.insert(path.clone(), operation));
-        let mut locked = self.book.locked();
-        let stage = match () {
-            () if locked.is_first_start => Stage::FirstStart,
-            () if self.is_recovering.load(Ordering::Relaxed) => Stage::Recovery,
-            () => Stage::Run,
-        };
-        let key = (point.clone(), stage);
-        if locked.passes.len() < POINTS_MAX || locked.passes.contains_key(&key) {
-            *locked.passes.entry(key).or_default() += 1;
-        }
-        let node = self.node;
-        let last = locked.last.entry(node).or_default();
-        if last.back().is_some_and(|(_, known)| *known == point) {
-            last.pop_back();
-        } else if last.len() == LAST_POINTS {
-            last.pop_front();
-        }
-        last.push_back((Instant::now(), point.clone()));
-        let catching =
-            locked.armed_points.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
-        let Some(set) = catching else { return false };
-        // If nobody listens any more, the dropped call goes on.
-        let _ = set.arrivals.send(Arrival { node, point, stage, call: HeldCall::new(listener, call) });
-        true
+        self.book.arrive(self.node, point, || Held::Call(HeldCall::new(listener, call)))
     }
 }

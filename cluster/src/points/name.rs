@@ -6,6 +6,8 @@ use crate::calls::Operation;
 
 /// The pattern that fits every point.
 pub const ANY: &str = "any";
+/// A point that begins so is the entry of a function.
+const ENTER: &str = "enter ";
 const FOLLOWING: &str = " following ";
 /// The word for the operation before the first one that a process makes on a file.
 const OPEN: &str = "open";
@@ -33,6 +35,11 @@ impl Operation {
     }
 }
 
+/// The name of the function, if this point or moment is its entry.
+pub fn function_of(point: &str) -> Option<&str> {
+    point.strip_prefix(ENTER).map(str::trim).filter(|name| !name.is_empty())
+}
+
 /// The operation, the path, and the operation before.
 fn parts(point: &str) -> (&str, &str, Option<&str>) {
     let (operation, rest) = point.split_once(' ').unwrap_or((point, ""));
@@ -42,6 +49,9 @@ fn parts(point: &str) -> (&str, &str, Option<&str>) {
 
 /// Whether a pattern means this point. It may leave out the first folders of the path, or the path, and the operation before.
 pub fn fits(pattern: &str, point: &str) -> bool {
+    if function_of(point).is_some() {
+        return pattern == point;
+    }
     let (operation, path, before) = parts(pattern);
     let point = parts(point);
     let is_its_end =
@@ -54,6 +64,9 @@ pub fn fits(pattern: &str, point: &str) -> bool {
 
 /// Whether a text begins as the name of a point does. `Err` says what is wrong with the rest.
 pub fn is_pattern(text: &str) -> Result<bool, String> {
+    if function_of(text).is_some() {
+        return Ok(true);
+    }
     let (operation, _, before) = parts(text);
     match before.filter(|before| *before != OPEN && !WORDS.contains(before)) {
         Some(before) => Err(format!("a `point` cannot follow `{before}`, only {OPEN}, {}", WORDS.join(", "))),
@@ -64,7 +77,7 @@ pub fn is_pattern(text: &str) -> Result<bool, String> {
 /// How to write a pattern.
 pub fn advice() -> String {
     format!(
-        "write `{ANY}`, or an operation and a file, such as `rename snap.tmp`. The operations are {}",
+        "write `{ANY}`, `{ENTER}FUNCTION`, or an operation and a file, such as `rename snap.tmp`. The operations are {}",
         WORDS.join(", ")
     )
 }

@@ -1,26 +1,32 @@
-//! Sets the breakpoints of one node, and serves the threads that its tracer has stopped.
+//! Serves the threads that the tracer of one node has stopped.
 //!
 //! A breakpoint is removed before its thread is held, so the other threads pass the place meanwhile.
-//! Invariant: an address that has had a breakpoint is recognised for as long as the node runs. A thread may have executed it just before
-//! its removal, and a forked process has a copy of it.
+//! Invariant: each stopped thread goes on, whatever became of the fault that stopped it.
 
-use std::collections::HashMap;
 use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use super::image::{self, FileId, Image, NoImage};
+use super::breakpoints::{Breakpoints, Trap};
+use super::coverage::CoverageWatch;
+use super::entries::EntryWatch;
+use super::hold::{Departure, Hold};
+use super::image::Image;
+use super::process::{self, NoImage};
 use super::schedule::{Arrival, Decision};
+use super::stalling::{PlacedSite, StallMeans, Stalling};
 use super::system_calls::CallStaller;
-use super::{PlacedSite, StallMeans, Stalling};
 use crate::code::Program;
 use crate::spawn;
 use crate::system::NodeId;
 use crate::tracer::{Resume, Stop, Stops, Waited};
 
-/// The stalls of one node, over all its starts.
+/// The entry of a function is watched again this long after a thread has come to it, if that thread has left.
+const ENTRY_REST: Duration = Duration::from_millis(1);
+
+/// The stalls and breakpoints of one node, over all its starts.
 #[derive(Debug)]
 pub struct NodeStalls {
     pub(super) node: NodeId,
@@ -30,21 +36,18 @@ pub struct NodeStalls {
 
 #[derive(Debug, Default)]
 struct State {
-    active: Option<Arc<Stalling>>,
-    /// Each site that has had a breakpoint.
-    sites: HashMap<(FileId, u64), PlacedSite>,
+    breakpoints: Breakpoints,
     life: Life,
+    /// Whether a watched function was entered. A crash at the next start is then the very thing that a suite looks for.
+    has_entered: bool,
     doubt: Option<String>,
 }
 
 /// What belongs to one start of the node.
 #[derive(Debug, Default)]
 struct Life {
-    tracer: Option<i32>,
     stops: Weak<Stops>,
-    /// By the id of their process.
-    images: HashMap<i32, Arc<Image>>,
-    had_breakpoints: bool,
+    held: Vec<Weak<Hold>>,
     was_stalled: bool,
     /// Whether the program has got the signal of a breakpoint that was not known to be ours.
     got_trap: bool,
@@ -52,11 +55,13 @@ struct Life {
 
 /// What is left to do for an arrival.
 enum Task {
-    Resume(i32, Resume),
-    SetAgain(Arc<Image>, u64, Arc<Stalling>),
+    ResumeCall(i32),
+    EndStall(Arc<Hold>),
+    StallAgain(Arc<Image>, u64, Arc<Stalling>),
+    WatchAgain(Arc<Image>, u64, Departure),
 }
 
-/// What a fault has found in the processes of a node.
+/// What was found in the processes of a node.
 #[derive(Default)]
 pub(crate) struct Armed {
     pub(crate) programs: Vec<Arc<Program>>,
@@ -79,10 +84,16 @@ impl NodeStalls {
         self.means.get().copied().unwrap_or_default()
     }
 
+    /// Call this before the node starts.
+    pub(crate) fn cover(&self, coverage: &Arc<CoverageWatch>) {
+        self.state().breakpoints.coverage = Some(Arc::clone(coverage));
+    }
+
     /// Serves a new start of the node until its tracer is gone. It must run before the first process is started.
     pub(crate) fn serve(self: &Arc<Self>, tracer: i32, stops: Stops) -> io::Result<()> {
         let (stops, mut state) = (Arc::new(stops), self.state());
-        state.life = Life { tracer: Some(tracer), stops: Arc::downgrade(&stops), ..Life::default() };
+        state.life = Life { stops: Arc::downgrade(&stops), ..Life::default() };
+        state.breakpoints.begin_life(tracer);
         state.ask_for_calls();
         let this = Arc::clone(self);
         spawn::thread("stalls", move || this.serve_stops(&stops)).map(drop)
@@ -90,68 +101,88 @@ impl NodeStalls {
 
     /// Stalls these processes, and all that the node starts from now on.
     pub(crate) fn begin(&self, stalling: &Arc<Stalling>, processes: &[i32]) -> Armed {
-        // Reading a program takes a while, during which the threads at earlier breakpoints must go on.
-        let tracer = self.state().life.tracer;
-        if stalling.has_breakpoints() {
-            processes.iter().for_each(|process| drop(Image::of(*process, tracer)));
-        }
         let mut state = self.state();
-        state.active = Some(Arc::clone(stalling));
+        state.breakpoints.stalling = Some(Arc::clone(stalling));
         state.ask_for_calls();
-        let mut armed = Armed::default();
-        for process in processes.iter().filter(|_| stalling.has_breakpoints()) {
-            match state.image(*process) {
-                Ok(image) => {
-                    armed.breakpoints += state.set_breakpoints(&image, stalling);
-                    armed.programs.push(Arc::clone(&image.program));
-                }
-                Err(NoImage::Absent) => {}
-                Err(why) => armed.obstacles.push(why.to_string()),
-            }
-        }
-        armed
+        let processes = if stalling.has_breakpoints() { processes } else { &[] };
+        state.in_each_image(processes, Breakpoints::set_for_stalls)
     }
 
     /// Removes the breakpoints. Threads that are held go on at their time.
     pub(crate) fn end(&self, stalling: &Arc<Stalling>) {
         let mut state = self.state();
-        if state.active.take_if(|active| Arc::ptr_eq(active, stalling)).is_none() {
+        if state.breakpoints.stalling.take_if(|active| Arc::ptr_eq(active, stalling)).is_none() {
             return;
         }
         state.ask_for_calls();
         if stalling.has_breakpoints() {
-            for image in state.life.images.values() {
-                let sites = stalling.sites_in(image.file, &image.program);
-                sites.iter().for_each(|placed| _ = image.remove_breakpoint(placed.site.address));
-            }
+            state.breakpoints.remove_needless(|image| {
+                stalling
+                    .sites_in(image.file, &image.program)
+                    .iter()
+                    .map(|placed| placed.site.address)
+                    .collect()
+            });
         }
     }
 
+    /// Watches a function in these processes, and in all that the node starts from now on.
+    pub(crate) fn begin_watch(&self, watch: &Arc<EntryWatch>, processes: &[i32]) -> Armed {
+        let mut state = self.state();
+        state.breakpoints.watches.push(Arc::clone(watch));
+        state.in_each_image(processes, |breakpoints, image| {
+            breakpoints.set_for_watches(image);
+            watch.entries_in(image).len()
+        })
+    }
+
+    pub(crate) fn end_watch(&self, watch: &Arc<EntryWatch>) {
+        let mut state = self.state();
+        state.breakpoints.watches.retain(|other| !Arc::ptr_eq(other, watch));
+        state.breakpoints.remove_needless(|image| watch.entries_in(image).to_vec());
+    }
+
+    /// Tells the coverage that these processes are servers.
+    pub(crate) fn note_servers(&self, processes: &[i32]) -> Armed {
+        self.state().in_each_image(processes, |breakpoints, image| {
+            breakpoints.coverage.iter().for_each(|coverage| coverage.note_server(image.file));
+            0
+        })
+    }
+
+    /// The node is being paused. Its threads at breakpoints stay where they are, but no longer keep the pause waiting.
+    pub(crate) fn stop_held_threads(&self) {
+        let held = std::mem::take(&mut self.state().life.held);
+        held.iter().filter_map(Weak::upgrade).for_each(|hold| hold.end_with_stop());
+    }
+
     pub(super) fn active(&self) -> Option<Arc<Stalling>> {
-        self.state().active.clone()
+        self.state().breakpoints.stalling.clone()
     }
 
     /// Whether the process of this thread can have breakpoints. `None` if it is no process of the store.
     pub(super) fn is_native(&self, thread: i32) -> Option<bool> {
-        match self.state().image(thread) {
+        match self.state().breakpoints.process(thread) {
             Err(NoImage::Absent) => None,
-            image => Some(image.is_ok()),
+            process => Some(process.is_ok_and(|process| !process.images.is_empty())),
         }
     }
 
     /// Notes that a process of the node has failed, and that no other fault explains it.
     pub(crate) fn note_failure(&self, status: ExitStatus) {
         let mut state = self.state();
-        let Life { had_breakpoints, was_stalled, got_trap, .. } = state.life;
+        let has_aimed_ones = state.breakpoints.had_aimed_ones;
         let cause = match () {
-            () if !had_breakpoints => return,
-            () if got_trap || status.signal() == Some(libc::SIGTRAP) => "after it had got SIGTRAP",
-            () if !was_stalled => "before any of its threads was stalled",
+            () if !has_aimed_ones && state.breakpoints.coverage.is_none() => return,
+            () if state.life.got_trap || status.signal() == Some(libc::SIGTRAP) => "after it had got SIGTRAP",
+            () if has_aimed_ones && !state.life.was_stalled && !state.has_entered => {
+                "before any of its threads was held"
+            }
             () => return,
         };
         state.doubt.get_or_insert(format!(
-            "{} failed {cause}, so the breakpoints of `stall-thread` may be the cause. If its program checks its own code or handles \
-             SIGTRAP, stall it at system calls, as in `at: syscall write`",
+            "{} failed {cause}, so raftcheck's breakpoints may be the cause. If its program checks its own code or handles \
+             SIGTRAP, name no functions in the suite, and stall it at system calls, as in `at: syscall write`",
             self.node
         ));
     }
@@ -161,64 +192,104 @@ impl NodeStalls {
         self.state().doubt.clone()
     }
 
-    fn serve_stops(&self, stops: &Stops) {
+    fn serve_stops(&self, stops: &Arc<Stops>) {
         let mut tasks: Vec<(Instant, Task)> = Vec::new();
         let mut calls = CallStaller::default();
         loop {
             match stops.wait(tasks.iter().map(|(due, _)| *due).min()) {
                 Waited::Stop(Stop::Executed { process }) => {
-                    self.state().executed(process);
+                    if self.means().breakpoints {
+                        self.state().breakpoints.executed(process);
+                    }
                     stops.resume(process, Resume::AsItIs);
                 }
                 Waited::Stop(Stop::Trapped { thread, address }) => {
-                    tasks.extend(self.trapped(thread, address))
+                    tasks.extend(self.trapped(stops, thread, address))
                 }
                 Waited::Stop(Stop::Calling { thread, mark }) => {
                     let due = calls.stall(self, thread, mark).unwrap_or_else(Instant::now);
-                    tasks.push((due, Task::Resume(thread, Resume::AsItIs)));
+                    tasks.push((due, Task::ResumeCall(thread)));
                 }
                 Waited::Nothing => {}
                 Waited::End => return,
             }
             let now = Instant::now();
-            for (_, task) in tasks.extract_if(.., |(due, _)| *due <= now) {
-                match task {
-                    Task::Resume(thread, how) => stops.resume(thread, how),
-                    Task::SetAgain(image, address, stalling) => {
-                        let state = self.state();
-                        if state.active.as_ref().is_some_and(|active| Arc::ptr_eq(active, &stalling)) {
-                            image.set_breakpoint(address);
-                        }
-                    }
-                }
-            }
+            let due = Vec::from_iter(tasks.extract_if(.., |(due, _)| *due <= now));
+            tasks.extend(
+                due.into_iter()
+                    .filter_map(|(_, task)| self.carry_out(task, stops))
+                    .map(|task| (now + ENTRY_REST, task)),
+            );
         }
     }
 
-    fn trapped(&self, thread: i32, address: u64) -> Vec<(Instant, Task)> {
+    /// Returns a task that has to wait longer.
+    fn carry_out(&self, task: Task, stops: &Stops) -> Option<Task> {
+        let set_again = |image: &Arc<Image>, address, is_wanted: &dyn Fn(&Breakpoints) -> bool| {
+            let state = self.state();
+            if is_wanted(&state.breakpoints) && state.breakpoints.has_image(image) {
+                image.set_breakpoint(address);
+            }
+        };
+        match task {
+            Task::ResumeCall(thread) => stops.resume(thread, Resume::AsItIs),
+            Task::EndStall(hold) => drop(hold),
+            Task::StallAgain(image, address, stalling) => set_again(&image, address, &|now| {
+                now.stalling.as_ref().is_some_and(|active| Arc::ptr_eq(active, &stalling))
+            }),
+            Task::WatchAgain(_, _, ref departure) if !departure.has_happened() => return Some(task),
+            Task::WatchAgain(image, address, _) => {
+                set_again(&image, address, &|now| !now.watches_at(&image, address).is_empty())
+            }
+        }
+        None
+    }
+
+    fn trapped(&self, stops: &Arc<Stops>, thread: i32, in_process: u64) -> Vec<(Instant, Task)> {
         let mut state = self.state();
-        let at = Instant::now();
-        let image = state.life.had_breakpoints.then(|| state.image(thread).ok()).flatten();
-        let known = |image: &Arc<Image>| state.sites.get(&(image.file, image.in_file(address))).cloned();
-        let Some((PlacedSite { place, site }, image)) = image.as_ref().and_then(known).zip(image) else {
-            state.life.got_trap |= image::owners(thread).is_some();
-            return vec![(at, Task::Resume(thread, Resume::WithTrap))];
+        let trap = if self.means().breakpoints {
+            state.breakpoints.identify(thread, in_process)
+        } else {
+            Trap::Foreign
         };
-        let go_on = Task::Resume(thread, Resume::At(address));
+        let (image, address) = match trap {
+            Trap::Ours(image, address) => (image, address),
+            Trap::Loader(exit) => {
+                stops.resume(thread, Resume::At(exit));
+                return Vec::new();
+            }
+            Trap::Foreign => {
+                state.life.got_trap |= process::owners(thread).is_some();
+                stops.resume(thread, Resume::WithTrap);
+                return Vec::new();
+            }
+        };
+        let (at, hold) = (Instant::now(), Hold::new(thread, in_process, Arc::downgrade(stops)));
         // Of the threads that have come to a breakpoint together, only the first one is held.
-        let is_first = image.remove_breakpoint(site.address);
-        let is_its_site = |active: &Arc<Stalling>| {
-            active.sites_in(image.file, &image.program).iter().any(|one| one.site.address == site.address)
-        };
-        let Some(stalling) = state.active.clone().filter(|active| is_first && is_its_site(active)) else {
-            return vec![(at, go_on)];
-        };
-        let arrival =
-            Arrival { node: self.node, place: &place, site: site.address, line: site.line.as_deref(), at };
-        let Decision { resume, again } = stalling.schedule().decide(&arrival);
-        state.life.was_stalled |= resume > at;
-        let set_again = again.map(|due| (due, Task::SetAgain(image, site.address, stalling)));
-        [(resume, go_on)].into_iter().chain(set_again).collect()
+        if !image.remove_breakpoint(address) {
+            return Vec::new();
+        }
+        state.breakpoints.note_reached(image.file, address);
+        state.life.held.retain(|other| other.strong_count() > 0);
+        state.life.held.push(Arc::downgrade(&hold));
+        let mut tasks = Vec::new();
+        if let Some((stalling, PlacedSite { place, site })) = state.breakpoints.stalled_site(&image, address)
+        {
+            let arrival =
+                Arrival { node: self.node, place: &place, site: address, line: site.line.as_deref(), at };
+            let Decision { resume, again } = stalling.schedule().decide(&arrival);
+            state.life.was_stalled |= resume > at;
+            tasks.push((resume, Task::EndStall(Arc::clone(&hold))));
+            tasks.extend(again.map(|due| (due, Task::StallAgain(Arc::clone(&image), address, stalling))));
+        }
+        let watches = state.breakpoints.watches_at(&image, address);
+        state.has_entered |= !watches.is_empty();
+        drop(state);
+        if !watches.is_empty() {
+            tasks.push((at + ENTRY_REST, Task::WatchAgain(image, address, hold.departure())));
+            watches.iter().for_each(|watch| watch.report(self.node, &hold));
+        }
+        tasks
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -227,57 +298,28 @@ impl NodeStalls {
     }
 }
 
-impl Stalling {
-    fn has_breakpoints(&self) -> bool {
-        self.stall.places.is_empty() || self.functions().next().is_some()
-    }
-
-    fn has_system_calls(&self) -> bool {
-        self.stall.places.is_empty() || self.functions().count() < self.stall.places.len()
-    }
-}
-
 impl State {
     /// Tells the tracer whether system calls are of interest now.
     fn ask_for_calls(&self) {
-        let wants_calls = self.active.as_ref().is_some_and(|active| active.has_system_calls());
+        let wants_calls = self.breakpoints.stalling.as_ref().is_some_and(|active| active.has_system_calls());
         self.life.stops.upgrade().iter().for_each(|stops| stops.report_calls(wants_calls));
     }
 
-    fn executed(&mut self, process: i32) {
-        self.life.images.remove(&process);
-        if let Some(stalling) = self.active.clone().filter(|active| active.has_breakpoints())
-            && let Ok(image) = self.image(process)
-        {
-            self.set_breakpoints(&image, &stalling);
-        }
-    }
-
-    fn image(&mut self, thread: i32) -> Result<Arc<Image>, NoImage> {
-        let (process, _) = image::owners(thread).ok_or(NoImage::Absent)?;
-        if let Some(image) = self.life.images.get(&process).filter(|image| image.is_alive()) {
-            return Ok(Arc::clone(image));
-        }
-        let image = Arc::new(Image::of(thread, self.life.tracer)?);
-        self.life.images.retain(|_, other| other.is_alive());
-        self.life.images.insert(process, Arc::clone(&image));
-        Ok(image)
-    }
-
-    /// Returns how many the process has now.
-    fn set_breakpoints(&mut self, image: &Image, stalling: &Stalling) -> usize {
-        let mut count = 0;
-        for placed in stalling.sites_in(image.file, &image.program).iter() {
-            let address = placed.site.address;
-            // A forked process may still have one of an earlier fault.
-            let is_inherited =
-                || self.sites.contains_key(&(image.file, address)) && image.has_breakpoint(address);
-            if stalling.schedule().wants(&placed.place) && (image.set_breakpoint(address) || is_inherited()) {
-                self.sites.insert((image.file, address), placed.clone());
-                count += 1;
+    /// `set` returns how many breakpoints an image has.
+    fn in_each_image(&mut self, processes: &[i32], set: impl Fn(&mut Breakpoints, &Image) -> usize) -> Armed {
+        let mut armed = Armed::default();
+        for id in processes {
+            let (images, obstacle) = match self.breakpoints.process(*id) {
+                Ok(process) => (process.images.clone(), process.obstacle.clone()),
+                Err(NoImage::Absent) => continue,
+                Err(why) => (Vec::new(), Some(why)),
+            };
+            armed.obstacles.extend(obstacle.map(|why| why.to_string()));
+            for image in images {
+                armed.breakpoints += set(&mut self.breakpoints, &image);
+                armed.programs.push(Arc::clone(&image.program));
             }
         }
-        self.life.had_breakpoints |= count > 0;
-        count
+        armed
     }
 }

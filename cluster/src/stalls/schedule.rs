@@ -10,7 +10,6 @@ use rand::seq::IteratorRandom;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 
-use super::StalledPlace;
 use crate::system::NodeId;
 
 /// A place that a thread reaches within this time after the first arrival is frequent. Nothing is stalled meanwhile.
@@ -20,10 +19,21 @@ const FREQUENT_PLACES: usize = 3;
 const RARE_PLACES: usize = 3;
 /// The shortest stall is the longest one divided by this.
 const SPREAD: f64 = 20.0;
+const RARE_SPREAD: f64 = 2.0;
 /// A site rests for this multiple of its stall, for each site of its node that has had one.
 const REST: f64 = 2.0;
 /// A site does not count for that any more once its rest has been over for this multiple of the longest stall.
 const RECENT: u32 = 10;
+
+/// The stalls at one place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StalledPlace {
+    pub place: String,
+    /// The lines of the source at which they were, if the program has debug information.
+    pub lines: Vec<String>,
+    pub count: u64,
+    pub first: Instant,
+}
 
 /// A thread has come to a site.
 pub(super) struct Arrival<'a> {
@@ -122,7 +132,10 @@ impl Schedule {
         self.rests.retain(|_, until| at.saturating_duration_since(*until) < self.longest * RECENT);
         let sites = 1 + self.rests.keys().filter(|(of, other)| *of == node && *other != site).count();
         // Windows of races differ by orders of magnitude, so the length is uniform on a logarithmic scale.
-        let length = self.longest.div_f64(SPREAD.powf(self.random.random()));
+        // A site that threads seldom pass has few chances, so it gets only long stalls.
+        let is_rare = self.rests.get(&(node, site)).is_none_or(|until| at > *until + self.longest);
+        let spread = if is_rare { RARE_SPREAD } else { SPREAD };
+        let length = self.longest.div_f64(spread.powf(self.random.random()));
         let rest = length.mul_f64(REST * sites as f64 * self.random.random_range(0.5..1.5));
         self.rests.insert((node, site), at + length + rest);
         Decision { resume: at + length, again: Some(at + length + rest) }

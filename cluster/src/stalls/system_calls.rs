@@ -7,8 +7,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
 
+use super::node::NodeStalls;
 use super::schedule::{Arrival, Decision};
-use super::{NodeStalls, Stalling};
+use super::stalling::Stalling;
 use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
 
 const PREFIX: &str = "syscall ";

@@ -143,7 +143,10 @@ impl<'a, D: Duties> Follower<'a, D> {
             }
             (0, signal) => match &self.stops {
                 Some(stops) if signal == libc::SIGTRAP => stops.report_trap(thread),
-                _ => go_on(thread, signal),
+                _ => {
+                    super::restart::after_signal(thread);
+                    go_on(thread, signal);
+                }
             },
             _ => go_on(thread, 0),
         }

@@ -12,6 +12,7 @@ pub(crate) mod calls;
 mod exits;
 mod exits_only;
 mod follow;
+mod restart;
 mod shared;
 mod stops;
 

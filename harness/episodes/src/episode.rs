@@ -1,6 +1,7 @@
 //! Draws one episode: cluster, clients, and a few faults at moments. The subject, the seed, the guide and the options determine it.
 
 mod maintenance;
+pub mod plain;
 mod rounds;
 
 use std::collections::BTreeSet;
@@ -25,7 +26,7 @@ use super::grown::{AuditDraw, Start};
 use super::leases::{self, LeaseTimes};
 use super::maintenance::Maintenance;
 use super::options::{EpisodeOptions, SearchOptions};
-use super::situations::Pair;
+use super::situations::{Pair, READ_ERROR};
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 use super::{coverage, profile, value_sizes};
 
@@ -177,7 +178,14 @@ fn has_any(steps: &[FaultStep], names: &[&str]) -> bool {
         used.fault == ACTION
             && nemesis::settings::text(&used.settings, "name").is_ok_and(|name| names.contains(&name))
     };
-    faults(steps).any(|used| names.contains(&used.fault.as_str()) || is_named_action(used))
+    let is_named = |used: &FaultUse| {
+        names.contains(&used.fault.as_str()) || (names.contains(&READ_ERROR) && is_read_error(used))
+    };
+    faults(steps).any(|used| is_named(used) || is_named_action(used))
+}
+
+fn is_read_error(used: &FaultUse) -> bool {
+    crate::situations::name_in_pair(&used.fault, &used.settings) == READ_ERROR
 }
 
 fn changes_members(used: &FaultUse) -> bool {

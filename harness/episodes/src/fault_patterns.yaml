@@ -228,7 +228,7 @@ lost-files:
 before-damage: ["wait: write; wait: 0.5..1T; <take-snapshot: { target: all }; wait: 0.3T|>; <$replication-lag|>"]
 after-damage: ["wait: 0.5..1T; <wait: leader; $leader-failure|wait: leader; $leader-failure|wait: write; $crash|>; wait: 1.5..2.5T"]
 
-# Stalled threads, on request. The other steps make the rare code run, and show what a race has left on the disk.
+# Stalled threads. The other steps make the rare code run, and show what a race has left on the disk.
 stall-thread: ["stall-thread: { target: all, hold: <0.02..0.08|0.02..0.08|0.1..0.3>T }"]
 under-stalls:
   - "wait: write; wait: 0.3..0.7T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"
@@ -236,6 +236,13 @@ under-stalls:
   - $activity
   - $activity-with-actions
   - "$activity; $restart"
+
+# One turn of the plainest suites, which a hunt tries for each finding, and the stalls that it adds to an unreliable one.
+plain-calm: ["wait: write; wait: 0.5T"]
+plain-restart: ["wait: write; wait: 0.4T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"]
+plain-failover: ["$wait-for-leader; wait: 0.3T; kill: { target: actor, limit: none, for: 1.5T }; wait: healed; wait: 0.3T"]
+plain-partition: ["$wait-for-leader; wait: 0.3T; partition: { shape: isolate, target: actor, for: 2T }; wait: healed; wait: 0.3T"]
+plain-stalls: ["stall-thread: { target: all, hold: 0.06T }"]
 
 # One cycle of an episode that looks for leaks. It has one fault, and some node runs through all cycles.
 election-cycle: ["$wait-for-leader; pause: { target: actor, limit: none, for: 1.7T }; wait: healed; wait: 0.2T"]

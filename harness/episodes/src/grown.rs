@@ -21,6 +21,7 @@ use util::exit::Exit;
 
 use super::fault_patterns::{self, round};
 use super::maintenance::Maintenance;
+use super::optional_fault::OptionalFault;
 use super::options::AuditOptions;
 use super::subject::{FaultSource, Subject};
 
@@ -90,7 +91,12 @@ impl Start {
     /// The start of an episode about this topic, whose turn it would be to have this start.
     pub fn for_topic(self, topic: Option<Maintenance>) -> Self {
         match topic {
-            None | Some(Maintenance::Restarts | Maintenance::DeposedLeader) => self,
+            None
+            | Some(
+                Maintenance::Restarts
+                | Maintenance::DeposedLeader
+                | Maintenance::Fault(OptionalFault::StallThread),
+            ) => self,
             // The memory and the files of many keys would hide a leak, or look like one.
             Some(Maintenance::Elections(_) | Maintenance::Cycles(_)) => Start::New,
             // No later episode may inherit damaged files, or other members.

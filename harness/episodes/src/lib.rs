@@ -13,6 +13,7 @@ pub mod episode;
 pub mod exercised;
 pub mod fault_patterns;
 pub mod grown;
+pub mod leaks;
 mod leases;
 pub mod maintenance;
 pub mod method;

@@ -46,6 +46,13 @@ impl Subject {
             && self.store.read_steps("remove-member: { back: false }", &system).is_ok()
     }
 
+    /// Whether episodes may stall threads. The bundled stores need `--with`, because their program is mostly the harness.
+    pub fn draws_stalls(&self) -> bool {
+        let is_left_out = self.without.iter().any(|name| name == OptionalFault::StallThread.name());
+        let is_wanted = self.store.has_file() || self.with.contains(&OptionalFault::StallThread);
+        self.faults == FaultSource::Patterns && is_wanted && !is_left_out
+    }
+
     /// Lets some episodes draw these faults. Call it after the number of nodes is fixed.
     pub fn include(&mut self, faults: &[OptionalFault]) -> Result<(), Failure> {
         for fault in faults {
@@ -90,7 +97,7 @@ impl Maintenance {
         if let Some(topic) = Self::of_leak_check(number, subject, time_left, options) {
             return Some(topic);
         }
-        if options.stalls.includes(number) && subject.with.contains(&OptionalFault::StallThread) {
+        if options.requested_stalls.includes(number) && subject.with.contains(&OptionalFault::StallThread) {
             return Some(Self::Fault(OptionalFault::StallThread));
         }
         if options.requested.includes(number) && !subject.with.is_empty() {
@@ -110,8 +117,11 @@ impl Maintenance {
             return Some(Self::DeposedLeader);
         }
         let has_only_names = subject.suite().system.facts().addressing == Addressing::Names;
-        (has_only_names && options.new_address.includes(number))
-            .then_some(Self::Fault(OptionalFault::NewAddress))
+        if has_only_names && options.new_address.includes(number) {
+            return Some(Self::Fault(OptionalFault::NewAddress));
+        }
+        (options.stalls.includes(number) && subject.draws_stalls())
+            .then_some(Self::Fault(OptionalFault::StallThread))
     }
 
     /// Elections come first, because they involve every node and show leaks of all resources.
@@ -142,9 +152,10 @@ impl Maintenance {
         fits(cycles).then_some(topic)
     }
 
-    /// The memory for large values would hide a leak, and they would block a congested link.
+    /// The memory for large values would hide a leak, and they would block a congested link. Under stalls, they would leave few calls.
     pub(super) fn takes_large_values(self) -> bool {
-        !self.looks_for_leaks() && self != Self::DeposedLeader
+        !self.looks_for_leaks()
+            && !matches!(self, Self::DeposedLeader | Self::Fault(OptionalFault::StallThread))
     }
 
     pub fn looks_for_leaks(self) -> bool {
@@ -172,7 +183,22 @@ mod tests {
     fn topics(subject: &Subject, seconds: u64) -> Vec<Maintenance> {
         let options = &SearchOptions::TUNED.maintenance;
         let topic = |number| Maintenance::of_episode(number, subject, Duration::from_secs(seconds), options);
-        (0..100).filter_map(topic).collect()
+        (0..100).filter_map(topic).filter(|topic| *topic != STALLS).collect()
+    }
+
+    const STALLS: Maintenance = Maintenance::Fault(OptionalFault::StallThread);
+
+    #[test]
+    fn a_store_file_gets_stalls_unless_they_are_left_out() {
+        let options = &SearchOptions::TUNED.maintenance;
+        let count = |subject: &Subject| {
+            let topic = |number| Maintenance::of_episode(number, subject, Duration::from_secs(600), options);
+            (0..100).filter(|number| topic(*number) == Some(STALLS)).count()
+        };
+        let mut etcd = subject("etcd-gateway");
+        assert!((10..=17).contains(&count(&etcd)), "{}", count(&etcd));
+        etcd.leave_out(&["stall-thread".to_owned()]).unwrap();
+        assert_eq!((count(&etcd), count(&subject("raftkv"))), (0, 0));
     }
 
     fn drawn(subject: &Subject, topic: Maintenance, seed: u64) -> Suite {

@@ -5,8 +5,8 @@ use std::str::FromStr;
 use suite::{FaultPlan, Suite};
 use util::suggest::one_of;
 
-/// A fault that a hunt draws on request, because consensus does not promise to survive it, because it may be unfair to the store,
-/// or because it changes the code of the nodes.
+/// A fault that a hunt draws on request, because consensus does not promise to survive it, or because it may be unfair to the store.
+/// A store file gets stalls anyway, and more of them on request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OptionalFault {
     BitRot,

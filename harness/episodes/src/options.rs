@@ -112,8 +112,10 @@ pub struct MaintenanceOptions {
     pub lasting_removal: EveryNth,
     pub new_address: EveryNth,
     pub requested: EveryNth,
-    /// Only on request. Each episode has other places, so stalls get more turns than the other faults of `--with`.
+    /// Only for a store file. The other topics come first.
     pub stalls: EveryNth,
+    /// Each episode has other places, so stalls get more turns than the other faults of `--with`.
+    pub requested_stalls: EveryNth,
     /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
     pub stuck_leader: EveryNth,
     /// Only for a store that was seen to fail over.
@@ -144,7 +146,8 @@ impl MaintenanceOptions {
         lasting_removal: EveryNth { first: 0, every: 25 },
         new_address: EveryNth { first: 5, every: 17 },
         requested: EveryNth { first: 0, every: 3 },
-        stalls: EveryNth { first: 1, every: 3 },
+        stalls: EveryNth { first: 5, every: 6 },
+        requested_stalls: EveryNth { first: 1, every: 3 },
         stuck_leader: EveryNth { first: 6, every: 20 },
         deposed_leader: EveryNth { first: 7, every: 24 },
         deposed_leader_failovers_max: 30.0,
@@ -272,6 +275,12 @@ pub struct EpisodeOptions {
     /// The most turns with stalled threads, and the longest time for them. A race needs many tries, and a restart soon after it.
     pub stalls_turns: u32,
     pub stalls_failovers: f64,
+    /// The workload under stalls and in plain suites: the fewest clients, the most keys, and the share of writes that nobody overwrites.
+    pub racing_clients_min: usize,
+    pub racing_keys_max: u64,
+    pub racing_write_once_share: f64,
+    /// The time of the plain suites that are tried for a finding. Most of them pass, so they are short.
+    pub plain_failovers: f64,
     /// From this failover time on, some episodes heal each fault as soon as the store has got over it.
     pub slow_failover_ns: u64,
     pub early_healing_share: f64,
@@ -474,6 +483,10 @@ impl EpisodeOptions {
         crash_point_turns: 12,
         stalls_turns: 16,
         stalls_failovers: 14.0,
+        racing_clients_min: 8,
+        racing_keys_max: 2,
+        racing_write_once_share: 0.25,
+        plain_failovers: 8.0,
         slow_failover_ns: 500_000_000,
         early_healing_share: 0.5,
         slower_timers_share: 0.2,

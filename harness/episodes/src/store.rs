@@ -24,7 +24,7 @@ impl Store {
     }
 
     /// Whether a store file describes it.
-    pub(super) fn has_file(&self) -> bool {
+    pub fn has_file(&self) -> bool {
         self.vocabulary.system(&self.word).is_some_and(|store| store.description.is_some())
     }
 

@@ -250,10 +250,12 @@ impl Subject {
     pub fn leave_out(&mut self, names: &[String]) -> Result<(), Failure> {
         let facts = self.suite().system.facts();
         let mut known: Vec<&str> = match self.faults {
-            FaultSource::Patterns => {
-                [fault_patterns::drawn_faults(), facts.actions().map(|action| &*action.name).collect()]
-                    .concat()
-            }
+            FaultSource::Patterns => [
+                fault_patterns::drawn_faults(),
+                vec![OptionalFault::StallThread.name(), crate::situations::READ_ERROR],
+                facts.actions().map(|action| &*action.name).collect(),
+            ]
+            .concat(),
             FaultSource::Mix => {
                 self.suite().faults.iter().flat_map(|plan| &plan.mix).map(|used| &*used.fault).collect()
             }

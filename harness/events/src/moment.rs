@@ -2,8 +2,11 @@
 //!
 //! A moment is evidence for aiming, and never for a verdict.
 
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
 use checker::params::{Param, Params};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use stores::system::{NodeId, StoreFacts};
 
 use crate::{EventKind, EventKinds};
@@ -11,11 +14,15 @@ use crate::{EventKind, EventKinds};
 macro_rules! moments {
     ($($variant:ident $name:literal [$($kind:ident)*] $about:literal $never:literal,)*) => {
         /// An event at one node. That node is the *actor*.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        pub enum Moment { $(#[doc = $about] #[serde(rename = $name)] $variant,)* }
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Moment {
+            $(#[doc = $about] $variant,)*
+            /// A thread enters a function. This is the whole name of the moment, such as `enter commit`.
+            Enter(&'static str),
+        }
 
         impl Moment {
-            /// All moments.
+            /// All moments but those at functions.
             pub const ALL: &[Moment] = &[$(Moment::$variant),*];
             /// Their names in suite files, in the same order.
             pub const NAMES: &[&str] = &[$($name),*];
@@ -48,17 +55,35 @@ moments! {
 impl Moment {
     /// The moment of this name.
     pub fn named(name: &str) -> Option<Self> {
+        if let Some(function) =
+            name.strip_prefix(ENTER).map(str::trim).filter(|function| !function.is_empty())
+        {
+            return Some(Self::Enter(interned(format!("{ENTER}{function}"))));
+        }
         Self::ALL.iter().copied().find(|moment| moment.name() == name)
+    }
+
+    /// Its place in [`Self::ALL`].
+    pub fn position(self) -> Option<usize> {
+        Self::ALL.iter().position(|moment| *moment == self)
+    }
+
+    /// The function whose entry it is.
+    pub fn function(self) -> Option<&'static str> {
+        self.name().strip_prefix(ENTER)
     }
 
     /// Its name in suite files.
     pub fn name(self) -> &'static str {
-        Self::NAMES[self as usize]
+        match self {
+            Self::Enter(name) => name,
+            _ => self.position().map_or("", |at| Self::NAMES[at]),
+        }
     }
 
     /// Says that it never happened: "no snapshot was installed".
     pub fn absence(self) -> &'static str {
-        Self::ABSENCES[self as usize]
+        self.position().map_or("no thread entered the function", |at| Self::ABSENCES[at])
     }
 
     /// Whether it leaves its node in another state than before. The other moments come with every write, or are those of the harness.
@@ -81,11 +106,35 @@ impl Moment {
 
     /// Whether the trace, the logs or the status of such a store show it.
     pub fn is_reported(self, store: &StoreFacts) -> bool {
-        store.events.visible().has_all(Self::NEEDS[self as usize])
+        self.position().is_none_or(|at| store.events.visible().has_all(Self::NEEDS[at]))
             || store.reported_moments.contains(&self.name())
     }
 }
 
+impl Serialize for Moment {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_str(self.name())
+    }
+}
+
+impl<'de> Deserialize<'de> for Moment {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(from)?;
+        Self::named(&name).ok_or_else(|| de::Error::unknown_variant(&name, Self::NAMES))
+    }
+}
+
+/// Keeps each name once for the life of the program, so that a moment stays a plain value.
+fn interned(name: String) -> &'static str {
+    static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let name = names.get(name.as_str()).copied().unwrap_or_else(|| name.leak());
+    names.insert(name);
+    name
+}
+
+/// The beginning of the name of a moment at a function.
+pub const ENTER: &str = "enter ";
 /// The word for the node of the last moment.
 pub const ACTOR: &str = "actor";
 /// The targets that depend on that node.

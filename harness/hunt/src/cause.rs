@@ -8,7 +8,7 @@ use checker::history::visible;
 use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
-use episodes::subject::Subject;
+use episodes::subject::{FaultSource, Subject};
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::traits::{self, FaultClass};
 use rundir::layout::RunDir;
@@ -96,6 +96,10 @@ pub struct Cause {
     pub fault_classes: BTreeMap<String, String>,
     /// The classes that all occurrences have in common. They are a part of the id.
     pub needs: BTreeSet<String>,
+    /// Those of them without which its suite has passed. The title names no others. `None` for a suite that runs as it is, and in
+    /// the results of older releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proven_needs: Option<BTreeSet<String>>,
     /// How many faults and injections at crash points the example had before its violation.
     pub faults: u64,
     /// Whether all faults of the class `kill` were stops with SIGTERM, in all occurrences. A kill may then be harmless.
@@ -114,6 +118,9 @@ pub struct Cause {
     /// The functions and system calls at which threads were stalled before it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stalled_places: Vec<String>,
+    /// The line of the source at which a stall is enough, such as `kv.c:57`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stalled_line: Option<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
     /// From the start of the hunt to the first occurrence, in true seconds.
@@ -289,6 +296,8 @@ impl Violated<'_> {
             point: last.map(|injection| injection.point.clone()),
             suspects: injections.iter().map(|injection| injection.point.clone()).collect(),
             stalled_places,
+            stalled_line: None,
+            proven_needs: (self.subject.faults != FaultSource::AsWritten).then(BTreeSet::new),
             workloads: [self.subject.workload_of(&self.plan.suite)].into(),
             count: 1,
             first_after_seconds: after_seconds,
@@ -393,6 +402,11 @@ impl Cause {
         self.needs.is_empty() && self.anomaly == Some(Anomaly::StaleRead)
     }
 
+    /// Whether its title may name this class of faults.
+    pub(super) fn is_proven(&self, class: &str) -> bool {
+        self.needs.contains(class) && self.proven_needs.as_ref().is_none_or(|proven| proven.contains(class))
+    }
+
     /// The message of the store, if that identifies the finding.
     pub fn quote(&self) -> Option<&str> {
         let is_check = self.severity == Severity::BrokenRule && self.symptom == self.id;
@@ -414,6 +428,11 @@ impl Cause {
         let sentence = match phrases[..] {
             [] => "No fault was needed.".to_owned(),
             [only] => format!("It came after {only}, with no other kind of fault."),
+            _ if self.proven_needs.is_some()
+                && self.fault_classes.keys().all(|class| self.is_proven(class)) =>
+            {
+                format!("It came after: {}. Each of them is needed.", phrases.join("; "))
+            }
             _ => format!("It came after: {}. Not all of them may be needed.", phrases.join("; ")),
         };
         visible(&sentence).into_owned()

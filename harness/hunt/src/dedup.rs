@@ -16,7 +16,8 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
         });
         // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
         let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
-        (lacks_message, size, milliseconds(one.after_seconds))
+        // A suite that was made reliable stays the example.
+        (lacks_message, one.former_ids.is_empty(), size, milliseconds(one.after_seconds))
     });
     let mut findings: Vec<Finding> = Vec::new();
     // The position of a finding with the run and the anomaly of each of its occurrences.
@@ -84,11 +85,14 @@ impl Cause {
             },
             (false, _) => !self.needs.is_disjoint(&other.needs) && !self.would_hide_loss(other),
         };
-        let is_same_symptom = match (&self.message, &other.message) {
+        self.has_symptom_of(other) && (self.is_distinctive || shares_faults)
+    }
+
+    pub(super) fn has_symptom_of(&self, other: &Cause) -> bool {
+        match (&self.message, &other.message) {
             (Some(mine), Some(theirs)) => mine == theirs && self.location == other.location,
             _ => self.symptom == other.symptom,
-        };
-        is_same_symptom && (self.is_distinctive || shares_faults)
+        }
     }
 
     /// Whether this has only shown stale reads, while `other` has lost data after a fault that can do that by itself.
@@ -108,7 +112,14 @@ impl Cause {
         self.first_after_seconds = self.first_after_seconds.min(other.first_after_seconds);
         self.workloads.extend(other.workloads.iter().cloned());
         if !self.is_distinctive {
-            self.needs.retain(|event| other.needs.contains(event));
+            // A race also shows without a stall now and then.
+            let is_race =
+                self.proven_needs.as_ref().is_some_and(|proven| proven.contains(FaultClass::STALL.id));
+            self.needs
+                .retain(|class| other.needs.contains(class) || (is_race && class == FaultClass::STALL.id));
+            if let Some((mine, theirs)) = self.proven_needs.as_mut().zip(other.proven_needs.as_ref()) {
+                mine.extend(theirs.iter().filter(|class| *class != FaultClass::STALL.id).cloned());
+            }
             self.name();
         }
     }

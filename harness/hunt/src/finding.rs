@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use util::shell;
 
 use super::cause::Cause;
+use super::id::covers;
 use super::lifecycle::{FailureRate, FindingState};
 use super::true_speed::TrueSpeed;
 
@@ -44,6 +45,15 @@ pub struct Finding {
     /// How often its suite failed when it was run again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate: Option<FailureRate>,
+    /// How many runs have tried in vain to bring it back, in any form. 0 if one has failed.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub attempts: u64,
+    /// The ids that it had before the hunt replaced its suite by a better one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_ids: Vec<String>,
+    /// The functions that no episode had reached before its run.
+    #[serde(skip)]
+    pub(super) new_functions: Vec<String>,
     /// What its run had tested, and so what a run must test to show that it is fixed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub required: Option<judge::Required>,
@@ -53,6 +63,10 @@ pub struct Finding {
     /// Where the reader of a stored result has found the run directory.
     #[serde(skip)]
     pub moved_to: Option<PathBuf>,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 impl Finding {
@@ -80,8 +94,21 @@ impl Finding {
 
     /// How often its suite fails, as a sentence.
     pub fn rate_sentence(&self) -> Option<String> {
+        if self.never_came_back() {
+            let (runs, run) = (counted(self.attempts, "runs"), shell::path(self.directory()));
+            return Some(format!(
+                "It did not come back in {runs}. To try for longer: raftcheck shrink {run} --for 10m"
+            ));
+        }
         let FailureRate { failed, runs } = self.rate?;
         Some(format!("Its suite failed in {failed} of {}.", counted(runs, "runs")))
+    }
+
+    /// Whether it was seen once, and all runs since have passed.
+    pub(super) fn never_came_back(&self) -> bool {
+        self.attempts > 0
+            && self.count() == 1
+            && self.true_speed.as_ref().is_none_or(|at_1x| at_1x.failed == 0)
     }
 
     /// Whether no fault came before the violation.
@@ -136,6 +163,12 @@ impl Finding {
             lines.extend(cause.quoted_message());
             lines.push(cause.sentence());
         }
+        lines.extend(self.former_ids.iter().filter(|former| !covers(&self.id(), former)).map(|former| {
+            format!(
+                "It was first seen as {}. If that is another bug, a hunt after the fix finds it again.",
+                visible(former)
+            )
+        }));
         lines.extend(self.rate_sentence());
         lines.extend(self.true_speed.as_ref().map(TrueSpeed::text));
         lines.iter().map(|line| format!("  {line}\n")).collect()

@@ -2,6 +2,7 @@
 //!
 //! Each subject has a folder of its own. A suite that failed under one setting says nothing about the store under another.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -155,6 +156,8 @@ pub struct Header {
     pub(super) same_as: Option<String>,
     /// How often the suite failed on the store that had the bug.
     pub(super) rate: Option<FailureRate>,
+    /// The classes of faults that it was shown to need. Older releases did not record this.
+    pub(super) proven_needs: Option<BTreeSet<String>>,
     /// Set once a hunt has called the finding fixed.
     pub(super) state: Option<FindingState>,
     /// When it got that state. Older releases did not record this.
@@ -186,6 +189,7 @@ impl Header {
             }),
             since: field(SINCE).and_then(|text| text.parse().ok()),
             required: field("requires").and_then(|text| serde_json::from_str(&text).ok()),
+            proven_needs: field("needs").and_then(|text| serde_json::from_str(&text).ok()),
             check: text.lines().map_while(|line| line.strip_prefix("# ")).find_map(violated_check),
             source: field("shrunk-from"),
             state: field(STATE)
@@ -214,6 +218,7 @@ impl Header {
     pub fn lines(&self) -> Vec<String> {
         let failures = self.rate.map(|rate| format!("{}/{}", rate.failed, rate.runs));
         let required = self.required.as_ref().and_then(|required| serde_json::to_string(required).ok());
+        let needs = self.proven_needs.as_ref().and_then(|needs| serde_json::to_string(needs).ok());
         let fields = [
             ("title", &self.title),
             ("same-as", &self.same_as),
@@ -221,6 +226,7 @@ impl Header {
             ("old-id", &self.old_id),
             ("store", &self.store),
             ("failures", &failures),
+            ("needs", &needs),
             ("requires", &required),
             ("shrunk-from", &self.source),
         ];

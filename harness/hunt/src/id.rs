@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
+use nemesis::traits::FaultClass;
 use rundir::{crash_message, without_numbers};
 
 use super::cause::Cause;
@@ -59,6 +60,18 @@ impl Cause {
         };
     }
 
+    /// Takes over what the hunt that kept this suite has learned, if this is the finding of that `id`. A suite may have more faults
+    /// than its finding needs.
+    pub(super) fn adopt(&mut self, id: &str, proven_needs: Option<&BTreeSet<String>>) {
+        if covers(id, &self.id) {
+            if !self.is_distinctive && proven_needs.is_some() {
+                self.needs.retain(|class| id.split('+').skip(1).any(|part| part == slug(class)));
+                self.name();
+            }
+            self.proven_needs = proven_needs.cloned();
+        }
+    }
+
     /// The id in release 0.1.1: the first ten ASCII words of the symptom. Different messages may share it.
     pub fn old_id(&self) -> String {
         let symptom = slug(&self.symptom);
@@ -96,7 +109,13 @@ pub fn covers(entry: &str, id: &str) -> bool {
     let wanted = parts(entry);
     let classes = parts(id);
     let symptom = entry.split('+').next();
-    let has = |class: &&str| classes.contains(class) || (*class == ANY && !classes.contains(NO_FAULT));
+    // A stalled thread is only a slow one, so it shows the same bugs as no fault does.
+    let is_calm = classes == BTreeSet::from([FaultClass::STALL.id]);
+    let has = |class: &&str| {
+        classes.contains(class)
+            || (*class == ANY && !classes.contains(NO_FAULT))
+            || (*class == NO_FAULT && is_calm)
+    };
     (symptom == id.split('+').next() || (symptom == Some(ANY) && !wanted.is_empty()))
         && wanted.iter().all(has)
         && wanted.is_empty() == classes.is_empty()

@@ -38,6 +38,8 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         point: None,
         suspects: Vec::new(),
         stalled_places: Vec::new(),
+        stalled_line: None,
+        proven_needs: None,
         workloads: [workload.to_owned()].into(),
         count: 1,
         first_after_seconds: 1.0,

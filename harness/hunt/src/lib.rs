@@ -15,13 +15,15 @@ pub mod id;
 mod identity_tests;
 #[cfg(test)]
 mod keep_going_tests;
-pub mod leaks;
+#[cfg(test)]
+mod leak_tests;
 pub mod lifecycle;
 pub mod locate_store;
 pub mod merge;
 mod message;
 mod occurrence;
 pub mod replay;
+mod reproduce;
 pub mod results;
 mod same_cause;
 #[cfg(test)]

@@ -60,7 +60,13 @@ impl Recorded {
     /// may lead this time.
     pub fn replay(&self) -> Plan {
         // The recorded command may work only in the folder where it was typed. A copy of a prepared cluster only saved time.
-        let mut plan = Plan { command: String::new(), copy: None, save_files_to: None, ..self.plan.clone() };
+        let mut plan = Plan {
+            command: String::new(),
+            copy: None,
+            save_files_to: None,
+            covered_functions: None,
+            ..self.plan.clone()
+        };
         if !plan.has_steps() {
             plan.faults.retain(|fault| self.targets.contains_key(&fault.id.0));
         }

@@ -1,6 +1,7 @@
 //! What a search knows so far. It starts no run.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
 
 use episodes::coverage::Coverage;
 use episodes::exercised::DRAWN_EPISODES_MIN;
@@ -10,6 +11,7 @@ use episodes::situations::PairCounts;
 use episodes::subject::{FaultSource, Subject};
 use episodes::{calibration, fault_patterns, run_pool};
 use judge::Judged;
+use nemesis::traits::FaultClass;
 use rundir::Lack;
 use suite::{FaultPlan, Suite};
 use util::exit::{Exit, Failure};
@@ -27,6 +29,7 @@ use super::{dedup, shrink};
 const UNDECIDED_KEPT: usize = 5;
 /// The search gives up after this many failures of the harness in a row.
 const FAILURES_MAX: u32 = 8;
+const PASSES_WITHOUT_MIN: usize = 3;
 
 #[derive(Default)]
 pub(super) struct State {
@@ -40,6 +43,20 @@ pub(super) struct State {
     pub(super) own_runs: u64,
     /// How often the suites of new findings fail, by their ids.
     pub(super) rates: BTreeMap<String, FailureRate>,
+    /// The same for the runs that have tried in vain to bring a finding back.
+    pub(super) attempts: BTreeMap<String, u64>,
+    /// The longest run that has passed with the breakpoints of the coverage, in nanoseconds.
+    pub(super) harmless_breakpoints_ns: u64,
+    /// Whether the store has no functions, or does not survive those breakpoints.
+    pub(super) lacks_function_coverage: bool,
+    /// For each episode that has passed, the classes of its faults.
+    pub(super) passed_classes: Vec<BTreeSet<String>>,
+    /// The ids of the findings whose suites were made reliable.
+    pub(super) improved: BTreeSet<String>,
+    /// The sum of the true times of all episodes.
+    pub(super) episode_time: Duration,
+    /// How many runs for a finding the host can take at a time.
+    pub(super) room_for_runs: Option<usize>,
     /// The coverage of earlier hunts and of this one.
     pub(super) coverage: Coverage,
     /// Simpler suites, each with the run directory of the occurrence that it comes from.
@@ -117,7 +134,31 @@ impl State {
             self.retests.retract(occurrence.directory.as_ref());
         }
         self.summary.findings = dedup::findings_of(self.occurrences.clone());
+        self.improved.remove(&blamed.id());
+        self.attempts.remove(&blamed.id());
+        self.rates.remove(&blamed.id());
         self.is_slowed = true;
+    }
+
+    /// Notes how often the suite of a finding fails. If that is mostly, and it has one class of faults, then the episodes that have
+    /// passed without that class show that it is needed.
+    pub(super) fn add_rate(&mut self, finding: &Finding, rate: FailureRate) {
+        let id = finding.id();
+        self.rates.insert(id.clone(), rate);
+        let attempts = self.attempts.remove(&id).filter(|_| rate.failed == 0);
+        self.attempts.extend(attempts.map(|runs| (id.clone(), runs + rate.runs)));
+        let mostly_fails = rate.failed > 1 && 2 * rate.failed >= rate.runs;
+        let causes = self.occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
+        for cause in causes.filter(|cause| cause.id == id && mostly_fails && cause.needs.len() == 1) {
+            let without = self.passed_classes.iter().filter(|classes| classes.is_disjoint(&cause.needs));
+            // Episodes do not record their varied settings as classes, and a stall has a stricter test.
+            let is_fault =
+                cause.needs.iter().all(|class| class != FaultClass::STALL.id && !class.contains('='));
+            if is_fault && without.count() >= PASSES_WITHOUT_MIN {
+                cause.proven_needs = Some(cause.needs.clone());
+            }
+        }
+        self.summary.findings = dedup::findings_of(self.occurrences.clone());
     }
 
     /// Whether a run at 1x has shown this finding.

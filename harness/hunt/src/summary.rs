@@ -6,14 +6,15 @@ use std::fmt::Write;
 use checker::verdict::counted;
 use episodes::coverage::Coverage;
 use episodes::exercised::{self, ExercisedTotals, add_counts};
+use episodes::leaks::LeakTotals;
 use episodes::scope::Scope;
 use events::moment::Moment;
+use rundir::functions::FunctionCoverage;
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 
 use super::finding::Finding;
 use super::id::covers;
-use super::leaks::LeakTotals;
 use super::lifecycle::{FindingState, Observation, Review, Timestamp, review};
 use super::{dedup, same_cause};
 
@@ -84,6 +85,9 @@ pub struct Summary {
     pub kept_going: Option<KeptGoing>,
     #[serde(rename = "memory", default, skip_serializing_if = "Coverage::is_empty")]
     pub coverage: Coverage,
+    /// Which functions of the store the episodes have reached. Empty unless its program is native and has their names.
+    #[serde(default, skip_serializing_if = "FunctionCoverage::is_empty")]
+    pub functions: FunctionCoverage,
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
     /// What did not fit into the time, each with the command that finishes it.
@@ -253,6 +257,7 @@ impl Summary {
         self.next_seed = self.next_seed.max(other.next_seed);
         add_new(&mut self.parts, other.parts);
         self.coverage.add(other.coverage);
+        self.functions.add(other.functions);
         if let Some(theirs) = other.kept_going {
             let mine = self.kept_going.get_or_insert_default();
             mine.accepted =
@@ -365,6 +370,9 @@ impl Summary {
         }
         if let Some(points) = self.coverage.line() {
             let _ = write!(line, "; {points}");
+        }
+        if let (reached, all @ 1..) = self.functions.share() {
+            let _ = write!(line, "; {reached} of {all} functions reached ({} %)", reached * 100 / all);
         }
         line
     }
@@ -491,6 +499,11 @@ impl Summary {
             }
             Exit::AsExpected if self.kept_going.as_ref().is_some_and(|part| !part.accepted.is_empty()) => {
                 ("PASS", "only accepted violations found")
+            }
+            Exit::Differs
+                if self.findings.iter().all(Finding::never_came_back) && !self.findings.is_empty() =>
+            {
+                ("FAIL", "found a violation, which did not come back")
             }
             Exit::Differs => ("FAIL", "found a violation"),
             Exit::Thresholds => ("FAIL", "no violation found, but the nodes leak resources"),

@@ -1,4 +1,6 @@
 //! The title of a finding: one sentence that says what went wrong, and after which faults.
+//!
+//! Invariant: it names only faults that were shown to be needed.
 
 use checker::history::visible;
 use judge::{NODES_STAY_UP, RECOVERS};
@@ -68,7 +70,7 @@ impl Finding {
                     "assertions" => "The store reported",
                     _ => "A node logged",
                 };
-                format!("{what} \"{}\"", shorten(quote, QUOTE_COLUMNS))
+                format!("{what} \"{}\"{}", shorten(quote, QUOTE_COLUMNS), stall(cause))
             }
             (None, _) if has_crashed => {
                 format!("A node exited without a message{}", self.circumstances(cause))
@@ -82,7 +84,7 @@ impl Finding {
             (None, Some(Anomaly::StaleRead)) => {
                 format!("A read returned a stale value{}", self.circumstances(cause))
             }
-            (None, None) if cause.is_distinctive => violation(&cause.symptom),
+            (None, None) if cause.is_distinctive => violation(&cause.symptom) + &stall(cause),
             (None, None) => violation(&cause.symptom) + &self.circumstances(cause),
         };
         visible(&title).into_owned()
@@ -98,12 +100,24 @@ impl Finding {
             let is_failover = causes().all(|cause| cause.trigger == Some(Trigger::Failover));
             return if is_failover { " after a failover".to_owned() } else { String::new() };
         }
-        let phrases: Vec<String> = own.needs.iter().map(|class| phrase(class, own)).collect();
+        let named = own.needs.iter().filter(|class| own.is_proven(class) && *class != FaultClass::STALL.id);
+        let phrases: Vec<String> = named.map(|class| phrase(class, own)).collect();
         match phrases.split_last() {
-            None => WITHOUT_FAULTS.to_owned(),
-            Some((only, [])) => format!(" after {only}"),
-            Some((last, others)) => format!(" after {} and {last}", others.join(", ")),
+            None if own.needs.is_empty() => WITHOUT_FAULTS.to_owned(),
+            None => stall(own),
+            Some((only, [])) => format!(" after {only}{}", stall(own)),
+            Some((last, others)) => format!(" after {} and {last}{}", others.join(", "), stall(own)),
         }
+    }
+}
+
+/// " when a thread stalled in `commit` (kv.c:57)". It is empty unless the stall was shown to be needed.
+fn stall(cause: &Cause) -> String {
+    let line = cause.stalled_line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
+    match &cause.stalled_places[..] {
+        _ if !cause.is_proven(FaultClass::STALL.id) => String::new(),
+        [place] => format!(" when a thread stalled in `{place}`{line}"),
+        _ => " when threads stalled".to_owned(),
     }
 }
 
@@ -118,7 +132,6 @@ fn phrase(class: &str, cause: &Cause) -> String {
     match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
         Some(FaultClass::NETWORK) => "a network fault".to_owned(),
         Some(FaultClass::KILL) if cause.is_after_graceful_stops => "a stop with SIGTERM".to_owned(),
-        Some(FaultClass::STALL) if let [place] = &cause.stalled_places[..] => format!("a stall in `{place}`"),
         Some(known) => known.phrase.to_owned(),
         None => format!("`{class}`"),
     }

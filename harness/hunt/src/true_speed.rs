@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use checker::verdict::counted;
 use episodes::run_pool::{self, Rate, RunPool};
 use judge::{Check, Judged, RECOVERS};
+use nemesis::traits::FaultClass;
 use rundir::Phase;
 use rundir::plan::Plan;
 use serde::{Deserialize, Serialize};
@@ -52,6 +53,7 @@ pub(super) struct SpeedCheck<'a> {
     recorded: Recorded,
     check: &'a str,
     had_faults: bool,
+    needs_stall: bool,
     deadline: Instant,
 }
 
@@ -59,7 +61,8 @@ impl<'a> SpeedCheck<'a> {
     pub(super) fn of(finding: &'a Finding, pool: &'a RunPool, deadline: Instant) -> Result<Self, Failure> {
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let recorded = Recorded::read(finding.directory())?;
-        Ok(Self { pool, recorded, check, had_faults: !finding.needs_no_fault(), deadline })
+        let needs_stall = finding.cause.as_ref().is_some_and(|cause| cause.is_proven(FaultClass::STALL.id));
+        Ok(Self { pool, recorded, check, needs_stall, had_faults: !finding.needs_no_fault(), deadline })
     }
 
     /// Runs the finding at 1x, and leaves open whether the speed is to blame.
@@ -70,6 +73,13 @@ impl<'a> SpeedCheck<'a> {
     /// Also decides whether the speed is to blame.
     pub(super) fn decide(&self) -> Result<SpeedVerdict, Failure> {
         let fault_free = self.without_faults()?;
+        // A race may show without its stall by luck, and then not again.
+        if self.needs_stall {
+            let slow = self.measure()?;
+            if slow.failed > 0 {
+                return Ok(SpeedVerdict::Stands(slow));
+            }
+        }
         if !self.had_faults || self.count(&fault_free, 1, &|_| false)?.failed > 0 {
             let slow = self.at_true_speed(fault_free, FEW_RUNS)?;
             let is_blamed = slow.runs > 0 && slow.failed == 0;

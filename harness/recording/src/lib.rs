@@ -6,6 +6,7 @@
 mod audit;
 mod clock;
 mod descriptors;
+mod entries;
 mod error;
 mod executor;
 mod exits;
@@ -160,6 +161,10 @@ async fn run(args: &Args, outside: u32) -> Result {
         Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
     let (cluster, exits) = Cluster::build(pace, &options, points::watch(&plan)?)?;
     cluster.allow_stalls(if args.guests.stalls { StallMeans::ALL } else { plan.stall_means() });
+    let coverage = plan
+        .covered_functions
+        .as_ref()
+        .map(|file| cluster.watch_coverage(rundir::functions::read_covered(file)));
     let faults = Arc::new(FaultExecutor::new(&plan, cluster.clone(), &dir, clock)?);
     if args.guests.live {
         // Any later step may ask for a line.
@@ -198,6 +203,7 @@ async fn run(args: &Args, outside: u32) -> Result {
             .map_err(|error| failed(format!("cannot write {}: {error}", file.display())))?;
     }
     forward_exits(exits, sender.clone());
+    let at_start = coverage.as_ref().map(|coverage| coverage.note_servers());
 
     let guests = Guests::admit(&args.guests, &plan, &dir, &cluster, &sender)?;
     let mut timeline = timeline(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
@@ -243,6 +249,10 @@ async fn run(args: &Args, outside: u32) -> Result {
         written = dir.write_record(&record);
     }
     written = written.and(audit.iter().try_for_each(|audit| audit.write(dir.path())));
+    if let Some((coverage, at_start)) = coverage.zip(at_start) {
+        let watched = at_start.or(coverage.note_servers()).map(|()| coverage.result());
+        written = written.and(rundir::functions::write_of_run(dir.path(), &watched));
+    }
     if is_complete && args.keep_running {
         keep(&cluster, outside).await?;
     }

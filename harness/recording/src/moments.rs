@@ -12,8 +12,9 @@ use events::{EventKinds, Followed, NodeEvent, Source};
 use rundir::{MomentRecord, Nanos, Phase};
 use stores::system::{NodeId, Role};
 
+use super::entries::Entered;
 use super::error::Result;
-use super::timeline::Timeline;
+use super::timeline::{Incoming, Timeline};
 use super::watch::NodeWatch;
 
 /// How often the events are read while a step of a scenario waits for a moment, or a fault for one of a trace.
@@ -24,6 +25,12 @@ const WATCH_LOGS: Duration = Duration::from_millis(3);
 const WATCH_SELDOM: Duration = Duration::from_millis(20);
 /// The most moments whose times are recorded.
 const MOMENT_TIMES_MAX: usize = 1000;
+
+impl From<Entered> for Incoming {
+    fn from(entered: Entered) -> Self {
+        Incoming::Entered(entered)
+    }
+}
 
 impl Timeline {
     /// Counts a moment and notifies the director, if anything in this run waits for moments.
@@ -42,9 +49,20 @@ impl Timeline {
         self.handle_at(self.clock.now(), DirectorEvent::Moment { moment, actor, at })
     }
 
+    /// The thread goes on at once, unless a step waits for its function.
+    pub(super) fn entered(&mut self, Entered(moment, entry): Entered, now: Nanos) -> Result<Option<RunEnd>> {
+        let node = entry.node;
+        if self.director.awaited().any(|awaited| awaited == moment) {
+            self.state.entries.hold(entry);
+        }
+        self.moment(moment, node, now)
+    }
+
     /// Whether a moment is awaited that only the nodes can show. The harness knows the others without asking.
     pub(super) fn awaits_news_of_nodes(&self) -> bool {
-        self.director.awaited().any(|moment| !matches!(moment, Moment::Write | Moment::Healed))
+        self.director
+            .awaited()
+            .any(|moment| !matches!(moment, Moment::Write | Moment::Healed | Moment::Enter(_)))
     }
 
     pub(super) fn next_watch(&self) -> Nanos {

@@ -45,6 +45,7 @@ impl Timeline {
                 return self.handle_at(now, DirectorEvent::Skipped { id });
             }
         };
+        self.state.entries.under_way += 1;
         self.spawn(async move {
             Incoming::Fault(installing.await.map(|injection| match injection {
                 Injection::Skipped(_) => FaultReport::Skipped { id },
@@ -79,6 +80,9 @@ impl Timeline {
     }
 
     pub(super) fn take_report(&mut self, now: Nanos, report: FaultReport) -> Result<Option<RunEnd>> {
+        if matches!(report, FaultReport::Installed { .. } | FaultReport::Skipped { .. }) {
+            self.state.entries.under_way -= 1;
+        }
         match report {
             FaultReport::Installed { id } => self.handle_at(now, DirectorEvent::Installed { id }),
             FaultReport::Skipped { id } => self.handle_at(now, DirectorEvent::Skipped { id }),

@@ -9,10 +9,11 @@ use super::error::{RecordingError, Result};
 
 /// A run that only wants to learn the points does without them where the host refuses.
 pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
-    let is_needed = plan.strikes_at_files();
+    let is_needed = plan.watches_files();
     match (is_needed || plan.demands.crash_points).then(cluster::disk::watched::trial) {
         Some(Ok(_)) => Ok(CrashPoints::Watched),
         Some(Err(why)) if is_needed => Err(RecordingError::Lacks(Lack::Other, why)),
+        _ if plan.strikes_at_files() => Ok(CrashPoints::AtFunctions),
         _ => Ok(CrashPoints::Unwatched),
     }
 }
@@ -31,7 +32,9 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     });
     // The earliest fault comes last, so its time stays.
     let stalled = cluster.stalled_places().into_iter().rev().map(|one| (one.place, clock.at(one.first)));
+    let with_lines = cluster.stalled_places().into_iter().filter(|one| !one.lines.is_empty());
     RunRecord {
+        stalled_lines: with_lines.map(|one| (one.place, one.lines)).collect(),
         points: points.collect(),
         strikes: hits.collect(),
         stalled_places: stalled.collect(),

@@ -107,6 +107,7 @@ impl Timeline {
                 }
                 let executor = scripted.executor.clone();
                 let sender = self.sender.clone();
+                self.state.entries.under_way += 1;
                 self.spawn(async move {
                     let ends_a_fault = matches!(action, Action::EndFault { .. });
                     match executor.execute(ticket, action, snapshot).await {
@@ -185,6 +186,7 @@ impl Timeline {
         ticket: u64,
         result: ActionResult,
     ) -> Result<Option<RunEnd>> {
+        self.state.entries.under_way -= 1;
         if matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused) {
             self.exits.note_started(ticket, &result.refused);
         }

@@ -28,6 +28,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 
 use super::clock::RunClock;
+use super::entries::{Entered, Entries};
 use super::exits::{Exits, ended_of_a_fault};
 use super::faults::FaultExecutor;
 use super::guests::{GuestEvent, Guests};
@@ -82,6 +83,7 @@ pub(super) enum Incoming {
     /// The audit has written its first keys.
     Preloaded,
     Exited(NodeExited),
+    Entered(Entered),
     Guest(GuestEvent),
     /// The user wants it to end.
     Interrupted,
@@ -139,6 +141,7 @@ pub(super) struct TimelineState {
     /// Whether the traffic between the nodes is read. `None` until the faults begin.
     pub(super) is_tapped: Option<bool>,
     pub(super) moment_times: Vec<MomentRecord>,
+    pub(super) entries: Entries,
     next_progress: Nanos,
     warm_up_errors: CallErrors,
 }
@@ -147,6 +150,7 @@ impl Timeline {
     /// Runs until the director stops it. An error is one of the harness; what was recorded until then is on the disk.
     pub(super) async fn run(&mut self) -> Result<RunEnd> {
         let result = self.play().await;
+        self.state.entries.end();
         self.note_last_exits().await;
         let flushed = self.history.flush();
         let now = self.clock.now();
@@ -230,6 +234,11 @@ impl Timeline {
     }
 
     async fn play(&mut self) -> Result<RunEnd> {
+        let moments = rundir::plan::moments(&self.plan.suite);
+        self.state
+            .entries
+            .watch(&moments, &self.cluster, &self.sender)
+            .map_err(crate::error::RecordingError::Setup)?;
         // The first steps need the first views of the nodes.
         self.poll_nodes()?;
         if let Some(end) = self.handle(DirectorEvent::Ready)? {
@@ -251,6 +260,7 @@ impl Timeline {
             if let Some(end) = end {
                 return Ok(end);
             }
+            self.state.entries.release();
             self.history.flush_invocations()?;
             if let Some(end) = self.watch_events()? {
                 return Ok(end);
@@ -318,6 +328,7 @@ impl Timeline {
                 Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
             }
             Incoming::Fault(report) => self.take_report(now, report?),
+            Incoming::Entered(entered) => self.entered(entered, now),
             Incoming::Observed { node, asked, life, mut view, process } => {
                 if self.state.asked.get(&node) == Some(&asked) {
                     self.state.asked.remove(&node);
@@ -396,6 +407,9 @@ impl Timeline {
                 if phase == Phase::Faults {
                     self.cluster.end_first_start();
                     self.plan.first_start_faults().for_each(|fault| self.undo(fault.id.0));
+                }
+                if phase > Phase::Faults {
+                    self.state.entries.end();
                 }
                 if phase >= Phase::Settling {
                     self.audit_writers.abort_all();

@@ -5,6 +5,7 @@
 
 pub mod audit;
 mod fault_span;
+pub mod functions;
 pub mod guests;
 pub mod layout;
 pub mod loads;
@@ -122,6 +123,9 @@ pub struct RunRecord {
     /// The places at which threads were stalled, each with the time of its first stall.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_places: BTreeMap<String, Nanos>,
+    /// The lines of the source at which that was, for each place that has debug information.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub stalled_lines: BTreeMap<String, Vec<String>>,
     /// How many lines of the nodes' logs were compared with patterns.
     #[serde(default)]
     pub log_lines: u64,
@@ -226,6 +230,7 @@ impl RunRecord {
             unscaled_time: None,
             breakpoint_doubt: None,
             stalled_places: BTreeMap::new(),
+            stalled_lines: BTreeMap::new(),
             log_lines: 0,
             catch_up: None,
             points: Vec::new(),

@@ -63,6 +63,9 @@ pub struct Plan {
     /// The folder that gets the files of the nodes and the record of the audit at the end, for a later run to start from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub save_files_to: Option<PathBuf>,
+    /// With this, the run notes which functions of the store it reaches. The file has those that earlier runs have reached, if it exists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub covered_functions: Option<PathBuf>,
 }
 
 /// A folder with the data of a cluster that was started and prepared, and has served no client. It only saves time.
@@ -175,6 +178,7 @@ impl Plan {
             demands: Demands { confirmed_outage: true, ..Demands::default() },
             copy: None,
             save_files_to: None,
+            covered_functions: None,
         })
     }
 
@@ -233,14 +237,21 @@ impl Plan {
     }
 
     /// Whether a fault waits for an operation on a file.
+    pub fn watches_files(&self) -> bool {
+        self.fault_uses().any(|one| nemesis::faults::kinds_of_points(&one.fault, &one.settings).1)
+    }
+
+    /// Whether a fault waits for an operation on a file, or for a function.
     pub fn strikes_at_files(&self) -> bool {
         self.fault_uses().any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
     }
 
-    /// What the nodes need for the faults that stall their threads.
+    /// What the nodes need for stalls, and for the functions that are watched.
     pub fn stall_means(&self) -> StallMeans {
         let means = self.fault_uses().map(|one| nemesis::faults::stall_means(&one.fault, &one.settings));
-        means.fold(StallMeans::default(), StallMeans::and)
+        let breakpoints = self.covered_functions.is_some()
+            || moments(&self.suite).iter().any(|moment| moment.function().is_some());
+        means.fold(StallMeans { breakpoints, ..StallMeans::default() }, StallMeans::and)
     }
 
     /// The disks that the faults need; `None` if a plain directory does.
@@ -304,13 +315,18 @@ pub fn shows_traffic(system: &SystemUse) -> bool {
 
 /// A moment that the suite waits for, and that only the traffic between the nodes shows.
 pub fn inferred_moment(suite: &Suite) -> Option<Moment> {
+    let facts = suite.system.facts();
+    moments(suite).into_iter().find(|moment| moment.is_inferred(&facts))
+}
+
+/// The moments that a suite waits for, in any notation.
+pub fn moments(suite: &Suite) -> Vec<Moment> {
     let mut moments: Vec<Moment> = suite.script.iter().flat_map(Script::moments).collect();
     if let Some(faults) = &suite.faults {
         moments.extend(faults.uses().filter_map(|used| moment_in(&used.settings)));
         moments.extend(faults.steps.iter().filter_map(FaultStep::moment));
     }
-    let facts = suite.system.facts();
-    moments.into_iter().find(|moment| moment.is_inferred(&facts))
+    moments
 }
 
 /// The moment that a fault of a mix waits for.

@@ -10,7 +10,7 @@ mod question;
 mod scenario;
 
 use checker::params::{Setting, SettingType};
-use events::moment::{ACTOR_TARGETS, Moment};
+use events::moment::{ACTOR_TARGETS, ENTER, Moment};
 use serde_json::{Map, Value, json};
 
 use super::decode;
@@ -337,8 +337,7 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     let mut weight = count(1, decode::WEIGHT_MAX);
     weight["description"] = Value::from("How often it is chosen, relative to the others.");
     weight["default"] = Value::from(1);
-    let when =
-        json!({ "description": "When the fault is due, it waits for this moment.", "enum": Moment::NAMES });
+    let when = json!({ "description": "When the fault is due, it waits for this moment.", "anyOf": [{ "enum": Moment::NAMES }, { "type": "string", "pattern": format!("^{ENTER}") }] });
     let role =
         json!({ "description": "The role of the store file whose nodes it targets.", "type": "string" });
     let second_names = nemesis::faults::TWO_NAMES

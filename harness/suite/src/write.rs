@@ -98,13 +98,21 @@ fn faults(plan: &FaultPlan) -> String {
     lines.join("\n  ") + "\n"
 }
 
+/// The name of a function may have any signs of YAML.
+fn moment_text(moment: events::moment::Moment) -> String {
+    match moment.function() {
+        Some(_) => serde_json::Value::from(moment.name()).to_string(),
+        None => moment.name().to_owned(),
+    }
+}
+
 /// One step, without its dash.
 pub fn step(step: &FaultStep) -> String {
     match step {
         FaultStep::Fault(used) => fault(used),
         FaultStep::Delay(ns) => format!("wait: {}", duration_text(*ns)),
-        FaultStep::Wait(moment) => format!("wait: {}", moment.name()),
-        FaultStep::After(moment) => format!("after: {}", moment.name()),
+        FaultStep::Wait(moment) => format!("wait: {}", moment_text(*moment)),
+        FaultStep::After(moment) => format!("after: {}", moment_text(*moment)),
         FaultStep::Heal(kinds) => match &kinds[..] {
             [only] => format!("heal: {only}"),
             _ => format!("heal: [{}]", kinds.join(", ")),

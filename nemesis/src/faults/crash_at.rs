@@ -1,11 +1,11 @@
-//! Injects a fault at a chosen point in a node: a change of one of its files, or a failpoint in the code of the bundled node.
+//! Injects a fault at a chosen point in a node: a change of one of its files, the entry of a function, or a failpoint in the code of the bundled node.
 //!
 //! ```yaml
 //! - crash-at: { target: leader, point: [after_local_append, before_fsync, mid_apply], for: 500ms..2s }
 //! ```
 //!
 //! The hardest moments for a crash are short, so `kill` rarely hits them. In any program, a `point` is an operation on a file, such as
-//! `rename snap.tmp`. [crash-points.md](crash-points.md) explains the names, and the settings from `how` to `during`.
+//! `rename snap.tmp`. In a native one, it can also be a function, as in `enter commit`. [crash-points.md](crash-points.md) explains the names, and the settings from `how` to `during`.
 //!
 //! The bundled node also has [failpoints](raftkv.md#failpoints), at which it sends itself SIGKILL. Each time, one of them is drawn. The
 //! node is started again when the fault ends.
@@ -57,7 +57,7 @@ pub const NAME: &str = "crash-at";
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: NAME,
-    summary: "Injects a fault at a chosen file operation of a node, or at a failpoint.",
+    summary: "Injects a fault at a chosen file operation or function of a node, or at a failpoint.",
     source: include_str!("crash_at.rs"),
     settings: &[
         TARGET,
@@ -65,7 +65,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "point",
             kind: SettingType::List(&SettingType::Text),
             default: Some("before_fsync"),
-            doc: "Operations on files, `any` for all of them, or failpoints.",
+            doc: "Operations on files, `any` for all of them, `enter FUNCTION`, or failpoints.",
         },
         Setting {
             name: "skip",
@@ -156,10 +156,18 @@ struct CrashAt {
     is_at_files: bool,
 }
 
-/// Whether a fault is injected at file operations, which must then be watched.
+/// Whether a fault is injected at file operations or functions, which must then be watched. The other points are failpoints.
 pub fn strikes_at_files(fault: &str, params: &Params) -> bool {
     let points = settings::words(params, "point").unwrap_or_default();
     fault == KIND.name && points.iter().any(|point| points::is_pattern(point) == Ok(true))
+}
+
+/// Whether a fault has points at functions, and whether it has any at files.
+pub fn kinds_of_points(fault: &str, params: &Params) -> (bool, bool) {
+    let points =
+        settings::words(params, "point").ok().filter(|_| strikes_at_files(fault, params)).unwrap_or_default();
+    let functions = points.iter().filter_map(|point| points::function_of(point)).count();
+    (functions > 0, functions < points.len())
 }
 
 /// Whether a fault begins before the cluster does.
@@ -204,6 +212,12 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         == (CrashEffect::Kill, Side::Before, 1, 0, None);
     if !is_at_files && !is_plain {
         return Err("this `point` is a failpoint, which only kills. `how`, `side`, `strikes`, `together` and `during` are for files".to_owned());
+    }
+    let crashes_before =
+        matches!(armed.blow, CrashEffect::Kill | CrashEffect::PowerFailure) && armed.side == Side::Before;
+    if kinds_of_points(KIND.name, params).0 && !crashes_before {
+        return Err("a node can only crash before it enters a function. To hold a thread there, use `stall-thread`. For any other fault, \
+            write `wait: enter FUNCTION` before it".to_owned());
     }
     if (armed.blow, armed.side) == (CrashEffect::Error, Side::After) {
         return Err("`side` cannot be `after`: a call that fails is not carried out".to_owned());

@@ -43,9 +43,11 @@ mod upgrade;
 
 use std::sync::LazyLock;
 
-pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
+pub use crash_at::{POINTS, kinds_of_points, strikes_at_files, strikes_first_start};
 pub use remove_member::removes_for_good;
-pub use stall_thread::{NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places};
+pub use stall_thread::{
+    CALLEES as STALL_CALLEES, NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places,
+};
 
 use crate::description::FaultTraits;
 use crate::fault::FaultKind;

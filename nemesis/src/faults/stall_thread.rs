@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use cluster::stalls::{Stall, StallMeans, system_call_of, system_calls};
 use rand::Rng;
-use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};
 use crate::fault::{Fault, FaultKind, TargetChoice};
@@ -23,9 +23,10 @@ use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 
-/// The name of the fault, and that of its setting with the places.
+/// The name of the fault, and those of its settings for the places.
 pub const NAME: &str = "stall-thread";
 pub const PLACES: &str = "at";
+pub const CALLEES: &str = "callees";
 /// In the place of names, this lets the fault draw a few places.
 const ANY: &str = "any";
 /// A pause of the node has to wait for a held thread, and gives up after twice as long.
@@ -41,7 +42,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: PLACES,
             kind: SettingType::List(&SettingType::Text),
             default: Some(ANY),
-            doc: "Names of functions, system calls such as `syscall fsync`, or `any` for a few random places.",
+            doc: "Names of functions, lines such as `kv.c:57`, system calls such as `syscall fsync`, or `any` for a few random places.",
+        },
+        Setting {
+            name: CALLEES,
+            kind: SettingType::Flag,
+            default: Some("false"),
+            doc: "Whether a named function includes the store's own functions that it calls directly.",
         },
         Setting {
             name: "hold",
@@ -72,6 +79,9 @@ pub fn stalled_places<'a>(fault: &str, params: &'a Params) -> Option<Vec<&'a str
 
 /// What the nodes must be started with for a fault.
 pub fn stall_means(fault: &str, params: &Params) -> StallMeans {
+    if super::kinds_of_points(fault, params).0 {
+        return StallMeans::BREAKPOINTS;
+    }
     stalled_places(fault, params).map(|places| StallMeans::of(&places)).unwrap_or_default()
 }
 
@@ -99,7 +109,14 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         return Err("`hold` is longer than 0s, and at most 5s".to_owned());
     }
     let places = stalled_places(NAME, params).into_iter().flatten().map(str::to_owned).collect();
-    let stall = Stall { nodes: Vec::new(), places, hold_us: hold.as_nanos().div_ceil(1000) as u64, seed: 0 };
+    let has_callees = params.0.get(CALLEES) == Some(&Param::Flag(true));
+    let stall = Stall {
+        nodes: Vec::new(),
+        places,
+        has_callees,
+        hold_us: hold.as_nanos().div_ceil(1000) as u64,
+        seed: 0,
+    };
     Ok(Box::new(StallThread { selector: Selector::read(params, nodes)?, stall }))
 }
 

@@ -1,11 +1,11 @@
-//! Nodes with armed crash points at their file operations.
+//! Nodes with armed crash points at their file operations or functions.
 //!
 //! The cluster injects the fault, and restarts its victims. In steps, other faults may meet the same nodes meanwhile: they bring
 //! about the recoveries, snapshots and actions that have the rare points.
 
 use cluster::control::{ClusterControl, ProcessState};
 use cluster::ids::list;
-use cluster::points::{ArmedCrashPoint, CrashEffect, CrashPointHit};
+use cluster::points::{ArmedCrashPoint, CrashEffect, CrashPointHit, function_of};
 use cluster::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
@@ -32,6 +32,9 @@ impl Family for ArmedCrashPoint {
     fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
         Box::pin(async {
             match control.arm_crash_point(self) {
+                Ok(()) if self.points.iter().all(|point| function_of(point).is_some()) => {
+                    Injection::installed(format!("the functions of {} have breakpoints", list(&self.nodes)))
+                }
                 Ok(()) => Injection::installed(format!(
                     "the kernel asks before each change of a file of {}",
                     list(&self.nodes)
@@ -43,6 +46,9 @@ impl Family for ArmedCrashPoint {
 
     /// Only undoing shows whether a point was hit.
     fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
+        if self.points.iter().all(|point| function_of(point).is_some()) {
+            return Effect::None("no thread entered the function".to_owned());
+        }
         Effect::None(
             "no node came to such a point; `points` in run.json lists those that they came to".to_owned(),
         )

@@ -279,6 +279,7 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             coverage: Default::default(),
             fills_host: args.jobs.is_none(),
             measures_rates: false,
+            covers_functions: false,
         };
         let summary = search.run(None, |_| ())?;
         if summary.interrupted {

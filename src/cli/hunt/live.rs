@@ -121,6 +121,9 @@ impl News {
         for old in before.iter().filter(|one| !is_in(&current, one)) {
             let successor = current.iter().find(|new| is_successor(new, old));
             let what = match successor {
+                Some(new) if new.former_ids.contains(&old.id()) => {
+                    format!("is now reported as: {} [{}]", new.title(), new.id())
+                }
                 Some(new) => format!("is now part of: {} [{}]", new.title(), new.id()),
                 None => "is no longer listed by itself. The result will have the details".to_owned(),
             };

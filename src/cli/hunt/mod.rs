@@ -46,12 +46,15 @@ pub(super) struct Args {
     /// Leave out these faults or actions, such as power-failure,clock
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     without: Vec<String>,
-    /// Also draw these faults: stall-thread, new-address, or bit-rot and lost-files on one node
+    /// Also draw these faults: new-address, bit-rot and lost-files on one node, or more of stall-thread
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     with: Vec<OptionalFault>,
     /// Fail if the file descriptors, threads or memory of the nodes grow steadily. By default that is only reported
     #[arg(long)]
     fail_on_leaks: bool,
+    /// Do not note which functions of the store are reached. That takes a breakpoint in each
+    #[arg(long)]
+    no_coverage: bool,
     /// Let each episode draw these settings of the store
     #[arg(long, value_name = "SETTING", value_delimiter = ',')]
     vary: Vec<String>,
@@ -271,6 +274,7 @@ fn search(
         fills_host: args.common.jobs.is_none(),
         // `shrink` replaces the suite.
         measures_rates: !args.shrink,
+        covers_functions: !args.no_coverage,
     };
     let mut live = LiveView::new(&pool.out, start + args.limit, &kept);
     let summary = search.run(Some(result), |summary| live.update(summary))?;

@@ -87,6 +87,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
         not_tested: summary.scope.not_tested(),
         grid: pairs(&summary.coverage.situations),
         reach: reach(&summary),
+        functions: functions(&summary),
         notes: if is_outdated { vec![OUTDATED.to_owned()] } else { notes(&summary) },
     }
 }
@@ -208,6 +209,15 @@ fn reach(summary: &Summary) -> Vec<Reach> {
         },
         Reach::assertions("episodes", things(&summary.assertions, &|_, _| None)),
     ]
+}
+
+fn functions(summary: &Summary) -> Vec<overview::FunctionGroup> {
+    let group = |(name, group): (&String, &rundir::functions::FunctionGroup)| overview::FunctionGroup {
+        name: name.clone(),
+        reached: group.reached.len(),
+        unreached: group.unreached.iter().cloned().collect(),
+    };
+    summary.functions.groups().map(group).collect()
 }
 
 fn pairs(counts: &PairCounts) -> Option<Grid> {

@@ -259,7 +259,12 @@ impl Player {
                 self.scene.events_read = now;
             }
             ScriptEvent::Moment { moment, actor, at } => {
-                self.scene.moments.extend(self.moments.contains(&moment).then_some((moment, actor, at)));
+                // A function may be entered all the time, so only the last entry at each node is kept.
+                if moment.function().is_some() {
+                    self.scene.moments.retain(|(other, node, _)| (*other, *node) != (moment, actor));
+                }
+                let is_wanted = moment.function().is_some() || self.moments.contains(&moment);
+                self.scene.moments.extend(is_wanted.then_some((moment, actor, at)));
             }
         }
     }

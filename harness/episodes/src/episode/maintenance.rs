@@ -5,11 +5,11 @@ use rand::RngExt;
 use suite::{FaultPlan, FaultStep};
 
 use super::Draft;
-use crate::fault_patterns;
 use crate::maintenance::Maintenance;
 use crate::optional_fault::OptionalFault;
 use crate::options::MaintenanceOptions;
 use crate::subject::can_spare_a_node;
+use crate::{fault_patterns, leases};
 
 /// The steps of those parts that the store can take. `None` if it takes neither.
 fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
@@ -83,12 +83,32 @@ impl Draft<'_> {
 
     /// The stalls begin in the first turn, and last until the final healing.
     fn of_stalls(&mut self) -> Option<FaultPlan> {
-        let steps = joined([
-            self.expand("$stall-thread"),
-            self.expand("$under-stalls").or_else(|| self.expand("$idle")),
-        ])?;
+        let steps =
+            [self.expand("$stall-thread")?, self.expand("$under-stalls").or_else(|| self.expand("$idle"))?]
+                .concat();
         self.suite.duration_ns = self.failovers(self.options.stalls_failovers);
+        self.let_clients_race();
         Some(self.in_turns(FaultPlan::of_steps(steps), self.options.stalls_turns))
+    }
+
+    /// A race needs other calls on the same data while a thread is stalled, and a write that it loses must not be overwritten at once.
+    pub(super) fn let_clients_race(&mut self) {
+        let base = self.subject.bases.iter().find(|base| base.workload.kind == self.suite.workload.kind);
+        let Some(base) = base.filter(|base| !leases::has_leases(base)) else { return };
+        let (options, workload) = (self.options, &mut self.suite.workload);
+        // The first workload of a kind has its usual mix. The others have fewer updates.
+        workload.settings.clone_from(&base.workload.settings);
+        let clients_min = options.racing_clients_min.min(self.facts.limits.clients.unwrap_or(usize::MAX));
+        workload.clients = workload.clients.max(clients_min);
+        let full_rate =
+            (base.workload.rate.unwrap_or(options.default_rate) / f64::from(self.suite.system.speed)).ceil();
+        workload.rate = workload.rate.map(|drawn| drawn.max(full_rate));
+        if let Some(Param::Count(keys)) = workload.settings.0.get_mut("keys") {
+            *keys = options.racing_keys_max.min(*keys);
+        }
+        if let Some(share) = workload.settings.0.get_mut("write-once") {
+            *share = Param::Number(options.racing_write_once_share);
+        }
     }
 
     /// All damage hits one node, so the other nodes keep all acknowledged data between them.

@@ -84,7 +84,7 @@ impl Scope {
             self.leave_out(Topic::Faults, "change-address", add_option("--with new-address"));
         }
         self.count(Topic::Faults, OptionalFault::StallThread.name(), 0);
-        if !subject.with.contains(&OptionalFault::StallThread) {
+        if !subject.draws_stalls() {
             self.leave_out(
                 Topic::Faults,
                 OptionalFault::StallThread.name(),

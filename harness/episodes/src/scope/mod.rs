@@ -130,6 +130,11 @@ impl Scope {
         }
     }
 
+    /// Notes why the hunt cannot say which functions it has reached.
+    pub fn exclude_function_coverage(&mut self, why: String) {
+        self.leave_out(Topic::Data, "the coverage of functions", NotTested::Unsupported { why });
+    }
+
     /// The part that the host or `--without` has ruled out. More time would not add it, so a hunt reports it with any verdict.
     pub fn ruled_out(&self) -> Self {
         let mut faults = self.items.get(&Topic::Faults).cloned().unwrap_or_default();

@@ -143,7 +143,7 @@ pub struct Pair {
 }
 
 /// The name of a fault in a [`Pair`].
-fn name_in_pair(fault: &str, settings: &Params) -> String {
+pub(crate) fn name_in_pair(fault: &str, settings: &Params) -> String {
     match fault {
         ACTION => settings::text(settings, "name").unwrap_or(fault).to_owned(),
         "disk-error" if settings::words(settings, "on").is_ok_and(|on| on == ["read"]) => {

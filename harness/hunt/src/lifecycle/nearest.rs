@@ -118,7 +118,8 @@ fn moment_near(wanted: Moment, record: &RunRecord) -> Option<Moment> {
         return None;
     }
     let reached = Moment::ALL.iter().copied().filter(|moment| is_reached(*moment) && !follows_fault(*moment));
-    reached.min_by_key(|moment| (*moment as usize).abs_diff(wanted as usize))
+    let wanted = wanted.position()?;
+    reached.min_by_key(|moment| moment.position().map_or(usize::MAX, |at| at.abs_diff(wanted)))
 }
 
 #[cfg(test)]

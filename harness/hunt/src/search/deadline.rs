@@ -1,6 +1,6 @@
 //! The limit of a hunt's time, and the list of what did not fit into it.
 //!
-//! No episode injects faults after `--for`. What has to follow them, such as audits, runs at 1x and failure rates, ends at
+//! No episode injects faults after `--for`. What has to follow them, such as audits, runs at 1x and reliable suites, ends at
 //! [`Searching::deadline`]. Invariant: whatever the deadline cuts short is named in the result, with the command that finishes it.
 
 use std::time::{Duration, Instant};
@@ -10,7 +10,7 @@ use suite::Suite;
 use util::files::shown;
 use util::shell;
 
-use super::{Searching, rates};
+use super::{Searching, reliability};
 use crate::finding::Finding;
 use crate::lifecycle::{FindingState, Review};
 use crate::state::State;
@@ -42,8 +42,8 @@ impl Searching<'_> {
             if self.decisive_untried(state).is_some() {
                 needed += true_speed::LIMIT;
             }
-            if self.search.measures_rates && self.writer().has_new_suites() {
-                needed += rates::TIME_MAX;
+            if self.search.measures_rates {
+                needed += reliability::TIME_PER_FINDING * self.writer().new_suites() as u32;
             }
         }
         // What lies between `--for` and the deadline of a short hunt is enough.

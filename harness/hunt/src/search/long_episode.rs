@@ -3,6 +3,7 @@
 //! Invariant: the long episode goes on until the deadline only if the hunt is to fail on leaks, because its exit code then depends on it.
 
 use episodes::episode::Episode;
+use episodes::leaks::DECIDING_CYCLES;
 use episodes::run_pool;
 use judge::{Check, Judged};
 use rundir::plan::{Demands, Plan};
@@ -12,7 +13,6 @@ use util::exit::{Exit, Failure};
 
 use super::Searching;
 use super::workers::HealingWatch;
-use crate::leaks::DECIDING_CYCLES;
 use crate::schedule::Purpose;
 
 /// The fewest cycles leave room for skipped faults. With time to spare, more cycles show the bounds of larger caches.

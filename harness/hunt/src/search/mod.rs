@@ -1,17 +1,20 @@
 //! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
 //!
 //! `schedule` chooses each episode, `workers` runs it, `outcome` adds it to the result, `speed_check` tries findings at 1x,
-//! `rates` measures how often they come back, `deadline` keeps all that within the limit, and `writer` keeps the files up to date.
+//! `reliability` makes them come back, `functions` notes the code that was reached, `deadline` keeps all that within the limit, and `writer` keeps the files up to date.
 //!
 //! Invariant: an episode that was cut off counts only if its closed files prove a violation. A finding is on disk before anything
 //! else is done about it.
 
 mod deadline;
+mod functions;
 mod long_episode;
 mod outcome;
 mod rates;
+mod reliability;
 mod saved_clusters;
 mod speed_check;
+mod trials;
 mod workers;
 mod writer;
 
@@ -21,6 +24,7 @@ use std::time::{Duration, Instant};
 
 use episodes::coverage::Coverage;
 use episodes::exercised::ExercisedTotals;
+use episodes::leaks::LeakTotals;
 use episodes::load::Load;
 use episodes::options::SearchOptions;
 use episodes::run_pool::RunPool;
@@ -28,12 +32,12 @@ use episodes::scope::Scope;
 use episodes::situations::choice::Offer;
 use episodes::subject::{FaultSource, Subject};
 use runs::part::Part;
+use tempfile::TempPath;
 use util::exit::Failure;
 
 use self::writer::Writer;
 use crate::accepted::Accepted;
 use crate::found::{self, KeptSuite};
-use crate::leaks::LeakTotals;
 use crate::lifecycle::retest::Retests;
 use crate::lifecycle::{FailureRate, Review};
 use crate::results::ResultFile;
@@ -68,8 +72,10 @@ pub struct Search<'a> {
     pub coverage: Coverage,
     /// Whether it runs more episodes than the pool's jobs, while the processors have time for them.
     pub fills_host: bool,
-    /// Whether it measures at its end how often the suites that it has kept fail.
+    /// Whether it makes the suites that it has kept reliable at its end, and measures how often they fail.
     pub measures_rates: bool,
+    /// Whether episodes note which functions of the store they reach.
+    pub covers_functions: bool,
 }
 
 struct Searching<'a> {
@@ -81,6 +87,10 @@ struct Searching<'a> {
     /// It is locked only while `state` is.
     writer: Mutex<Writer<'a>>,
     load: Mutex<Load>,
+    /// The load since the search began, and that time.
+    search_load: (Load, Instant),
+    /// The file that tells episodes which functions were reached before.
+    covered: Option<TempPath>,
 }
 
 impl Search<'_> {
@@ -106,6 +116,8 @@ impl Search<'_> {
             state: Mutex::new(state),
             writer: Mutex::new(Writer::new(self, result)),
             load: Mutex::new(Load::from_now()),
+            search_load: (Load::from_now(), Instant::now()),
+            covered: functions::covered_file(self),
         };
         searching.save_progress(&searching.state());
         if let Some(first) = &self.subject.first_run {
@@ -113,6 +125,8 @@ impl Search<'_> {
         }
         loop {
             searching.run_workers(&mut progress);
+            searching.make_reliable_early();
+            progress(&searching.progress());
             let deadline = searching.deadline().min(Instant::now() + true_speed::LIMIT);
             while let Some(finding) = searching.next_to_try(deadline) {
                 searching.try_at_true_speed(&finding, deadline);
@@ -122,9 +136,8 @@ impl Search<'_> {
             }
         }
         let (interrupted, seconds) = (self.pool.is_interrupted(), self.start.elapsed().as_secs_f64());
-        if self.measures_rates {
-            searching.measure_rates();
-        }
+        searching.make_reliable();
+        progress(&searching.progress());
         let mut state = searching.state();
         let mut summary = Summary { interrupted, seconds, ..searching.snapshot(&state) };
         match state.take_failure() {
@@ -204,6 +217,7 @@ impl<'a> Searching<'a> {
         };
         for finding in &mut summary.findings {
             finding.rate = state.rates.get(&finding.id()).copied();
+            finding.attempts = state.attempts.get(&finding.id()).copied().unwrap_or(0);
             // Every episode is a run of its suite. A hunt that stops at its first failure would overrate that.
             if self.search.subject.faults == FaultSource::AsWritten
                 && self.search.keep_going.is_some()

@@ -18,6 +18,7 @@ use util::exit::{Exit, Failure};
 use super::{Searching, deadline};
 use crate::cause::{Violated, violated_checks};
 use crate::finding::Finding;
+use crate::found;
 use crate::lifecycle::retest::Aim;
 use crate::schedule::Purpose;
 use crate::shrink;
@@ -125,6 +126,9 @@ impl Searching<'_> {
             }
             _ => {}
         }
+        if judged.exit == Exit::AsExpected {
+            state.passed_classes.push(judged.exercised.classes.keys().cloned().collect());
+        }
         if violated.is_empty() {
             state.count_failure(judged);
         }
@@ -137,7 +141,12 @@ impl Searching<'_> {
         } else if let Some(run) = run
             && !violated.is_empty()
         {
-            let occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
+            let mut occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
+            if let Some(kept) = self.search.kept.iter().find(|kept| purpose.kept_file() == Some(&kept.file)) {
+                let id = found::id_of(kept.file.as_ref());
+                let causes = occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
+                causes.for_each(|cause| cause.adopt(&id, kept.header.proven_needs.as_ref()));
+            }
             let named = self.with_stalled_places(&plan.suite, run.record);
             let (suite, text) = named.as_ref().map_or((&plan.suite, text), |one| (&one.suite, &one.text));
             let with_suite =
@@ -154,7 +163,7 @@ impl Searching<'_> {
     }
 
     /// The episode that names the places which a run has drawn for its stalls. `None` if it has drawn none.
-    fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
+    pub(super) fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
         let subject = Some(self.search.subject).filter(|subject| subject.faults != FaultSource::AsWritten)?;
         let places = Vec::from_iter(record.stalled_places.keys().cloned());
         Episode::of(&shrink::stalls::only_at(suite, &places)?, subject).ok()
@@ -207,6 +216,6 @@ fn has_never_recovered(record: &RunRecord) -> bool {
 }
 
 /// Whether the run had an outage that waiting did not end. A busy host does not explain that.
-fn is_lasting(record: &RunRecord) -> bool {
+pub(super) fn is_lasting(record: &RunRecord) -> bool {
     record.unformed.is_some() || record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
 }

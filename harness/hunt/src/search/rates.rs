@@ -2,49 +2,30 @@
 
 use std::time::{Duration, Instant};
 
-use checker::verdict::counted;
-use episodes::run_pool;
+use episodes::run_pool::{self, RunPool};
 use judge::Check;
-use report::terminal;
 use util::exit::Failure;
 
 use super::Searching;
-use super::deadline::RESERVE_SHARE;
 use crate::finding::Finding;
 use crate::lifecycle::FailureRate;
 
 const RUNS: u64 = 10;
 /// A suite that has failed this often without a pass needs no more runs.
-const FAILURES_ENOUGH: u64 = 5;
-/// Runs begin for at most this long. A run then has as long to finish, unless the deadline of the hunt comes first.
-pub(super) const TIME_MAX: Duration = Duration::from_secs(30);
+pub(super) const FAILURES_ENOUGH: u64 = 5;
+/// The last runs have this long to finish, unless the deadline of the hunt comes first.
+const FINISH_MAX: Duration = Duration::from_secs(30);
 
 impl Searching<'_> {
-    pub(super) fn measure_rates(&self) {
-        let findings = self.writer().with_new_suites();
-        if findings.is_empty() || self.search.pool.is_interrupted() {
-            return;
-        }
-        let what =
-            format!("measuring the failure rate of {}", counted(findings.len() as u64, "new findings"));
-        let _busy = terminal::busy(&what);
-        let end =
-            self.deadline().min(Instant::now() + self.search.limit.mul_f64(RESERVE_SHARE).min(TIME_MAX));
-        for (done, finding) in findings.iter().enumerate() {
-            let share = end.saturating_duration_since(Instant::now()) / (findings.len() - done) as u32;
-            // A finding stands without its rate.
-            if let Ok(rate) = self.rate_of(finding, Instant::now() + share)
-                && rate.runs > 0
-            {
-                self.state().rates.insert(finding.id(), rate);
-            }
-        }
-    }
-
     /// Runs the suite with new seeds, as later hunts will. The run that found the violation does not count: it was chosen for failing.
     ///
     /// Only whole batches count. Failing runs end sooner, so the rest of a batch that was cut off would raise the rate.
-    fn rate_of(&self, finding: &Finding, deadline: Instant) -> Result<FailureRate, Failure> {
+    pub(super) fn rate_of(
+        &self,
+        finding: &Finding,
+        pool: &RunPool,
+        deadline: Instant,
+    ) -> Result<FailureRate, Failure> {
         let suite = self.writer().suite_of(finding)?;
         let required = finding.required.clone().unwrap_or_default().fitted_to(&suite);
         let mut plans = Vec::new();
@@ -55,13 +36,13 @@ impl Searching<'_> {
         }
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let is_its = |name: &String| finding.violated.iter().any(|(own, _)| own == name);
-        let is_late = || Instant::now() >= deadline + TIME_MAX || self.is_past_deadline();
+        let is_late = || Instant::now() >= deadline + FINISH_MAX || self.is_past_deadline();
         let mut rate = FailureRate::default();
-        for batch in plans.chunks(self.search.pool.jobs.max(1)) {
+        for batch in plans.chunks(pool.jobs.clamp(1, FAILURES_ENOUGH as usize)) {
             if Instant::now() >= deadline || (rate.failed == rate.runs && rate.failed >= FAILURES_ENOUGH) {
                 break;
             }
-            let runs = self.search.pool.repeat_until(batch, &finding.suite, check, &|_| false, &is_late)?;
+            let runs = pool.repeat_until(batch, &finding.suite, check, &|_| false, &is_late)?;
             if runs.len() < batch.len() {
                 break;
             }

@@ -77,7 +77,12 @@ impl Searching<'_> {
             )
         ));
         self.state().tried.insert(finding.directory.clone());
-        let verdict = self.check_speed(finding, deadline);
+        let verdict = self.check_speed(finding, deadline).map(|verdict| match verdict {
+            SpeedVerdict::Blamed(slow) if self.is_race_at_true_speed(finding, deadline) => {
+                SpeedVerdict::Stands(TrueSpeed { runs: slow.runs + 1, failed: 1, ..slow })
+            }
+            verdict => verdict,
+        });
         if let Some(first) = self.slowed.first_run.take() {
             let shows_violation = first.judged.checks.iter().any(Check::is_unexpected);
             if shows_violation {

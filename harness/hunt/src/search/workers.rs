@@ -59,12 +59,7 @@ impl Reporter for HealingWatch {
 impl Searching<'_> {
     /// Runs episodes until the search is over, or until a finding must be tried at 1x first.
     pub(super) fn run_workers(&self, progress: &mut dyn FnMut(&Summary)) {
-        let jobs = self.search.pool.jobs;
-        let most = if self.search.fills_host {
-            jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(JOBS_MAX))
-        } else {
-            jobs
-        };
+        let most = self.jobs_max();
         std::thread::scope(|scope| {
             let (working, all_done) = mpsc::channel::<()>();
             for (number, working) in vec![working; most].into_iter().enumerate() {
@@ -85,8 +80,17 @@ impl Searching<'_> {
         progress(&self.progress());
     }
 
+    pub(super) fn jobs_max(&self) -> usize {
+        let jobs = self.search.pool.jobs;
+        if self.search.fills_host {
+            jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(JOBS_MAX))
+        } else {
+            jobs
+        }
+    }
+
     /// The newest counts, with the findings as they are on disk.
-    fn progress(&self) -> Summary {
+    pub(super) fn progress(&self) -> Summary {
         let state = self.state();
         let Summary { findings, kept_going, earlier, .. } = self.writer().saved.clone();
         let seconds = self.search.start.elapsed().as_secs_f64();
@@ -129,6 +133,7 @@ impl Searching<'_> {
         plan.demands.is_kept_suite = file.is_some();
         plan.demands.may_lack_audit = subject.faults == FaultSource::Patterns;
         plan.demands.crash_points = records_points;
+        plan.covered_functions = self.covered_functions().filter(|_| file.is_none());
         let fits_copy = file.is_none()
             && plan.suite.system.nodes == subject.sizes[0]
             && plan.first_start_faults().next().is_none();
@@ -146,8 +151,12 @@ impl Searching<'_> {
         let is_sought =
             |check: &Check| check.is_unexpected() && !(needs_final_reads && is_read_check(&check.name));
         let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought };
+        let begun = Instant::now();
         let judged = self.search.pool.run(&plan, &text, supervision, &healing)?;
+        self.state().episode_time += begun.elapsed();
         plan.save_files_to = None;
+        let new_functions = self.take_functions(&judged);
+        let judged = self.without_harm_of_breakpoints(&plan, &text, judged, &is_sought)?;
         let saved =
             saved.filter(|saved| saved.is_usable(&options.audit) && grown::has_left_sound_files(&judged));
         let has_violation =
@@ -159,6 +168,7 @@ impl Searching<'_> {
             return Ok(());
         }
         self.take(&plan, &text, &purpose, &judged)?;
+        self.note_new_functions(&judged, new_functions);
         if let Some(file) = file {
             let mut state = self.state();
             state.retests.end(file);

@@ -16,6 +16,7 @@ use crate::accepted::Decision;
 use crate::finding::Finding;
 use crate::found::{self, Header};
 use crate::results::ResultFile;
+use crate::shrink::stalls;
 use crate::summary::Summary;
 
 /// The most run directories of findings that a hunt keeps. The suites of all findings stay.
@@ -50,8 +51,8 @@ impl<'a> Writer<'a> {
         self.saved.findings.iter().flat_map(Finding::members).filter(is_new).cloned().collect()
     }
 
-    pub(super) fn has_new_suites(&self) -> bool {
-        !self.suites.is_empty() && !self.saved.findings.is_empty()
+    pub(super) fn new_suites(&self) -> usize {
+        self.suites.len().min(self.saved.findings.iter().flat_map(Finding::members).count())
     }
 
     /// Sets the accepted findings aside, merges the others, writes everything, and removes what is not needed any more.
@@ -184,7 +185,7 @@ impl<'a> Writer<'a> {
         suite.relocate_start_files(finding.directory().join(START_FILES));
         let checks: Vec<&str> = finding.violated.iter().map(|(name, _)| name.as_str()).collect();
         found::narrow_checks(&mut suite, &checks);
-        Ok(suite)
+        Ok(stalls::with_callees(&suite))
     }
 
     fn header(&self, finding: &Finding, decision: &Decision) -> Header {
@@ -197,6 +198,7 @@ impl<'a> Writer<'a> {
         };
         if let Some(cause) = &finding.cause {
             header.message.clone_from(&cause.message);
+            header.proven_needs.clone_from(&cause.proven_needs);
             if decision.owns_old_id && cause.message.is_some() {
                 header.old_id = Some(cause.old_id());
             }

@@ -32,6 +32,11 @@ impl Draft {
         Ok(Self { scenario: scenario.transpose()?, suite: Suite { script: None, ..suite } })
     }
 
+    /// The suite of a draft that is no scenario.
+    pub(crate) fn into_suite(self) -> Suite {
+        self.suite
+    }
+
     /// The whole file. `store` is the word after `use:`.
     pub fn text(&self, store: &str) -> String {
         let text = write::suite(&self.suite, store);

@@ -7,27 +7,17 @@ use suite::Suite;
 
 use super::draft::Draft;
 use super::faults::Part;
-use super::stalls;
 use crate::cause::Cause;
 
 /// Simpler suites that may show the same violation, the boldest first.
 pub(crate) fn follow_ups(suite: &Suite, cause: &Cause, subject: &Subject) -> Vec<Suite> {
     let whole = Draft::from(suite.clone());
-    // A varied setting counts as a class of its own.
-    let with_classes = |stays: &dyn Fn(&str) -> bool| {
-        let mut draft = whole.keeping(&|part| part.class.as_deref().is_some_and(stays));
-        subject.reset_varied(&mut draft.suite, |setting| !stays(setting));
-        draft
-    };
+    let with_classes = |stays: &dyn Fn(&str) -> bool| Draft::from(with_classes(suite, subject, stays));
     let classes: Vec<&str> = cause.fault_classes.keys().map(String::as_str).collect();
     // A suite that needs no saved files is the better regression test: the files may hold the damage already.
     let mut of_new_cluster = whole.clone();
     of_new_cluster.suite.audit.iter_mut().for_each(|audit| audit.from = None);
     let mut drafts = vec![of_new_cluster];
-    if cause.stalled_places.len() > 1 {
-        let at_one = |place| stalls::only_at(suite, std::slice::from_ref(place));
-        drafts.extend(cause.stalled_places.iter().filter_map(at_one).map(Draft::from));
-    }
     if !cause.suspects.is_empty() {
         drafts.extend(with_fewer_points(&whole, cause));
     } else if !classes.is_empty() {
@@ -53,6 +43,18 @@ pub(crate) fn follow_ups(suite: &Suite, cause: &Cause, subject: &Subject) -> Vec
         }
     }
     suites
+}
+
+/// The suite with only some classes of faults. A varied setting counts as a class of its own.
+pub(crate) fn with_classes(suite: &Suite, subject: &Subject, stays: &dyn Fn(&str) -> bool) -> Suite {
+    let mut draft = Draft::from(suite.clone()).keeping(&|part| part.class.as_deref().is_some_and(stays));
+    subject.reset_varied(&mut draft.suite, |setting| !stays(setting));
+    draft.suite
+}
+
+/// The suite that injects at one crash point only.
+pub(crate) fn at_one_point(suite: &Suite, point: &str) -> Suite {
+    Draft::from(suite.clone()).at_points(&[point]).suite
 }
 
 fn with_fewer_points(whole: &Draft, cause: &Cause) -> Vec<Draft> {

@@ -24,7 +24,7 @@ mod trials;
 pub use candidates::{Limits, Listener};
 pub use draft::Draft;
 pub(crate) use faults::{at_points, timed_crash};
-pub(crate) use follow_ups::follow_ups;
+pub(crate) use follow_ups::{at_one_point, follow_ups, with_classes};
 pub use recorded_faults::RecordedFaults;
 pub use search::shrink;
 pub use shrunk::{Need, Shrunk, Without};

@@ -3,8 +3,8 @@
 //! A fault with `at: any` draws other places in each run. With their names, it stalls there every time, also after a rebuild.
 
 use checker::params::Param;
-use nemesis::faults::{STALL_PLACES, stalled_places};
-use suite::{FaultUse, Suite};
+use nemesis::faults::{STALL_CALLEES, STALL_PLACES, stall_means, stalled_places};
+use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults;
 
@@ -19,6 +19,28 @@ pub(super) fn at_places(used: &FaultUse, places: &[&str]) -> Option<FaultUse> {
     let mut used = used.clone();
     used.settings.0.insert(STALL_PLACES.to_owned(), Param::List(list));
     (!places.is_empty()).then_some(used)
+}
+
+/// The suite whose stalls include the callees of their functions. Moving a race into a helper must not make its suite pass.
+pub(crate) fn with_callees(suite: &Suite) -> Suite {
+    faults::with_plan(suite, |plan| {
+        for step in &mut plan.steps {
+            if let FaultStep::Fault(used) = step
+                && named_places(used).is_some()
+                && stall_means(&used.fault, &used.settings).breakpoints
+            {
+                used.settings.0.insert(STALL_CALLEES.to_owned(), Param::Flag(true));
+            }
+        }
+    })
+}
+
+/// The suite whose stalls are all at these places, whichever they had before.
+pub(crate) fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
+    faults::rebuilt(suite, &mut |_, used| match stalled_places(&used.fault, &used.settings) {
+        Some(_) => at_places(used, places),
+        None => Some(used.clone()),
+    })
 }
 
 /// The suite whose steps stall at none but these places. `None` if that changes nothing.

@@ -67,7 +67,7 @@ impl LiveSteps {
                 "this step needs a clock for each node: start `raftcheck up` with --clocks"
             }
             _ if plan.stall_means() != Default::default() && !self.args.stalls => {
-                "this step stalls threads: start `raftcheck up` with --stalls"
+                "this step needs breakpoints or stalls: start `raftcheck up` with --stalls"
             }
             _ => return Ok(()),
         }
@@ -148,10 +148,11 @@ impl Timeline {
         {
             let read = match line {
                 _ if !is_open => Err("the session is ending".to_owned()),
-                Some(line) => steps
-                    .transcript
-                    .read(&line)
-                    .and_then(|given| steps.fits(&given.step, &self.plan).map(|()| given)),
+                Some(line) => steps.transcript.read(&line).and_then(|given| {
+                    steps.fits(&given.step, &self.plan)?;
+                    let script = Script { steps: vec![given.step.clone()], ..Script::default() };
+                    self.state.entries.watch(&script.moments(), &self.cluster, &self.sender).map(|()| given)
+                }),
                 None => {
                     (steps.left, record.step_calls) = (Some(now), self.director.calls().ok);
                     let _ = reply.send(Ok(json!({})));

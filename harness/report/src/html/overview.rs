@@ -23,6 +23,8 @@ const LISTED: usize = 500;
 const OPEN: usize = 12;
 /// Characters of a text.
 const LONG: usize = 600;
+/// The most characters for the functions of one package. The JSON result has all.
+const FUNCTION_LIST: usize = 20_000;
 /// Makes the page of a running hunt load itself again.
 const RELOAD: &str = "setTimeout(() => location.reload(), 5000);\n";
 
@@ -55,6 +57,7 @@ pub struct Part {
     pub not_tested: Vec<String>,
     pub grid: Option<Grid>,
     pub reach: Vec<Reach>,
+    pub functions: Vec<FunctionGroup>,
     pub notes: Vec<String>,
 }
 
@@ -156,6 +159,14 @@ impl Reach {
     }
 }
 
+/// The functions of one package or file of the store.
+#[derive(Debug)]
+pub struct FunctionGroup {
+    pub name: String,
+    pub reached: usize,
+    pub unreached: Vec<String>,
+}
+
 /// Whether raftcheck has written this file.
 pub fn is_ours(path: &Path) -> bool {
     let mut beginning = vec![0; frame::BEGINNING.len()];
@@ -239,6 +250,7 @@ fn part(text: &mut String, part: &Part) {
         reach.into_iter().for_each(|one| reached(text, one));
         text.push_str("</section>\n");
     }
+    functions(text, &part.functions);
     list(text, "Notes", &part.notes);
 }
 
@@ -413,6 +425,45 @@ fn reached(text: &mut String, Reach { title, verb, unit, things }: &Reach) {
         text.push_str("</details>");
     }
     text.push_str("</div>\n");
+}
+
+fn functions(text: &mut String, groups: &[FunctionGroup]) {
+    let reached: usize = groups.iter().map(|group| group.reached).sum();
+    let all = reached + groups.iter().map(|group| group.unreached.len()).sum::<usize>();
+    if all == 0 {
+        return;
+    }
+    let _ = write!(
+        text,
+        "<section><h2>Functions that no episode reached</h2><div class=\"reach\"><p><meter max=\"{all}\" value=\"{reached}\"></meter> \
+         {reached} of {all} functions were reached. A pass says nothing about the others.</p>"
+    );
+    // A package that never ran is mostly a feature that the store file does not use, so the gaps in the others come first.
+    let (partly, never): (Vec<_>, Vec<_>) =
+        groups.iter().filter(|group| !group.unreached.is_empty()).partition(|group| group.reached > 0);
+    for (title, list) in [("partly reached", partly), ("not reached at all", never)]
+        .iter()
+        .filter(|(_, list)| !list.is_empty())
+    {
+        let open = if list.len() <= OPEN { " open" } else { "" };
+        let _ = write!(
+            text,
+            "<details{open}><summary>Packages and files that were {title}: {}</summary>",
+            list.len()
+        );
+        let row = |group: &&FunctionGroup| {
+            let share = format!("{} of {}", group.unreached.len(), group.unreached.len() + group.reached);
+            vec![clip(&group.name, LONG), share, clip(&group.unreached.join(", "), FUNCTION_LIST)]
+        };
+        let head = ["package or file", "not reached", "functions"].map(Into::into).into();
+        frame::rows(
+            text,
+            &Table { title: "Functions", head, rows: list.iter().take(LISTED).map(row).collect() },
+        );
+        more(text, list.len(), "rows");
+        text.push_str("</details>");
+    }
+    text.push_str("</div></section>\n");
 }
 
 fn list(text: &mut String, title: &'static str, lines: &[String]) {

@@ -1,7 +1,7 @@
 //! The parts of `faults:` that tie faults to moments: `when`, `wait`, `repeat`, and the targets around an actor.
 
 use checker::params::{Param, Params};
-use events::moment::{Moment, is_around_actor};
+use events::moment::{ENTER, Moment, is_around_actor};
 
 use super::system::SystemSection;
 use super::unknown;
@@ -19,7 +19,16 @@ pub(crate) const REPEAT_MAX: u64 = 1000;
 pub(super) fn moment(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> Option<Moment> {
     let name = &scalar(node, "a moment such as `elected`", out)?.text;
     let Some(moment) = Moment::named(name) else {
-        out.push(unknown(&node.place, "moment", name, Moment::NAMES));
+        out.push(if name.starts_with(ENTER.trim_end()) || name.contains([' ', '.', ':', '_']) {
+            Diagnostic::new(node.place.clone(), format!("unknown moment `{}`", name.escape_debug())).help(
+                format!(
+                    "to wait for a function, write `{ENTER}FUNCTION`. The other moments are {}",
+                    Moment::NAMES.join(", ")
+                ),
+            )
+        } else {
+            unknown(&node.place, "moment", name, Moment::NAMES)
+        });
         return None;
     };
     let Some(store) = system.entry.filter(|store| !moment.is_visible(&store.facts)) else {

@@ -1,6 +1,6 @@
 //! Verbs that wait, decide, bind and repeat, and the calls of procedures.
 
-use events::moment::{ACTOR, Moment};
+use events::moment::{ACTOR, ENTER, Moment};
 use script::check::NameScope;
 use script::expr::{Text, Type};
 use script::model::{ScriptStep, Verb};
@@ -40,7 +40,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         let YamlValue::Scalar(YamlScalar { text, .. }) = &node.value else { return None };
         let is_free_word = text.chars().all(char::is_alphabetic) && !self.names.bindings.contains_key(text);
         let is_moment = Moment::named(text).is_some() || suggest::nearest(text, Moment::NAMES).is_some();
-        (is_free_word && is_moment).then(|| text.clone())
+        // An author may have bound the first word of a moment at a function, and then this is a condition.
+        let is_entry = text.starts_with(ENTER) && !self.names.bindings.contains_key(ENTER.trim_end());
+        (is_entry || (is_free_word && is_moment)).then(|| text.clone())
     }
 
     pub(super) fn wait(
@@ -57,7 +59,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             return Some(Verb::Wait { until, moment: None, hold_ns, then: Vec::new(), otherwise: None });
         }
         let (until, moment) = match self.moment_named(given.value) {
-            Some(name) => (Text::try_from(name).ok(), Some(moments::moment(given.value, self.system, out))),
+            // The name of a function is no expression, and nothing reads `until` beside a moment.
+            Some(name) => (
+                Text::try_from(name.split(' ').next().unwrap_or_default().to_owned()).ok(),
+                Some(moments::moment(given.value, self.system, out)),
+            ),
             None => (self.condition(given.value, out), None),
         };
         // A moment does not last, so `for` is no key beside it.

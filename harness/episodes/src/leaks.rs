@@ -13,7 +13,7 @@ use util::exit::Exit;
 use util::files::shown;
 
 /// An episode with this many cycles decides whether a growth goes on or levels off.
-pub(super) const DECIDING_CYCLES: u64 = 48;
+pub const DECIDING_CYCLES: u64 = 48;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -50,17 +50,17 @@ impl FoundLeak {
 }
 
 impl LeakTotals {
-    pub(super) fn is_default(&self) -> bool {
+    pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
-    pub(super) fn add_episode(&mut self, judged: &Judged) {
+    pub fn add_episode(&mut self, judged: &Judged) {
         if let Some(check) = &judged.exercised.leaks {
             self.add(Self::of_episode(check, &shown(&judged.directory)));
         }
     }
 
-    fn of_episode(check: &LeakCheck, directory: &str) -> Self {
+    pub fn of_episode(check: &LeakCheck, directory: &str) -> Self {
         let decides = check.cycles >= DECIDING_CYCLES;
         let found = |leak: &Leak| FoundLeak {
             leak: leak.clone(),
@@ -83,7 +83,7 @@ impl LeakTotals {
         }
     }
 
-    pub(super) fn add(&mut self, other: Self) {
+    pub fn add(&mut self, other: Self) {
         self.is_failure |= other.is_failure;
         for (resource, episodes) in other.checked {
             let sum = self.checked.entry(resource).or_default();
@@ -111,22 +111,22 @@ impl LeakTotals {
     }
 
     /// Whether this run is the first to show a growth, and a longer one has to decide. One confirmed leak is enough for a hunt.
-    pub(super) fn awaits_longer_run(&self, judged: &Judged) -> bool {
+    pub fn awaits_longer_run(&self, judged: &Judged) -> bool {
         !self.has_confirmed() && self.refers_to(judged)
     }
 
     /// Whether the result refers to this run, which must then be kept.
-    pub(super) fn refers_to(&self, judged: &Judged) -> bool {
+    pub fn refers_to(&self, judged: &Judged) -> bool {
         self.found.iter().any(|found| found.directory == shown(&judged.directory))
     }
 
     /// The exit code of a hunt that has found nothing else.
-    pub(super) fn exit(&self) -> Exit {
+    pub fn exit(&self) -> Exit {
         if self.is_failure && self.has_confirmed() { Exit::Thresholds } else { Exit::AsExpected }
     }
 
     /// Why a hunt that was asked to fail on leaks cannot pass.
-    pub(super) fn shortfall(&self) -> Option<String> {
+    pub fn shortfall(&self) -> Option<String> {
         if !self.is_failure || self.has_confirmed() {
             None
         } else if let Some(found) = self.found.first() {
@@ -162,62 +162,5 @@ impl LeakTotals {
             )
         };
         self.found.iter().map(line).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::summary::Summary;
-    use crate::tests::clean;
-
-    /// A hunt with one episode of this many cycles of a fault.
-    fn hunted(fault: &str, cycles: u64, grows: bool) -> Summary {
-        let leak = Leak {
-            resource: Resource::Threads,
-            nodes: vec!["n1".to_owned()],
-            fault: fault.to_owned(),
-            growth: 40,
-            cycles: 20,
-            elections: 20,
-        };
-        let found = Vec::from_iter(grows.then_some(leak));
-        let check = LeakCheck { checked: vec![Resource::Threads], found, fault: fault.to_owned(), cycles };
-        Summary { leaks: LeakTotals::of_episode(&check, "run"), ..clean(cycles) }
-    }
-
-    #[test]
-    fn only_a_long_episode_of_the_same_fault_confirms_or_clears_a_growth() {
-        let short = || hunted("pause", 29, true);
-        for (other, exit) in [
-            (hunted("pause", 59, true), Exit::Thresholds),
-            (hunted("pause", 59, false), Exit::AsExpected),
-            (hunted("pause", 10, false), Exit::Vacuous),
-            (hunted("pause", 30, true), Exit::Vacuous),
-            (hunted("kill", 59, false), Exit::Vacuous),
-        ] {
-            for (mut all, second) in [(short(), other.clone()), (other.clone(), short())] {
-                all.leaks.add(second.leaks);
-                all.leaks.is_failure = true;
-                assert_eq!(all.exit(), exit, "{:?}", all.leaks);
-            }
-        }
-    }
-
-    #[test]
-    fn the_leaks_of_parts_add_up_and_fail_only_on_request() {
-        let mut all = hunted("pause", 29, true);
-        all.add(serde_json::from_str(&serde_json::to_string(&hunted("pause", 59, true)).unwrap()).unwrap());
-        let text = all.text();
-        assert!(text.contains("by 2.0 per election") && text.contains("in 2 of 2 episodes"), "{text}");
-        assert_eq!(all.exit(), Exit::AsExpected);
-        all.leaks.is_failure = true;
-        assert_eq!((all.exit(), all.verdict().0), (Exit::Thresholds, "FAIL"));
-    }
-
-    #[test]
-    fn a_hunt_that_was_to_fail_on_leaks_does_not_pass_without_looking_for_them() {
-        let leaks = LeakTotals { is_failure: true, ..LeakTotals::default() };
-        assert_eq!(Summary { leaks, ..clean(1) }.exit(), Exit::Vacuous);
     }
 }

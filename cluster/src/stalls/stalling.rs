@@ -1,0 +1,150 @@
+//! One fault that stalls threads: its description, and its sites in each program.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use rand::SeedableRng;
+use rand::seq::SliceRandom;
+use rand_chacha::ChaCha12Rng;
+use serde::{Deserialize, Serialize};
+
+use super::image::FileId;
+use super::schedule::{Schedule, StalledPlace};
+use super::system_calls::system_call_of;
+use crate::code::{self, Program, Site};
+use crate::system::NodeId;
+
+/// Without named places, the functions of a program are drawn until they have this many sites. Each costs a write at each start.
+const DRAWN_SITES_MAX: usize = 5000;
+
+/// Describes where the threads of which nodes are stalled.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Stall {
+    pub nodes: Vec<NodeId>,
+    /// Names of functions, lines and system calls. Without any, a few places are drawn.
+    pub places: Vec<String>,
+    /// Whether a named function includes those that it calls.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_callees: bool,
+    /// The longest stall.
+    pub hold_us: u64,
+    pub seed: u64,
+}
+
+/// The means of stalling that the nodes of a cluster are started with. Each of them slows a node down a little.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StallMeans {
+    pub breakpoints: bool,
+    pub system_calls: bool,
+}
+
+/// One fault while it lasts. Its nodes share it, so they stall at the same places.
+#[derive(Debug)]
+pub(crate) struct Stalling {
+    pub(crate) stall: Stall,
+    schedule: Mutex<Schedule>,
+    sites: Mutex<HashMap<FileId, Arc<[PlacedSite]>>>,
+}
+
+/// A site, and the name of its place.
+#[derive(Clone, Debug)]
+pub(super) struct PlacedSite {
+    pub(super) place: Arc<str>,
+    pub(super) site: Site,
+}
+
+impl StallMeans {
+    pub const ALL: Self = Self { breakpoints: true, system_calls: true };
+    pub const BREAKPOINTS: Self = Self { breakpoints: true, system_calls: false };
+
+    /// What stalls at these places need.
+    pub fn of(places: &[&str]) -> Self {
+        let calls = places.iter().filter(|place| system_call_of(place).is_some()).count();
+        if places.is_empty() {
+            Self::ALL
+        } else {
+            Self { breakpoints: calls < places.len(), system_calls: calls > 0 }
+        }
+    }
+
+    #[must_use]
+    pub fn and(self, other: Self) -> Self {
+        Self {
+            breakpoints: self.breakpoints || other.breakpoints,
+            system_calls: self.system_calls || other.system_calls,
+        }
+    }
+}
+
+impl Stalling {
+    pub(crate) fn new(stall: Stall) -> Arc<Self> {
+        let schedule =
+            Schedule::new(Duration::from_micros(stall.hold_us), stall.places.is_empty(), stall.seed);
+        Arc::new(Self { stall, schedule: Mutex::new(schedule), sites: Mutex::default() })
+    }
+
+    /// The places at which a thread has been stalled.
+    pub(crate) fn stalled(&self) -> Vec<StalledPlace> {
+        self.schedule().stalled()
+    }
+
+    /// The names among its places that are functions, or lines in them.
+    pub(crate) fn functions(&self) -> impl Iterator<Item = &str> {
+        self.stall.places.iter().map(String::as_str).filter(|place| system_call_of(place).is_none())
+    }
+
+    /// Frees the memory of a fault that is over. Only its counts are still needed.
+    pub(crate) fn forget_sites(&self) {
+        self.sites.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+
+    pub(super) fn has_breakpoints(&self) -> bool {
+        self.stall.places.is_empty() || self.functions().next().is_some()
+    }
+
+    pub(super) fn has_system_calls(&self) -> bool {
+        self.stall.places.is_empty() || self.functions().count() < self.stall.places.len()
+    }
+
+    pub(super) fn schedule(&self) -> MutexGuard<'_, Schedule> {
+        // A panic can leave no more than a count behind.
+        self.schedule.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn sites_in(&self, file: FileId, program: &Program) -> Arc<[PlacedSite]> {
+        let mut known = self.sites.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(known.entry(file).or_insert_with(|| self.choose_sites(program).into()))
+    }
+
+    fn choose_sites(&self, program: &Program) -> Vec<PlacedSite> {
+        let mut all = Vec::new();
+        let mut add = |place: &str, sites: Vec<Site>| {
+            let place: Arc<str> = place.into();
+            all.extend(sites.into_iter().map(|site| PlacedSite { place: Arc::clone(&place), site }));
+            all.len()
+        };
+        for name in self.functions() {
+            if code::is_line(name) {
+                add(name, program.sites_at_line(name));
+            }
+            for function in program.named(name) {
+                add(name, program.sites(function));
+                if self.stall.has_callees {
+                    add(name, program.sites_of_callees(function));
+                }
+            }
+        }
+        if self.stall.places.is_empty() {
+            let mut functions = Vec::from_iter(program.own_functions());
+            functions.shuffle(&mut ChaCha12Rng::seed_from_u64(self.stall.seed));
+            for function in functions {
+                if add(function.name(), program.sites(function)) >= DRAWN_SITES_MAX {
+                    break;
+                }
+            }
+        }
+        all
+    }
+}

@@ -1,0 +1,62 @@
+//! The plainest suites for the cluster and the workload of an episode. Pure.
+//!
+//! Many faults can show one bug. If every hunt tries the same few suites in the same order, that bug gets the same id in each.
+
+use rand::SeedableRng;
+use rand_chacha::ChaCha12Rng;
+use suite::{FaultPlan, FaultStep, Suite};
+
+use super::Draft;
+use crate::fault_patterns::WITHIN_FAILOVERS;
+use crate::options::SearchOptions;
+use crate::subject::{Subject, can_spare_a_node};
+use crate::value_sizes;
+
+/// A new cluster with small values, and with the settings and the kind of workload of a suite.
+fn draft<'a>(subject: &'a Subject, suite: &Suite, banned: &'a [String]) -> Draft<'a> {
+    let options = &SearchOptions::TUNED;
+    let mut suite = suite.clone();
+    value_sizes::reset(&mut suite);
+    if let Some(audit) = &mut suite.audit {
+        (audit.from, audit.keys) = (None, audit.keys.min(options.audit.keys));
+    }
+    let mut draft = Draft::new(subject, suite, &options.episode, banned, ChaCha12Rng::seed_from_u64(0));
+    draft.let_clients_race();
+    draft
+}
+
+/// No fault, a restart of all nodes, a kill of the leader, and a partition of the leader, as far as the store can take them.
+/// Each repeats its fault until its time is over.
+pub fn forms(subject: &Subject, suite: &Suite, banned: &[String]) -> Vec<Suite> {
+    let mut draft = draft(subject, suite, banned);
+    let mut texts = vec!["$plain-calm", "$plain-restart"];
+    if subject.fails_over && can_spare_a_node(&draft.facts, suite.system.nodes) {
+        texts.extend(["$plain-failover", "$plain-partition"]);
+    }
+    let form = |text| Some(draft.expand(text)?).map(|steps| draft.in_all_turns(steps));
+    texts.into_iter().filter_map(form).collect()
+}
+
+/// The suite with threads that stall at random places from its beginning on.
+pub fn with_stalls(subject: &Subject, suite: &Suite, banned: &[String]) -> Option<Suite> {
+    let mut draft = draft(subject, suite, banned);
+    let stalls = draft.expand("$plain-stalls").filter(|_| subject.draws_stalls())?;
+    let mut suite = match suite.faults {
+        Some(_) => suite.clone(),
+        None => draft.expand("$plain-calm").map(|steps| draft.in_all_turns(steps))?,
+    };
+    suite.faults.as_mut()?.steps.splice(..0, stalls);
+    Some(suite)
+}
+
+impl Draft<'_> {
+    fn in_all_turns(&self, steps: Vec<FaultStep>) -> Suite {
+        let within_ns = Some(self.failovers(WITHIN_FAILOVERS as f64));
+        let faults = FaultPlan { repeat: self.options.stalls_turns, within_ns, ..FaultPlan::of_steps(steps) };
+        Suite {
+            faults: Some(faults),
+            duration_ns: self.failovers(self.options.plain_failovers),
+            ..self.suite.clone()
+        }
+    }
+}

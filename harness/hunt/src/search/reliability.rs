@@ -1,0 +1,182 @@
+//! Gives each new finding a suite that fails often, at the end of a search. [`crate::reproduce`] chooses the suites, and `trials` runs them.
+//!
+//! Invariant: it only ever replaces a finding by another failing run that is not accepted. So it changes no verdict.
+
+use std::time::{Duration, Instant};
+
+use checker::verdict::counted;
+use episodes::episode::plain;
+use report::terminal;
+use suite::Suite;
+
+use super::trials::Runs;
+use super::{Searching, rates};
+use crate::dedup;
+use crate::finding::Finding;
+use crate::lifecycle::FailureRate;
+use crate::replay::Recorded;
+use crate::reproduce::{Example, Forms, Outcome, Reproduced, Trials, Until, reproduce};
+use crate::shrink::RecordedFaults;
+
+/// The most time for one finding, and the share of it in which suites are tried. The rest is for its runs at 1x and its failure rate.
+pub(super) const TIME_PER_FINDING: Duration = Duration::from_secs(120);
+const SEARCH_SHARE: f64 = 0.8;
+/// With less time than this, the runs at 1x come first, because they guard against a false alarm.
+const TIME_BEFORE_TRUE_SPEED_MIN: Duration = Duration::from_secs(30);
+/// The runs with stalls at 1x before a finding is blamed on the speed.
+const RACE_RUNS: usize = 4;
+
+impl Searching<'_> {
+    /// Improves the only finding of a hunt before it is tried at 1x. A rare finding would pass there anyway.
+    pub(super) fn make_reliable_early(&self) {
+        let is_early = self.search.keep_going.is_none()
+            && self.search.subject.violated_run().is_none()
+            && Instant::now() + TIME_BEFORE_TRUE_SPEED_MIN < self.deadline();
+        if is_early {
+            self.for_new_findings(|finding, begun, time| {
+                self.improve(finding, begun + time.mul_f64(SEARCH_SHARE))
+            });
+        }
+    }
+
+    /// Improves the other findings, and measures how often each suite fails.
+    pub(super) fn make_reliable(&self) {
+        self.for_new_findings(|finding, begun, time| {
+            let finding = self.improve(finding, begun + time.mul_f64(SEARCH_SHARE))?;
+            // A finding stands without its rate.
+            let rate =
+                self.rate_of(&finding, &self.wide_pool(), begun + time).ok().filter(|rate| rate.runs > 0)?;
+            let mut state = self.state();
+            state.add_rate(&finding, rate);
+            self.save_progress(&state);
+            Some(finding)
+        });
+    }
+
+    /// Whether stalls bring a finding back at 1x. Faster clocks also mean more calls in a second, so a race that they show may be rare
+    /// at 1x, and still be real.
+    pub(super) fn is_race_at_true_speed(&self, finding: &Finding, end: Instant) -> bool {
+        let (subject, banned) = (self.search.subject, self.state().left_out(self.search.subject));
+        let Some((mut suite, cause)) = self.suite_of(finding).zip(finding.cause.as_ref()) else {
+            return false;
+        };
+        let speed = std::mem::replace(&mut suite.system.speed, 1);
+        suite.workload.rate = suite.workload.rate.map(|rate| rate * f64::from(speed));
+        suite.faults.take_if(|_| finding.needs_no_fault());
+        let Some(stalled) = plain::with_stalls(subject, &suite, &banned) else { return false };
+        let runs = Runs::of(self, finding.seed, cause, end);
+        let outcomes = runs.run(&vec![stalled; RACE_RUNS], Until::OneFailsTwice);
+        outcomes.iter().any(|outcome| matches!(outcome, Outcome::Failed(_)))
+    }
+
+    fn suite_of(&self, finding: &Finding) -> Option<Suite> {
+        let mut suite = self.search.subject.store.read(&finding.suite).ok()?;
+        suite.relocate_start_files(finding.directory().join(rundir::audit::START_FILES));
+        Some(suite)
+    }
+
+    /// `work` also gets the time at which it begins, and its share of the time that is left.
+    fn for_new_findings(&self, work: impl Fn(&Finding, Instant, Duration) -> Option<Finding>) {
+        let findings = self.writer().with_new_suites();
+        if findings.is_empty() || !self.search.measures_rates || self.search.pool.is_interrupted() {
+            return;
+        }
+        let _busy = terminal::busy(&format!(
+            "reproducing {}; Ctrl-C skips that",
+            counted(findings.len() as u64, "new findings")
+        ));
+        for (done, finding) in findings.iter().enumerate() {
+            let begun = Instant::now();
+            let share = self.deadline().saturating_duration_since(begun) / (findings.len() - done) as u32;
+            work(finding, begun, share.min(TIME_PER_FINDING));
+        }
+    }
+
+    /// The finding as it is afterwards, unless it has joined another one.
+    fn improve(&self, finding: &Finding, end: Instant) -> Option<Finding> {
+        let subject = self.search.subject;
+        let state = self.state();
+        let finding = state.summary.findings.iter().find(|one| one.id() == finding.id())?.clone();
+        if state.improved.contains(&finding.id()) {
+            return self.as_saved(&finding);
+        }
+        let own = Vec::from_iter(state.occurrences.iter().filter(|one| finding.has_occurrence(one)).cloned());
+        let shares_symptom = |other: &Finding| {
+            other.id() != finding.id()
+                && other
+                    .cause
+                    .as_ref()
+                    .zip(finding.cause.as_ref())
+                    .is_some_and(|(one, other)| one.has_symptom_of(other))
+        };
+        let (banned, may_change_faults) =
+            (state.left_out(subject), !state.summary.findings.iter().any(shares_symptom));
+        drop(state);
+        // A known finding has its suite already.
+        let suite = self.suite_of(&finding).filter(|_| own.iter().all(|one| one.file.is_none()));
+        let Some((suite, cause)) = suite.zip(finding.cause.as_ref()) else { return self.as_saved(&finding) };
+        let forms = Forms {
+            subject,
+            banned,
+            may_change_faults,
+            is_only_finding: self.search.keep_going.is_none(),
+            until_violation: until_violation(&finding, &suite),
+            new_functions: own.iter().flat_map(|one| &one.new_functions).cloned().collect(),
+        };
+        let runs = Runs::of(self, finding.seed, cause, end);
+        self.as_saved(&self.adopt(&finding, reproduce(suite, cause, &forms, &runs)))
+    }
+
+    /// Puts what was learned in the place of all occurrences of a finding.
+    fn adopt(&self, finding: &Finding, reproduced: Reproduced) -> Finding {
+        let Reproduced { example, needs, proven_needs, line, failures_in_a_row, vain_runs } = reproduced;
+        let mut improved = match example {
+            Some(Example { finding: run, .. }) => Finding {
+                after_seconds: finding.after_seconds,
+                true_speed: finding.true_speed.clone(),
+                former_ids: vec![finding.id()],
+                ..run
+            },
+            None => finding.clone(),
+        };
+        if let Some((new, old)) = improved.cause.as_mut().zip(finding.cause.as_ref()) {
+            (new.count, new.first_after_seconds) = (old.count, old.first_after_seconds);
+            new.workloads.clone_from(&old.workloads);
+            (new.needs, new.proven_needs, new.stalled_line) = (needs, Some(proven_needs), line);
+            new.name();
+        }
+        let mut state = self.state();
+        let others =
+            Vec::from_iter(state.summary.findings.iter().filter(|other| other.id() != finding.id()).cloned());
+        state.occurrences.retain(|one| {
+            !finding.has_occurrence(one) || others.iter().any(|other| other.has_occurrence(one))
+        });
+        state.occurrences.push(improved.clone());
+        state.improved.insert(improved.id());
+        // It stands in for the measured rate, if no time is left for that.
+        if failures_in_a_row >= rates::FAILURES_ENOUGH {
+            state
+                .rates
+                .insert(improved.id(), FailureRate { failed: failures_in_a_row, runs: failures_in_a_row });
+        }
+        state.attempts.extend(vain_runs.map(|runs| (improved.id(), runs)));
+        state.summary.findings = dedup::findings_of(state.occurrences.clone());
+        self.save_progress(&state);
+        improved
+    }
+
+    /// The finding of this example, with the file of its suite.
+    fn as_saved(&self, example: &Finding) -> Option<Finding> {
+        let is_it = |one: &Finding| one.directory == example.directory && one.violated == example.violated;
+        self.writer().with_new_suites().into_iter().find(is_it)
+    }
+}
+
+/// The suite of a finding with only the faults that its run had injected until the violation.
+fn until_violation(finding: &Finding, suite: &Suite) -> Option<Suite> {
+    let recorded = Recorded::read(finding.directory()).ok()?;
+    let check =
+        recorded.judged.checks.iter().find(|check| Some(check.name.as_str()) == finding.main_check())?;
+    let Suite { faults, duration_ns, .. } = RecordedFaults::of(&recorded, check).ok()?.start.into_suite();
+    Some(Suite { faults, duration_ns, ..suite.clone() }).filter(|shorter| shorter != suite)
+}

@@ -1,0 +1,59 @@
+//! Hunts of a native store: the place of a race, and the functions that were reached.
+
+use serde_json::Value;
+
+use super::place;
+use crate::support::{Done, Place, finish, json, raftcheck};
+
+fn hunt(place: &Place, mode: &str, limit: &str) -> (Done, Value) {
+    let arguments = [
+        "hunt",
+        "cell.yaml",
+        "--for",
+        limit,
+        "--set",
+        &format!("mode={mode}"),
+        "--seed",
+        "1",
+        "--out",
+        "runs",
+    ];
+    let done = finish(raftcheck(&arguments).current_dir(place.path()));
+    (done, json(&place.path().join("runs/hunt-1-of-1.json")))
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_hunt_lists_the_functions_that_no_episode_has_reached() {
+    let Some(place) = place("-g") else { return };
+    let (done, result) = hunt(&place, "forks", "15s");
+    done.prints("functions reached");
+    assert_eq!(result["findings"], Value::Array(Vec::new()));
+    let has = |list: &str, name: &str| {
+        result["functions"]["cell.c"][list].as_array().unwrap().contains(&name.into())
+    };
+    assert!(
+        has("reached", "swap") && has("reached", "serve") && has("unreached", "unused"),
+        "{}",
+        result["functions"]
+    );
+    assert!(std::fs::read_to_string(place.path().join("runs/index.html")).unwrap().contains("unused"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_store_that_checks_its_own_code_is_hunted_without_breakpoints() {
+    let Some(place) = place("-g") else { return };
+    let (done, result) = hunt(&place, "checks-itself", "20s");
+    assert_eq!(result["findings"], Value::Array(Vec::new()));
+    done.prints("the nodes fail with breakpoints");
+}
+
+#[test]
+#[ignore = "takes a minute on an idle host"]
+fn manual_a_hunt_names_the_function_of_a_race() {
+    let Some(place) = place("-g") else { return };
+    let (done, result) = hunt(&place, "race", "75s");
+    done.exits(1).prints("when a thread stalled in `swap`");
+    assert_eq!(result["findings"][0]["cause"]["id"], "wrong-value+stall-thread");
+}
