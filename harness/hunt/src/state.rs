@@ -23,6 +23,7 @@ use super::found::KeptSuite;
 use super::lifecycle::FailureRate;
 use super::lifecycle::retest::Retests;
 use super::summary::Summary;
+use super::true_speed::TrueSpeed;
 use super::{dedup, shrink};
 
 /// The most directories of episodes without a verdict that are kept.
@@ -53,6 +54,8 @@ pub(super) struct State {
     pub(super) passed_classes: Vec<BTreeSet<String>>,
     /// The ids of the findings whose suites were made reliable.
     pub(super) improved: BTreeSet<String>,
+    /// The runs at 1x that have blamed the speed for a finding, while its suite was being improved.
+    pub(super) blamed_meanwhile: Option<TrueSpeed>,
     /// The sum of the true times of all episodes.
     pub(super) episode_time: Duration,
     /// How many runs for a finding the host can take at a time.

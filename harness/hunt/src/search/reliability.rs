@@ -10,33 +10,42 @@ use report::terminal;
 use suite::Suite;
 
 use super::trials::Runs;
-use super::{Searching, rates};
+use super::{Search, Searching, rates};
 use crate::dedup;
 use crate::finding::Finding;
 use crate::lifecycle::FailureRate;
 use crate::replay::Recorded;
 use crate::reproduce::{Example, Forms, Outcome, Reproduced, Trials, Until, reproduce};
 use crate::shrink::RecordedFaults;
+use crate::true_speed::{SpeedCheck, SpeedVerdict};
 
 /// The most time for one finding, and the share of it in which suites are tried. The rest is for its runs at 1x and its failure rate.
 pub(super) const TIME_PER_FINDING: Duration = Duration::from_secs(120);
 const SEARCH_SHARE: f64 = 0.8;
-/// With less time than this, the runs at 1x come first, because they guard against a false alarm.
-const TIME_BEFORE_TRUE_SPEED_MIN: Duration = Duration::from_secs(30);
 /// The runs with stalls at 1x before a finding is blamed on the speed.
 const RACE_RUNS: usize = 4;
 
 impl Searching<'_> {
-    /// Improves the only finding of a hunt before it is tried at 1x. A rare finding would pass there anyway.
+    /// Improves the only finding of a hunt before it is tried at 1x, where a rare one would pass anyway. Its first run is tried there
+    /// meanwhile, because that guards against a false alarm, and must not run out of time.
     pub(super) fn make_reliable_early(&self) {
-        let is_early = self.search.keep_going.is_none()
-            && self.search.subject.violated_run().is_none()
-            && Instant::now() + TIME_BEFORE_TRUE_SPEED_MIN < self.deadline();
-        if is_early {
-            self.for_new_findings(|finding, begun, time| {
-                self.improve(finding, begun + time.mul_f64(SEARCH_SHARE))
-            });
+        let Search { subject, pool, keep_going, .. } = *self.search;
+        if keep_going.is_some() || subject.violated_run().is_some() {
+            return;
         }
+        self.for_new_findings(|finding, begun, time| {
+            let end = begun + time.mul_f64(SEARCH_SHARE);
+            let may_be_blamed = finding.true_speed.is_some() && !subject.has_given_speed;
+            let check = may_be_blamed.then(|| SpeedCheck::of(finding, pool, begun + time).ok()).flatten();
+            std::thread::scope(|scope| {
+                scope.spawn(|| {
+                    if let Some(Ok(SpeedVerdict::Blamed(slow))) = check.as_ref().map(SpeedCheck::decide) {
+                        self.state().blamed_meanwhile = Some(slow);
+                    }
+                });
+                self.improve(finding, end)
+            })
+        });
     }
 
     /// Improves the other findings, and measures how often each suite fails.
@@ -152,7 +161,9 @@ impl Searching<'_> {
             !finding.has_occurrence(one) || others.iter().any(|other| other.has_occurrence(one))
         });
         state.occurrences.push(improved.clone());
-        state.improved.insert(improved.id());
+        if state.blamed_meanwhile.is_none() {
+            state.improved.insert(improved.id());
+        }
         // It stands in for the measured rate, if no time is left for that.
         if failures_in_a_row >= rates::FAILURES_ENOUGH {
             state

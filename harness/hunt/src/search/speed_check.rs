@@ -121,6 +121,9 @@ impl Searching<'_> {
     /// What happens at 1x, and whether the speed is to blame.
     fn check_speed(&mut self, finding: &Finding, deadline: Instant) -> Result<SpeedVerdict, Failure> {
         let Search { subject, pool, start, limit, .. } = *self.search;
+        if let Some(slow) = self.state().blamed_meanwhile.take() {
+            return Ok(SpeedVerdict::Blamed(slow));
+        }
         if subject.has_given_speed {
             return Ok(SpeedVerdict::Stands(SpeedCheck::of(finding, pool, deadline)?.measure()?));
         }

@@ -67,7 +67,9 @@ fn exposure_ns(record: &RunRecord, until: Option<u64>) -> u64 {
 
 impl Trials for Runs<'_, '_> {
     fn has_time(&self) -> bool {
-        Instant::now() < self.end && !self.searching.search.pool.is_interrupted()
+        Instant::now() < self.end
+            && self.searching.state().blamed_meanwhile.is_none()
+            && !self.searching.search.pool.is_interrupted()
     }
 
     fn run(&self, suites: &[Suite], until: Until) -> Vec<Outcome> {
