@@ -1,6 +1,7 @@
 //! Stalled threads, and faults at functions, in programs that know nothing of them. `cell.c` is position-independent, and a shell starts it.
 
 mod functions;
+mod held_disk;
 mod hunts;
 
 use std::process::Command;

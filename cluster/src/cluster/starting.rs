@@ -36,7 +36,12 @@ impl Cluster {
         let prepared = |error| StartError::Prepare(format!("the files of {host}"), error);
         // The node is told the address that its host has now. The harness goes on using the first one.
         let own_spec = NodeSpec { address: self.hosts.address(host).into(), ..spec.clone() };
-        self.system.lay_out(&own_spec).map_err(prepared)?;
+        let lay_out = || self.system.lay_out(&own_spec);
+        match &node.disk {
+            Some(FaultyStorage::Disk(disk)) => disk.without_waits(lay_out),
+            _ => lay_out(),
+        }
+        .map_err(prepared)?;
         let program = node.identity().program.clone();
         let command = self.programs.run(&program, self.system.as_ref(), self.system.command(&own_spec));
         let command = command.map_err(|error| {

@@ -217,6 +217,15 @@ impl Disk {
         nobody_waits
     }
 
+    /// Lets nothing wait while the harness uses the disk of a node that is down. If the harness were killed in such a wait, it could
+    /// never exit: its last thread would keep the connection open, and wait for an answer from the one that is gone.
+    pub(crate) fn without_waits<T>(&self, work: impl FnOnce() -> T) -> T {
+        lock(&self.core).serves_harness = true;
+        let result = work();
+        lock(&self.core).serves_harness = false;
+        result
+    }
+
     /// Remembers how it is now, for [`DiskEdit::Rollback`].
     pub(crate) fn remember(&self) {
         let now = Instant::now();

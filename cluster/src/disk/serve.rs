@@ -33,6 +33,8 @@ pub(super) struct Core {
     pub(super) held: Vec<HeldRequest>,
     /// How many processes are being killed that may use it.
     pub(super) killed: u32,
+    /// Whether the harness is writing files for a node that is down.
+    pub(super) serves_harness: bool,
     errors: Errors,
     /// The files and ranges of the failed reads that the kernel has not tried again. It hides the error of a readahead, and asks once
     /// more for the page that a program needs. So a program sees an error only if that read fails too.
@@ -83,6 +85,7 @@ impl Core {
             stats: DiskStats::default(),
             held: Vec::new(),
             killed: 0,
+            serves_harness: false,
             errors: Errors::default(),
             failed_reads: Vec::new(),
             rng,
@@ -118,7 +121,7 @@ impl Core {
             Err(errno) => Some(FuseReply::message(unique, Err(errno))),
             Ok(Outcome::Wait(wait, then)) => {
                 let since = Instant::now();
-                let due = match wait {
+                let due = match if self.serves_harness { Wait::None } else { wait } {
                     Wait::None => return Some(FuseReply::message(unique, self.carry_out(then))),
                     _ if self.killed > 0 => return Some(FuseReply::message(unique, Err(Errno::EIO))),
                     Wait::For(us) => Some(since + Duration::from_micros(us.into())),
