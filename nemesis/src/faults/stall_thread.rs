@@ -109,7 +109,10 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         return Err("`hold` is longer than 0s, and at most 5s".to_owned());
     }
     let places = stalled_places(NAME, params).into_iter().flatten().map(str::to_owned).collect();
-    let has_callees = params.0.get(CALLEES) == Some(&Param::Flag(true));
+    // A plan of an earlier release lacks this setting.
+    let Param::Flag(has_callees) = *params.0.get(CALLEES).unwrap_or(&Param::Flag(false)) else {
+        return Err(format!("`{CALLEES}` is true or false"));
+    };
     let stall = Stall {
         nodes: Vec::new(),
         places,

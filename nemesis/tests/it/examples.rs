@@ -110,7 +110,9 @@ fn params_of_the_wrong_type_are_refused_without_a_panic() {
             // Programs that were written for 0.1.0 do not know the later settings.
             let is_later = matches!(
                 (kind.name, setting.name),
-                (_, "peer" | "grace" | "then") | ("upgrade" | "remove-member", "back")
+                (_, "peer" | "grace" | "then")
+                    | ("upgrade" | "remove-member", "back")
+                    | ("stall-thread", "callees")
             ) || (kind.name == "crash-at"
                 && !["target", "point", "skip", "limit"].contains(&setting.name));
             assert_eq!((kind.build)(&wrong, 3).is_ok(), is_later);
