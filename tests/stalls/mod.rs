@@ -1,8 +1,8 @@
 //! Stalled threads, and faults at functions, in programs that know nothing of them. `cell.c` is position-independent, and a shell starts it.
 
 mod functions;
-mod held_disk;
 mod hunts;
+mod slow_disk;
 
 use std::process::Command;
 
