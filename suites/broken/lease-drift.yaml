@@ -8,7 +8,8 @@ system:
   # A lease lasts 363 ms on the leader's clock. At a speed of 0.4, that is 909 ms. Followers may vote for another node after 400 ms.
   rules: { preset: production, read_mode: lease, lease_clock_drift_bound: 1.1, election_timeout: 400ms..600ms, heartbeat_interval: 40ms }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, op-timeout: 500ms }
-duration: 12s
+# The two faults must meet at one leader, which some seeds manage only late.
+duration: 24s
 faults:
   every: 500ms..1s
   mix:
