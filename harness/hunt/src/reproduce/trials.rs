@@ -12,7 +12,7 @@ const FAILURES_MIN: usize = 2;
 const FAILURES_PER_PASS: usize = 9;
 /// Of equally many runs, this many more have to fail. For a bug that fails in half of six runs anyway, chance does that in 2 % of the cases.
 const LEAD: usize = 4;
-/// Or else they fail so much sooner that chance explains it with no more than this probability.
+/// The significance level of the other test, a one-sided binomial test of the failures per time.
 const SIGNIFICANCE: f64 = 0.005;
 
 pub(crate) trait Trials {

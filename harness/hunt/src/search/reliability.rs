@@ -1,6 +1,6 @@
 //! Gives each new finding a suite that fails often, at the end of a search. [`crate::reproduce`] chooses the suites, and `trials` runs them.
 //!
-//! Invariant: it only ever replaces a finding by another failing run that is not accepted. So it changes no verdict.
+//! Invariant: it only ever replaces a finding by another failing run that is not accepted. Only the runs at 1x can drop one.
 
 use std::time::{Duration, Instant};
 
