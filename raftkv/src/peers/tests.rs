@@ -324,22 +324,27 @@ fn heal(socket: BorrowedFd<'_>) {
     assert_eq!(result, 0, "{}", io::Error::last_os_error());
 }
 
-/// The first heartbeat after the hello of a connection.
-fn first_heartbeat(stream: &mut TcpStream) -> u64 {
+/// Accepts connections until one carries a heartbeat. Attempts to connect overlap, and the sender closes those that it does not use.
+fn accept_heartbeats(listener: &TcpListener) -> TcpStream {
+    listener.incoming().map(Result::unwrap).find(carries_heartbeat).unwrap()
+}
+
+fn carries_heartbeat(mut stream: &TcpStream) -> bool {
     stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut bytes = Vec::new();
     let mut chunk = [0; 4096];
     loop {
-        let read = stream.read(&mut chunk).unwrap();
-        assert!(read > 0, "the connection was closed");
-        bytes.extend_from_slice(&chunk[..read]);
-        let Some((_, hello)) = codec::decode_hello(&Rules::default(), &bytes).unwrap() else {
-            continue;
-        };
-        if let Some((Message::Heartbeat(heartbeat), _)) =
-            codec::decode(&bytes[hello..], codec::FRAME_MAX).unwrap()
+        match stream.read(&mut chunk) {
+            Ok(0) => return false,
+            Ok(read) => bytes.extend_from_slice(&chunk[..read]),
+            Err(error) if error.kind() == io::ErrorKind::ConnectionReset => return false,
+            Err(error) => panic!("nothing arrives: {error}"),
+        }
+        if let Some((_, hello)) = codec::decode_hello(&Rules::default(), &bytes).unwrap()
+            && let Some((Message::Heartbeat(_), _)) =
+                codec::decode(&bytes[hello..], codec::FRAME_MAX).unwrap()
         {
-            return heartbeat.round;
+            return true;
         }
     }
 }
@@ -348,39 +353,22 @@ fn first_heartbeat(stream: &mut TcpStream) -> u64 {
 #[ignore = "some hosts keep socket filters from ordinary users"]
 fn after_a_partition_a_fresh_connection_takes_over() {
     use std::os::fd::AsFd;
-    let (a_listener, _) = listener();
-    let (b_listener, b_address) = listener();
-    let (a, _at_a) = start(1, a_listener, (2, b_address));
-    let outbox = a.outbox();
-    let (stop, stopped) = channel::<()>();
-    let heartbeats = std::thread::spawn(move || {
-        let mut round = 0;
-        while stopped.recv_timeout(Duration::from_millis(10)) == Err(RecvTimeoutError::Timeout) {
-            round += 1;
-            outbox.send(NodeId(2), heartbeat(round));
-        }
+    let (listener, address) = listener();
+    let queue = Arc::new(Queue::default());
+    let (finish, ending) = channel();
+    let sent = queue.clone();
+    std::thread::spawn(move || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        finish.send(runtime.block_on(outbound::ended(address, hello(1, 2, ""), &sent))).unwrap();
     });
-    let (mut first, _) = b_listener.accept().unwrap();
-    first_heartbeat(&mut first);
+    queue.push(heartbeat(1));
+    let first = accept_heartbeats(&listener);
 
-    blackhole(&b_listener).and_then(|()| blackhole(&first)).expect("this user may filter its own sockets");
+    blackhole(&listener).and_then(|()| blackhole(&first)).expect("this user may filter its own sockets");
+    queue.push(heartbeat(2));
     // The partition lasts until the sender's kernel is deep in its back-off. Nothing can be waited for: it is silent.
-    let partition = Duration::from_millis(1500);
-    assert_eq!(stop_after(partition), Err(RecvTimeoutError::Timeout));
-    heal(b_listener.as_fd());
-    let healed = Instant::now();
-    let (mut second, _) = b_listener.accept().unwrap();
-    first_heartbeat(&mut second);
-    let took = healed.elapsed();
-    println!("reconnected {took:?} after the heal");
-    // The old connection is still cut: without a fresh one, the kernel alone would give up after five seconds.
-    assert!(took < Duration::from_secs(3), "{took:?}");
-    stop.send(()).unwrap();
-    heartbeats.join().unwrap();
-}
-
-/// Lets time pass; the passing is what is tested.
-fn stop_after(time: Duration) -> Result<(), RecvTimeoutError> {
-    let (_sender, receiver) = channel();
-    receiver.recv_timeout(time)
+    assert_eq!(ending.recv_timeout(Duration::from_millis(1500)), Err(RecvTimeoutError::Timeout));
+    // The old connection stays cut. Without a fresh one, it would end with a timeout of the kernel.
+    heal(listener.as_fd());
+    assert_eq!(ending.recv_timeout(TIMEOUT).unwrap(), "connection stalled and was replaced");
 }
