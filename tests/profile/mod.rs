@@ -141,6 +141,8 @@ fn the_table_of_real_stores_is_printed_from_its_saved_profile_and_every_unsafe_c
         finish(raftcheck(&words).current_dir(root.join("stores/current"))).exits(0)
     };
     let page = fs::read_to_string(root.join("docs/real-stores.md")).unwrap();
+    let intro = fs::read_to_string(root.join("stores/current/intro.md")).unwrap();
+    let page = page.replacen(&format!("{intro}\n"), "", 1);
     assert!(page.starts_with(show("markdown").stdout.trim_end()), "run `stores/current/make-table --page`");
 
     let profile: Value = serde_json::from_str(&show("json").stdout).unwrap();
