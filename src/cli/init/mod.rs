@@ -147,6 +147,7 @@ mod tests {
             include_str!("maelstrom.yaml"),
         ] {
             let text = text.replace("NAME", "my-kv").replace("PROGRAM", "python3 client.py");
+            assert_eq!(text.lines().find(|line| line.len() > 80), None, "it must fit a terminal");
             let store = read_store("my-kv.yaml", text.as_bytes(), "/".as_ref());
             let store = store.unwrap_or_else(|problems| panic!("{problems}"));
             assert!(store.client.calls.iter().any(|call| call.op == "write"));

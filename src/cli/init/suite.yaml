@@ -6,12 +6,19 @@ name: NAME
 # A store from `raftcheck list stores`, or your own store file: ./my-kv.yaml
 system: { use: STORE, nodes: 3 }
 
-# `raftcheck list workloads` has the other kinds. Add `cas: 1` to the mix if your store has compare-and-set.
-workload: { kind: register, clients: 6, rate: 200/s, mix: { read: 5, write: 4 }, op-timeout: 1s }
+# `raftcheck list workloads` has the other kinds.
+workload:
+  kind: register
+  clients: 6
+  rate: 200/s
+  # Add `cas: 1` if your store has compare-and-set.
+  mix: { read: 5, write: 4 }
+  op-timeout: 1s
 
 duration: 15s
 faults:
-  # A fault is drawn from the mix at this interval. `raftcheck list faults` has all of them.
+  # A fault is drawn from the mix at this interval. `raftcheck list faults` has
+  # all of them.
   every: 2s..3s
   mix:
     # A fault should last longer than your store needs to elect a leader.
