@@ -56,7 +56,7 @@ New here? Try `raftcheck demo`. `raftcheck COMMAND --help` explains a command.
 
 Exit codes:
    0  as expected                      70  raftcheck itself failed
-   1  a verdict differs                77  this host cannot run it
+   1  a violation, or not as expected  77  this host cannot run it
    2  inconclusive                     99  only a threshold was missed
    4  too little happened to tell     130  interrupted
   64  bad arguments or a bad file";

@@ -1,11 +1,13 @@
 //! The help: commands in groups, and one name for each idea.
 //!
-//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of the long `--help` gives its new
+//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of `--help` gives its new
 //! name. You may still find it in a script.
 
 use std::fmt::Write as _;
 
-use clap::{Arg, Command};
+use clap::{Arg, ArgAction, Command};
+
+mod sections;
 
 /// The commands by job, in the order in which a new user needs them.
 const GROUPS: [(&str, &[&str]); 6] = [
@@ -23,7 +25,33 @@ pub(super) fn arrange(command: Command) -> Command {
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{}{{options}}{{after-help}}",
         commands(&command)
     );
-    command.help_template(template).mut_subcommands(with_one_name)
+    command.help_template(template).mut_subcommands(with_one_name).mut_subcommands(with_sections)
+}
+
+/// Sorts the options of a large command into sections, and adds its examples. Both `-h` and `--help` then print the compact form, because
+/// the long one spends three lines on each option.
+fn with_sections(command: Command) -> Command {
+    let Some(page) = sections::PAGES.iter().find(|page| page.command == command.get_name()) else {
+        return command;
+    };
+    let options =
+        page.sections.iter().flat_map(|(heading, names)| names.iter().map(move |name| (*heading, *name)));
+    let options: Vec<(&str, &str)> = options.collect();
+    let sorted = |arg: Arg| match options.iter().position(|(_, name)| arg.get_long() == Some(name)) {
+        Some(at) => arg.help_heading(options[at].0).display_order(at),
+        None => arg,
+    };
+    let header = *command.get_styles().get_header();
+    let older = command.get_after_long_help().map(|text| format!("\n\n{text}")).unwrap_or_default();
+    let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).help("Print help");
+    let mut command = command.disable_help_flag(true).arg(help).mut_args(sorted);
+    // clap prints the sections in the order of their first options, and `mut_arg` moves an option to the end.
+    for (_, name) in &options {
+        let id =
+            command.get_arguments().find(|arg| arg.get_long() == Some(name)).map(|arg| arg.get_id().clone());
+        command = id.into_iter().fold(command, |command, id| command.mut_arg(id, |arg| arg));
+    }
+    command.after_long_help(None).after_help(format!("{header}Examples:{header:#}\n{}{older}", page.examples))
 }
 
 /// The list of commands, and the heading of the options below it.

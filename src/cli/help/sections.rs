@@ -1,0 +1,86 @@
+//! The sections and the examples in the help of the commands that have many options.
+
+/// The help of one command.
+pub(super) struct Page {
+    pub(super) command: &'static str,
+    /// Each heading with the long names of its options. The section that a new user needs comes first.
+    pub(super) sections: &'static [(&'static str, &'static [&'static str])],
+    pub(super) examples: &'static str,
+}
+
+pub(super) const PAGES: [Page; 4] = [
+    Page {
+        command: "hunt",
+        sections: &[
+            ("The search", &["for", "keep-going", "shrink", "seed", "jobs", "speed"]),
+            ("The store", &["set", "vary", "nodes", "upgrade-from", "store", "cell"]),
+            ("Faults and checks", &["without", "with", "fail-on-leaks", "clients-only", "no-coverage"]),
+            ("Earlier hunts", &["found", "no-found", "forget"]),
+            ("On several machines", &["part", "merge"]),
+            ("Output", &["details", "out", "format", "junit", "help"]),
+        ],
+        examples: "  raftcheck hunt my-kv.yaml                     stop at the first bug
+  raftcheck hunt my-kv.yaml --keep-going        list all bugs of 10 minutes
+  raftcheck hunt my-kv.yaml --without clock     leave out a fault
+  raftcheck hunt mixed --store my-kv.yaml       use the faults of a suite",
+    },
+    Page {
+        command: "run",
+        sections: &[
+            ("The store", &["store", "set", "nodes", "workload", "clients"]),
+            ("The runs", &["runs", "for", "seed", "jobs", "cell", "speed", "net", "dry-run"]),
+            ("Known findings", &["found", "no-found"]),
+            ("On several machines", &["part", "merge"]),
+            ("Debugging", &["pcap", "keep-running"]),
+            ("Output", &["all-checks", "out", "format", "junit", "help"]),
+        ],
+        examples: "  raftcheck run partition                       a built-in suite
+  raftcheck run partition --store my-kv.yaml    the same on your store
+  raftcheck run suites --junit junit.xml        a folder of suites, in CI
+  raftcheck run flaky.yaml --runs 20            how often does it fail?",
+    },
+    Page {
+        command: "ask",
+        sections: &[
+            ("On your own store", &["store", "set", "nodes", "outage-limit"]),
+            ("Finding a question", &["browse", "list", "all", "group", "cell"]),
+            ("The runs", &["runs", "seed", "jobs", "dry-run"]),
+            ("Output", &["lang", "format", "out", "results", "help"]),
+        ],
+        examples: "  raftcheck ask three of five servers are down
+  raftcheck ask --store my-kv.yaml what if the leader crashes
+  raftcheck ask --store my-kv.yaml --list",
+    },
+    Page {
+        command: "profile",
+        sections: &[
+            ("The columns", &["set", "vary", "nodes", "title", "columns", "column"]),
+            ("The rows", &["question", "skip", "outage-limit", "notes"]),
+            ("The runs", &["update", "fresh", "dry-run", "jobs", "seed"]),
+            ("In CI", &["baseline", "part", "merge"]),
+            ("Output", &["show", "out", "format", "no-links", "lang", "help"]),
+        ],
+        examples: "  raftcheck profile my-kv.yaml                       one column
+  raftcheck profile my-kv.yaml --vary sync=on,off    compare two settings
+  raftcheck profile my-kv.yaml --baseline old.json   fail if a row got worse",
+    },
+];
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::PAGES;
+
+    #[test]
+    fn every_option_of_these_commands_is_in_a_section() {
+        let all = crate::cli::command();
+        for page in PAGES {
+            let arguments = all.find_subcommand(page.command).unwrap().get_arguments();
+            let options: BTreeSet<&str> =
+                arguments.filter(|arg| !arg.is_hide_set()).filter_map(|arg| arg.get_long()).collect();
+            let listed = page.sections.iter().flat_map(|(_, names)| names.iter().copied()).collect();
+            assert_eq!(options, listed, "{}", page.command);
+        }
+    }
+}
