@@ -4,11 +4,14 @@
 
 use std::path::PathBuf;
 
-use report::Silent;
+use judge::Judged;
 use report::terminal::{busy, print};
+use report::{Silent, Style};
+use rundir::StepRecord;
 use runs::{RunRequest, random_seed};
 use suite::Suite;
 use util::exit::{Exit, Failure};
+use util::shell;
 
 use super::{Output, OutputFormat};
 use crate::interrupt;
@@ -30,19 +33,19 @@ pub(super) struct Args {
 
 const SCENARIO: &str = include_str!("scenario.yaml");
 
+/// The steps of the scenario as you would type them at the prompt of `up`.
+const STEPS: [&str; 5] = ["put x 1", "let old = leader", "isolate old", "put x 2", "get x at=old"];
+
 /// The text before each cell of the scenario.
 const INTRODUCTIONS: [&str; 2] = [
     "\
-A client writes x = 1 to three real Raft nodes. Then the leader is cut off.
-The other two elect a new leader, which acknowledges x = 2.
-Finally, a client reads x at the old leader, which believes that it still leads.
+A client writes x = 1 to three real Raft nodes. The leader is cut off, and its
+successor acknowledges x = 2. Then a client reads x at the old leader.
 
-First with a bug: the old leader answers from its own copy (read_mode: local).
-",
+First with a bug: the old leader answers from its own copy (read_mode: local).",
     "
-Now with the fix: before a leader answers, a majority must confirm that it still
-leads (read_mode: read_index). The old leader cannot get that, so it returns no value.
-",
+Now with the fix: a majority must confirm that a leader still leads, before it
+answers (read_mode: read_index). The old leader cannot get that confirmation.",
 ];
 const AFTER: &str = "
 Next, try:
@@ -75,8 +78,40 @@ fn show(args: &Args, suite: &Suite, seed: u64) -> Result<Exit, Failure> {
         let _running = busy(&format!("running {}", suite.title()));
         runner().execute(&RunRequest::new(suite, SCENARIO, "raftcheck demo", seed), &args.out, &Silent)?
     };
-    Output { format: OutputFormat::Human, junit: None, all_checks: args.all_checks }
-        .reporter(1)
-        .judged(&judged);
+    if judged.exit == Exit::AsExpected && !args.all_checks {
+        print(&short_text(&judged));
+    } else {
+        Output { format: OutputFormat::Human, junit: None, all_checks: args.all_checks }
+            .reporter(1)
+            .judged(&judged);
+    }
     Ok(judged.exit)
+}
+
+/// The steps with their results, and the verdict of the only check of the scenario.
+fn short_text(judged: &Judged) -> String {
+    let style = Style::of(&std::io::stdout());
+    let step = |(typed, step): (&&str, &StepRecord)| format!("  {typed:18}{}\n", style.faint(&step.seen));
+    let mut text: String = STEPS.iter().zip(&judged.steps).map(step).collect();
+    match judged.checks.iter().find(|check| check.is_violated()) {
+        Some(check) => {
+            let proof = report::check_text(check).trim_end().replace('\n', "\n  ");
+            text += &format!("  {} {proof}\n", style.bad("found"));
+            text += &format!("  to see why: raftcheck explain {}\n", shell::near(&judged.directory));
+        }
+        None => text += &format!("  {} {}\n", style.good("PASS"), judged.headline),
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_steps_that_are_shown_are_those_of_the_scenario() {
+        let verbs = SCENARIO.lines().filter_map(|line| line.strip_prefix("  - ")?.split(':').next());
+        let shown = STEPS.iter().filter_map(|step| step.split(' ').next());
+        assert!(verbs.filter(|verb| *verb != "cell").eq(shown));
+    }
 }
