@@ -48,12 +48,8 @@ const LENGTHS: [(&str, Length); 9] = [
 
 const TAKE_A_SEED: [&str; 6] = ["demo", "ask", "up", "run", "hunt", "profile"];
 
-const HISTORY: &str = "\
-{:type :invoke, :f :write, :value 1, :process 0, :time 1000}
-{:type :ok, :f :write, :value 1, :process 0, :time 2000}
-{:type :invoke, :f :read, :value nil, :process 1, :time 3000}
-{:type :ok, :f :read, :value 1, :process 1, :time 4000}
-";
+/// The sample that the READMEs check. It has a violation.
+const HISTORY: (&str, &str) = ("docs/stale-read.edn", include_str!("../../docs/stale-read.edn"));
 
 const OWN_TEST: &str = r#"
 def test_a_write_survives_a_failover(cluster):
@@ -105,7 +101,8 @@ impl Reader {
 
     /// Provides what a command of the README takes for granted. "Your own store" is that of the tutorial, with its fix.
     fn prepares(&self, line: &str) {
-        self.place.write("history.edn", HISTORY);
+        fs::create_dir_all(self.place.path().join("docs")).expect("create");
+        self.place.write(HISTORY.0, HISTORY.1);
         self.place.write("test_own.py", OWN_TEST);
         if line.contains("my-kv.yaml") {
             self.types("raftcheck init my-kv --tutorial", &[]).exits(0);
@@ -159,7 +156,9 @@ fn run_readme(wanted: Length, seeds: RangeInclusive<u64>) {
         for command in &commands {
             let reader = Reader::new(seed);
             reader.prepares(&command.line);
-            let done = reader.types(&command.line, &command.input).exits(0);
+            let done = reader
+                .types(&command.line, &command.input)
+                .exits(i32::from(command.line.ends_with(HISTORY.0)));
             // A call that fails does not fail its session, so the answers count too.
             let answers = done.stdout.lines().take(command.input.len());
             assert!(
