@@ -33,15 +33,9 @@ impl Cluster {
         let mut spec = node.spec(&self.nodes);
         spec.start.failpoints = how.failpoints.clone();
         spec.start.bootstrap = how.bootstrap;
-        let prepared = |error| StartError::Prepare(format!("the files of {host}"), error);
         // The node is told the address that its host has now. The harness goes on using the first one.
         let own_spec = NodeSpec { address: self.hosts.address(host).into(), ..spec.clone() };
-        let lay_out = || self.system.lay_out(&own_spec);
-        match &node.disk {
-            Some(FaultyStorage::Disk(disk)) => disk.without_waits(lay_out),
-            _ => lay_out(),
-        }
-        .map_err(prepared)?;
+        self.lay_out(node, &own_spec)?;
         let program = node.identity().program.clone();
         let command = self.programs.run(&program, self.system.as_ref(), self.system.command(&own_spec));
         let command = command.map_err(|error| {
@@ -110,6 +104,16 @@ impl Cluster {
         }
         *node.lock() = Some(process);
         Ok(())
+    }
+
+    /// Writes the files that the store needs before a start. A fault of the node's disk does not slow that down.
+    fn lay_out(&self, node: &NodeHost, spec: &NodeSpec) -> Result<(), StartError> {
+        let lay_out = || self.system.lay_out(spec);
+        let written = match &node.disk {
+            Some(FaultyStorage::Disk(disk)) => disk.without_waits(lay_out),
+            _ => lay_out(),
+        };
+        written.map_err(|error| StartError::Prepare(format!("the files of {}", node.host()), error))
     }
 
     pub(super) async fn start_again(&self, id: NodeId) -> Result<(), ControlError> {

@@ -206,22 +206,7 @@ impl Core {
                 InodeKind::Link(target) => Ok(FuseReply::bytes(target.as_bytes().to_vec())),
                 _ => Err(Errno::EINVAL),
             },
-            op::SYMLINK => {
-                let name = body.name()?;
-                let target = body.name()?.to_owned();
-                self.make(node, name, InodeKind::Link(target), 0o777, creator)
-            }
-            op::MKNOD => {
-                let mode = body.u32()?;
-                let device = body.u32()?;
-                body.skip(8)?;
-                self.make(node, body.name()?, kind_of(mode, device), mode, creator)
-            }
-            op::MKDIR => {
-                let mode = body.u32()?;
-                body.skip(4)?;
-                self.make(node, body.name()?, InodeKind::Directory, mode, creator)
-            }
+            op::SYMLINK | op::MKNOD | op::MKDIR | op::CREATE | op::TMPFILE => self.create(request, creator),
             op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RENAME => {
@@ -254,19 +239,6 @@ impl Core {
                 Ok(FuseReply::default())
             }
             op::RELEASE | op::DESTROY => Ok(FuseReply::default()),
-            op::CREATE => {
-                body.skip(4)?;
-                let mode = body.u32()?;
-                body.skip(8)?;
-                let kind = InodeKind::File(super::content::File::default());
-                // The reply to an open follows the entry. It has no handle and no flags.
-                self.make(node, body.name()?, kind, mode, creator).map(|entry| entry.zeros(16))
-            }
-            op::TMPFILE => {
-                body.skip(4)?;
-                let number = self.store.make_unnamed(body.u32()?, creator);
-                self.entry(number).map(|entry| entry.zeros(16))
-            }
             op::FALLOCATE => {
                 body.skip(8)?;
                 let range = (body.u64()?, body.u64()?);
@@ -281,6 +253,44 @@ impl Core {
                 let old = body.name()?;
                 let new = body.name()?;
                 self.rename((node, old), (to, new), flags, now)
+            }
+            _ => Err(Errno::ENOSYS),
+        }
+    }
+
+    /// Serves the requests that make a new inode.
+    fn create(&mut self, mut request: FuseRequest<'_>, creator: FileCreator) -> Result<FuseReply> {
+        let node = request.node;
+        let body = &mut request.body;
+        match request.opcode {
+            op::SYMLINK => {
+                let name = body.name()?;
+                let target = body.name()?.to_owned();
+                self.make(node, name, InodeKind::Link(target), 0o777, creator)
+            }
+            op::MKNOD => {
+                let mode = body.u32()?;
+                let device = body.u32()?;
+                body.skip(8)?;
+                self.make(node, body.name()?, kind_of(mode, device), mode, creator)
+            }
+            op::MKDIR => {
+                let mode = body.u32()?;
+                body.skip(4)?;
+                self.make(node, body.name()?, InodeKind::Directory, mode, creator)
+            }
+            op::CREATE => {
+                body.skip(4)?;
+                let mode = body.u32()?;
+                body.skip(8)?;
+                let kind = InodeKind::File(super::content::File::default());
+                // The reply to an open follows the entry. It has no handle and no flags.
+                self.make(node, body.name()?, kind, mode, creator).map(|entry| entry.zeros(16))
+            }
+            op::TMPFILE => {
+                body.skip(4)?;
+                let number = self.store.make_unnamed(body.u32()?, creator);
+                self.entry(number).map(|entry| entry.zeros(16))
             }
             _ => Err(Errno::ENOSYS),
         }

@@ -237,7 +237,8 @@ impl PreparedNode {
     }
 
     /// Opens the ports and starts the writer's thread.
-    fn assemble(args: &Args, parts: Parts, runtime: Runtime) -> Result<Self, NodeError> {
+    fn assemble(args: &Args, mut parts: Parts, runtime: Runtime) -> Result<Self, NodeError> {
+        let peers_config = parts.peers_config(args);
         let listen = |port| {
             let address = SocketAddr::new(args.bind.unwrap_or(parts.cluster.own.ip()), port);
             TcpListener::bind(address).map_err(io_error(format!("listen on {address}")))
@@ -250,28 +251,6 @@ impl PreparedNode {
         let (inbox, arrivals) = Inbox::new();
         let (jobs, jobs_received) = channel::<WriteJob>();
 
-        let others = peer_addresses(&args.members, args.id, args.peer_port);
-        let queue_limit = match parts.raft.flow_control() {
-            Toggle::On => QueueLimit::Bounded,
-            Toggle::Off => QueueLimit::Endless,
-        };
-        let cluster = parts.cluster.identity.clone();
-        let incarnation = Incarnation {
-            directory: parts.data_dir.directory().to_owned(),
-            boot: parts.boot,
-            start: drawn_seed(),
-            standing: parts.data_dir.standing(),
-        };
-        let peers_config = PeersConfig {
-            id: args.id,
-            at: SocketAddr::new(parts.cluster.own.ip(), args.peer_port),
-            cluster,
-            others,
-            queue_limit,
-            incarnation,
-            known_peers: parts.known_peers,
-            rules: parts.rules.clone(),
-        };
         let to_driver = inbox.clone();
         let deliver = Arc::new(move |from, message| to_driver.put(NodeEvent::Peer(from, message)));
         let peers =
@@ -390,6 +369,34 @@ struct Parts {
     known_peers: KnownPeers,
     trace: Option<Arc<TraceFile>>,
     cluster: ClusterArgs,
+}
+
+impl Parts {
+    /// Takes the known peers out.
+    fn peers_config(&mut self, args: &Args) -> PeersConfig {
+        let others = peer_addresses(&args.members, args.id, args.peer_port);
+        let queue_limit = match self.raft.flow_control() {
+            Toggle::On => QueueLimit::Bounded,
+            Toggle::Off => QueueLimit::Endless,
+        };
+        let cluster = self.cluster.identity.clone();
+        let incarnation = Incarnation {
+            directory: self.data_dir.directory().to_owned(),
+            boot: self.boot,
+            start: drawn_seed(),
+            standing: self.data_dir.standing(),
+        };
+        PeersConfig {
+            id: args.id,
+            at: SocketAddr::new(self.cluster.own.ip(), args.peer_port),
+            cluster,
+            others,
+            queue_limit,
+            incarnation,
+            known_peers: std::mem::take(&mut self.known_peers),
+            rules: self.rules.clone(),
+        }
+    }
 }
 
 /// Whether a node has had a log before.

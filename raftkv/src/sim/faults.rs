@@ -76,40 +76,41 @@ impl World {
                     node.clocks.suspend(now, millis * 1000);
                 }
             }
-            SimFault::Desert(millis, rest) => {
-                let leaders = self.leaders();
-                let ids = self.ids();
-                if let (Some(leader), Some(other)) = (self.any(&leaders), self.any(&ids)) {
-                    self.network.cut(leader, other);
-                    self.network.cut(other, leader);
-                    self.report.cuts += 1;
-                    self.schedule(millis * 1000, SimEvent::Desert { leader, other, rest });
-                    if self.lull.is_none() && self.random.random_range(0..2) == 0 {
-                        self.lull = Some((leader, self.now.plus_millis(millis + LULL_MS)));
-                    }
-                }
-            }
+            SimFault::Desert(millis, rest) => self.begin_desertion(millis, rest),
             SimFault::SetClock(millis) => {
                 let ids = self.ids();
                 if let Some(id) = self.any(&ids) {
                     self.node(id).clocks.set_by(millis * 1000);
                 }
             }
-            SimFault::Transfer => {
-                let leaders = self.leaders();
-                if let Some(leader) = self.any(&leaders) {
-                    self.transfer(leader);
-                    if self.random.random_range(0..2) == 0 {
-                        // The target hears of it and the old leader of nothing more, if the moment is right.
-                        let soon = self.random.random_range(0..=2_000 + 2 * self.report.shape.latency_us_max);
-                        self.schedule(
-                            soon,
-                            SimEvent::Desert { leader, other: leader, rest: AfterDesertion::Stays },
-                        );
-                    }
-                }
-            }
+            SimFault::Transfer => self.begin_transfer(),
             SimFault::Heal => self.network.heal(),
+        }
+    }
+
+    fn begin_desertion(&mut self, millis: u64, rest: AfterDesertion) {
+        let leaders = self.leaders();
+        let ids = self.ids();
+        if let (Some(leader), Some(other)) = (self.any(&leaders), self.any(&ids)) {
+            self.network.cut(leader, other);
+            self.network.cut(other, leader);
+            self.report.cuts += 1;
+            self.schedule(millis * 1000, SimEvent::Desert { leader, other, rest });
+            if self.lull.is_none() && self.random.random_range(0..2) == 0 {
+                self.lull = Some((leader, self.now.plus_millis(millis + LULL_MS)));
+            }
+        }
+    }
+
+    fn begin_transfer(&mut self) {
+        let leaders = self.leaders();
+        if let Some(leader) = self.any(&leaders) {
+            self.transfer(leader);
+            if self.random.random_range(0..2) == 0 {
+                // The target hears of it and the old leader of nothing more, if the moment is right.
+                let soon = self.random.random_range(0..=2_000 + 2 * self.report.shape.latency_us_max);
+                self.schedule(soon, SimEvent::Desert { leader, other: leader, rest: AfterDesertion::Stays });
+            }
         }
     }
 

@@ -177,16 +177,13 @@ impl TemplateClient {
             let turn = Turn { node, step, op, order: at.cmp(&deciding), deadline };
             fill_own(step, &mut values);
             // It holds for one command, or for one transaction.
-            if is_asked && at <= deciding && !steps::is_in_transaction(&call.steps, at) {
-                let asking = RequestTemplate {
-                    how: Transport::Resp(vec!["ASKING".to_owned()]),
-                    ..step.request.clone()
-                };
-                if let Err(HttpError::NotSent(why) | HttpError::Unclear(why)) =
-                    self.wire.ask_in(&mut session, node, &asking, &values, deadline).await
-                {
-                    return Ending::NoEffect(why);
-                }
+            if is_asked
+                && at <= deciding
+                && !steps::is_in_transaction(&call.steps, at)
+                && let Err(HttpError::NotSent(why) | HttpError::Unclear(why)) =
+                    self.send_asking(&mut session, &turn, &values).await
+            {
+                return Ending::NoEffect(why);
             }
             let answer = self.ask(&mut session, &turn, &values).await;
             // Before the last request, a transaction may be open on the connection. Such a connection is not used again.
@@ -229,6 +226,18 @@ impl TemplateClient {
             }
         }
         done.map_or_else(|| Ending::NoEffect(format!("`{}` has no request", call.op)), Ending::Reply)
+    }
+
+    /// Tells a node of a Redis cluster that the next command follows an `ASK`.
+    async fn send_asking(
+        &self,
+        session: &mut Session,
+        turn: &Turn<'_>,
+        values: &PlaceholderValues,
+    ) -> Result<StoreAnswer, HttpError> {
+        let asking =
+            RequestTemplate { how: Transport::Resp(vec!["ASKING".to_owned()]), ..turn.step.request.clone() };
+        self.wire.ask_in(session, turn.node, &asking, values, turn.deadline).await
     }
 
     /// Sends one request. If the text of its answer matters and may not be what the store meant, there is no answer.

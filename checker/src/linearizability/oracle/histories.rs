@@ -86,26 +86,7 @@ pub(super) fn legal_history<M: CallGenerator<T>, T: Copy>(
     random: &mut Random,
 ) -> (Vec<Owned>, Vec<usize>) {
     let honest = extent != Extent::Small;
-    let mut context = HistoryContext {
-        unique: random.below(2) == 0,
-        domain: 1 + random.below(3),
-        lost: random.below(4),
-        lies: [0, 2, 4, 8][random.below(4) as usize],
-        variant: random.below(4),
-        pace: Pace::Even,
-    };
-    let mut n = 1 + random.below(8);
-    let mut clients = 1 + random.below(4);
-    if honest {
-        context.lies = 0;
-        (n, clients) = (10 + random.below(120), 1 + random.below(8));
-        // Many unknown calls of few values are what makes the search exponential; some histories have them anyway.
-        context.lost = context.lost.min(random.below(4));
-    }
-    if extent == Extent::Guesses {
-        (n, clients) = (16 + random.below(8), 6);
-        (context.unique, context.lost, context.pace) = (true, 3, Pace::Guesses);
-    }
+    let (context, n, clients) = draw_shape(extent, random);
     let mut free = vec![1; clients as usize];
     let mut owned: Vec<(u32, Owned)> = Vec::new();
     // After an unknown outcome a process goes on under another name.
@@ -165,6 +146,31 @@ pub(super) fn legal_history<M: CallGenerator<T>, T: Copy>(
     let mut order: Vec<usize> = (0..answered.len()).filter(|&at| answered[at].1.is_some()).collect();
     sort::by_key(&mut order, |&at| answered[at].1);
     (answered.into_iter().map(|(call, _)| call).collect(), order)
+}
+
+/// The context of a history, the number of its calls, and the number of its clients.
+fn draw_shape(extent: Extent, random: &mut Random) -> (HistoryContext, u64, u64) {
+    let mut context = HistoryContext {
+        unique: random.below(2) == 0,
+        domain: 1 + random.below(3),
+        lost: random.below(4),
+        lies: [0, 2, 4, 8][random.below(4) as usize],
+        variant: random.below(4),
+        pace: Pace::Even,
+    };
+    let mut n = 1 + random.below(8);
+    let mut clients = 1 + random.below(4);
+    if extent != Extent::Small {
+        context.lies = 0;
+        (n, clients) = (10 + random.below(120), 1 + random.below(8));
+        // Many unknown calls of few values are what makes the search exponential; some histories have them anyway.
+        context.lost = context.lost.min(random.below(4));
+    }
+    if extent == Extent::Guesses {
+        (n, clients) = (16 + random.below(8), 6);
+        (context.unique, context.lost, context.pace) = (true, 3, Pace::Guesses);
+    }
+    (context, n, clients)
 }
 
 fn key() -> Key {
