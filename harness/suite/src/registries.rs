@@ -142,9 +142,16 @@ fn check_of_reports((name, summary, needs): (&'static str, &'static str, &'stati
 
 /// The measures for thresholds, and for comparing the cells of a matrix.
 pub fn measures() -> Vec<MeasureEntry> {
-    use Unit::{Bytes, Number, Time};
-    use WorseDirection::{LessIsWorse, MoreIsWorse};
-    let measure = |name, summary, aggregates, direction| MeasureEntry {
+    measures_of_clients().into_iter().chain(measures_of_nodes()).collect()
+}
+
+fn measure(
+    name: &'static str,
+    summary: &'static str,
+    aggregates: &'static [(&'static str, Unit)],
+    direction: WorseDirection,
+) -> MeasureEntry {
+    MeasureEntry {
         name,
         summary,
         aggregates,
@@ -152,7 +159,13 @@ pub fn measures() -> Vec<MeasureEntry> {
         of_nodes: false,
         ceiling: CountCeiling::Open,
         default: None,
-    };
+    }
+}
+
+/// What the harness and the clients can see.
+fn measures_of_clients() -> Vec<MeasureEntry> {
+    use Unit::{Number, Time};
+    use WorseDirection::{LessIsWorse, MoreIsWorse};
     vec![
         MeasureEntry {
             ceiling: CountCeiling::Calls,
@@ -198,6 +211,14 @@ pub fn measures() -> Vec<MeasureEntry> {
             &[("mean", Number)],
             LessIsWorse,
         ),
+    ]
+}
+
+/// What the nodes report, or the kernel reports about them.
+fn measures_of_nodes() -> Vec<MeasureEntry> {
+    use Unit::{Bytes, Number, Time};
+    use WorseDirection::MoreIsWorse;
+    vec![
         measure(
             "elections",
             "The elections that were won during the faults.",

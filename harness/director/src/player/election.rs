@@ -43,7 +43,7 @@ impl CutLinks {
     }
 
     /// Whether messages pass in both directions.
-    fn pass(&self, a: NodeId, b: NodeId) -> bool {
+    pub(super) fn pass(&self, a: NodeId, b: NodeId) -> bool {
         let is_cut = |from, to| {
             let link = Link { from: Endpoint::Node(from), to: Endpoint::Node(to) };
             self.cut.contains(&link) || self.partition.contains(&link)

@@ -124,19 +124,7 @@ impl Program {
 
     fn step(&mut self, step: &ScriptStep) {
         let number = self.titles.len();
-        self.titles.push(Title {
-            line: step.line,
-            text: step.text.clone(),
-            label: step.label.clone(),
-            note: step.note.clone(),
-            within_ns: step.within_ns,
-            action: match step.verb {
-                Verb::Edit { .. } => Some(StepAction::Edit),
-                Verb::Order { .. } => Some(StepAction::Order),
-                Verb::Start { .. } => Some(StepAction::Start),
-                _ => None,
-            },
-        });
+        self.titles.push(Title::of(step));
         match &step.verb {
             Verb::Wait { until, moment, hold_ns, then, otherwise } => {
                 let wait = |then, otherwise| Opcode::Wait {
@@ -201,6 +189,24 @@ impl Program {
                 self.push(number, Opcode::Mark);
             }
             leaf => drop(self.push(number, Opcode::Do(Box::new(leaf.clone())))),
+        }
+    }
+}
+
+impl Title {
+    fn of(step: &ScriptStep) -> Self {
+        Self {
+            line: step.line,
+            text: step.text.clone(),
+            label: step.label.clone(),
+            note: step.note.clone(),
+            within_ns: step.within_ns,
+            action: match step.verb {
+                Verb::Edit { .. } => Some(StepAction::Edit),
+                Verb::Order { .. } => Some(StepAction::Order),
+                Verb::Start { .. } => Some(StepAction::Start),
+                _ => None,
+            },
         }
     }
 }

@@ -36,7 +36,11 @@ impl Player {
         if leader.is_some_and(|node| self.recent(node, self.threads[index].began).is_some()) {
             return Some(Route { first: leader, obstacle: None });
         }
-        let best = voters.iter().copied().min_by_key(|node| Reverse(reached_by(*node))).unwrap_or(NodeId(1));
+        // Of two nodes that each reach nobody, the one with more cut links is the one that was isolated.
+        let cut_links =
+            |node: NodeId| voters.iter().filter(|voter| !self.cut_links.pass(node, **voter)).count();
+        let best = voters.iter().copied().min_by_key(|node| (Reverse(reached_by(*node)), cut_links(*node)));
+        let best = best.unwrap_or(NodeId(1));
         let obstacle = if !has_majority(best) {
             let silent = voters.iter().filter(|voter| !self.answers(best, **voter));
             let silent: Vec<String> = silent.map(|voter| self.why_silent(*voter)).collect();

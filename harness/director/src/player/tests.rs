@@ -483,6 +483,14 @@ fn a_call_via_the_leader_says_why_it_has_none() {
     play.action();
     assert!(refused(&mut play).ends_with("did not wait for a leader: n2 is cut off, n3 is cut off)"));
 
+    let mut play = Play::new("steps:\n  - isolate: n1\n  - kill: n3\n  - get: { key: x, via: leader }\n");
+    play.action();
+    play.action();
+    let exit = ScriptEvent::Process { node: NodeId(3), process: ProcessState::Down };
+    play.step(|player, now, out| player.hear(now, exit, out));
+    let why = refused(&mut play);
+    assert!(why.contains("n1 is cut off") && !why.contains("n2"), "{why}");
+
     let mut play = Play::new("within: 2s\nsteps:\n  - get: { key: x, via: leader }\n");
     assert!(play.at(1999 * MS).commands.is_empty());
     assert_eq!(

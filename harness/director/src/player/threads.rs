@@ -287,31 +287,12 @@ impl Player {
                 self.threads[index].moments_from = now;
                 self.wait(index, instruction, until, *hold_ns, (*then, *otherwise), now)
             }
-            Opcode::Demand(condition) => match self.context(index, now).holds(&condition.expr) {
-                Some(true) => InstructionResult::Go(
-                    next,
-                    Some((StepStatus::Done, self.observed(index, condition, now))),
-                ),
-                Some(false) => InstructionResult::Miss(format!(
-                    "it does not hold: {}",
-                    self.observed(index, condition, now)
-                )),
-                None => not_known(self, &format!("whether {condition}")),
-            },
-            Opcode::Decide { condition, then, otherwise } => {
-                match self.context(index, now).holds(&condition.expr) {
-                    Some(truth) => {
-                        let seen = self.observed(index, condition, now);
-                        let (pc, came) = if truth {
-                            (*then, StepStatus::Done)
-                        } else {
-                            (*otherwise, StepStatus::Otherwise)
-                        };
-                        InstructionResult::Go(pc, Some((came, seen)))
-                    }
-                    None => not_known(self, &format!("whether {condition}")),
-                }
-            }
+            Opcode::Demand(condition) => self
+                .demand(index, condition, next, now)
+                .unwrap_or_else(|| not_known(self, &format!("whether {condition}"))),
+            Opcode::Decide { condition, then, otherwise } => self
+                .decide(index, condition, (*then, *otherwise), now)
+                .unwrap_or_else(|| not_known(self, &format!("whether {condition}"))),
             Opcode::Let(bindings) => match self.bind(index, bindings, now) {
                 Ok(seen) => InstructionResult::Go(next, Some((StepStatus::Done, seen))),
                 Err(None) => not_known(self, "what to bind"),
@@ -332,24 +313,8 @@ impl Player {
                 None => not_known(self, "which nodes there are"),
             },
             Opcode::Next { name, end } => self.next_node(index, name, next, *end),
-            Opcode::Fork { branches, .. } => {
-                self.threads[index].open();
-                for branch in branches {
-                    let mut thread = Thread::at(*branch, Some(index));
-                    thread.bindings = self.threads[index].bindings.clone();
-                    thread.moments_from = self.threads[index].moments_from;
-                    self.threads.push(thread);
-                }
-                InstructionResult::Enter(ThreadState::Joining(branches.len()))
-            }
-            Opcode::End => {
-                if let Some(parent) = self.threads[index].parent
-                    && let ThreadState::Joining(left) = &mut self.threads[parent].state
-                {
-                    *left -= 1;
-                }
-                InstructionResult::Enter(ThreadState::Over)
-            }
+            Opcode::Fork { branches, .. } => self.fork(index, branches),
+            Opcode::End => self.end_thread(index),
             Opcode::Enter { with } => self.enter(index, with, next, now, &not_known),
             Opcode::Leave => {
                 let thread = &mut self.threads[index];
@@ -363,6 +328,49 @@ impl Player {
                 InstructionResult::Go(next, Some((StepStatus::Done, String::new())))
             }
         }
+    }
+
+    /// `None` while it is not known whether the condition holds.
+    fn demand(&self, index: usize, condition: &Text, next: Pc, now: Nanos) -> Option<InstructionResult> {
+        let holds = self.context(index, now).holds(&condition.expr)?;
+        let seen = self.observed(index, condition, now);
+        Some(match holds {
+            true => InstructionResult::Go(next, Some((StepStatus::Done, seen))),
+            false => InstructionResult::Miss(format!("it does not hold: {seen}")),
+        })
+    }
+
+    /// `None` while it is not known whether the condition holds.
+    fn decide(
+        &self,
+        index: usize,
+        condition: &Text,
+        (then, otherwise): (Pc, Pc),
+        now: Nanos,
+    ) -> Option<InstructionResult> {
+        let holds = self.context(index, now).holds(&condition.expr)?;
+        let (pc, came) = if holds { (then, StepStatus::Done) } else { (otherwise, StepStatus::Otherwise) };
+        Some(InstructionResult::Go(pc, Some((came, self.observed(index, condition, now)))))
+    }
+
+    fn fork(&mut self, index: usize, branches: &[Pc]) -> InstructionResult {
+        self.threads[index].open();
+        for branch in branches {
+            let mut thread = Thread::at(*branch, Some(index));
+            thread.bindings = self.threads[index].bindings.clone();
+            thread.moments_from = self.threads[index].moments_from;
+            self.threads.push(thread);
+        }
+        InstructionResult::Enter(ThreadState::Joining(branches.len()))
+    }
+
+    fn end_thread(&mut self, index: usize) -> InstructionResult {
+        if let Some(parent) = self.threads[index].parent
+            && let ThreadState::Joining(left) = &mut self.threads[parent].state
+        {
+            *left -= 1;
+        }
+        InstructionResult::Enter(ThreadState::Over)
     }
 
     /// Makes an action or a call of a verb.

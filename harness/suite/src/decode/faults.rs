@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use checker::params::Param;
+use checker::params::{Param, Params};
 use events::moment::aim;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
@@ -13,7 +13,7 @@ use stores::system::NodeId;
 use super::system::SystemSection;
 use super::{Named, misfit, moments, named, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
-use crate::entries::Vocabulary;
+use crate::entries::{FaultEntry, Vocabulary};
 use crate::fields::{Fields, scalar};
 use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
 use crate::scalars;
@@ -274,12 +274,8 @@ pub(super) fn named_fault(
     let is_action =
         vocabulary.fault(named.name).is_none() && actions().any(|action| action.name == named.name);
     let Some(found) = vocabulary.fault(if is_action { ACTION } else { named.name }) else {
-        let names: Vec<&str> = vocabulary
-            .faults
-            .iter()
-            .map(|fault| fault.entry.name)
-            .chain(actions().map(|action| &*action.name))
-            .collect();
+        let faults = vocabulary.faults.iter().map(|fault| fault.entry.name);
+        let names: Vec<&str> = faults.chain(actions().map(|action| &*action.name)).collect();
         out.push(unknown(named.place, "fault", named.name, &names));
         return None;
     };
@@ -292,47 +288,21 @@ pub(super) fn named_fault(
         Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
         None => Fields::none(owner, named.place.clone()),
     };
-    let (weight, has_actor) = match place {
-        Place::Mix => {
-            let weight = fields.take("weight").map_or(Some(1), |entry| weight(&entry.value, out));
-            let when = fields.take(WHEN);
-            let moment = when.and_then(|entry| moments::moment(&entry.value, system, out));
-            cues.0.extend(moment.map(|moment| (WHEN.to_owned(), Param::Text(moment.name().to_owned()))));
-            (weight, when.is_some())
-        }
-        Place::Steps { has_actor } => {
-            cues.0.extend(
-                moments::number(&mut fields, SEED, 0, u64::MAX, out)
-                    .map(|seed| (SEED.to_owned(), Param::Count(seed))),
-            );
-            (Some(1), has_actor)
-        }
-        Place::Scenario { has_actor } => (Some(1), has_actor),
-    };
+    let (weight, has_actor) = take_cues(place, &mut fields, &mut cues, system, out);
     if needs_actor && !has_actor {
-        let message =
-            format!("`{}` is aimed by the actor of a moment, and no moment comes before it", named.name);
-        out.push(
-            Diagnostic::new(named.place.clone(), message)
-                .help("in a mix, add `when: elected`. In steps, put `- wait: leader` before it"),
-        );
+        out.push(without_actor(named));
     }
     let (scope, hosts) = match place {
         Place::Scenario { .. } => (system.scope_of_hosts(), system.hosts()),
         Place::Mix | Place::Steps { .. } => (system.scope(), system.nodes),
     };
     if fields.has(ROLE) {
-        cues.0.extend(
-            fields
-                .take(ROLE)
-                .and_then(|entry| role(&entry.value, system, out))
-                .map(|role| (ROLE.to_owned(), Param::Text(role))),
-        );
+        let role = fields.take(ROLE).and_then(|entry| role(&entry.value, system, out));
+        cues.0.extend(role.map(|role| (ROLE.to_owned(), Param::Text(role))));
     }
     let read = settings::read(found.entry.settings, &mut fields, &scope, out);
     fields.finish(out);
-    let weight = weight?;
-    let mut read = read?;
+    let (weight, mut read) = weight.zip(read)?;
     read.params.0.extend(cues.0);
     read.params.0.extend(is_action.then(|| ("name".to_owned(), Param::Text(named.name.to_owned()))));
     let action = actions().find(|action| {
@@ -343,35 +313,93 @@ pub(super) fn named_fault(
     {
         read.params.0.insert("target".to_owned(), Param::Text(action.target.clone()));
     }
+    check_store(named, found, &read.params, system, out);
+    if let Some(Err(why)) =
+        hosts.map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
+    {
+        out.push(misfit(&why, &read, named.place));
+    }
+    check_place(place, found, &read, needs_actor, named, out);
+    if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
+        read.params.0.remove("for");
+    }
+    if action.is_some_and(|action| !action.has_undo) {
+        read.params.0.insert("for".to_owned(), Param::Range(0, 0));
+    }
+    (out.len() == before).then(|| FaultUse {
+        fault: found.entry.name.to_owned(),
+        weight,
+        settings: read.params,
+    })
+}
+
+/// Takes the keys that only this notation has, and adds those that aim the fault to `cues`. Returns the weight of the fault, and
+/// whether a moment comes before it.
+fn take_cues(
+    place: Place,
+    fields: &mut Fields<'_>,
+    cues: &mut Params,
+    system: &SystemSection<'_>,
+    out: &mut Diagnostics,
+) -> (Option<u64>, bool) {
+    match place {
+        Place::Mix => {
+            let weight = fields.take("weight").map_or(Some(1), |entry| weight(&entry.value, out));
+            let when = fields.take(WHEN);
+            let moment = when.and_then(|entry| moments::moment(&entry.value, system, out));
+            cues.0.extend(moment.map(|moment| (WHEN.to_owned(), Param::Text(moment.name().to_owned()))));
+            (weight, when.is_some())
+        }
+        Place::Steps { has_actor } => {
+            cues.0.extend(
+                moments::number(fields, SEED, 0, u64::MAX, out)
+                    .map(|seed| (SEED.to_owned(), Param::Count(seed))),
+            );
+            (Some(1), has_actor)
+        }
+        Place::Scenario { has_actor } => (Some(1), has_actor),
+    }
+}
+
+fn without_actor(named: &Named<'_>) -> Diagnostic {
+    let message =
+        format!("`{}` is aimed by the actor of a moment, and no moment comes before it", named.name);
+    Diagnostic::new(named.place.clone(), message)
+        .help("in a mix, add `when: elected`. In steps, put `- wait: leader` before it")
+}
+
+/// Reports what the store or the cluster lacks for a fault, and warns if the store promises nothing after it.
+fn check_store(
+    named: &Named<'_>,
+    found: &FaultEntry,
+    params: &Params,
+    system: &SystemSection<'_>,
+    out: &mut Diagnostics,
+) {
     if let Some(system) = system.entry {
         if let Some(why) = system.loses_state(found.entry.name) {
             let message = format!("a violation after `{}` may be no bug of the store", named.name);
             out.warn(Diagnostic::new(named.place.clone(), message).label(why));
         }
-        if system.facts.has_first_command
-            && nemesis::faults::strikes_first_start(found.entry.name, &read.params)
-        {
+        if system.facts.has_first_command && nemesis::faults::strikes_first_start(found.entry.name, params) {
             let message = "a violation after a crash in the first start may be no bug of the store";
             let why =
                 "its first start has a command of its own, and a crashed node is not started with it again";
             out.warn(Diagnostic::new(named.place.clone(), message).label(why));
         }
-        for lack in system.lacks(found, &read.params) {
+        for lack in system.lacks(found, params) {
             let message =
                 format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
-            let lacks = crate::lacks::of_fault(found, &read.params, system, &lack);
+            let lacks = crate::lacks::of_fault(found, params, system, &lack);
             out.push(Diagnostic::new(named.place.clone(), message).label(lack).lacks(lacks));
         }
     }
-    if (found.needs)(&read.params).spare.is_some()
-        && system.value.as_ref().is_some_and(|value| value.spares == 0)
-    {
+    if (found.needs)(params).spare.is_some() && system.value.as_ref().is_some_and(|value| value.spares == 0) {
         let message = format!("`{}` needs a host that no node lives on", named.name);
         let label = "say `spares: 1` in `system`, or start `raftcheck up` with `--spares 1`";
         out.push(Diagnostic::new(named.place.clone(), message).label(label));
     }
-    if (found.needs)(&read.params).programs
-        && system.value.as_ref().is_some_and(|value| value.programs.is_empty())
+    if (found.needs)(params).programs && system.value.as_ref().is_some_and(|value| value.programs.is_empty())
     {
         let message = format!("`{}` needs another build of the store", named.name);
         out.push(
@@ -379,11 +407,17 @@ pub(super) fn named_fault(
                 .label("say `programs: { old: PATH }` in `system` of a suite"),
         );
     }
-    if let Some(Err(why)) =
-        hosts.map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
-    {
-        out.push(misfit(&why, &read, named.place));
-    }
+}
+
+/// Reports a fault that can only stand in `faults: steps`, and stands elsewhere or has a duration.
+fn check_place(
+    place: Place,
+    found: &FaultEntry,
+    read: &settings::LocatedSettings,
+    needs_actor: bool,
+    named: &Named<'_>,
+    out: &mut Diagnostics,
+) {
     if nemesis::faults::strikes_first_start(found.entry.name, &read.params)
         && (!matches!(place, Place::Steps { .. }) || needs_actor || read.places.contains_key("for"))
     {
@@ -400,17 +434,6 @@ pub(super) fn named_fault(
         let help = "put it into `faults: steps`, without `for`. A scenario has the step `remove-member`";
         out.push(Diagnostic::new(read.places.get("back").unwrap_or(named.place).clone(), message).help(help));
     }
-    if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
-        read.params.0.remove("for");
-    }
-    if action.is_some_and(|action| !action.has_undo) {
-        read.params.0.insert("for".to_owned(), Param::Range(0, 0));
-    }
-    (out.len() == before).then(|| FaultUse {
-        fault: found.entry.name.to_owned(),
-        weight,
-        settings: read.params,
-    })
 }
 
 /// The role that a fault is limited to.

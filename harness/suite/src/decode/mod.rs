@@ -33,6 +33,7 @@ pub(super) use moments::REPEAT_MAX;
 pub(super) use question::{GROUPS, both as both_languages};
 use script::model::Finish;
 use steps::HasSteps;
+pub(crate) use steps::verb_name;
 pub(super) use steps::{BESIDE, OP_TIMEOUT as STEP_TIMEOUT, VERBS, WITHIN};
 pub(super) use steps::{choice, one_of, possible};
 pub use system::speed;
@@ -123,39 +124,16 @@ fn suite(
     let system = system::read(&mut fields, sets, vocabulary, out);
     let steps = steps::read(&mut fields, scripted, &system, vocabulary, out);
     let mut workload = workload::read(&mut fields, scripted, &system, vocabulary, out);
-    let (warm_up, quiesce) = match scripted {
-        HasSteps::Yes => (STEPS_WARM_UP, STEPS_QUIESCE),
-        HasSteps::No => (WARM_UP, QUIESCE),
-    };
-    let quiesce = system.entry.and_then(|system| system.quiesce).unwrap_or(quiesce);
+    let (warm_up, quiesce) = default_times(scripted, &system);
     let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
-    let (duration, faults) = match scripted {
-        HasSteps::No => {
-            let duration = time(&mut fields, "duration", None, out);
-            (duration, faults::read(&mut fields, &system, vocabulary, out))
-        }
-        HasSteps::Yes => {
-            steps::refuse(root, out);
-            fields.take("duration");
-            let faults = if steps::has_first_start_faults(root) {
-                faults::read(&mut fields, &system, vocabulary, out)
-            } else {
-                fields.take("faults");
-                FaultsSection::none()
-            };
-            (Some(Timed { ns: 0, place: fields.place().clone() }), faults)
-        }
-    };
+    let (duration, faults) = duration_and_faults(root, &mut fields, &system, vocabulary, out);
     let quiesce = time(&mut fields, "quiesce", Some(quiesce), out);
     exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
-    if let Some(Some(script)) = &steps.value {
-        workload.come_after(script);
-    }
-    let finish = steps.value.as_ref().and_then(Option::as_ref).map_or(Finish::Heal, |script| script.finish);
+    let script = steps.value.as_ref().and_then(Option::as_ref);
+    script.into_iter().for_each(|script| workload.come_after(script));
+    let finish = script.map_or(Finish::Heal, |script| script.finish);
     let checks = checks::read(&mut fields, scripted, finish, &system, workload.entry, vocabulary, out);
-    if let Some(Some(script)) = &steps.value {
-        checks::refuse_misfits(root, script, vocabulary, out);
-    }
+    script.into_iter().for_each(|script| checks::refuse_misfits(root, script, vocabulary, out));
     let audit = audit::read(&mut fields, scripted, &system, workload.entry, out);
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let labels = steps.labels();
@@ -168,7 +146,7 @@ fn suite(
         labels,
     };
     let expect = expect::read(&mut fields, &context, out);
-    if let (Some(Some(script)), Some(expect)) = (&steps.value, &expect) {
+    if let (Some(script), Some(expect)) = (script, &expect) {
         checks::warn_of_undecided(root, script, expect, vocabulary, out);
     }
     // Read before, and by their own files.
@@ -207,6 +185,42 @@ fn suite(
         thresholds: thresholds?.into_iter().map(|bound| bound.threshold).collect(),
         expect: expect?,
     })
+}
+
+/// The warm-up and the time for recovery of a suite that names neither.
+fn default_times(scripted: HasSteps, system: &system::SystemSection<'_>) -> (&'static str, &'static str) {
+    let (warm_up, quiesce) = match scripted {
+        HasSteps::Yes => (STEPS_WARM_UP, STEPS_QUIESCE),
+        HasSteps::No => (WARM_UP, QUIESCE),
+    };
+    (warm_up, system.entry.and_then(|system| system.quiesce).unwrap_or(quiesce))
+}
+
+/// A scenario has no duration, and no faults beside its steps but those of the first start.
+fn duration_and_faults(
+    root: &YamlNode,
+    fields: &mut Fields<'_>,
+    system: &system::SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> (Option<Timed>, FaultsSection) {
+    match steps::scripted(root) {
+        HasSteps::No => {
+            let duration = time(fields, "duration", None, out);
+            (duration, faults::read(fields, system, vocabulary, out))
+        }
+        HasSteps::Yes => {
+            steps::refuse(root, out);
+            fields.take("duration");
+            let faults = if steps::has_first_start_faults(root) {
+                faults::read(fields, system, vocabulary, out)
+            } else {
+                fields.take("faults");
+                FaultsSection::none()
+            };
+            (Some(Timed { ns: 0, place: fields.place().clone() }), faults)
+        }
+    }
 }
 
 fn version(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<u64> {

@@ -102,6 +102,8 @@ pub struct Played {
 pub struct Transcript {
     opening: String,
     vocabulary: Vocabulary,
+    /// The actions of the store file, which are steps too.
+    actions: Vec<String>,
     /// The steps that later ones may refer to. The others need not be read again.
     context: String,
     steps: Vec<(Given, Played)>,
@@ -117,6 +119,7 @@ impl Transcript {
         Self {
             opening,
             vocabulary: system.word_and_vocabulary().1,
+            actions: system.facts().actions().map(|action| action.name.clone()).collect(),
             context: String::new(),
             steps: Vec::new(),
             alike: (system.nodes > 1 && system.facts().roles.len() <= 1).then_some(system.nodes),
@@ -128,8 +131,19 @@ impl Transcript {
     pub fn read(&self, line: &str) -> Result<Given, String> {
         let yaml = short::spelled_out(line)?;
         let text = format!("{}{}{}", self.opening, self.context, entry(&yaml));
-        let step = self.script(&text).map_err(|problems| in_words(&problems))?.steps.pop();
+        let why = |problems| self.unknown_command(&yaml).unwrap_or_else(|| in_words(&problems));
+        let step = self.script(&text).map_err(why)?.steps.pop();
         Ok(Given { step: step.ok_or("this is no step")?, yaml })
+    }
+
+    /// The error for a line whose first word is no step. At a prompt, that word may have been meant as any command.
+    fn unknown_command(&self, yaml: &str) -> Option<String> {
+        let word = yaml.split(':').next().filter(|word| !word.starts_with('{'))?;
+        let verbs = crate::verbs().iter().map(|(verb, _)| *verb);
+        let known: Vec<&str> = verbs.chain(self.actions.iter().map(String::as_str)).collect();
+        let advice = util::suggest::did_you_mean(word, &known).unwrap_or_else(|| "type `help`".to_owned());
+        (!known.contains(&crate::decode::verb_name(word)))
+            .then(|| format!("unknown command `{word}`; {advice}"))
     }
 
     pub fn add(&mut self, given: Given, played: Played) {
@@ -272,6 +286,14 @@ fn in_words(problems: &Problems) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_word_that_is_no_step_is_an_unknown_command() {
+        let error = |line| transcript().read(line).err().unwrap();
+        assert_eq!(error("clear"), "unknown command `clear`; type `help`");
+        assert_eq!(error("isolat n1"), "unknown command `isolat`; did you mean `isolate`?");
+        assert!(error("isolate n9").contains("n9"));
+    }
 
     fn transcript() -> Transcript {
         let opening = Opening { store: "raftkv", nodes: None, spares: 0, sets: &[], checks: &[] };

@@ -513,7 +513,7 @@ impl<'r, 'n> Reader<'r, 'n> {
 }
 
 /// The verb for either name of a fault that has two.
-fn verb_name(name: &str) -> &str {
+pub(crate) fn verb_name(name: &str) -> &str {
     TWO_NAMES.iter().find(|(fault, _)| *fault == name).map_or(name, |(_, verb)| verb)
 }
 
