@@ -17,6 +17,7 @@ pub use report;
 pub use rundir::{self, layout, plan};
 pub use runs::{self, guard};
 pub use script;
+pub use shrink;
 pub use suite;
 pub use util::{allocator, exit, files, shell, stdout};
 

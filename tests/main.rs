@@ -39,6 +39,7 @@ mod releases;
 mod replay;
 mod runs;
 mod saved_runs;
+mod screens;
 mod shrink;
 mod side_by_side;
 mod stale_messages;

@@ -106,7 +106,7 @@ fn every_command_is_in_one_group_and_has_a_man_page_and_a_completion() {
         assert_eq!(
             help.matches(&format!("\n  {name} ")).count(),
             1,
-            "give `{name}` a group in help.rs\n{help}"
+            "give `{name}` a group in help/mod.rs\n{help}"
         );
         assert!(place.path().join(format!("raftcheck-{name}.1")).exists(), "{name}");
         assert!(completions.contains(&format!("-a \"{name}\"")), "{name}");
@@ -265,6 +265,8 @@ faults: { steps: [{ pause: { target: n2, for: 2s } }] }
     assert!(!all.contains("found in 0 "), "{all}");
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     for remark in all.lines().filter(|line| line.contains("; ") || line.starts_with("  note")) {
+        // A high share of wrong answers that would have been noticed is no reservation.
+        let remark = remark.split("; a read of another recent value would have been noticed").next().unwrap();
         assert!(words(&text).contains(&words(remark)), "{remark}\n{text}");
     }
 }

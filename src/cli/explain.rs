@@ -85,7 +85,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The draft of a bug report about a run.
 pub(super) fn draft(run: &Path) -> Result<String, Failure> {
     let (dir, judgement) = read(run)?;
-    timeline::draft(&dir, &judgement)
+    let rate = super::finding::of_run(run).and_then(|finding| finding.rate);
+    timeline::draft(&dir, &judgement, rate.map(|rate| (rate.failed, rate.runs)))
         .ok_or_else(|| Failure::usage(format!("{}: this run has no violation to report", run.display())))
 }
 

@@ -30,7 +30,8 @@ pub(super) struct NamedRun {
 
 pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     if word.symlink_metadata().is_ok() || word.components().count() != 1 {
-        return Ok(NamedRun { directory: word.to_owned(), check: None });
+        let check = of_run(word).and_then(|finding| finding.main_check().map(str::to_owned));
+        return Ok(NamedRun { directory: word.to_owned(), check });
     }
     let id = hunt::id::as_typed(&word.to_string_lossy());
     let results = results::near(out);
@@ -72,6 +73,14 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
             format!("{shown}: No such file or directory, and no finding has this id. Name {}", listed(&known))
         }
     }))
+}
+
+/// The finding whose example is this run. The results of a hunt lie two folders above its runs.
+pub(super) fn of_run(run: &Path) -> Option<Finding> {
+    let run = run.canonicalize().ok()?;
+    let results = results::read_all(results::in_folder(run.parent()?.parent()?));
+    let is_its_run = |finding: &&Finding| finding.directory().file_name() == run.file_name();
+    results.iter().rev().flat_map(findings_of).find(is_its_run).cloned()
 }
 
 fn findings_of(result: &Stored) -> impl Iterator<Item = &Finding> {

@@ -5,12 +5,15 @@ use std::path::PathBuf;
 use checker::verdict::counted;
 use hunt::finding::Finding;
 use hunt::lifecycle::review;
+use hunt::results::Stored;
 use hunt::summary::Summary;
+use hunt::text::Detail;
+use judge::Judged;
 use report::ci;
 use util::exit::{Exit, Failure};
 use util::stdout;
 
-use super::overview::folder::Results;
+use super::overview::folder::{Results, StoredRun};
 use super::overview::hunts::is_run_of;
 
 /// The arguments of `raftcheck summary`.
@@ -52,22 +55,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut known = record.reviews(None);
     known.retain(|review| current().all(|summary| !summary.earlier.contains(review)));
     let known = review::lines(&known);
-    let mut runs = Vec::new();
-    let mut earlier = Vec::new();
-    let failing = || hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);
-    for run in stored {
-        // The text of its hunt lists an accepted finding. One run may show two findings.
-        let mut accepted = hunts.iter().flat_map(|hunt| hunt.summary.accepted());
-        if !args.all && accepted.any(|one| is_run_of(one, &run)) && !failing().any(|one| is_run_of(one, &run))
-        {
-            continue;
-        }
-        if run.is_earlier && !args.all {
-            earlier.push(run.judged);
-        } else {
-            runs.push(run.judged);
-        }
-    }
+    let (runs, earlier) = current_and_earlier(stored, &hunts, args);
     let unread = left_out.join("\n");
     // A run that was killed before its verdict may hold a violation.
     let of_unread = if left_out.is_empty() { Exit::AsExpected } else { Exit::Inconclusive };
@@ -77,7 +65,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         );
         // A finding has the annotation of its run.
         for hunt in current().filter(|hunt| hunt.findings.is_empty()) {
-            let annotation = ci::annotate(hunt.exit(), &hunt.text(), args.file.as_deref());
+            let annotation = ci::annotate(hunt.exit(), &hunt.text(Detail::Short), args.file.as_deref());
             stdout::print_workflow_commands(&annotation.unwrap_or_default());
         }
         stdout::print_workflow_commands(
@@ -94,7 +82,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
         let reminder =
             hunt.reminder(&record).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
-        stdout::print(&format!("### {title}\n\n{}", ci::code_block(&(summary.text() + &reminder))));
+        stdout::print(&format!(
+            "### {title}\n\n{}",
+            ci::code_block(&(summary.text(Detail::All) + &reminder))
+        ));
     }
     if !runs.is_empty() {
         let mut beside = current().fold(of_unread, |worst, hunt| worst.worst(hunt.exit()));
@@ -119,4 +110,25 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         stdout::print(&ci::earlier(&earlier));
     }
     Ok(Exit::AsExpected)
+}
+
+/// The runs that count, and those that later runs have replaced.
+fn current_and_earlier(stored: Vec<StoredRun>, hunts: &[Stored], args: &Args) -> (Vec<Judged>, Vec<Judged>) {
+    let mut runs = Vec::new();
+    let mut earlier = Vec::new();
+    let failing = || hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);
+    for run in stored {
+        // The text of its hunt lists an accepted finding. One run may show two findings.
+        let mut accepted = hunts.iter().flat_map(|hunt| hunt.summary.accepted());
+        if !args.all && accepted.any(|one| is_run_of(one, &run)) && !failing().any(|one| is_run_of(one, &run))
+        {
+            continue;
+        }
+        if run.is_earlier && !args.all {
+            earlier.push(run.judged);
+        } else {
+            runs.push(run.judged);
+        }
+    }
+    (runs, earlier)
 }

@@ -147,7 +147,7 @@ fn of_two_leaders_without_terms_faults_steps_and_the_status_mean_the_same() {
         &suite(2, 2, "faults: { steps: [{ pause: { target: leader, for: 50ms } }] }"),
         &["--format", "jsonl"],
     );
-    let (before, _) = events.stdout.split_once("pause n1 paused").unwrap_or_else(|| panic!("{events}"));
+    let (before, _) = events.stdout.split_once("pause n1").unwrap_or_else(|| panic!("{events}"));
     assert!(
         before.rsplit("\"leader\":").next().is_some_and(|last| last.starts_with("\"n1 leads")),
         "{events}"

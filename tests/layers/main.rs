@@ -2,6 +2,7 @@
 //! stays true.
 
 mod circles;
+mod functions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -11,7 +12,7 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 17] = [
+const HARNESS: [&str; 18] = [
     "util",
     "events",
     "script",
@@ -27,6 +28,7 @@ const HARNESS: [&str; 17] = [
     "report",
     "runs",
     "episodes",
+    "shrink",
     "hunt",
     "answers",
 ];

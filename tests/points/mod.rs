@@ -220,8 +220,11 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     let again = again.expect("every hunt tested too little");
     let again = again.exits(0).prints("PASS  only accepted").prints(&format!("x {}: soon", both[0]));
     let again = again.prints("not found this time:\n  wrong-value+kill");
-    let again = again.prints("Tested:\n  faults injected: ");
-    again.prints("clock, disk-error, disk-full, power-failure: left out by --without");
+    again.prints("which --details and the overview list");
+    let details = command(&place, "hunt --merge raftcheck-runs/hunt-1-of-1.json --details");
+    details
+        .prints("Tested:\n  faults injected: ")
+        .prints("clock, disk-error, disk-full, power-failure: left out by --without");
     let gate = gate();
     assert!(both.iter().all(|id| !gate.stderr.contains(id)), "{gate}");
 }

@@ -9,6 +9,8 @@
 //! Not covered: the clocks of CPU time and the processor's own counter, which stay true; 32-bit programs; faults in the
 //! times of files; TCP's timers; other architectures than x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for
 //! what the kernel itself can and cannot do.
+//!
+//! A seccomp filter hands the tracer the calls that read a clock, and the sleeps, timers and timeouts that it scales.
 
 #[cfg(target_arch = "x86_64")]
 mod code;

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a line is read once, and has the life of the process that printed it, or none. All that a node has printed is read
 //! before it starts again, and before anybody edits its files.
+//!
+//! A log file is still read after the store has renamed or removed it.
 
 use std::io;
 use std::sync::{Arc, MutexGuard, PoisonError};

@@ -95,7 +95,7 @@ pub fn available() -> Result<(), String> {
             io::ErrorKind::PermissionDenied => "sudo setfacl -m \"u:$USER:rw\" /dev/fuse",
             _ => "sudo modprobe fuse; inside a container, start it with `--device /dev/fuse`",
         };
-        format!("this host does not let this user open /dev/fuse ({error}), on which disks that fail are built\n  to fix it: {fix}")
+        format!("disk faults need access to /dev/fuse: {error}\n  to fix it: {fix}")
     })
 }
 

@@ -19,7 +19,7 @@ use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
 use crate::stalls::FunctionEntry;
 use crate::system::NodeId;
 pub(crate) use held::HeldCall;
-pub use name::{ANY, advice, fits, function_of, is_pattern, without_numbers};
+pub use name::{ANY, PointName, advice, fits, function_of, is_pattern, without_numbers};
 
 /// A store with more points than these has random names for its files.
 const POINTS_MAX: usize = 1000;

@@ -2,6 +2,7 @@
 //!
 //! Invariant: a name has nothing that differs between runs or nodes, and nothing that acts on a terminal.
 
+use super::Side;
 use crate::calls::Operation;
 
 /// The pattern that fits every point.
@@ -40,11 +41,34 @@ pub fn function_of(point: &str) -> Option<&str> {
     point.strip_prefix(ENTER).map(str::trim).filter(|name| !name.is_empty())
 }
 
-/// The operation, the path, and the operation before.
-fn parts(point: &str) -> (&str, &str, Option<&str>) {
-    let (operation, rest) = point.split_once(' ').unwrap_or((point, ""));
-    rest.rsplit_once(FOLLOWING)
-        .map_or((operation, rest, None), |(path, before)| (operation, path, Some(before)))
+/// The parts of the name of a point, or of a pattern. In a pattern, the path may be empty.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PointName<'a> {
+    /// Such as `write`, or `enter` for a function.
+    pub operation: &'a str,
+    /// The file or the function.
+    pub path: &'a str,
+    /// The operation that the process made on that file before.
+    pub before: Option<&'a str>,
+}
+
+impl<'a> PointName<'a> {
+    pub fn of(point: &'a str) -> Self {
+        let (operation, rest) = point.split_once(' ').unwrap_or((point, ""));
+        let (path, before) =
+            rest.rsplit_once(FOLLOWING).map_or((rest, None), |(path, before)| (path, Some(before)));
+        Self { operation, path, before }
+    }
+
+    /// Whether its file is empty on this side of the point, or only one step of replacing the file is done.
+    pub fn is_half_written(self, side: Side) -> bool {
+        let [create, truncate, rename] =
+            [Operation::Create, Operation::Truncate, Operation::Rename].map(Operation::word);
+        match side {
+            Side::Before => self.before.is_some_and(|before| [create, truncate].contains(&before)),
+            Side::After => [create, truncate, rename].contains(&self.operation),
+        }
+    }
 }
 
 /// Whether a pattern means this point. It may leave out the first folders of the path, or the path, and the operation before.
@@ -52,13 +76,13 @@ pub fn fits(pattern: &str, point: &str) -> bool {
     if function_of(point).is_some() {
         return pattern == point;
     }
-    let (operation, path, before) = parts(pattern);
-    let point = parts(point);
+    let PointName { operation, path, before } = PointName::of(pattern);
+    let point = PointName::of(point);
     let is_its_end =
-        |path: &str| point.1.strip_suffix(path).is_some_and(|rest| rest.is_empty() || rest.ends_with('/'));
+        |path: &str| point.path.strip_suffix(path).is_some_and(|rest| rest.is_empty() || rest.ends_with('/'));
     pattern == ANY
-        || (operation == point.0
-            && (before.is_none() || before == point.2)
+        || (operation == point.operation
+            && (before.is_none() || before == point.before)
             && (path.is_empty() || is_its_end(&without_numbers(path))))
 }
 
@@ -67,7 +91,7 @@ pub fn is_pattern(text: &str) -> Result<bool, String> {
     if function_of(text).is_some() {
         return Ok(true);
     }
-    let (operation, _, before) = parts(text);
+    let PointName { operation, before, .. } = PointName::of(text);
     match before.filter(|before| *before != OPEN && !WORDS.contains(before)) {
         Some(before) => Err(format!("a `point` cannot follow `{before}`, only {OPEN}, {}", WORDS.join(", "))),
         None => Ok(text == ANY || WORDS.contains(&operation)),

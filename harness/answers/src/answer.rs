@@ -167,7 +167,8 @@ pub struct RunResult {
 pub struct Numbers {
     /// The acknowledged writes whose keys were read at the end.
     pub checked_writes: u64,
-    /// A lower bound: a write of unknown outcome never counts, and a later write may hide a loss.
+    /// A lower bound, because a later write may hide a loss. A write of unknown outcome counts only if a read has seen it. A key that
+    /// may have lost a write is read again through each node, because a node may pass a read on to a lagging replica.
     pub lost_writes: Option<u64>,
     /// Reads that missed a write which was acknowledged before they began. Reads of a lost write do not count.
     pub stale_reads: Option<u64>,

@@ -37,9 +37,8 @@ pub(crate) fn all(judgement: &Judgement, fault_from: Nanos) -> Vec<String> {
 
 /// "wipe (n1: removed all 4 files)". The result of an edit tells what it did, and that of an order is only the store's reply.
 fn step_line(step: &StepRecord) -> Option<String> {
-    let verb = step.step.split(':').next().unwrap_or_default();
     match step.action? {
-        StepAction::Edit if !step.seen.is_empty() => Some(format!("{verb} ({})", step.seen)),
+        StepAction::Edit if !step.seen.is_empty() => Some(format!("{} ({})", step.verb(), step.seen)),
         StepAction::Edit | StepAction::Order => Some(step.step.clone()),
         StepAction::Start => None,
     }
@@ -55,7 +54,7 @@ fn by_kind(mut spans: Vec<&FaultSpan>) -> Vec<(Nanos, String)> {
                 alike.push(span);
             }
         }
-        let mut targets = vec![target(first).to_owned()];
+        let mut targets = vec![target(first)];
         for pair in alike.windows(2) {
             let then = if pair[1].start.saturating_sub(pair[0].start) > AT_ONCE_NS { "then " } else { "" };
             targets.push(format!("{then}{}", target(pair[1])));
@@ -77,9 +76,8 @@ fn by_kind(mut spans: Vec<&FaultSpan>) -> Vec<(Nanos, String)> {
     lines
 }
 
-/// After the word "kill" or "stop", it says nothing that the nodes are down.
-fn target(span: &FaultSpan) -> &str {
-    span.target.strip_suffix(" down").unwrap_or(&span.target)
+fn target(span: &FaultSpan) -> String {
+    rundir::bare_target(&span.kind, &span.target)
 }
 
 fn begins_with_node(target: &str) -> bool {

@@ -377,7 +377,7 @@ fn stall(kind: Stall, service: &Service, language: Language) -> String {
 fn leadership(numbers: &Numbers, language: Language) -> String {
     match numbers.leader_changes {
         None => String::new(),
-        Some(0) => localized!(language, "leader 没有更换。", "The leader did not change."),
+        Some(0) => localized!(language, "没有其他节点成为 leader。", "No other node became the leader."),
         Some(1) => localized!(language, "leader 更换了 1 次。", "The leader changed once."),
         Some(2) => localized!(language, "leader 更换了 2 次。", "The leader changed twice."),
         Some(changes) => {

@@ -198,7 +198,9 @@ impl Subject {
         match measured {
             Err(failure) if may_slow_down => {
                 // This host, or this store, does not work with faster clocks.
-                self.remarks.push(speed_remark(speed, &failure.message));
+                // A run that the end of the hunt has cancelled says nothing about that.
+                self.remarks
+                    .extend((Instant::now() < setup.deadline).then(|| speed_remark(speed, &failure.message)));
                 self.measure(1, Setup { known: None, ..setup })
             }
             // The search saves a violation first, and then tries it at 1x.

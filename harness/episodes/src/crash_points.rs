@@ -6,7 +6,7 @@ use nemesis::traits::{CRASH_AT, timed_fault};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha12Rng;
-use rundir::{CrashEffect, Side, Stage};
+use rundir::{CrashEffect, Stage};
 
 use super::coverage::{Coverage, PointCoverage};
 use super::exercised::sum;
@@ -122,7 +122,7 @@ impl<'a> CrashPointChooser<'a> {
         let mut points = points.to_vec();
         for point in &mut points {
             point.score *= decay(point.coverage.hits.get(&key).copied().unwrap_or(0), options.hit_decay);
-            if is_half_written(point.name, method.side) {
+            if rundir::PointName::of(point.name).is_half_written(method.side) {
                 point.score *= options.half_written_factor;
             }
         }
@@ -150,16 +150,6 @@ fn hits_in(point: &PointCoverage, stage: Stage) -> u64 {
 
 fn decay(count: u64, exponent: i32) -> f64 {
     1.0 / (1.0 + count as f64).powi(exponent)
-}
-
-/// Whether a file is empty on this side of the point, or only one step of replacing it is done.
-fn is_half_written(point: &str, side: Side) -> bool {
-    match side {
-        Side::Before => point.ends_with(" following create") || point.ends_with(" following truncate"),
-        Side::After => {
-            ["create ", "truncate ", "rename "].iter().any(|operation| point.starts_with(operation))
-        }
-    }
 }
 
 impl CrashPointChoice {

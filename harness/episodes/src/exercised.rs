@@ -141,19 +141,19 @@ impl ExercisedTotals {
         }
     }
 
-    /// "12 leader changes, 3 restarts, 40 faults injected, 2 skipped (kill: no node is up)".
-    pub fn line(&self, injected: u64) -> String {
-        let mut parts = vec![
-            self.leader_changes
-                .map_or_else(|| "no known leader".to_owned(), |count| counted(count, "leader changes")),
-            counted(self.restarts, "restarts"),
-            format!("{} injected", counted(injected, "faults")),
-        ];
-        if let Some((kind, most)) = self.skipped.iter().max_by_key(|(_, skipped)| skipped.count) {
-            let all = sum(self.skipped.values().map(|skipped| &skipped.count));
-            let which = if most.count < all { "most often " } else { "" };
-            parts.push(format!("{all} skipped ({which}`{kind}`: {})", most.why));
-        }
-        parts.join(", ")
+    /// What the faults have done to the clusters: "5 leader changes, 12 restarts".
+    pub fn line(&self) -> String {
+        let leaders = self
+            .leader_changes
+            .map_or_else(|| "no known leader".to_owned(), |count| counted(count, "leader changes"));
+        format!("{leaders}, {}", counted(self.restarts, "restarts"))
+    }
+
+    /// How many faults were skipped, with the most frequent reason. `None` if none was.
+    pub fn skipped_line(&self) -> Option<String> {
+        let (kind, most) = self.skipped.iter().max_by_key(|(_, skipped)| skipped.count)?;
+        let all = sum(self.skipped.values().map(|skipped| &skipped.count));
+        let which = if most.count < all { "most often " } else { "" };
+        Some(format!("{} skipped ({which}`{kind}`: {})", counted(all, "faults"), most.why))
     }
 }

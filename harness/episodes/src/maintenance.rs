@@ -27,7 +27,7 @@ impl OptionalFault {
             Some("the store file says `keeps: nothing`, so no node is restarted")
         } else if self == Self::NewAddress {
             (facts.addressing == Addressing::Fixed).then_some(
-                "it needs a store file without an image that gives the members by host name, as in `members: \"{name}:7000\"`",
+                "give the members by host name, as in `members: \"{name}:7000\"`, and use no image",
             )
         } else {
             (!subject.sizes.iter().any(has_minority)).then_some(

@@ -162,7 +162,7 @@ fn probe_steps(sizes: &[u64], timeout_ns: u64) -> String {
 
 impl Subject {
     /// The sizes that the store file states. A hunt that does not probe has only these.
-    pub(super) fn stated_value_range(&self) -> Option<ValueRange> {
+    pub(crate) fn stated_value_range(&self) -> Option<ValueRange> {
         let bytes = self.suite().system.facts().limits.value_bytes?;
         Some(ValueRange {
             largest_bytes: if bytes < BYTES_MIN { 0 } else { bytes.min(BYTES_MAX) },

@@ -8,16 +8,16 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use checker::history::visible;
-use judge::RECOVERS;
+use judge::{RECOVERS, store_message};
 use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
 use super::cause::{Cause, NEVER_FORMS, WRONG_VALUE};
 use super::dedup::milliseconds;
 use super::finding::Finding;
+use super::found;
 use super::id::{self, ANY, covers};
 use super::results::Stored;
-use super::{found, message};
 
 const FILE: &str = "accepted.txt";
 const UTF16_MARK_BYTES: usize = 2;
@@ -130,7 +130,7 @@ impl Accepted {
             if let Some((old_id, message)) = header.old_id.zip(header.message) {
                 self.origin(&old_id).messages.insert(message);
             } else if let Some(assertion) = header.assertion {
-                self.origin(&found::id_of(file)).symptoms.insert(id::symptom(&assertion));
+                self.origin(&found::id_of(file)).symptoms.insert(store_message::symptom(&assertion));
             }
         }
     }
@@ -175,9 +175,9 @@ impl Accepted {
         let old_id = cause.old_id();
         let origin = self.origins.get(&old_id).cloned().unwrap_or_default();
         let fits = |cause: &Cause| {
-            let symptom = message::normalise(&cause.symptom);
+            let symptom = store_message::normalise(&cause.symptom);
             (origin.symptoms.is_empty()
-                || origin.symptoms.iter().any(|old| message::normalise(old) == symptom))
+                || origin.symptoms.iter().any(|old| store_message::normalise(old) == symptom))
                 && (origin.messages.is_empty()
                     || cause.message.as_ref().is_some_and(|message| origin.messages.contains(message)))
         };

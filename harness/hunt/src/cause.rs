@@ -9,16 +9,17 @@ use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
 use episodes::subject::{FaultSource, Subject};
+use judge::store_message::StoreMessage;
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::traits::{self, FaultClass};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Stage};
 use serde::{Deserialize, Serialize};
+use shrink::class_of;
 use suite::FaultUse;
 
 use super::severity::Severity;
-use super::store_message::StoreMessage;
 
 /// One lost write or old value fails any of these, so they have one symptom.
 const VALUE_CHECKS: [&str; 8] = [
@@ -127,11 +128,6 @@ pub struct Cause {
     pub first_after_seconds: f64,
 }
 
-/// The id of the class of a fault.
-pub(super) fn class_of(used: &FaultUse) -> String {
-    traits::class_id(&used.fault, &used.settings)
-}
-
 /// The faults of a class.
 pub(super) fn faults_of(class: &str) -> Vec<String> {
     traits::faults_in_class(class).into_iter().map(str::to_owned).collect()
@@ -218,30 +214,8 @@ impl Violated<'_> {
         let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
         let mut spans = run_files::fault_spans(self.judged);
         spans.retain(|span| span.may_have_caused(until.unwrap_or(u64::MAX)));
-        let mut injections: Vec<&CrashPointHitRecord> =
-            spans.iter().filter_map(FaultSpan::crash_point).collect();
-        let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
-        let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
-        // The likeliest culprit comes first: the last injection at the node that failed.
-        injections.reverse();
-        injections.sort_by_key(|injection| {
-            victim
-                .as_ref()
-                .is_some_and(|victim| injection.nodes.iter().all(|node| node.to_string() != *victim))
-        });
-        // The audit sees a loss long after it happened. Its evidence begins with the write, so the next injection is the likeliest.
-        if check.name == judge::AUDIT
-            && let Some(write) = found.evidence.first()
-        {
-            injections
-                .sort_by_key(|injection| (injection.at < write.start, injection.at.abs_diff(write.start)));
-        }
+        let injections = self.suspects(&spans, check, found, first_exit);
         let last = injections.first();
-        let among = if injections.len() > 1 {
-            format!(" (one of {} injections)", injections.len())
-        } else {
-            String::new()
-        };
         let stalled =
             self.record.stalled_places.iter().filter(|(_, first)| **first <= until.unwrap_or(u64::MAX));
         let stalled_places: Vec<String> = stalled.map(|(place, _)| place.clone()).collect();
@@ -252,29 +226,7 @@ impl Violated<'_> {
         let stop_became_kill =
             self.record.first_kill_after_sigterm.is_some_and(|at| at <= until.unwrap_or(u64::MAX));
         let is_after_graceful_stops = !stop_became_kill && has_only_graceful_stops(&timed, &injections);
-        // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
-        let mut fault_classes: BTreeMap<String, String> =
-            timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();
-        if let Some(injection) = last {
-            let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
-            let before =
-                fault_classes.get(&class).map(|phrase| format!("{phrase}, and ")).unwrap_or_default();
-            fault_classes.insert(class, format!("{before}{}{among}", self.injection_phrase(injection)));
-        }
-        if let Some(phrase) = fault_classes.get_mut(FaultClass::STALL.id) {
-            *phrase = format!("stalls of threads in `{}`", stalled_places.join("`, `"));
-        }
-        if check.name == judge::AUDIT {
-            for (class, phrase) in self.judged.exercised.audit.iter().flat_map(|audit| &audit.earlier_faults)
-            {
-                fault_classes
-                    .entry(class.clone())
-                    .or_insert_with(|| format!("{phrase} in an earlier episode"));
-            }
-        }
-        for setting in self.subject.varied_in(&self.plan.suite) {
-            fault_classes.insert(setting.clone(), format!("`{setting}`"));
-        }
+        let fault_classes = self.fault_classes(timed, &injections, &stalled_places, check);
         let (symptom, is_distinctive) = match check.name.as_str() {
             name if is_value_check(name) => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
@@ -313,6 +265,74 @@ impl Violated<'_> {
             }
         }
         Some(if causes.is_empty() { vec![cause] } else { causes })
+    }
+
+    /// The injections at crash points before a violation, the likeliest culprit first.
+    fn suspects<'s>(
+        &self,
+        spans: &'s [FaultSpan],
+        check: &Check,
+        found: &Counterexample,
+        first_exit: Option<&rundir::ExitRecord>,
+    ) -> Vec<&'s CrashPointHitRecord> {
+        let mut injections: Vec<&CrashPointHitRecord> =
+            spans.iter().filter_map(FaultSpan::crash_point).collect();
+        let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
+        let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
+        // That is the last injection at the node that failed.
+        injections.reverse();
+        injections.sort_by_key(|injection| {
+            victim
+                .as_ref()
+                .is_some_and(|victim| injection.nodes.iter().all(|node| node.to_string() != *victim))
+        });
+        // The audit sees a loss long after it happened. Its evidence begins with the write, so the next injection is the likeliest.
+        if check.name == judge::AUDIT
+            && let Some(write) = found.evidence.first()
+        {
+            injections
+                .sort_by_key(|injection| (injection.at < write.start, injection.at.abs_diff(write.start)));
+        }
+        injections
+    }
+
+    /// The id of each class of faults that came before a violation, with a phrase for it.
+    fn fault_classes(
+        &self,
+        timed: Vec<TimedFault>,
+        injections: &[&CrashPointHitRecord],
+        stalled_places: &[String],
+        check: &Check,
+    ) -> BTreeMap<String, String> {
+        let among = if injections.len() > 1 {
+            format!(" (one of {} injections)", injections.len())
+        } else {
+            String::new()
+        };
+        // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
+        let mut fault_classes: BTreeMap<String, String> =
+            timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();
+        if let Some(injection) = injections.first() {
+            let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
+            let before =
+                fault_classes.get(&class).map(|phrase| format!("{phrase}, and ")).unwrap_or_default();
+            fault_classes.insert(class, format!("{before}{}{among}", self.injection_phrase(injection)));
+        }
+        if let Some(phrase) = fault_classes.get_mut(FaultClass::STALL.id) {
+            *phrase = format!("stalls of threads in `{}`", stalled_places.join("`, `"));
+        }
+        if check.name == judge::AUDIT {
+            for (class, phrase) in self.judged.exercised.audit.iter().flat_map(|audit| &audit.earlier_faults)
+            {
+                fault_classes
+                    .entry(class.clone())
+                    .or_insert_with(|| format!("{phrase} in an earlier episode"));
+            }
+        }
+        for setting in self.subject.varied_in(&self.plan.suite) {
+            fault_classes.insert(setting.clone(), format!("`{setting}`"));
+        }
+        fault_classes
     }
 
     fn trigger(&self, timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> Option<Trigger> {

@@ -119,12 +119,11 @@ impl Finding {
     /// The only finding of a hunt, with its steps and what to do next.
     pub(super) fn text(&self, state: FindingState) -> String {
         let mut text = format!(
-            "Found after {:.1} s, with seed {}: {} ({})\n{}\n",
+            "Found after {:.1} s: {} ({})\n{}\n",
             self.after_seconds,
-            self.seed,
             self.title(),
             state.words(),
-            self.description(usize::MAX)
+            self.description()
         );
         for line in fault_section(&self.suite) {
             let _ = writeln!(text, "  {}", cut::lines(line));
@@ -146,19 +145,20 @@ impl Finding {
             state.words(),
             times(self.count()),
             cause.first_after_seconds,
-            self.description(1),
+            self.description(),
             self.files()
         )
     }
 
-    /// The sentences of this many checks, the crash message of a node, and the faults before the violation.
-    fn description(&self, checks: usize) -> String {
-        let mut lines: Vec<String> = self
-            .violated
-            .iter()
-            .take(checks)
-            .map(|(check, sentence)| format!("{check}: {}", cut::lines(sentence)))
-            .collect();
+    /// The proof of the worst check, the crash message of a node, and the faults before the violation.
+    fn description(&self) -> String {
+        let (worst, others) = self.violated.split_at(self.violated.len().min(1));
+        let mut lines =
+            Vec::from_iter(worst.iter().map(|(check, proof)| format!("{check}: {}", cut::lines(proof))));
+        if !others.is_empty() {
+            let names = Vec::from_iter(others.iter().map(|(check, _)| check.as_str()));
+            lines.push(format!("Also violated: {}.", names.join(", ")));
+        }
         if let Some(cause) = &self.cause {
             lines.extend(cause.quoted_message());
             lines.push(cause.sentence());

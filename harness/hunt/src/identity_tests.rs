@@ -3,14 +3,15 @@
 use std::fs;
 use std::path::Path;
 
+use judge::store_message::{self, StoreMessage};
+
 use super::accepted::{Accepted, Decision};
+use super::dedup;
 use super::finding::Finding;
 use super::keep_going_tests::finding;
 use super::results::Stored;
-use super::store_message::StoreMessage;
 use super::summary::Summary;
 use super::tests::clean;
-use super::{dedup, id};
 
 const PREFIX: &str = "panic: this replica has to stop now, and nobody can help it:";
 const OLD_ID: &str = "panic-this-replica-has-to-stop-now-and-nobody-can";
@@ -25,7 +26,7 @@ fn crash(line: &str) -> Finding {
 
 /// A finding as release 0.1.1 stored it.
 fn old_crash(line: &str) -> Finding {
-    finding(&id::symptom(line), &["kill"], "set")
+    finding(&store_message::symptom(line), &["kill"], "set")
 }
 
 fn accepted(bytes: impl AsRef<[u8]>) -> Accepted {

@@ -6,6 +6,7 @@ use util::exit::Exit;
 
 use crate::summary::Summary;
 use crate::tests::clean;
+use crate::text::Detail;
 
 /// A hunt with one episode of this many cycles of a fault.
 fn hunted(fault: &str, cycles: u64, grows: bool) -> Summary {
@@ -44,7 +45,7 @@ fn only_a_long_episode_of_the_same_fault_confirms_or_clears_a_growth() {
 fn the_leaks_of_parts_add_up_and_fail_only_on_request() {
     let mut all = hunted("pause", 29, true);
     all.add(serde_json::from_str(&serde_json::to_string(&hunted("pause", 59, true)).unwrap()).unwrap());
-    let text = all.text();
+    let text = all.text(Detail::Short);
     assert!(text.contains("by 2.0 per election") && text.contains("in 2 of 2 episodes"), "{text}");
     assert_eq!(all.exit(), Exit::AsExpected);
     all.leaks.is_failure = true;

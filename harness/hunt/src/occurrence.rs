@@ -13,7 +13,7 @@ impl Violated<'_> {
     /// One occurrence for each cause, the worst first. They have no suite yet.
     pub(super) fn occurrences(&self, after_seconds: f64) -> Vec<Finding> {
         let violated = violated_checks(self.judged);
-        let times = violated.iter().map(|check| crate::replay::time_of(check, Some(self.record)));
+        let times = violated.iter().map(|check| shrink::replay::time_of(check, Some(self.record)));
         let until = times.map(|time| time.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
         let spans = episodes::run_files::fault_spans(self.judged);
         let finding = Finding {

@@ -52,6 +52,7 @@ fn needs_same_crash_point(one: &Cause, other: &Cause) -> bool {
 }
 
 /// Whether reads that are `stale` without any fault are enough for all violations of a finding.
+/// A finding with a worse anomaly is never merged into such reads, because they would hide its lost write.
 fn may_be_stale_read(finding: &Finding, stale: &Cause) -> bool {
     stale.is_stale_without_faults()
         && finding.cause.as_ref().is_some_and(|cause| cause.anomaly.is_none())

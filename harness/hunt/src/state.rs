@@ -18,13 +18,14 @@ use util::exit::{Exit, Failure};
 use util::files::shown;
 
 use super::cause::Cause;
+use super::dedup;
 use super::finding::Finding;
+use super::follow_ups::follow_ups;
 use super::found::KeptSuite;
 use super::lifecycle::FailureRate;
 use super::lifecycle::retest::Retests;
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
-use super::{dedup, shrink};
 
 /// The most directories of episodes without a verdict that are kept.
 const UNDECIDED_KEPT: usize = 5;
@@ -121,7 +122,7 @@ impl State {
         if !self.summary.findings.iter().any(is_it) || has_mix || subject.faults == FaultSource::AsWritten {
             return;
         }
-        let simpler = shrink::follow_ups(suite, cause, subject);
+        let simpler = follow_ups(suite, cause, subject);
         for _ in 0..options.follow_up_runs {
             self.follow_ups.extend(simpler.iter().map(|suite| (finding.directory.clone(), suite.clone())));
         }
@@ -296,7 +297,7 @@ mod tests {
             let state = refused(subject, "clock, power-failure", speed, lack);
             (
                 state.banned.join(" "),
-                state.summary.remarks.len() + state.summary.scope.not_tested().len(),
+                state.summary.remarks.len() + state.summary.scope.gaps("").len(),
                 state.failure.is_some(),
             )
         };

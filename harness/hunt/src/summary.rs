@@ -1,31 +1,23 @@
-//! The result of a hunt, as a file and as text. The results of several hunts add up.
+//! The result of a hunt, as it is stored and as it decides the exit code. The results of several hunts add up. `text` words it.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
-use checker::verdict::counted;
 use episodes::coverage::Coverage;
 use episodes::exercised::{self, ExercisedTotals, add_counts};
 use episodes::leaks::LeakTotals;
 use episodes::scope::Scope;
-use events::moment::Moment;
 use rundir::functions::FunctionCoverage;
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 
 use super::finding::Finding;
-use super::id::covers;
 use super::lifecycle::{FindingState, Observation, Review, Timestamp, review};
 use super::{dedup, same_cause};
 
 /// The version of the file.
 pub const FORMAT: u32 = 1;
-/// The most names in the list of crash points that were not hit.
-const UNHIT_SHOWN: usize = 12;
 /// A hunt is inconclusive if more than one in this many episodes has no verdict.
 const UNDECIDED_ONE_IN: u64 = 4;
-/// A stored result may have any time. More than this would overflow as nanoseconds.
-const SECONDS_MAX: f64 = 1e9;
 
 /// The result of a hunt.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -137,25 +129,6 @@ pub struct KeptGoing {
     /// That file, and the ids in it.
     pub file: String,
     pub ids: Vec<String>,
-}
-
-impl KeptGoing {
-    fn lines(&self) -> Vec<String> {
-        let line = |finding: &Finding| {
-            let cause = finding.cause.as_ref()?;
-            let reason = finding.reason.as_deref()?;
-            Some(checker::history::visible(&format!("{} x {}: {reason}", cause.count, cause.id)).into_owned())
-        };
-        self.accepted.iter().filter_map(line).collect()
-    }
-
-    /// The accepted ids that no finding has.
-    fn unseen(&self) -> Vec<String> {
-        let seen = || self.accepted.iter().filter_map(|finding| finding.cause.as_ref());
-        let is_seen = |id: &str| seen().any(|cause| covers(id, &cause.id) || covers(id, &cause.old_id()));
-        let unseen = self.ids.iter().filter(|id| !is_seen(id));
-        unseen.map(|id| checker::history::visible(id).into_owned()).collect()
-    }
 }
 
 impl Summary {
@@ -313,7 +286,7 @@ impl Summary {
         self.problems.iter().fold(self.exit_of_episodes(), |exit, problem| exit.worst(problem.exit))
     }
 
-    fn exit_of_episodes(&self) -> Exit {
+    pub(super) fn exit_of_episodes(&self) -> Exit {
         if !self.findings.is_empty() {
             Exit::Differs
         } else if self.unfinished {
@@ -331,227 +304,9 @@ impl Summary {
             self.leaks.exit()
         }
     }
-
-    /// What was done so far, in short phrases. The most important one comes first.
-    pub fn progress(&self) -> Vec<String> {
-        let mut parts =
-            vec![counted(self.episodes, "episodes"), counted(self.findings.len() as u64, "findings")];
-        let points = self.coverage.known_points().count();
-        if points > 0 {
-            parts.push(format!("{}/{points} crash points", points - self.coverage.unhit_points().len()));
-        }
-        if !self.reached.is_empty() {
-            let reached = self.reached.values().filter(|count| **count > 0).count();
-            parts.push(format!("{reached}/{} moments", self.reached.len()));
-        }
-        parts.extend([counted(sum(&self.faults), "faults"), counted(self.calls, "calls")]);
-        parts
-    }
-
-    /// The totals in one line. `about_moments` comes after the count of the moments.
-    fn line_with(&self, about_moments: &str) -> String {
-        let time = units::duration_text(self.seconds.ceil().min(SECONDS_MAX) as u64 * 1_000_000_000);
-        let mut line = format!(
-            "{}, {}, {} in {time}",
-            counted(self.episodes, "episodes"),
-            counted(sum(&self.faults), "faults"),
-            counted(self.calls, "calls")
-        );
-        if !self.reached.is_empty() {
-            let _ = write!(
-                line,
-                "; {} of {} moments reached{about_moments}",
-                self.reached.values().filter(|count| **count > 0).count(),
-                self.reached.len()
-            );
-        }
-        if let (reached, all @ 1..) = self.coverage.situations.share() {
-            let _ = write!(line, "; {reached} of {all} pairs of a situation and a fault");
-        }
-        if let Some(points) = self.coverage.line() {
-            let _ = write!(line, "; {points}");
-        }
-        if let (reached, all @ 1..) = self.functions.share() {
-            let _ = write!(line, "; {reached} of {all} functions reached ({} %)", reached * 100 / all);
-        }
-        line
-    }
-
-    /// The report for people.
-    pub fn text(&self) -> String {
-        let Self { subject, reached, .. } = self;
-        let line = match Moment::ALL.len().saturating_sub(reached.len()) {
-            0 => self.line_with(""),
-            unseen => self.line_with(&format!(", and {unseen} more cannot be seen in this store")),
-        };
-        let (word, sentence) = self.verdict();
-        let mut text =
-            format!("{}{}{word}  {sentence}\n{subject}: {line}", self.findings_text(), self.lists());
-        if self.episodes > 0
-            && let Some(exercised) = &self.exercised
-        {
-            let _ = write!(text, "\nexercised: {}", exercised.line(sum(&self.faults)));
-        }
-        text + "\n"
-    }
-
-    fn findings_text(&self) -> String {
-        if self.findings.is_empty() {
-            return String::new();
-        }
-        let Some(kept_going) = &self.kept_going else {
-            return self.findings.iter().map(|finding| finding.text(self.state_of(finding))).collect();
-        };
-        let entries: String = self
-            .findings
-            .iter()
-            .zip(1..)
-            .map(|(finding, number)| finding.entry(number, self.state_of(finding)))
-            .collect();
-        format!(
-            "{entries}`raftcheck shrink ID` makes a finding small, and `raftcheck replay ID` repeats it.\n\
-             To accept a finding, add the line `ID: your reason` for each of its ids to {}\n\n",
-            kept_going.file
-        )
-    }
-
-    /// What the reader should know beside the findings.
-    fn lists(&self) -> String {
-        let never = |counts: &BTreeMap<String, u64>| {
-            counts.iter().filter(|(_, count)| **count == 0).map(|(name, _)| name.clone()).collect::<Vec<_>>()
-        };
-        let moments = never(&self.reached)
-            .into_iter()
-            .filter_map(|name| Some(Moment::named(&name)?.absence().to_owned()));
-        // "Not tested" has the actions by their names.
-        let faults = never(&self.faults).into_iter().filter(|name| name != nemesis::traits::ACTION);
-        let faults = faults.map(|name| format!("`{name}` was drawn and never injected"));
-        let assertions = never(&self.assertions)
-            .into_iter()
-            .map(|message| format!("the assertion \"{}\"", checker::history::visible(&message)));
-        let reasons = self.undecided.iter().map(|(why, count)| format!("{count} x {why}"));
-        let kept_going = self.kept_going.clone().unwrap_or_default();
-        // A hunt that has stopped at its first finding had no time to reach much.
-        let has_searched = self.episodes > 0 && (self.findings.is_empty() || self.kept_going.is_some());
-        let mut unhit = if has_searched { self.coverage.unhit_points() } else { Vec::new() };
-        if unhit.len() > UNHIT_SHOWN {
-            let more = unhit.split_off(UNHIT_SHOWN).len();
-            unhit.push(format!("and {more} more, which `memory` in the JSON result names"));
-        }
-        // After a finding or a hunt that tested too little, the reader has something else to do first.
-        let scope = if self.findings.is_empty() && self.exit() != Exit::Vacuous {
-            &self.scope
-        } else {
-            &self.scope.ruled_out()
-        };
-        let lists = [
-            ("Tested".to_owned(), scope.tested()),
-            ("Not tested".to_owned(), scope.not_tested()),
-            ("Accepted".to_owned(), kept_going.lines()),
-            ("Accepted, and not found this time".to_owned(), kept_going.unseen()),
-            ("Crash points that were not hit".to_owned(), unhit),
-            (
-                format!("Never reached in {}", counted(self.episodes, "episodes")),
-                if has_searched { moments.chain(faults).chain(assertions).collect() } else { Vec::new() },
-            ),
-            (
-                "Episodes without a verdict".to_owned(),
-                reasons.chain(self.undecided_runs.iter().map(|run| format!("see {run}"))).collect(),
-            ),
-            (
-                "In the logs".to_owned(),
-                self.logged_lines().map(|(count, line)| format!("{count} x {line}")).collect(),
-            ),
-            ("Possible leaks".to_owned(), self.leaks.lines()),
-            ("Parts without a result".to_owned(), self.missing.clone()),
-            (
-                "Parts that keep the merge from passing".to_owned(),
-                self.problems.iter().map(|one| one.why.clone()).collect(),
-            ),
-            (
-                "Did not fit into --for".to_owned(),
-                self.unfinished_work
-                    .iter()
-                    .map(|line| checker::history::visible(line).into_owned())
-                    .collect(),
-            ),
-            ("Remarks".to_owned(), self.error.iter().chain(&self.remarks).cloned().collect()),
-            ("Known findings".to_owned(), review::lines(&self.earlier)),
-            (
-                "Too little was tested".to_owned(),
-                if self.exit() == Exit::Vacuous { self.shortfalls() } else { Vec::new() },
-            ),
-        ];
-        let mut text = String::new();
-        for (title, lines) in lists.iter().filter(|(_, lines)| !lines.is_empty()) {
-            let _ = writeln!(text, "{title}:\n  {}\n", lines.join("\n  "));
-        }
-        text
-    }
-
-    /// The result as a word in capitals, and as a sentence.
-    pub fn verdict(&self) -> (&'static str, String) {
-        let (word, sentence) = match self.exit() {
-            Exit::Differs if self.kept_going.is_some() => {
-                let states = by_state(self.findings.iter().map(|finding| self.state_of(finding)));
-                let findings = counted(self.findings.len() as u64, "findings");
-                return ("FAIL", format!("{findings} ({states}){}", self.about_known()));
-            }
-            Exit::AsExpected if self.kept_going.as_ref().is_some_and(|part| !part.accepted.is_empty()) => {
-                ("PASS", "only accepted violations found")
-            }
-            Exit::Differs
-                if self.findings.iter().all(Finding::never_came_back) && !self.findings.is_empty() =>
-            {
-                ("FAIL", "found a violation, which did not come back")
-            }
-            Exit::Differs => ("FAIL", "found a violation"),
-            Exit::Thresholds => ("FAIL", "no violation found, but the nodes leak resources"),
-            Exit::Interrupted => ("INTERRUPTED", "no violation so far"),
-            Exit::Usage => ("ERROR", "the parts have tested different builds of the store"),
-            Exit::Inconclusive if self.error.is_some() => ("INCONCLUSIVE", "a hunt could not run"),
-            Exit::Inconclusive if self.unfinished => {
-                ("INCONCLUSIVE", "a hunt was killed, or is still running")
-            }
-            Exit::Inconclusive if !self.missing.is_empty() => ("INCONCLUSIVE", "a part is missing"),
-            Exit::Inconclusive if self.has_unconfirmed_outage => {
-                ("INCONCLUSIVE", "a cluster did not recover, and the time was over before that was confirmed")
-            }
-            Exit::Inconclusive | Exit::Vacuous if self.exit_of_episodes() != self.exit() => (
-                if self.exit() == Exit::Vacuous { "VACUOUS" } else { "INCONCLUSIVE" },
-                "a part has not passed",
-            ),
-            Exit::Inconclusive => {
-                ("INCONCLUSIVE", "too many episodes have no verdict; try fewer --jobs or --speed 1x")
-            }
-            Exit::Vacuous => ("VACUOUS", "too little was tested, so the hunt says nothing about the store"),
-            _ => ("PASS", "no violation found"),
-        };
-        (word, format!("{sentence}{}", self.about_known()))
-    }
-
-    /// "; 2 known findings: 1 not reproduced, 1 fixed", for those that were not found again.
-    fn about_known(&self) -> String {
-        let states: Vec<FindingState> = self.not_found_again().iter().map(Review::state).collect();
-        let count = states.len() as u64;
-        match states.first() {
-            None => String::new(),
-            Some(first) if states.iter().all(|state| state == first) => {
-                format!("; {} {}", counted(count, "findings"), first.words())
-            }
-            Some(_) => format!("; {}: {}", counted(count, "known findings"), by_state(states.into_iter())),
-        }
-    }
 }
 
-/// "1 still failing, 2 new".
-fn by_state(states: impl Iterator<Item = FindingState>) -> String {
-    let mut counts: BTreeMap<FindingState, u64> = BTreeMap::new();
-    states.for_each(|state| *counts.entry(state).or_default() += 1);
-    counts.iter().map(|(state, count)| format!("{count} {}", state.words())).collect::<Vec<_>>().join(", ")
-}
-
-fn sum(counts: &BTreeMap<String, u64>) -> u64 {
+pub(super) fn sum(counts: &BTreeMap<String, u64>) -> u64 {
     exercised::sum(counts.values())
 }
 

@@ -12,6 +12,7 @@ use super::lifecycle::record::Record;
 use super::results::{self, ResultFile, Stored};
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
+use crate::text::Detail;
 
 fn etcd() -> Subject {
     Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap()
@@ -28,9 +29,9 @@ fn a_moment_is_unreached_only_if_no_part_reached_it() {
     let mut all = part(1, 0);
     all.add(part(3, 1));
     assert!(
-        all.text().starts_with("Never reached in 8 episodes:\n  no log was truncated\n\nPASS"),
+        all.text(Detail::All).starts_with("Never reached in 8 episodes:\n  no log was truncated\n\n"),
         "{}",
-        all.text()
+        all.text(Detail::Short)
     );
     all.undecided.insert("busy".to_owned(), 3);
     assert_eq!((all.exit(), Summary::default().exit()), (Exit::Inconclusive, Exit::Vacuous));
@@ -87,9 +88,11 @@ fn a_hunt_that_tested_too_little_says_why_and_does_not_pass() {
         let mut summary = clean(1);
         reduce(summary.exercised.as_mut().unwrap());
         assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
-        assert!(summary.text().contains(words), "{}", summary.text());
+        assert!(summary.text(Detail::Short).contains(words), "{}", summary.text(Detail::Short));
     };
-    assert!(clean(1).text().ends_with("exercised: 5 leader changes, 0 restarts, 9 faults injected\n"));
+    assert!(
+        clean(1).text(Detail::Short).ends_with("; 5 leader changes, 0 restarts\nPASS  no violation found\n")
+    );
     assert_eq!(clean(1).exit(), Exit::AsExpected);
     falls_short(&|exercised| exercised.counting = 2, "2 episodes tested the store, and a pass needs 3");
     falls_short(&|exercised| exercised.calls = 320, "The store answered 320 calls");
@@ -131,16 +134,18 @@ fn a_merge_passes_only_if_every_part_has_passed_on_one_build() {
     ];
     for (row, (change, exit)) in rows.into_iter().enumerate() {
         let all = merge(&[part(1, &|_| ()), part(2, change)]);
-        assert_eq!(all.exit(), exit, "row {row}: {}", all.text());
+        assert_eq!(all.exit(), exit, "row {row}: {}", all.text(Detail::Short));
         assert_eq!(all.verdict().0 == "PASS", exit == Exit::AsExpected, "row {row}");
     }
 }
 
 #[test]
-fn the_moments_that_a_store_does_not_show_are_counted() {
-    let reached = etcd().moments().map(|moment| (moment.name().to_owned(), 1)).collect();
-    let text = Summary { reached, ..clean(1) }.text();
-    assert!(text.contains("14 of 14 moments reached, and 3 more cannot be seen in this store"), "{text}");
+fn a_hunt_with_leader_changes_does_not_deny_its_elections() {
+    let reached = [("campaign".to_owned(), 0)].into();
+    let mut summary = Summary { reached, ..clean(1) };
+    assert!(summary.text(Detail::All).contains("the moment `campaign` could not be observed"));
+    summary.exercised.as_mut().unwrap().leader_changes = Some(0);
+    assert!(summary.text(Detail::All).contains("no node stood for election"));
 }
 
 #[test]
@@ -160,7 +165,7 @@ fn a_later_hunt_hides_no_finding_and_says_how_to_remove_it() {
         for command in
             [format!("rm {}", earlier.display()), format!("shrink {}/hunt/run-1", folder.path().display())]
         {
-            assert!(all.text().contains(&command), "{}", all.text());
+            assert!(all.text(Detail::Short).contains(&command), "{}", all.text(Detail::Short));
         }
         std::fs::remove_file(earlier).unwrap();
         assert_eq!(merged(folder.path()).exit(), Exit::AsExpected);
@@ -191,7 +196,11 @@ fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
 fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
     let mut summary = failed("etcd", "x");
     summary.findings[0].true_speed = Some(TrueSpeed { found_at: 5, runs: 5, failed: 0 });
-    assert!(summary.text().contains("did not come again in 5 runs. It may be an effect of the speed"));
+    assert!(
+        summary
+            .text(Detail::Short)
+            .contains("did not come again in 5 runs. It may be an effect of the speed")
+    );
     assert_eq!(summary.exit(), Exit::Differs);
 }
 
@@ -207,7 +216,11 @@ fn a_killed_hunt_never_merges_into_a_pass_and_neither_does_one_that_could_not_ru
     assert_eq!(merged(folder.path()).exit(), Exit::Differs);
     running.fail(&Failure::usage("the store does not start"));
     assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
-    assert!(merged(folder.path()).text().contains("the hunt could not run: the store does not start"));
+    assert!(
+        merged(folder.path())
+            .text(Detail::Short)
+            .contains("the hunt could not run: the store does not start")
+    );
     // On a full disk, a hunt can rename the result before it, and can write none.
     std::fs::remove_file(folder.path().join("hunt-1-of-1.json")).unwrap();
     assert_eq!(merged(folder.path()).missing, ["1/1"]);

@@ -12,12 +12,12 @@ use nemesis::traits::FaultClass;
 use rundir::Phase;
 use rundir::plan::Plan;
 use serde::{Deserialize, Serialize};
+use shrink::replay::Recorded;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
 use super::cause::is_value_check;
 use super::finding::Finding;
-use super::replay::Recorded;
 
 /// The check at 1x ends at the first violation, or after this many runs.
 const RUNS: usize = 5;

@@ -22,6 +22,7 @@ pub mod proof;
 mod recovery;
 mod refusals;
 mod reported;
+pub mod store_message;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -123,20 +124,9 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let RecorderExit { failure, is_setup_error, unavailable, lack, killed_by_user } = recorder;
     let plan = dir.plan()?;
     let mut recorded = evidence::read(dir);
-    if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
-        recorded.remarks.push(
-            "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned(),
-        );
-    }
     let suite = &plan.suite;
     let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
-    let mut checks = checks::judge(suite, dir, &mut recorded, limits);
-    let audit = audit::judge(&plan, dir, &recorded);
-    checks.extend(audit.check);
-    checks.extend(claims::judge(suite, dir, &recorded));
-    checks.extend(recovery::always(suite, &recorded));
-    let of_guests = guests::amend(suite, &recorded, &mut checks);
-    recorded.remarks.extend(of_guests);
+    let (mut checks, audit) = all_checks(&plan, dir, &mut recorded, limits);
     let breakpoint_doubt = recorded.record.as_ref().and_then(|record| record.breakpoint_doubt.clone());
     if unscaled.is_some() || breakpoint_doubt.is_some() {
         // The harness has set the clocks of a node against its timers, or has changed its code. No real machine does that.
@@ -144,85 +134,42 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     }
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
     let unavailable = unavailable.or(unscaled);
-    recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
-    recorded.remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
-    recorded.leaks = leaks::check(suite, &recorded);
-    recorded.remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
-    let troubles = reported::troubles(suite, dir);
-    recorded
-        .remarks
-        .extend(troubles.iter().map(reported::Trouble::remark).chain(recorded.assertions.remarks()));
-    let logged =
-        troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
+    let logged = add_remarks_on_nodes(suite, dir, &mut recorded);
     let mut exercised =
         Exercised { logged, audit: audit.coverage, ..Exercised::of(&plan, &recorded, &checks) };
-    let unchecked = [unchecked::omissions(suite, dir, &recorded, &checks), audit.unchecked].concat();
+    let unchecked = [unchecked::omissions(&plan, dir, &recorded, &checks), audit.unchecked].concat();
     recorded.remarks.extend(exercised.add_unchecked(unchecked));
     let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)
         .or_else(|| guests::vacuity(suite, &recorded))
         .or_else(|| unchecked::vacuity(suite, &recorded, &checks));
-    let untested = recovery::untested_nodes(&plan, &recorded)
-        .into_iter()
-        .chain(vacuity::untested_faults(&plan, &recorded))
-        .chain(exercised::faults::idle_steps(&plan, &recorded))
-        .chain(exercised::faults::unreached_places(&plan, &recorded));
-    recorded.remarks.extend(untested);
-    if suite.system.facts().has_stated_refusals {
-        recorded.remarks.extend(refusals::remarks(&recorded.history));
-    }
-    if suite.system.speed > 1 {
-        let speed = suite.system.speed;
-        let seconds = lasted(&recorded) as f64 / 1e9;
-        recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of true time", seconds / f64::from(speed)));
-    }
+    add_remarks_on_limits(&plan, &mut recorded);
     implied::mark(&mut checks, suite);
-    let mut thresholds = measures::thresholds(suite, &recorded);
     // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix either.
     let missed_aim = exercised.missed_aim().filter(|_| plan.demands.is_kept_suite).map(Omission::to_string);
-    if let Some(why) = &missed_aim {
-        thresholds.retain(|threshold| threshold.measure != "faults_installed");
-        recorded.remarks.push(format!("this run of a kept suite does not show that its bug is fixed: {why}"));
-    }
+    let thresholds = thresholds(suite, missed_aim.as_deref(), &mut recorded);
+    let interrupted = interruption(&recorded, killed_by_user);
     // A run that the host does not allow leaves nothing to read. That is not a separate failure.
-    let end = recorded.record.as_ref().map(|record| record.end);
-    // A user who kills a run gets what was written until then. One that had left its record was over.
-    let at_once = killed_by_user && end.is_none();
-    let broken = recorded.damage.clone().or(match end {
-        // Without its record nobody knows which part of the run is missing: such a run is never green.
-        None => Some("the recording process exited before the run did".to_owned()),
-        Some(EndRecord::Failed) => Some("the run failed (see harness.log in the run directory)".to_owned()),
-        Some(EndRecord::Complete | EndRecord::Interrupted | EndRecord::Missed) => None,
-    });
-    let harness = if unavailable.is_none() && !at_once { failure.or(broken) } else { failure };
-    let missed = recorded.record.as_ref().and_then(|record| record.missed.as_ref());
-    let missed = missed.map(|missed| missed_in_words(&plan, missed));
-    let spent = [&recorded.trace_spent, &recorded.history_spent].into_iter().flatten();
-    let unread: Vec<String> = spent.map(|cause| format!("not all was read: {cause}")).collect();
-    let advice: BTreeSet<String> = checks.iter().filter_map(|check| limits.advice(&check.verdict)).collect();
-    recorded.remarks.extend(unread.iter().cloned().chain(advice));
-    let (exit, headline) = expectation::result(
-        &checks,
-        &thresholds,
-        RunContext {
-            harness: harness.as_deref(),
-            is_setup_error,
-            unavailable: unavailable.as_deref(),
-            doubt: breakpoint_doubt.as_deref(),
-            interrupted: match end {
-                _ if at_once => Some(Interrupted::AtOnce),
-                Some(EndRecord::Interrupted) => Some(Interrupted::InOrder),
-                _ => None,
-            },
-            missed: missed.as_deref(),
-            unread: unread.first().map(String::as_str),
-            vacuous: vacuous.as_deref(),
-        },
-    );
-    // A list of runs shows only the headline of a pass.
-    let headline = match missed_aim {
-        Some(why) if exit == Exit::AsExpected => format!("{headline}, but {why}"),
-        _ => headline,
+    let harness = match interrupted {
+        Some(Interrupted::AtOnce) => failure,
+        _ if unavailable.is_some() => failure,
+        _ => failure.or_else(|| damage(&recorded)),
     };
+    let missed =
+        recorded.record.as_ref().and_then(|record| Some(missed_in_words(&plan, record.missed.as_ref()?)));
+    let unread = add_remarks_on_budgets(&checks, limits, &mut recorded);
+    let context = RunContext {
+        harness: harness.as_deref(),
+        is_setup_error,
+        unavailable: unavailable.as_deref(),
+        doubt: breakpoint_doubt.as_deref(),
+        interrupted,
+        missed: missed.as_deref(),
+        unread: unread.as_deref(),
+        vacuous: vacuous.as_deref(),
+    };
+    let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
+    // A list of runs shows only the headline of a pass.
+    headline.extend(missed_aim.filter(|_| exit == Exit::AsExpected).map(|why| format!(", but {why}")));
     let counts = recorded.history.counts().all();
     let mut judged = Judged {
         format: rundir::layout::FORMAT,
@@ -249,10 +196,107 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         remarks: recorded.remarks.clone(),
         reproduce: if plan.has_command() { plan.reproduce() } else { rundir::layout::reproduce(dir.path()) },
     };
-    let open = unchecked::of_verdicts(&judged, &recorded);
-    judged.exercised.omissions.extend(open);
+    judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
     let room = limits.memory.saturating_sub(recorded.history.bytes());
     Ok(Judgement { judged, recorded, plan, room })
+}
+
+/// The checks of the suite, of the audit, of its claims, and those of every run. The audit's check is among them.
+fn all_checks(
+    plan: &Plan,
+    dir: &RunDir,
+    recorded: &mut RecordedRun,
+    limits: &JudgeLimits,
+) -> (Vec<Check>, audit::JudgedAudit) {
+    if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
+        recorded.remarks.push(
+            "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned(),
+        );
+    }
+    let suite = &plan.suite;
+    let mut checks = checks::judge(suite, dir, recorded, limits);
+    let mut audit = audit::judge(plan, dir, recorded);
+    checks.extend(audit.check.take());
+    checks.extend(claims::judge(suite, dir, recorded));
+    checks.extend(recovery::always(suite, recorded));
+    let of_guests = guests::amend(suite, recorded, &mut checks);
+    recorded.remarks.extend(of_guests);
+    (checks, audit)
+}
+
+/// Remarks on the processes, their resources and their logs. Returns the alarming lines that nothing excuses.
+fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun) -> Vec<String> {
+    recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
+    recorded.remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
+    recorded.leaks = leaks::check(suite, recorded);
+    recorded.remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
+    let troubles = reported::troubles(suite, dir);
+    recorded
+        .remarks
+        .extend(troubles.iter().map(reported::Trouble::remark).chain(recorded.assertions.remarks()));
+    troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect()
+}
+
+/// Remarks on what the run has not tested, and on what its verdict takes for granted.
+fn add_remarks_on_limits(plan: &Plan, recorded: &mut RecordedRun) {
+    let suite = &plan.suite;
+    let untested = recovery::untested_nodes(plan, recorded)
+        .into_iter()
+        .chain(vacuity::untested_faults(plan, recorded))
+        .chain(exercised::faults::idle_steps(plan, recorded))
+        .chain(exercised::faults::unreached_places(plan, recorded));
+    recorded.remarks.extend(untested);
+    if suite.system.facts().has_stated_refusals {
+        recorded.remarks.extend(refusals::remarks(&recorded.history));
+    }
+    if suite.system.speed > 1 {
+        let speed = suite.system.speed;
+        let seconds = lasted(recorded) as f64 / 1e9;
+        recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of wall-clock time", seconds / f64::from(speed)));
+    }
+}
+
+/// Remarks on the budgets of time and memory that ran out. Returns the first reason why a part of the run was not read.
+fn add_remarks_on_budgets(
+    checks: &[Check],
+    limits: &JudgeLimits,
+    recorded: &mut RecordedRun,
+) -> Option<String> {
+    let spent = [&recorded.trace_spent, &recorded.history_spent].into_iter().flatten();
+    let unread: Vec<String> = spent.map(|cause| format!("not all was read: {cause}")).collect();
+    let advice: BTreeSet<String> = checks.iter().filter_map(|check| limits.advice(&check.verdict)).collect();
+    recorded.remarks.extend(unread.iter().cloned().chain(advice));
+    unread.into_iter().next()
+}
+
+/// A kept suite that has missed its aim need not have injected any fault.
+fn thresholds(suite: &Suite, missed_aim: Option<&str>, recorded: &mut RecordedRun) -> Vec<JudgedThreshold> {
+    let mut thresholds = measures::thresholds(suite, recorded);
+    if let Some(why) = missed_aim {
+        thresholds.retain(|threshold| threshold.measure != "faults_installed");
+        recorded.remarks.push(format!("this run of a kept suite does not show that its bug is fixed: {why}"));
+    }
+    thresholds
+}
+
+/// A user who kills a run gets what was written until then. A run that had left its record was over.
+fn interruption(recorded: &RecordedRun, killed_by_user: bool) -> Option<Interrupted> {
+    match recorded.record.as_ref().map(|record| record.end) {
+        None if killed_by_user => Some(Interrupted::AtOnce),
+        Some(EndRecord::Interrupted) => Some(Interrupted::InOrder),
+        _ => None,
+    }
+}
+
+/// Why the files of a run are not whole.
+fn damage(recorded: &RecordedRun) -> Option<String> {
+    let end = recorded.record.as_ref().map(|record| record.end);
+    recorded.damage.clone().or(match end {
+        // Without its record nobody knows which part of the run is missing: such a run is never green.
+        None => Some("the recording process exited before the run did".to_owned()),
+        Some(EndRecord::Failed) => Some("the run failed (see harness.log in the run directory)".to_owned()),
+        Some(EndRecord::Complete | EndRecord::Interrupted | EndRecord::Missed) => None,
+    })
 }
 
 /// When the last call ended or the last step, in nanoseconds since the start of the run.

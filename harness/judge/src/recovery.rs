@@ -123,8 +123,14 @@ pub(super) fn not_recovered(
 
 /// The sentence that follows the summary of an outage.
 fn what_helped(Outage { waited_ns, end }: Outage) -> String {
+    const AT_ONCE_NS: u64 = 100_000_000;
     let waited = seconds(waited_ns);
     match end {
+        OutageEnd::Waiting if waited_ns < AT_ONCE_NS => {
+            ". Waiting helped as soon as the clients had stopped, so their calls may have \
+            overloaded the store. If your store may take this long, raise `recovery` or `quiesce`"
+                .to_owned()
+        }
         OutageEnd::Waiting => format!(
             ". Waiting helped, after {waited} more. If your store may take this long, raise `recovery` or `quiesce`"
         ),

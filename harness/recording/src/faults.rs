@@ -20,7 +20,7 @@ use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::Rng;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{FaultEvent, FaultLine, RunEvent};
+use rundir::{FaultEvent, FaultLine, RunEvent, bare_target};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
@@ -281,7 +281,7 @@ impl FaultExecutor {
         self.nemesis
             .active()
             .iter()
-            .map(|entry| format!("{} {}", entry.fault, entry.target.describe()))
+            .map(|entry| format!("{} {}", entry.fault, bare_target(&entry.fault, &entry.target.describe())))
             .collect()
     }
 

@@ -157,51 +157,16 @@ async fn run(args: &Args, outside: u32) -> Result {
     if args.watch_loads == Some(Watch::OnlyHost) {
         return points::watch(&plan).map(drop);
     }
-    let pace =
-        Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
-    let (cluster, exits) = Cluster::build(pace, &options, points::watch(&plan)?)?;
+    let (cluster, exits) = Cluster::build(pace(&plan, clock), &options, points::watch(&plan)?)?;
     cluster.allow_stalls(if args.guests.stalls { StallMeans::ALL } else { plan.stall_means() });
-    let coverage = plan
-        .covered_functions
-        .as_ref()
-        .map(|file| cluster.watch_coverage(rundir::functions::read_covered(file)));
+    let covered = plan.covered_functions.as_deref().map(rundir::functions::read_covered);
+    let coverage = covered.map(|covered| cluster.watch_coverage(covered));
     let faults = Arc::new(FaultExecutor::new(&plan, cluster.clone(), &dir, clock)?);
-    if args.guests.live {
-        // Any later step may ask for a line.
-        follow_logs(&cluster);
-    }
-    first_start::begin(&plan, &cluster, &faults).await?;
-    prepare_logs(&plan, &cluster, clock)?;
-    let mut unprepared = None;
-    let launching = launch(&plan, &dir, &cluster, options.ready_timeout);
-    let launched = tokio::select! {
-        launched = loads::watch_start(args.watch_loads, &dir, &cluster, launching) => launched,
-        // Only signals arrive before the timeline begins.
-        Some(Incoming::Interrupted) = incoming.recv() => {
-            let record = RunRecord { end: EndRecord::Interrupted, ..points::record(&cluster, clock) };
-            return end_at_start(&record, &cluster, &dir, clock).await;
-        }
-    };
-    if args.watch_loads == Some(Watch::OnlyStart) {
+    let Start::Started { unprepared } =
+        start(args, (&plan, &dir), (&cluster, &faults), &options, clock, &mut incoming).await?
+    else {
         return Ok(());
-    }
-    if let Err(error) = launched {
-        match first_start::after_failure(error, &plan, &cluster, clock)? {
-            AfterFailedStart::End(record) => return end_at_start(&record, &cluster, &dir, clock).await,
-            AfterFailedStart::WarmUp { why_unprepared } => unprepared = Some(why_unprepared),
-        }
-    }
-    if let Some(StartCopy::Make(folder)) = &plan.copy {
-        cluster.stop_all(COPY_GRACE).await;
-        cluster.save_files(folder)?;
-        return end_at_start(&RunRecord::empty(), &cluster, &dir, clock).await;
-    }
-    if plan.packets == Packets::Captured {
-        let file = dir.path().join("network.pcapng");
-        cluster
-            .capture(&file)
-            .map_err(|error| failed(format!("cannot write {}: {error}", file.display())))?;
-    }
+    };
     forward_exits(exits, sender.clone());
     let at_start = coverage.as_ref().map(|coverage| coverage.note_servers());
 
@@ -214,22 +179,10 @@ async fn run(args: &Args, outside: u32) -> Result {
     let steps_written =
         timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
-    let mut setup_error = None;
-    if result == Ok(RunEnd::NeverWarm) {
-        let errors = timeline.warm_up_errors();
-        if record.strikes.is_empty() {
-            // The nodes must still run for this.
-            setup_error = Some(RecordingError::Setup(warm_up_failure::warm_up_failed(errors, &cluster)));
-        } else {
-            let of_calls =
-                format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
-            first_start::note_unformed(
-                &mut record,
-                Unformed { node: None, why: unprepared.unwrap_or(of_calls) },
-            );
-            record.end = EndRecord::Complete;
-        }
-    }
+    let setup_error = match result {
+        Ok(RunEnd::NeverWarm) => explain_failed_warm_up(&timeline, &cluster, unprepared, &mut record),
+        _ => None,
+    };
     let mut written = dir.write_record(&record);
     let mut probes = timeline.into_probes(&plan, &prober);
     let is_complete = result == Ok(RunEnd::Complete);
@@ -265,18 +218,110 @@ async fn run(args: &Args, outside: u32) -> Result {
     steps_written?;
     logs_read?;
     saved?;
-    if let (Some(folder), Some(audit)) = (&plan.save_files_to, &audit)
-        && let Err(error) = audit::save_files(folder, &cluster, audit, &plan, &dir.fault_spans())
+    save_for_later_episodes(&plan, &dir, &cluster, audit.as_ref());
+    warn_of_troubles(&cluster);
+    output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
+    Ok(())
+}
+
+fn pace(plan: &Plan, clock: RunClock) -> Pace {
+    Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) }
+}
+
+/// What has become of the start of a cluster.
+enum Start {
+    /// The warm-up can begin. `unprepared` says why a fault of the first start has kept the cluster from getting ready.
+    Started { unprepared: Option<String> },
+    /// The run is over, and its files are written.
+    Ended,
+}
+
+async fn start(
+    args: &Args,
+    (plan, dir): (&Plan, &RunDir),
+    (cluster, faults): (&Arc<Cluster>, &Arc<FaultExecutor>),
+    options: &ClusterOptions,
+    clock: RunClock,
+    incoming: &mut UnboundedReceiver<Incoming>,
+) -> Result<Start> {
+    if args.guests.live {
+        // Any later step may ask for a line.
+        follow_logs(cluster);
+    }
+    first_start::begin(plan, cluster, faults).await?;
+    prepare_logs(plan, cluster, clock)?;
+    let end =
+        async |record: RunRecord| end_at_start(&record, cluster, dir, clock).await.map(|()| Start::Ended);
+    let mut unprepared = None;
+    let launching = launch(plan, dir, cluster, options.ready_timeout);
+    let launched = tokio::select! {
+        launched = loads::watch_start(args.watch_loads, dir, cluster, launching) => launched,
+        // Only signals arrive before the timeline begins.
+        Some(Incoming::Interrupted) = incoming.recv() => {
+            let record = RunRecord { end: EndRecord::Interrupted, ..points::record(cluster, clock) };
+            return end(record).await;
+        }
+    };
+    if args.watch_loads == Some(Watch::OnlyStart) {
+        return Ok(Start::Ended);
+    }
+    if let Err(error) = launched {
+        match first_start::after_failure(error, plan, cluster, clock)? {
+            AfterFailedStart::End(record) => return end(*record).await,
+            AfterFailedStart::WarmUp { why_unprepared } => unprepared = Some(why_unprepared),
+        }
+    }
+    if let Some(StartCopy::Make(folder)) = &plan.copy {
+        cluster.stop_all(COPY_GRACE).await;
+        cluster.save_files(folder)?;
+        return end(RunRecord::empty()).await;
+    }
+    if plan.packets == Packets::Captured {
+        let file = dir.path().join("network.pcapng");
+        cluster
+            .capture(&file)
+            .map_err(|error| failed(format!("cannot write {}: {error}", file.display())))?;
+    }
+    Ok(Start::Started { unprepared })
+}
+
+/// A cluster that never served is the user's mistake, unless faults were injected in its first start. Then it goes into the record.
+fn explain_failed_warm_up(
+    timeline: &Timeline,
+    cluster: &Cluster,
+    unprepared: Option<String>,
+    record: &mut RunRecord,
+) -> Option<RecordingError> {
+    let errors = timeline.warm_up_errors();
+    if record.strikes.is_empty() {
+        // The nodes must still run for this.
+        return Some(RecordingError::Setup(warm_up_failure::warm_up_failed(errors, cluster)));
+    }
+    let of_calls = format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
+    first_start::note_unformed(record, Unformed { node: None, why: unprepared.unwrap_or(of_calls) });
+    record.end = EndRecord::Complete;
+    None
+}
+
+/// A failure changes nothing about the run, which is complete. Nobody starts from a folder without the record.
+fn save_for_later_episodes(
+    plan: &Plan,
+    dir: &RunDir,
+    cluster: &Cluster,
+    audit: Option<&rundir::audit::AuditRecord>,
+) {
+    if let (Some(folder), Some(audit)) = (&plan.save_files_to, audit)
+        && let Err(error) = audit::save_files(folder, cluster, audit, plan, &dir.fault_spans())
     {
-        // The run itself is complete. Nobody starts from a folder without the record.
         tracing::warn!("the files of the nodes could not be saved: {error}");
     }
+}
+
+fn warn_of_troubles(cluster: &Cluster) {
     let troubles = cluster.troubles();
     if troubles != cluster::switch::SwitchErrors::default() {
         tracing::warn!("the packet switch had troubles: {troubles:?}");
     }
-    output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
-    Ok(())
 }
 
 /// Starts the nodes, and waits until the cluster is ready and prepared.

@@ -296,36 +296,7 @@ impl Timeline {
         let now = self.clock.now();
         match incoming {
             Incoming::Completed { client, process, op, completion } => {
-                if let Some(why) = stores::client::lack() {
-                    return Err(failed(format!(
-                        "a client could not connect because this host ran out of something ({why}): with fewer clients it fits"
-                    )));
-                }
-                self.state.open_calls -= 1;
-                self.state.last_completion = now;
-                let outcome = completion.outcome;
-                let node = completion.node.map(|node| node.to_string());
-                self.note_recovery(now, client, &op, &outcome);
-                if matches!(outcome, Outcome::Ok(_)) {
-                    let phase = self.state.phases.last().map(|last| last.phase);
-                    self.state.examples.acknowledged(&op, completion.node, phase);
-                } else {
-                    self.state.examples.unanswered(&op);
-                }
-                let has_written = matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op);
-                let writer = if has_written { completion.node } else { None };
-                let body = EventBody::Complete(outcome.clone());
-                self.record(&Event { time: now, process, node, body })?;
-                if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
-                    self.state.warm_up_errors.note(&op, &outcome);
-                    if self.state.warm_up_errors.are_steadily(Outlook::Lasting)
-                        && self.cluster.crash_point_hits().is_empty()
-                    {
-                        return Ok(Some(RunEnd::NeverWarm));
-                    }
-                }
-                let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
-                Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
+                self.completed(now, client, process, op, completion)
             }
             Incoming::Fault(report) => self.take_report(now, report?),
             Incoming::Entered(entered) => self.entered(entered, now),
@@ -371,6 +342,47 @@ impl Timeline {
             Incoming::Guest(event) => self.handle_guest_event(now, event),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
         }
+    }
+
+    /// Records the end of a call of the workload.
+    fn completed(
+        &mut self,
+        now: Nanos,
+        client: usize,
+        process: ProcessId,
+        op: Op,
+        completion: Completion,
+    ) -> Result<Option<RunEnd>> {
+        if let Some(why) = stores::client::lack() {
+            return Err(failed(format!(
+                "a client could not connect because this host ran out of something ({why}): with fewer clients it fits"
+            )));
+        }
+        self.state.open_calls -= 1;
+        self.state.last_completion = now;
+        let outcome = completion.outcome;
+        let node = completion.node.map(|node| node.to_string());
+        self.note_recovery(now, client, &op, &outcome);
+        if matches!(outcome, Outcome::Ok(_)) {
+            let phase = self.state.phases.last().map(|last| last.phase);
+            self.state.examples.acknowledged(&op, completion.node, phase);
+        } else {
+            self.state.examples.unanswered(&op);
+        }
+        let has_written = matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op);
+        let writer = if has_written { completion.node } else { None };
+        let body = EventBody::Complete(outcome.clone());
+        self.record(&Event { time: now, process, node, body })?;
+        if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
+            self.state.warm_up_errors.note(&op, &outcome);
+            if self.state.warm_up_errors.are_steadily(Outlook::Lasting)
+                && self.cluster.crash_point_hits().is_empty()
+            {
+                return Ok(Some(RunEnd::NeverWarm));
+            }
+        }
+        let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
+        Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
     }
 
     /// Spawns work beside the loop, and sends its result to the loop. Once the run is over, nobody listens.

@@ -41,6 +41,11 @@ pub trait Reporter: Sync {
 
     /// All runs were judged.
     fn finished(&self, all: &[Judged]);
+
+    /// Like [`Self::finished`], for a command whose exit code is a verdict on all its runs, also on those that could not start.
+    fn concluded(&self, all: &[Judged], _exit: Exit) {
+        self.finished(all);
+    }
 }
 
 /// The reporter for a format. `runs` is how many there will be.

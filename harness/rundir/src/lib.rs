@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 
 use checker::history::Op;
 use cluster::crash_message::Alarm;
-pub use cluster::points::{CrashEffect, Side, Stage, fits as point_fits, without_numbers};
+pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
 pub use cluster::usage::ResourceUsage;
 pub use cluster::{crash_message, timed_log};
 pub use events::Nanos;
@@ -398,10 +398,21 @@ pub struct FaultLine {
     pub event: FaultEvent,
 }
 
+/// The target of a fault, without the words that only repeat its kind: the target "n2 paused" of a `pause` is "n2".
+pub fn bare_target(kind: &str, target: &str) -> String {
+    let repeated_kind = format!(": {}", kind.replace('-', " "));
+    match (kind, target.split_once(&repeated_kind)) {
+        (_, Some((nodes, rest))) if rest.is_empty() || rest.starts_with(',') => format!("{nodes}{rest}"),
+        ("kill" | "stop", _) => target.trim_end_matches(" down").to_owned(),
+        ("pause", _) => target.trim_end_matches(" paused").to_owned(),
+        _ => target.to_owned(),
+    }
+}
+
 impl FaultLine {
     /// One line for people.
     pub fn text(&self) -> String {
-        let head = format!("{} {}", self.fault, self.what);
+        let head = format!("{} {}", self.fault, bare_target(&self.fault, &self.what));
         match &self.event {
             FaultEvent::Installed { proof, .. } => format!("{head}: installed, {proof}"),
             FaultEvent::Skipped { why } => format!("{}: skipped, {why}", self.fault),
@@ -478,6 +489,16 @@ pub enum StepAction {
 }
 
 impl StepRecord {
+    /// The key of the step in its suite, such as `kill`.
+    pub fn verb(&self) -> &str {
+        self.step.split(':').next().unwrap_or_default()
+    }
+
+    /// Whether it only steers its scenario, or waits. Such a step does nothing to the cluster.
+    pub fn is_control_flow(&self) -> bool {
+        ["assert", "call", "for-each", "if", "let", "parallel", "repeat", "wait"].contains(&self.verb())
+    }
+
     /// One line for people.
     pub fn text(&self) -> String {
         let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };

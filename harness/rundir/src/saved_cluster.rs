@@ -2,6 +2,9 @@
 //!
 //! Git and CI artifacts drop ignored and hidden files, empty folders and modes, so people commit one archive and not a folder.
 //! Invariant: nodes never start from files that are known to be incomplete, because the audit would blame the store for the gap.
+//!
+//! A folder of an earlier release has no list, so it is refused only if a node's folder is missing, or if its files are too small to hold
+//! the keys.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, Permissions};

@@ -51,7 +51,7 @@ pub(crate) const TRAITS: FaultTraits = FaultTraits {
 
 fn unsupported(_: &Params, store: &StoreFacts) -> Option<String> {
     (store.addressing == Addressing::Fixed)
-        .then(|| "it needs a store file without an image that gives the members by host name".to_owned())
+        .then(|| "give the members by host name in the store file, and use no image".to_owned())
 }
 
 struct ChangeAddress {

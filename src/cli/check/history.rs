@@ -247,66 +247,32 @@ fn judge(
     let initial_writes = InitialWrites::put(recorded, specification, &initial);
     let memory_bytes = budget.memory_bytes.saturating_sub(recorded.recording.bytes());
     let budget = Budget { memory_bytes, ..budget };
-    let failed_cas = match reading.cas_failure {
-        CasFailure::NothingHappened => FailedCas::Drop,
-        CasFailure::Mismatch => FailedCas::Observe,
-    };
+    let failed_cas = failed_cas(reading.cas_failure);
     let check = |recording: &Recording| {
         linearizability::check_recording(recording, specification, failed_cas, &budget)
     };
-    let count = || (recorded.recording.counts().all(), recorded.recording.keys().len());
-    let (mut verdict, (mut calls, keys)) = std::thread::scope(|scope| {
-        // The check begins on one core. Without room for another thread, this one counts afterwards.
-        let counting = std::thread::Builder::new().spawn_scoped(scope, count);
-        let verdict = match finals_only {
-            true => of_finals(recorded, &budget, check),
-            false => check(&recorded.recording),
-        };
-        (verdict, counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
-    });
+    let (mut verdict, (mut calls, keys)) = side_by_side(
+        || if finals_only { of_finals(recorded, &budget, check) } else { check(&recorded.recording) },
+        || (recorded.recording.counts().all(), recorded.recording.keys().len()),
+    );
     calls.ok -= initial_writes.writes;
     initial_writes.take_out(&mut verdict);
     let detected = options.specification().is_none();
-    let mut remarks: Vec<String> = Vec::new();
-    if detected {
-        remarks.extend(specification.stricter().map(str::to_owned));
-    }
+    let mut remarks = Vec::from_iter(specification.stricter().filter(|_| detected).map(str::to_owned));
     remarks.extend(show::remarks(recorded.cut_off, recorded.times_back));
     if finals_only {
-        remarks.push(format!(
-            "this history ends with final reads, as tests of eventually consistent stores do, so the reads before them may lag \
-             ({}); --model {specification} allows no read to lag",
-            counted(recorded.reads_before_finals() as u64, "reads"),
-        ));
-        if matches!(verdict, Verdict::Holds(_)) {
-            remarks.extend(limits_of_finals(recorded));
-        }
+        remarks.extend(remarks_on_finals(recorded, specification, &verdict));
     }
     remarks.extend(limits.advice(&verdict));
-    let exit = match &verdict {
-        Verdict::Violated(_) => {
-            let known = specification.starts_empty()
-                || matches!(format, Format::Raftcheck | Format::PorcupineEtcd | Format::PorcupineKv);
-            if options.initial.is_none() && !known {
-                remarks.push(
-                    "every key was assumed to start as nil; if that is wrong, pass --initial VALUE"
-                        .to_owned(),
-                );
-            }
-            Exit::Differs
-        }
-        Verdict::Inconclusive(_) => Exit::Inconclusive,
-        Verdict::Holds(_) if calls.ok == 0 => {
-            remarks
-                .push("no operation was answered, so this history could not have shown anything".to_owned());
-            Exit::Vacuous
-        }
-        Verdict::Holds(_) if !shows_anything(recorded, finals_only) => {
-            remarks.push(show::NOTHING_READ.to_owned());
-            Exit::Vacuous
-        }
-        Verdict::Holds(_) => Exit::AsExpected,
-    };
+    let has_known_start = options.initial.is_some()
+        || specification.starts_empty()
+        || matches!(format, Format::Raftcheck | Format::PorcupineEtcd | Format::PorcupineKv);
+    if matches!(verdict, Verdict::Violated(_)) && !has_known_start {
+        remarks
+            .push("every key was assumed to start as nil; if that is wrong, pass --initial VALUE".to_owned());
+    }
+    let (exit, why_vacuous) = exit_of(&verdict, calls.ok, || shows_anything(recorded, finals_only));
+    remarks.extend(why_vacuous.map(str::to_owned));
     let took = begun.elapsed();
     let names = ProcessNames(&recorded.names);
     let operations = JudgedOperations {
@@ -345,6 +311,53 @@ fn judge(
     keep(&show::operations(&judged));
     judged.explained = display::of_operations(&operations, &options.display)?;
     Ok(judged)
+}
+
+fn failed_cas(failure: CasFailure) -> FailedCas {
+    match failure {
+        CasFailure::NothingHappened => FailedCas::Drop,
+        CasFailure::Mismatch => FailedCas::Observe,
+    }
+}
+
+/// Counts while the check begins on one core. Without room for another thread, this thread counts afterwards.
+fn side_by_side<T: Send>(
+    check: impl FnOnce() -> Verdict,
+    count: impl Fn() -> T + Copy + Send,
+) -> (Verdict, T) {
+    std::thread::scope(|scope| {
+        let counting = std::thread::Builder::new().spawn_scoped(scope, count);
+        (check(), counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
+    })
+}
+
+fn remarks_on_finals(recorded: &Recorded, specification: Specification, verdict: &Verdict) -> Vec<String> {
+    let mut remarks = vec![format!(
+        "this history ends with final reads, as tests of eventually consistent stores do, so the reads before them may lag \
+             ({}); --model {specification} allows no read to lag",
+        counted(recorded.reads_before_finals() as u64, "reads"),
+    )];
+    if matches!(verdict, Verdict::Holds(_)) {
+        remarks.extend(limits_of_finals(recorded));
+    }
+    remarks
+}
+
+/// The exit code of a verdict, and the reason if the history could not have shown anything.
+fn exit_of(
+    verdict: &Verdict,
+    answered: u64,
+    shows_anything: impl FnOnce() -> bool,
+) -> (Exit, Option<&'static str>) {
+    match verdict {
+        Verdict::Violated(_) => (Exit::Differs, None),
+        Verdict::Inconclusive(_) => (Exit::Inconclusive, None),
+        Verdict::Holds(_) if answered == 0 => {
+            (Exit::Vacuous, Some("no operation was answered, so this history could not have shown anything"))
+        }
+        Verdict::Holds(_) if !shows_anything() => (Exit::Vacuous, Some(show::NOTHING_READ)),
+        Verdict::Holds(_) => (Exit::AsExpected, None),
+    }
 }
 
 /// Judges each final read by itself, and then what the earlier reads saw.

@@ -2,14 +2,12 @@
 //!
 //! Invariant: a terminal and a log get the same lines. Only the status line differs: a log gets it once a minute.
 
-use std::collections::BTreeSet;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use checker::history::visible;
 use hunt::finding::Finding;
-use hunt::found::{self, KeptSuite};
 use hunt::id::covers;
 use hunt::lifecycle::FindingState;
 use hunt::summary::Summary;
@@ -35,8 +33,8 @@ pub(super) struct LiveView<'a> {
 }
 
 impl<'a> LiveView<'a> {
-    /// For a hunt that writes to `out`, and whose time is over at `end`. An old fix of one of the `kept` suites is no news.
-    pub(super) fn new(out: &'a Path, end: Instant, kept: &[KeptSuite]) -> Self {
+    /// For a hunt that writes to `out`, and whose time is over at `end`.
+    pub(super) fn new(out: &'a Path, end: Instant) -> Self {
         let now = Instant::now();
         let out_option = if out == Path::new(finding::OUT) {
             String::new()
@@ -50,16 +48,7 @@ impl<'a> LiveView<'a> {
             next_log: now + LOG_INTERVAL,
             next_page: now,
             has_named_page: false,
-            news: News {
-                style: Style::of(&io::stderr()),
-                out_option,
-                findings: Vec::new(),
-                fixed: kept
-                    .iter()
-                    .filter(|one| one.header.is_fixed())
-                    .map(|one| found::id_of(one.file.as_ref()))
-                    .collect(),
-            },
+            news: News { style: Style::of(&io::stderr()), out_option, findings: Vec::new() },
         }
     }
 
@@ -108,7 +97,6 @@ struct News {
     /// What a command needs to find the runs of this hunt.
     out_option: String,
     findings: Vec<Finding>,
-    fixed: BTreeSet<String>,
 }
 
 impl News {
@@ -131,11 +119,6 @@ impl News {
             added.retain(|new| successor.is_none_or(|successor| successor.id() != new.id()));
         }
         news.extend(added.into_iter().map(|finding| self.announcement(finding, summary.state_of(finding))));
-        for review in summary.not_found_again() {
-            if review.state() == FindingState::Fixed && self.fixed.insert(review.id.clone()) {
-                news.push(format!("{}: {}", self.style.good(review.state().words()), review.description()));
-            }
-        }
         news
     }
 
@@ -178,12 +161,7 @@ mod tests {
 
     #[test]
     fn a_finding_is_announced_once_and_a_shorter_id_is_no_new_finding() {
-        let mut news = News {
-            style: Style::Plain,
-            out_option: String::new(),
-            findings: Vec::new(),
-            fixed: BTreeSet::new(),
-        };
+        let mut news = News { style: Style::Plain, out_option: String::new(), findings: Vec::new() };
         let first = with_findings(&[(&["kill", "pause"], 2.0)]);
         assert_eq!(
             news.since_last(&first),

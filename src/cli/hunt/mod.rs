@@ -25,6 +25,7 @@ use crate::hunt::lifecycle::retest::Retests;
 use crate::hunt::results::{self, ResultFile, Stored};
 use crate::hunt::search::Search;
 use crate::hunt::summary::Summary;
+use crate::hunt::text::Detail;
 use crate::interrupt::runner;
 use crate::report::terminal::{self, note};
 use crate::runs::part::Part;
@@ -100,6 +101,9 @@ pub(super) struct Args {
     /// Do not use what the earlier hunts in the --out folder have measured and tried
     #[arg(long)]
     forget: bool,
+    /// List all that was and was not tested. By default, only the overview does
+    #[arg(long)]
+    details: bool,
     /// Also write a JUnit report, with a test case for each finding
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
@@ -135,6 +139,10 @@ fn exit(result: Result<Exit, Failure>) -> Exit {
 }
 
 impl Args {
+    fn detail(&self) -> Detail {
+        if self.details { Detail::All } else { Detail::Short }
+    }
+
     fn write_junit(&self, summary: &Summary) -> Exit {
         failure::exit_of(self.junit.as_deref().map_or(Ok(()), |path| junit::write(path, summary)))
     }
@@ -193,7 +201,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let saved = result.finish().map(|()| Exit::AsExpected).map_err(Failure::harness);
     let ending = exit(saved).worst(args.write_junit(&summary)).worst(report(args, &summary, &kept, &pool));
-    super::overview::announce(out);
+    // The live view has named the page, and the verdict stays the last line.
+    super::overview::update(out);
     Ok(ending)
 }
 
@@ -236,7 +245,6 @@ fn search(
     if env!("OPT_LEVEL") == "0" {
         note("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
-    kept.iter().for_each(|one| note(&format!("known finding, tried first: {}", one.file)));
     let start = Instant::now();
     let coverage = if args.forget { Default::default() } else { results::coverage(&pool.out, key) };
     let measuring = terminal::busy("measuring how fast the store starts and replaces its leader");
@@ -247,7 +255,8 @@ fn search(
     if let Some(file) = reused_from {
         note(&format!("note: {}", runs::failover::reuse_sentence(&file, suite::Language::En)));
     }
-    if subject.failover_ns > 0 {
+    // A violation in the calibration ends the hunt, so no fault is timed then.
+    if subject.failover_ns > 0 && (subject.violated_run().is_none() || args.keep_going) {
         note(&format!(
             "faults are timed for a failover time of {}, and time runs at {}x",
             units::duration_text(subject.failover_ns),
@@ -276,7 +285,7 @@ fn search(
         measures_rates: !args.shrink,
         covers_functions: !args.no_coverage,
     };
-    let mut live = LiveView::new(&pool.out, start + args.limit, &kept);
+    let mut live = LiveView::new(&pool.out, start + args.limit);
     let summary = search.run(Some(result), |summary| live.update(summary))?;
     drop(live);
     Ok((summary, kept, pool))
@@ -309,10 +318,11 @@ fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<KeptSuite>, Fa
 fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) -> Exit {
     let mut json = serde_json::json!(summary);
     let mut ending = summary.exit();
-    let mut text = format!("\n{}", summary.text());
+    let mut text = "\n".to_owned();
     if ending == Exit::Interrupted {
-        text += &format!("To go on, run the same command with --seed {}\n", summary.next_seed);
+        text += &format!("To go on, run the same command with --seed {}\n\n", summary.next_seed);
     }
+    text += &summary.text(args.detail());
     if args.shrink
         && !interrupt::interrupted()
         && let Some(finding) = summary.findings.first()

@@ -10,9 +10,9 @@ use crate::episodes::run_pool::RunPool;
 use crate::episodes::store::Store;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::Source;
-use crate::hunt::locate_store::BUNDLED;
-use crate::hunt::replay::Recorded;
 use crate::report::terminal::note;
+use crate::shrink::locate_store::BUNDLED;
+use crate::shrink::replay::Recorded;
 use crate::{shell, suite};
 
 #[derive(Clone, Debug, clap::Args)]

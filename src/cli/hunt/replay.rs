@@ -14,7 +14,6 @@ use crate::episodes::run_files;
 use crate::episodes::run_pool::{Rate, RunPool, violations};
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::Source;
-use crate::hunt::replay::Recorded;
 use crate::judge::{Check, Judged};
 use crate::layout;
 use crate::plan::Plan;
@@ -22,6 +21,7 @@ use crate::report::terminal::note;
 use crate::report::{self, OutputFormat, Reporter, Silent};
 use crate::rundir::EndRecord;
 use crate::runs::{RunRequest, Supervision};
+use crate::shrink::replay::Recorded;
 
 /// The file that the run directory gets.
 const RESULT: &str = "replayed.json";

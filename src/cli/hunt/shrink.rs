@@ -16,10 +16,10 @@ use crate::exit::{Exit, Failure};
 use crate::hunt::found::{self, Header};
 use crate::hunt::lifecycle::Source;
 use crate::hunt::lifecycle::record::Record;
-use crate::hunt::replay::Recorded;
-use crate::hunt::shrink::{Limits, Listener, RealTrials, RecordedFaults, Shrunk, shrink};
 use crate::judge::Required;
 use crate::report::terminal::{self, Busy, note};
+use crate::shrink::replay::Recorded;
+use crate::shrink::{Limits, Listener, RealTrials, RecordedFaults, Shrunk, shrink};
 use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;

@@ -84,7 +84,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
         earlier,
         suites: Vec::new(),
         tested: summary.scope.tested(),
-        not_tested: summary.scope.not_tested(),
+        not_tested: summary.not_tested(),
         grid: pairs(&summary.coverage.situations),
         reach: reach(&summary),
         functions: functions(&summary),
@@ -189,7 +189,7 @@ fn reach(summary: &Summary) -> Vec<Reach> {
         if count != 0 {
             return None;
         }
-        Some(events::moment::Moment::named(name)?.absence().to_owned())
+        Some(summary.absence_of(events::moment::Moment::named(name)?))
     };
     let point = |(name, point): (&String, &PointCoverage)| {
         (

@@ -74,11 +74,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 
 /// Writes the overview of an `--out` folder after its runs, and prints its path. A failure here changes no verdict.
 pub(super) fn announce(out: &Path) {
-    let Ok(results) = Results::within(out, DEPTH) else { return };
-    match write(out, results) {
-        Ok(page) => terminal::note(&format!("overview: {}", files::shown(&page))),
-        Err(error) => terminal::note(&format!("warning: the overview was not written: {error}")),
+    if let Some(page) = update(out) {
+        terminal::note(&format!("overview: {}", files::shown(&page)));
     }
+}
+
+/// Writes the overview of a folder, and returns its path. It prints only a failure.
+pub(super) fn update(out: &Path) -> Option<PathBuf> {
+    let written = write(out, Results::within(out, DEPTH).ok()?);
+    written
+        .inspect_err(|error| terminal::note(&format!("warning: the overview was not written: {error}")))
+        .ok()
 }
 
 /// Writes the overview of a hunt that is running. A failure is reported when the hunt ends, and writes the page again.

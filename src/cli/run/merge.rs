@@ -39,15 +39,18 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let exits = runs.iter().map(|run| run.exit).chain(not_run.iter().map(|one| one.exit));
     let exit = exits.fold(Exit::AsExpected, Exit::worst);
 
+    let reporter = args.output.reporter(runs.len().max(SEVERAL));
     if args.output.format == OutputFormat::Json {
         let problems: Vec<&str> = not_run.iter().map(|one| one.why.as_str()).collect();
         let document = serde_json::json!({ "format": 1, "exit": exit, "problems": problems, "runs": runs });
         stdout::print(&format!("{document:#}\n"));
     } else {
-        let reporter = args.output.reporter(runs.len().max(SEVERAL));
         runs.iter().for_each(|run| reporter.judged(run));
-        reporter.finished(&runs);
     }
     not_run.iter().for_each(|one| terminal::note(&format!("error: {}", one.why)));
-    Ok(exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run))))
+    let exit = exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run)));
+    if args.output.format != OutputFormat::Json {
+        reporter.concluded(&runs, exit);
+    }
+    Ok(exit)
 }

@@ -183,7 +183,6 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         judged.extend(measured);
     }
     let reviews = kept::retest(args, &ready, &mut judged, reporter.as_ref());
-    reporter.finished(&judged);
     kept::print(&reviews, args.output.format);
     if jobs.len() > 1 {
         super::overview::announce(&args.out);
@@ -202,6 +201,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(file) = &part_file {
         exit = exit.worst(failure::exit_of(file.finish(&judged, &not_run, exit)));
     }
+    reporter.concluded(&judged, exit);
     Ok(exit)
 }
 
@@ -260,6 +260,18 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
                 .map(|title| found::key(&one.suite.system.system, title.as_deref(), &args.set))
         })
         .collect();
+    // The findings of a hunt without `--set` are easily missed, since the value may well be the default.
+    let stores: BTreeSet<&String> = loaded.iter().map(|one| &one.suite.system.system).collect();
+    for plain in stores.into_iter().map(|store| found::key(store, None, &[])).filter(|_| !args.set.is_empty())
+    {
+        let folder = args.found.join(plain);
+        if !found::files(&folder).is_empty() {
+            let folder = shell::path(&folder);
+            terminal::note(&format!(
+                "note: the suites in {folder} do not run, because they were found without --set"
+            ));
+        }
+    }
     let mut files = Vec::new();
     for folder in keys.iter().map(|key| args.found.join(key)) {
         let accepted = Accepted::read(&folder)?;
@@ -275,10 +287,7 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
     for one in &mut kept {
         one.is_found = true;
         found::name_by_id(&mut one.suite, one.file.as_ref());
-        terminal::note(&format!(
-            "note: {} has failed in a hunt, so it runs first; --no-found leaves it out",
-            one.file
-        ));
+        terminal::note(&format!("note: a known finding runs first: {}", one.file));
     }
     Ok(kept)
 }

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use hunt::replay::Recorded;
 use report::terminal;
 use rundir::layout::PLAN;
+use shrink::replay::Recorded;
 use suite::{Replaced, Suite};
 use util::exit::Failure;
 

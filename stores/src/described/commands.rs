@@ -70,7 +70,7 @@ pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Re
     let wrapper = on_host().any(|part| part.ordinary_user).then(|| AS_ORDINARY_USER[0].to_owned());
     match programs.chain(wrapper).find(|program| find(program).is_none()) {
         Some(program) => Err(Unavailable { what: format!("{program} is not on this host"), fix: fix(store) }),
-        None => Ok("version unknown".to_owned()),
+        None => Ok(super::UNKNOWN_VERSION.to_owned()),
     }
 }
 

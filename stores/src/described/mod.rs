@@ -54,6 +54,9 @@ pub use replica::{DIGEST, LOCAL_READ};
 pub use shell::{is_plain_path, is_script};
 pub use tls::TLS_FILES;
 
+/// What stands for the version of a store whose file has no `version`. Saved results have this text, so it must not change.
+pub const UNKNOWN_VERSION: &str = "version unknown";
+
 /// The variable that tells the SDK of Antithesis where to write, and how those files begin in the directory of a node.
 pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 pub const ASSERTIONS_FILES: &str = "assertions-";

@@ -3,6 +3,8 @@
 //! Invariant: a new violation fails at once and is never repeated, whatever the verdict of its row, because it has a proof. Any other
 //! worsening may come from a busy host, so it fails only if every attempt shows it. A row that had a verdict and has none now is
 //! never a pass.
+//!
+//! A new violation fails even if the scenario of its row has changed. The message then says so.
 
 use suite::Language;
 use suite::scenario::FaultModel;

@@ -2,9 +2,12 @@
 //!
 //! Many faults can show one bug. If every hunt tries the same few suites in the same order, that bug gets the same id in each.
 
+use std::collections::BTreeSet;
+
+use nemesis::traits::{self, ACTION};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
-use suite::{FaultPlan, FaultStep, Suite};
+use suite::{FaultPlan, FaultStep, FaultUse, Suite};
 
 use super::Draft;
 use crate::fault_patterns::WITHIN_FAILOVERS;
@@ -26,15 +29,27 @@ fn draft<'a>(subject: &'a Subject, suite: &Suite, banned: &'a [String]) -> Draft
 }
 
 /// No fault, a restart of all nodes, a kill of the leader, and a partition of the leader, as far as the store can take them.
-/// Each repeats its fault until its time is over.
+/// Then each action of the suite alone, such as a compaction. Each form repeats its fault until its time is over.
 pub fn forms(subject: &Subject, suite: &Suite, banned: &[String]) -> Vec<Suite> {
     let mut draft = draft(subject, suite, banned);
     let mut texts = vec!["$plain-calm", "$plain-restart"];
     if subject.fails_over && can_spare_a_node(&draft.facts, suite.system.nodes) {
         texts.extend(["$plain-failover", "$plain-partition"]);
     }
-    let form = |text| Some(draft.expand(text)?).map(|steps| draft.in_all_turns(steps));
-    texts.into_iter().filter_map(form).collect()
+    let mut turns = Vec::from_iter(texts.into_iter().filter_map(|text| draft.expand(text)));
+    for action in actions(suite) {
+        turns.extend(
+            draft.expand("$plain-calm").map(|calm| [calm, vec![FaultStep::Fault(action.clone())]].concat()),
+        );
+    }
+    turns.into_iter().map(|steps| draft.in_all_turns(steps)).collect()
+}
+
+/// One use of each action of the store file that a suite has.
+fn actions(suite: &Suite) -> Vec<&FaultUse> {
+    let mut names = BTreeSet::new();
+    let uses = suite.faults.iter().flat_map(FaultPlan::uses).filter(|used| used.fault == ACTION);
+    uses.filter(|used| names.insert(traits::class_id(&used.fault, &used.settings))).collect()
 }
 
 /// The suite with threads that stall at random places from its beginning on.

@@ -206,7 +206,9 @@ impl Scope {
         }
         self.count(Topic::Data, LARGE_VALUES, 0);
         if subject.value_range.largest_bytes == 0 {
-            let remedy = if subject.store.has_file() {
+            let remedy = if subject.stated_value_range().is_some() {
+                unsupported("`client.limits.value-size` allows only small values")
+            } else if subject.store.has_file() {
                 add_keys(&["client.limits.value-size"])
             } else {
                 unsupported("only a store file can have them")

@@ -4,6 +4,7 @@
 //! hunts add up, so a fault that one host cannot inject counts if another host has.
 
 mod count;
+mod gap;
 mod inventory;
 
 use std::cmp::Reverse;
@@ -14,8 +15,10 @@ use judge::NotTested;
 use rundir::Lack;
 use serde::{Deserialize, Serialize};
 
-/// The remedy for everything that the store and the host allow.
-const MORE_TIME: &str = "give the hunt more time with --for";
+pub use self::gap::{Gap, Priority};
+
+/// The usual remedy for everything that the store and the host allow.
+pub const MORE_TIME: &str = "give the hunt more time with --for";
 
 // The names of the items that are no faults or workloads.
 const MANY_KEYS: &str = "thousands of keys";
@@ -186,27 +189,31 @@ impl Scope {
         }
     }
 
-    /// One line for each remedy, with all that it would add.
-    pub fn not_tested(&self) -> Vec<String> {
-        let mut by_remedy: Vec<(&str, BTreeMap<Topic, Vec<&str>>)> = Vec::new();
+    /// What was not tested, with one entry for each remedy. `more_time` is the remedy for all that the store and the host allow.
+    pub fn gaps<'a>(&'a self, more_time: &'a str) -> Vec<Gap<'a>> {
+        let mut gaps: Vec<Gap<'a>> = Vec::new();
         for (topic, items) in &self.items {
             for (name, item) in items.iter().filter(|(_, item)| item.count == 0) {
-                let remedy = item.remedy.as_deref().unwrap_or(MORE_TIME);
-                match by_remedy.iter_mut().find(|(known, _)| *known == remedy) {
-                    Some((_, topics)) => topics.entry(*topic).or_default().push(name),
-                    None => by_remedy.push((remedy, [(*topic, vec![name.as_str()])].into())),
+                let remedy = item.remedy.as_deref().unwrap_or(more_time);
+                match gaps.iter_mut().find(|gap| gap.remedy == remedy) {
+                    Some(gap) => gap.items.push((*topic, name)),
+                    None => {
+                        gaps.push(Gap { remedy, priority: Priority::of(item), items: vec![(*topic, name)] })
+                    }
                 }
             }
         }
-        let items = by_remedy.iter().map(|(remedy, topics)| {
-            let phrases: Vec<String> = topics.iter().map(|(topic, names)| topic.phrase(names)).collect();
-            format!("{}: {remedy}", phrases.join("; "))
-        });
+        gaps
+    }
+
+    /// One line for each gap, and for each reason why an audit could not read a replica.
+    pub fn not_tested(&self, more_time: &str) -> Vec<String> {
         let replicas = self.unaudited.iter().map(|(why, count)| match count {
             1 => format!("the audit of 1 replica: {why}"),
             _ => format!("the audits of {count} replicas, each for this reason: {why}"),
         });
-        items.chain(replicas).map(|line| visible(&line).into_owned()).collect()
+        let replicas = replicas.map(|line| visible(&line).into_owned());
+        self.gaps(more_time).iter().map(Gap::line).chain(replicas).collect()
     }
 }
 
@@ -234,7 +241,7 @@ mod tests {
         let is_about = |line: &String| {
             line.split(": ").next().unwrap().split([',', ';']).any(|name| name.trim() == item)
         };
-        scope.not_tested().into_iter().find(is_about).unwrap_or_default()
+        scope.not_tested(MORE_TIME).into_iter().find(is_about).unwrap_or_default()
     }
 
     #[test]
@@ -250,7 +257,7 @@ mod tests {
             ("kill", MORE_TIME),
             ("crash-at", MORE_TIME),
         ] {
-            assert!(line_about(&scope, item).contains(remedy), "{item}: {:#?}", scope.not_tested());
+            assert!(line_about(&scope, item).contains(remedy), "{item}: {:#?}", scope.not_tested(MORE_TIME));
         }
         assert!(scope.tested().is_empty());
     }
@@ -260,7 +267,7 @@ mod tests {
         let built_in = ["raftkv", "etcd-gateway", "nats"];
         let subjects = built_in.map(|name| Subject::of_store(name, &[], &suite::vocabulary()).unwrap());
         for subject in subjects.iter().chain([&minimal_store()]) {
-            let text = scope_of(subject).not_tested().join("\n");
+            let text = scope_of(subject).not_tested(MORE_TIME).join("\n");
             let facts = subject.suite().system.facts();
             let faults = nemesis::faults::registry().iter().map(|kind| kind.name);
             let names = faults
@@ -284,14 +291,14 @@ mod tests {
     fn a_fault_counts_if_any_host_has_injected_it() {
         let mut without_fuse = Scope::default();
         without_fuse.exclude_faults(&["disk-full", "disk-slow"], Lack::Disks, "no FUSE");
-        assert_eq!(without_fuse.not_tested(), ["disk-full, disk-slow: no FUSE"]);
+        assert_eq!(without_fuse.not_tested(MORE_TIME), ["disk-full, disk-slow: no FUSE"]);
         let mut with_fuse = Scope::default();
         with_fuse.count(Topic::Faults, "disk-full", 2);
         with_fuse.count(Topic::Faults, "kill", 5);
         for (mut first, second) in [(without_fuse.clone(), with_fuse.clone()), (with_fuse, without_fuse)] {
             first.add(second);
             assert_eq!(first.tested(), ["faults injected: kill (5), disk-full (2)"]);
-            assert_eq!(first.not_tested(), ["disk-slow: no FUSE"]);
+            assert_eq!(first.not_tested(MORE_TIME), ["disk-slow: no FUSE"]);
         }
     }
 }

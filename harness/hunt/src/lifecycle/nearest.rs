@@ -8,10 +8,9 @@ use checker::params::Param;
 use events::moment::Moment;
 use judge::Item;
 use nemesis::settings;
-use rundir::{CrashEffect, PointRecord, RunRecord};
+use rundir::{CrashEffect, PointName, PointRecord, RunRecord};
+use shrink::faults::{at_points, timed_crash};
 use suite::{FaultStep, FaultUse, Suite};
-
-use crate::shrink::{at_points, timed_crash};
 
 /// The most crash points that take the place of those of a suite.
 const POINTS_MAX: usize = 6;
@@ -96,17 +95,10 @@ fn points_near<'r>(used: &FaultUse, passed: &'r [PointRecord]) -> Vec<&'r str> {
 /// Whether two points differ only in their file, as after a rename. Then the length of the common beginning of their files, and whether
 /// their operation is the same.
 fn likeness(one: &str, other: &str) -> (bool, usize, bool) {
-    fn parts(point: &str) -> (&str, &str, Option<&str>) {
-        let (operation, rest) = point.split_once(' ').unwrap_or((point, ""));
-        match rest.split_once(" following ") {
-            Some((file, before)) => (operation, file, Some(before)),
-            None => (operation, rest, None),
-        }
-    }
-    let ((operation, file, before), (other_operation, other_file, other_before)) = (parts(one), parts(other));
-    let common = file.chars().zip(other_file.chars()).take_while(|(one, other)| one == other).count();
-    let is_same_operation = operation == other_operation;
-    (is_same_operation && before.is_some() && before == other_before, common, is_same_operation)
+    let (one, other) = (PointName::of(one), PointName::of(other));
+    let common = one.path.chars().zip(other.path.chars()).take_while(|(one, other)| one == other).count();
+    let is_same_operation = one.operation == other.operation;
+    (is_same_operation && one.before.is_some() && one.before == other.before, common, is_same_operation)
 }
 
 /// The nearest moment that the run reached, if it did not reach this one. Related moments are neighbours in [`Moment::ALL`].

@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use episodes::episode::plain;
 use episodes::subject::{FaultSource, Subject};
 use nemesis::traits::FaultClass;
+use shrink::{class_of, stalls};
 use suite::{FaultPlan, FaultStep, Suite};
 
-use crate::cause::{Cause, class_of};
-use crate::shrink::{self, stalls};
+use crate::cause::Cause;
+use crate::follow_ups;
 
 /// A repeated suite has this many times the turns, and may take this many times as long.
 const MORE_TURNS: u32 = 4;
@@ -67,7 +68,7 @@ impl Forms<'_> {
 
     /// The suite with these classes of faults alone. Stalls stay, because they are judged by how much they help.
     pub(super) fn with_classes(&self, suite: &Suite, classes: &BTreeSet<String>) -> Suite {
-        shrink::with_classes(suite, self.subject, &|class| {
+        follow_ups::with_classes(suite, self.subject, &|class| {
             classes.contains(class) || class == FaultClass::STALL.id
         })
     }
@@ -96,7 +97,7 @@ impl Forms<'_> {
             .faults
             .iter_mut()
             .for_each(|plan| plan.repeat = (plan.repeat * MORE_TURNS).min(TURNS_MAX).max(plan.repeat));
-        points.map(|point| shrink::at_one_point(&longer, point)).chain([longer.clone()]).collect()
+        points.map(|point| follow_ups::at_one_point(&longer, point)).chain([longer.clone()]).collect()
     }
 
     /// The plain suites and this one with stalls at the places of the cause, or else at random ones. Then this one with stalls where the

@@ -3,7 +3,8 @@
 //! It tries the plainest suites, adds stalls, repeats the trigger, and drops the classes of faults that are not needed. Unlike `shrink`,
 //! it wants the suite that fails most often, and not the smallest one. It may run out of time at any step, and keeps what it has then.
 //!
-//! Invariant: a class of faults is proven only if a suite that mostly fails has passed several times without it.
+//! Invariant: a class of faults is proven only if a suite that mostly fails has passed several times without it. The example of a
+//! finding is never replaced by a run that shows a weaker anomaly.
 
 mod forms;
 #[cfg(test)]
@@ -14,10 +15,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use nemesis::traits::FaultClass;
+use shrink::stalls;
 use suite::Suite;
 
 use crate::cause::Cause;
-use crate::shrink::stalls;
 pub(crate) use forms::Forms;
 use trials::Tried;
 pub(crate) use trials::{Example, Outcome, Trials, Until};
@@ -153,7 +154,7 @@ impl Reproduction<'_> {
         self.best = tried;
     }
 
-    /// Takes the first plain suite that mostly fails. The best suite gets its first runs beside them.
+    /// Takes a plain suite that mostly fails. The best suite gets its first runs beside them.
     fn try_plainer(&mut self) {
         let mut suites = self.forms.plainer(&self.best.suite, &self.needs);
         let forms = suites.len();
@@ -170,10 +171,41 @@ impl Reproduction<'_> {
         }
         let is_calm = |one: &&Tried| self.forms.classes_of(&one.suite).is_empty();
         self.passes_when_calm = tried.iter().filter(is_calm).any(|one| one.passed == PASSING_RUNS);
-        if let Some(plain) = tried.into_iter().find(Tried::mostly_fails) {
+        if let Some(plain) = self.best_plain(tried) {
             (self.needs, self.is_plain) = (self.forms.classes_of(&plain.suite), true);
             self.take(plain);
         }
+    }
+
+    /// The first of the plain suites that nearly always fails, or else the first that mostly does. A kill may show a bug in half of the
+    /// runs that a partition always shows. Stalls would widen the window of that kill, and so be blamed for a bug that is no race.
+    fn best_plain(&mut self, tried: Vec<Tried>) -> Option<Tried> {
+        let mut fallback = None;
+        for mut plain in tried {
+            // Its runs were cancelled when an earlier suite had failed twice.
+            if fallback.is_some() && plain.runs() < PASSING_RUNS {
+                plain.add(self.sample(&plain.suite, PASSING_RUNS - plain.runs()));
+            }
+            if !plain.mostly_fails() || !plain.causes().any(|other| self.is_as_bad(other)) {
+                continue;
+            }
+            if self.proven.contains(STALL) || self.forms.classes_of(&plain.suite).is_empty() {
+                return Some(plain);
+            }
+            if plain.always_fails() {
+                plain.add(self.sample(&plain.suite, SAMPLE_RUNS));
+            }
+            if plain.nearly_always_fails() {
+                return Some(plain);
+            }
+            fallback.get_or_insert(plain);
+        }
+        fallback
+    }
+
+    /// Whether another run shows as much as the finding's own. A stale read must not take the place of a lost write.
+    fn is_as_bad(&self, other: &Cause) -> bool {
+        other.anomaly >= self.cause.anomaly
     }
 
     fn repeat_trigger(&mut self) {
@@ -289,11 +321,17 @@ impl Reproduction<'_> {
         self.sample(&suites[chosen], SCREENING_RUNS).always_fails().then(|| lines[chosen].clone())
     }
 
-    fn conclude(self, original: &Suite, line: Option<String>) -> Reproduced {
+    fn conclude(mut self, original: &Suite, mut line: Option<String>) -> Reproduced {
+        if self.best.suite != *original && !self.best.causes().any(|other| self.is_as_bad(other)) {
+            // The finding keeps its own run, and nothing that was learned from the other suite is about that run.
+            (self.best, self.needs, line) = (Tried::of(original, []), self.cause.needs.clone(), None);
+            self.proven.clear();
+        }
         let Self { best, mut needs, proven, cause, .. } = self;
         let wanted = |example: &Example| {
             let own = example.finding.cause.as_ref().map(|cause| cause.needs.clone()).unwrap_or_default();
-            (!needs.is_subset(&own) || !proven.is_subset(&own), own.len(), example.exposure_ns)
+            let is_weaker = example.finding.cause.as_ref().is_some_and(|other| other.anomaly < cause.anomaly);
+            (is_weaker, !needs.is_subset(&own) || !proven.is_subset(&own), own.len(), example.exposure_ns)
         };
         let failures_in_a_row = if best.passed == 0 { best.examples.len() as u64 } else { 0 };
         let is_changed = best.suite != *original;

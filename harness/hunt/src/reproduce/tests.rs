@@ -6,10 +6,11 @@ use episodes::subject::Subject;
 use nemesis::faults::stalled_places;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
+use shrink::class_of;
 use suite::FaultPlan;
 
 use super::*;
-use crate::cause::class_of;
+use crate::cause::Anomaly;
 use crate::keep_going_tests::finding;
 
 const FUNCTIONS: [&str; 5] = ["commit", "handle", "recover", "serve", "snapshots"];
@@ -68,6 +69,10 @@ impl Store {
 
 /// The results of several hunts that have found a bug with these steps.
 fn reproduced(steps: &str, bug: Bug, runs: usize) -> Vec<Reproduced> {
+    reproduced_as(None, steps, bug, runs)
+}
+
+fn reproduced_as(anomaly: Option<Anomaly>, steps: &str, bug: Bug, runs: usize) -> Vec<Reproduced> {
     let mut subject = Subject::of_store("raftkv", &[], &suite::vocabulary()).unwrap();
     subject.include(&["stall-thread".parse().unwrap()]).unwrap();
     let steps = subject.store.read_steps(steps, &subject.suite().system).unwrap();
@@ -76,6 +81,7 @@ fn reproduced(steps: &str, bug: Bug, runs: usize) -> Vec<Reproduced> {
     let cause = finding("wrong-value", &Vec::from_iter(classes.iter().map(String::as_str)), "register")
         .cause
         .unwrap();
+    let cause = Cause { anomaly, ..cause };
     let forms = Forms {
         subject: &subject,
         banned: Vec::new(),
@@ -129,6 +135,25 @@ fn a_bug_that_any_failover_shows_gets_one_id_whichever_fault_has_found_it() {
             "{steps}"
         );
     }
+}
+
+#[test]
+fn a_bug_that_a_partition_always_shows_is_not_blamed_on_a_stall_that_helps_a_kill() {
+    let commits_alone: Bug =
+        |classes, places, _| match (classes.contains("network"), classes.contains("kill")) {
+            (true, _) => 1.0,
+            (false, true) if places.is_empty() => 0.5,
+            (false, has_kill) => f64::from(has_kill),
+        };
+    let all = reproduced("wait: write, partition: { for: 1s }", commits_alone, 1000);
+    assert_eq!(count(&all, |one| one.proven_needs == set(&["network"])), 20);
+}
+
+#[test]
+fn a_stale_read_never_takes_the_place_of_a_lost_write() {
+    // The runs of these stores show no anomaly at all, which is weaker still.
+    let all = reproduced_as(Some(Anomaly::LostWrite), MANY, |_, _, _| 1.0, 1000);
+    assert_eq!(count(&all, |one| one.example.is_none() && one.needs.len() == 3), 20);
 }
 
 #[test]

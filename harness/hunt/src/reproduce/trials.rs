@@ -95,6 +95,14 @@ impl Tried {
         tried
     }
 
+    /// Adds further runs of the same suite.
+    pub(super) fn add(&mut self, more: Self) {
+        self.examples.extend(more.examples);
+        self.passed += more.passed;
+        self.unknown += more.unknown;
+        self.exposure_ns += more.exposure_ns;
+    }
+
     pub(super) fn runs(&self) -> usize {
         self.examples.len() + self.passed
     }

@@ -1,6 +1,8 @@
 //! Repeats an episode in which a resource has grown with more cycles, to tell a leak from a cache or a pool that is still filling.
 //!
 //! Invariant: the long episode goes on until the deadline only if the hunt is to fail on leaks, because its exit code then depends on it.
+//!
+//! That episode always begins, and has 60 to 240 cycles. Otherwise it has 60 cycles, and runs only if they fit.
 
 use episodes::episode::Episode;
 use episodes::leaks::DECIDING_CYCLES;

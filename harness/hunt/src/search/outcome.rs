@@ -21,7 +21,6 @@ use crate::finding::Finding;
 use crate::found;
 use crate::lifecycle::retest::Aim;
 use crate::schedule::Purpose;
-use crate::shrink;
 use crate::state::State;
 use crate::tally::Finished;
 
@@ -71,51 +70,10 @@ impl Searching<'_> {
             run_pool::discard(judged);
             return Ok(());
         }
-        if judged.exit == Exit::Usage && plan.suite.start_files().is_some() {
-            // That says nothing about the store file or the speed. Its files may be at fault, so the run is kept.
-            if *purpose == Purpose::Search {
-                state.reuse = Reuse::Untried;
-            }
-            state.summary.episodes += 1;
-            state.add_undecided("the cluster did not come up from the files of an earlier episode", judged);
+        if self.take_failed_start(&mut state, plan, purpose, judged) {
             return Ok(());
         }
-        if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
-            // The store may need more true time to start.
-            run_pool::discard(judged);
-            state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
-            return Ok(());
-        }
-        if let Some(why) = &judged.unavailable {
-            run_pool::discard(judged);
-            state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
-            return Ok(());
-        }
-        let reached = record.as_ref().filter(|_| subject.faults == FaultSource::Patterns).map(|record| {
-            observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
-        });
-        let reached = reached.unwrap_or_default();
-        Finished {
-            suite: &plan.suite,
-            faults: subject.faults,
-            is_retest: purpose.kept_file().is_some(),
-            judged,
-            record: record.as_ref(),
-            reached: &reached,
-        }
-        .add_to(&mut state.summary);
-        if let Some(record) = &record
-            && subject.faults != FaultSource::AsWritten
-        {
-            let mut coverage =
-                Coverage::of_run(plan, &without_blind_hits(record, judged), &run_files::fault_spans(judged));
-            reached
-                .pairs
-                .iter()
-                .filter(|pair| self.offer.has(pair))
-                .for_each(|pair| coverage.situations.count(pair, 1));
-            state.add_coverage(coverage);
-        }
+        self.count(&mut state, plan, purpose, judged, record.as_ref());
         match purpose {
             _ if doubt.is_some() => {}
             Purpose::Retest { file, aim } => state.retests.observe(Some(file), aim, &plan.suite, judged),
@@ -141,18 +99,7 @@ impl Searching<'_> {
         } else if let Some(run) = run
             && !violated.is_empty()
         {
-            let mut occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
-            if let Some(kept) = self.search.kept.iter().find(|kept| purpose.kept_file() == Some(&kept.file)) {
-                let id = found::id_of(kept.file.as_ref());
-                let causes = occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
-                causes.for_each(|cause| cause.adopt(&id, kept.header.proven_needs.as_ref()));
-            }
-            let named = self.with_stalled_places(&plan.suite, run.record);
-            let (suite, text) = named.as_ref().map_or((&plan.suite, text), |one| (&one.suite, &one.text));
-            let with_suite =
-                |one| Finding { suite: text.to_owned(), file: purpose.kept_file().cloned(), ..one };
-            self.add_occurrences(&mut state, occurrences.into_iter().map(with_suite).collect(), suite);
-            self.save_progress(&state);
+            self.take_violation(&mut state, &run, text, purpose);
         } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
         {
             state.add_undecided(&judged.headline, judged);
@@ -160,6 +107,84 @@ impl Searching<'_> {
             run_pool::discard(judged);
         }
         Ok(())
+    }
+
+    /// Deals with an episode whose cluster did not come up for a reason that the hunt can avoid. False for any other episode.
+    fn take_failed_start(&self, state: &mut State, plan: &Plan, purpose: &Purpose, judged: &Judged) -> bool {
+        let subject = self.search.subject;
+        if judged.exit == Exit::Usage && plan.suite.start_files().is_some() {
+            // That says nothing about the store file or the speed. Its files may be at fault, so the run is kept.
+            if *purpose == Purpose::Search {
+                state.reuse = Reuse::Untried;
+            }
+            state.summary.episodes += 1;
+            state.add_undecided("the cluster did not come up from the files of an earlier episode", judged);
+            return true;
+        }
+        if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
+            // The store may need more true time to start.
+            run_pool::discard(judged);
+            state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
+            return true;
+        }
+        if let Some(why) = &judged.unavailable {
+            run_pool::discard(judged);
+            state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
+            return true;
+        }
+        false
+    }
+
+    /// Adds an episode to the totals and to the coverage.
+    fn count(
+        &self,
+        state: &mut State,
+        plan: &Plan,
+        purpose: &Purpose,
+        judged: &Judged,
+        record: Option<&RunRecord>,
+    ) {
+        let subject = self.search.subject;
+        let reached = record.filter(|_| subject.faults == FaultSource::Patterns).map(|record| {
+            observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
+        });
+        let reached = reached.unwrap_or_default();
+        Finished {
+            suite: &plan.suite,
+            faults: subject.faults,
+            is_retest: purpose.kept_file().is_some(),
+            judged,
+            record,
+            reached: &reached,
+        }
+        .add_to(&mut state.summary);
+        if let Some(record) = record
+            && subject.faults != FaultSource::AsWritten
+        {
+            let mut coverage =
+                Coverage::of_run(plan, &without_blind_hits(record, judged), &run_files::fault_spans(judged));
+            reached
+                .pairs
+                .iter()
+                .filter(|pair| self.offer.has(pair))
+                .for_each(|pair| coverage.situations.count(pair, 1));
+            state.add_coverage(coverage);
+        }
+    }
+
+    /// `text` is the suite of the run.
+    fn take_violation(&self, state: &mut State, run: &Violated<'_>, text: &str, purpose: &Purpose) {
+        let mut occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
+        if let Some(kept) = self.search.kept.iter().find(|kept| purpose.kept_file() == Some(&kept.file)) {
+            let id = found::id_of(kept.file.as_ref());
+            let causes = occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
+            causes.for_each(|cause| cause.adopt(&id, kept.header.proven_needs.as_ref()));
+        }
+        let named = self.with_stalled_places(&run.plan.suite, run.record);
+        let (suite, text) = named.as_ref().map_or((&run.plan.suite, text), |one| (&one.suite, &one.text));
+        let with_suite = |one| Finding { suite: text.to_owned(), file: purpose.kept_file().cloned(), ..one };
+        self.add_occurrences(state, occurrences.into_iter().map(with_suite).collect(), suite);
+        self.save_progress(state);
     }
 
     /// The episode that names the places which a run has drawn for its stalls. `None` if it has drawn none.

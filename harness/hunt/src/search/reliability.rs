@@ -1,12 +1,17 @@
 //! Gives each new finding a suite that fails often, at the end of a search. [`crate::reproduce`] chooses the suites, and `trials` runs them.
 //!
 //! Invariant: it only ever replaces a finding by another failing run that is not accepted. Only the runs at 1x can drop one.
+//!
+//! Another suite may show another bug with the same symptom. So a hunt with `--keep-going` tries no new kind of fault if it has two such
+//! findings.
 
 use std::time::{Duration, Instant};
 
 use checker::verdict::counted;
 use episodes::episode::plain;
 use report::terminal;
+use shrink::RecordedFaults;
+use shrink::replay::Recorded;
 use suite::Suite;
 
 use super::trials::Runs;
@@ -14,9 +19,7 @@ use super::{Search, Searching, rates};
 use crate::dedup;
 use crate::finding::Finding;
 use crate::lifecycle::FailureRate;
-use crate::replay::Recorded;
 use crate::reproduce::{Example, Forms, Outcome, Reproduced, Trials, Until, reproduce};
-use crate::shrink::RecordedFaults;
 use crate::true_speed::{SpeedCheck, SpeedVerdict};
 
 /// The most time for one finding, and the share of it in which suites are tried. The rest is for its runs at 1x and its failure rate.

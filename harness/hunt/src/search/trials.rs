@@ -16,6 +16,7 @@ use report::Silent;
 use rundir::plan::Plan;
 use rundir::{Phase, RunRecord};
 use runs::Supervision;
+use shrink::replay;
 use suite::Suite;
 use util::exit::Exit;
 
@@ -23,8 +24,8 @@ use super::Searching;
 use super::outcome::is_lasting;
 use crate::cause::{Anomaly, Cause, Violated, is_read_check};
 use crate::finding::Finding;
+use crate::found;
 use crate::reproduce::{Example, Outcome, Trials, Until};
-use crate::{found, replay};
 
 /// The share of the processors that the runs of a batch should keep busy. Its last runs leave some of them idle.
 const BUSY_SHARE: f64 = 0.7;

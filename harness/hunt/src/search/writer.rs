@@ -9,6 +9,7 @@ use std::{fs, io};
 use episodes::subject::FaultSource;
 use rundir::audit::START_FILES;
 use rundir::layout;
+use shrink::{stalls, suite_file};
 use suite::Suite;
 
 use super::Search;
@@ -16,7 +17,6 @@ use crate::accepted::Decision;
 use crate::finding::Finding;
 use crate::found::{self, Header};
 use crate::results::ResultFile;
-use crate::shrink::stalls;
 use crate::summary::Summary;
 
 /// The most run directories of findings that a hunt keeps. The suites of all findings stay.
@@ -88,7 +88,7 @@ impl<'a> Writer<'a> {
         }
         self.saved = summary.clone();
         for (outdated, _) in self.suites.extract_if(.., |file, _| !current.contains(file)) {
-            let _ = rundir::saved_cluster::remove(&found::start_files_of(&outdated));
+            let _ = rundir::saved_cluster::remove(&suite_file::start_files_of(&outdated));
             let _ = fs::remove_file(outdated);
         }
         self.remove_runs(summary, occurrences);
@@ -184,7 +184,7 @@ impl<'a> Writer<'a> {
         let mut suite = Suite { name: found::suite_name(&finding.id()), ..episode };
         suite.relocate_start_files(finding.directory().join(START_FILES));
         let checks: Vec<&str> = finding.violated.iter().map(|(name, _)| name.as_str()).collect();
-        found::narrow_checks(&mut suite, &checks);
+        suite_file::narrow_checks(&mut suite, &checks);
         Ok(stalls::with_callees(&suite))
     }
 
@@ -209,7 +209,7 @@ impl<'a> Writer<'a> {
     fn write_suite(&self, path: &Path, finding: &Finding, header: &Header) -> io::Result<()> {
         let store = &self.search.subject.store;
         let mut suite = self.suite_of(finding)?;
-        found::carry_start_files(&mut suite, path)?;
+        suite_file::carry_start_files(&mut suite, path)?;
         let mut comment = vec![format!("`raftcheck hunt` found this with seed {}.", finding.seed)];
         comment.extend(finding.violated.first().map(|(check, sentence)| format!("{check}: {sentence}")));
         let required = header.required.clone().map(|required| required.fitted_to(&suite));

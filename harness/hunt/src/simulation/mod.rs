@@ -17,10 +17,10 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use rundir::{CrashEffect, CrashPointHitRecord, Side, Stage};
 use runs::part::Part;
+use shrink::class_of;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite};
 
 use self::store::{Bug, Fault, SimulatedStore};
-use crate::cause::class_of;
 use crate::finding::Finding;
 use crate::keep_going_tests::finding;
 use crate::schedule::{Scheduler, Source};

@@ -5,6 +5,8 @@
 //! there is a [`Proof`].
 //!
 //! Invariant: a replica with a wrong answer is accused or gets a [`Gap`], and never counts as right.
+//!
+//! Before a wrong key counts, it is read in the ordinary way through that node, so that a read repair can fix it.
 
 #[cfg(test)]
 mod tests;
@@ -21,6 +23,8 @@ pub use super::members::{suspect_lists, wrong_member_list};
 /// The least number of newer writes that a replica must show, unless it shows a rewrite.
 const NEWER_KEYS: usize = 20;
 /// The number of writes, all over the key space, that must each change every digest.
+/// Digests that still differ afterwards rule out a lagging range, unless it is narrow, and one of a few hash shards. A digest names no
+/// key, so the audit can neither repair the key by a read nor write next to it.
 pub const DIGEST_WRITES: usize = 50;
 /// The accepted probability that all newer writes have missed the hash shards that lag.
 const CHANCE_MAX: f64 = 1e-4;

@@ -10,6 +10,7 @@ use checker::properties::{self, PropertyInput};
 use checker::verdict::{Coverage, Verdict};
 use rundir::is_between_final_reads;
 use rundir::layout::RunDir;
+use rundir::plan::Plan;
 use stores::system::{NodeId, StoreFacts};
 use suite::{CheckUse, Expect, Suite};
 use util::exit::Exit;
@@ -26,11 +27,12 @@ const CALLS_MIN: u64 = 10;
 const ANSWER_LENGTH_MAX: usize = 120;
 
 pub(crate) fn omissions(
-    suite: &Suite,
+    plan: &Plan,
     dir: &RunDir,
     recorded: &RecordedRun,
     checks: &[Check],
 ) -> Vec<Omission> {
+    let suite = &plan.suite;
     // A run that was cut off says so, and that explains everything that is missing.
     if !recorded.is_whole() || checks.is_empty() {
         return Vec::new();
@@ -40,8 +42,11 @@ pub(crate) fn omissions(
     let of_check =
         |check: &'static str| move |why| Omission::unjudged(Item::PartOfCheck(check.to_owned()), why);
     let mut omissions = Vec::from_iter(left_out(suite, checks));
-    omissions.extend(not_named(suite, &facts));
-    omissions.extend(unused_promises(suite, &facts));
+    // The suite of a finding is a test of that finding, so it has only the checks that were violated.
+    if !plan.demands.is_kept_suite {
+        omissions.extend(not_named(suite, &facts));
+        omissions.extend(unused_promises(suite, &facts));
+    }
     omissions.extend(unwatched_resources(suite, recorded).map(of_check("leaks")));
     omissions.extend(reported::unused::remarks(&facts, dir).into_iter().map(of_store_file));
     if recorded.history_spent.is_none() {

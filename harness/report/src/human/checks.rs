@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use checker::verdict::{Verdict, counted};
+use checker::verdict::{Coverage, Verdict, counted, render};
 use judge::{Check, Expected, Judged, JudgedThreshold};
 
 use super::Detail;
@@ -15,12 +15,14 @@ use crate::Style;
 const NARROWER: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
 /// This many of the checks that are only counted are named too.
 const NAMED_MAX: usize = 2;
+/// The short form says which share of wrong answers a check would have noticed only if the share is lower than this.
+const POWER_PERCENT_MIN: u64 = 50;
 
 /// The lines of the checks and of the thresholds.
 pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
     let is_shown = |check: &&Check| detail == Detail::All || is_news(check, judged);
     let (shown, others): (Vec<&Check>, Vec<&Check>) = judged.checks.iter().partition(is_shown);
-    let mut text: String = shown.iter().map(|check| line(check, judged, style)).collect();
+    let mut text: String = shown.iter().map(|check| line(check, judged, detail, style)).collect();
     // That anything happened at all is only news if nothing did.
     let thresholds = judged.thresholds.iter().filter(|one| !one.kept || one.bound != "count>=1");
     let (shown, kept): (Vec<&JudgedThreshold>, Vec<_>) =
@@ -36,8 +38,13 @@ pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
 fn is_news(check: &Check, judged: &Judged) -> bool {
     let Verdict::Holds(coverage) = &check.verdict else { return true };
     let is_first = judged.checks.first().is_some_and(|first| first.name == check.name);
-    let has_remark = coverage.power.is_some() || coverage.unit.contains(';');
+    let has_remark = is_weak(coverage) || coverage.unit.contains(';');
     check.is_claim() || has_remark || is_first && !has_violation(judged)
+}
+
+/// Whether many wrong answers would have gone unnoticed in the history.
+fn is_weak(coverage: &Coverage) -> bool {
+    coverage.power.and_then(|power| power.percent()).is_some_and(|percent| percent < POWER_PERCENT_MIN)
 }
 
 fn has_violation(judged: &Judged) -> bool {
@@ -70,10 +77,15 @@ fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> 
     text
 }
 
-fn line(check: &Check, judged: &Judged, style: Style) -> String {
+fn line(check: &Check, judged: &Judged, detail: Detail, style: Style) -> String {
     let is_contradicted = NARROWER.contains(&check.name.as_str())
         && judged.checks.iter().any(|other| other.name == "linearizable" && other.is_violated());
-    let body = crate::check_text(check);
+    let body = match &check.verdict {
+        Verdict::Holds(coverage) if detail == Detail::Short && !is_weak(coverage) => {
+            render(&check.name, &Verdict::Holds(Coverage { power: None, ..coverage.clone() }))
+        }
+        _ => crate::check_text(check),
+    };
     let (mark, body) = match (&check.verdict, check.expected) {
         (Verdict::Holds(coverage), _) if check.had_nothing_to_judge() => {
             (style.faint("--"), format!("{}: nothing to judge: {}", check.name, counted(0, &coverage.unit)))

@@ -1,6 +1,6 @@
 //! Results for people: a status line while a run goes on, a few lines for a pass, and the evidence of a violation.
 //!
-//! Invariant: the short form of a run leaves out no remark, and nothing that went otherwise than expected.
+//! Invariant: the short form of a run leaves out no reservation, and nothing that went otherwise than expected.
 
 mod checks;
 mod live;
@@ -11,7 +11,7 @@ use std::sync::{Mutex, PoisonError};
 use checker::verdict::{counted, seconds};
 use judge::{Check, Judged};
 use rundir::plan::Plan;
-use rundir::{Phase, RunEvent, StepRecord, StepStatus};
+use rundir::{CallCounts, Phase, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
 use util::shell;
 
@@ -113,7 +113,15 @@ impl Reporter for Human {
     fn finished(&self, all: &[Judged]) {
         self.progress().line = None;
         if self.runs > 1 {
-            terminal::print(&summary(all, self.style));
+            terminal::print(&format!("\n{}{}", totals(all, self.style), violation_times(all)));
+        }
+    }
+
+    fn concluded(&self, all: &[Judged], exit: Exit) {
+        self.progress().line = None;
+        // The verdict of an only run is on the screen already.
+        if self.runs > 1 || all.len() > 1 || all.iter().any(|only| only.exit != exit) {
+            terminal::print(&conclusion(all, exit, self.style));
         }
     }
 }
@@ -136,20 +144,27 @@ fn word(exit: Exit, style: Style) -> String {
 /// Steps meet a cluster that is never quite the same.
 const LUCK: &str = "  one run may be luck: --runs 20 shows how often it ends like this\n";
 
+/// Whether the run has passed, and not by an expected violation.
+fn is_plain_pass(judged: &Judged) -> bool {
+    judged.exit == Exit::AsExpected && !judged.checks.iter().any(Check::is_violated)
+}
+
 /// One line for a run, and the evidence below it where the result is not the expected one.
 fn brief(judged: &Judged, detail: Detail, style: Style) -> String {
-    let mut text = format!(
-        "{} {} seed {}  {:.1}s  {} ok, {} failed, {} unknown  {}  {}\n",
+    let head = format!(
+        "{} {} seed {}  {:.1}s",
         word(judged.exit, style),
         judged.suite,
         judged.seed,
-        judged.lasted as f64 / 1e9,
-        judged.calls.ok,
-        judged.calls.failed,
-        judged.calls.unknown,
-        judged.exercised.brief(judged.faults),
-        judged.headline,
+        judged.lasted as f64 / 1e9
     );
+    let CallCounts { ok, failed, unknown } = judged.calls;
+    let exercised = judged.exercised.brief(judged.faults);
+    let mut text = if is_plain_pass(judged) {
+        format!("{head}  {ok} ok, {exercised}\n")
+    } else {
+        format!("{head}  {ok} ok, {failed} failed, {unknown} unknown  {exercised}  {}\n", judged.headline)
+    };
     if !matches!(judged.exit, Exit::AsExpected | Exit::Interrupted) {
         let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
         text.push_str(&details(judged, detail, style));
@@ -224,8 +239,7 @@ const OF_ONE_LINE: usize = 8;
 
 /// Describes the actions and observations of the steps of a scenario.
 fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
-    let is_plain_pass = judged.exit == Exit::AsExpected && !judged.checks.iter().any(Check::is_violated);
-    if detail == Detail::Short && is_plain_pass && judged.steps.len() > STEPS_OF_A_PASS {
+    if detail == Detail::Short && is_plain_pass(judged) && judged.steps.len() > STEPS_OF_A_PASS {
         let others: Vec<StepRecord> =
             judged.steps.iter().filter(|step| step.came != StepStatus::Done).cloned().collect();
         let done = counted((judged.steps.len() - others.len()) as u64, "steps");
@@ -296,27 +310,35 @@ fn details(judged: &Judged, detail: Detail, style: Style) -> String {
     text
 }
 
+/// The last lines of several runs. They end with the verdict of the command.
+fn conclusion(all: &[Judged], exit: Exit, style: Style) -> String {
+    let of_runs = all.iter().fold(Exit::AsExpected, |worst, judged| worst.worst(judged.exit));
+    let reason = if exit == of_runs || exit == Exit::Interrupted { "" } else { "see the errors above; " };
+    format!("\n{}{}: {reason}{}", violation_times(all), word(exit, style), totals(all, style))
+}
+
 /// The counts over all runs.
-fn summary(all: &[Judged], style: Style) -> String {
+fn totals(all: &[Judged], style: Style) -> String {
     let passed = all.iter().filter(|judged| judged.exit == Exit::AsExpected).count();
     let calls: u64 = all.iter().map(|judged| judged.calls.ok).sum();
     let faults: u64 = all.iter().map(|judged| judged.faults.installed).sum();
-    let mut text = format!(
-        "\n{} of {} as expected; {}, {}\n",
+    format!(
+        "{} of {} as expected; {}, {}\n",
         style.bold(&passed.to_string()),
         counted(all.len() as u64, "runs"),
         counted(calls, "acknowledged operations"),
         counted(faults, "faults"),
-    );
+    )
+}
+
+/// How soon the runs had their violations. Empty if none had one.
+fn violation_times(all: &[Judged]) -> String {
     let mut times: Vec<f64> =
         all.iter().filter_map(|judged| judged.first_violation).map(|at| at as f64 / 1e9).collect();
     times.sort_by(f64::total_cmp);
-    if let (Some(median), Some(worst)) = (times.get(times.len() / 2), times.last()) {
-        let _ = writeln!(
-            text,
-            "a violation in {}, complete after {median:.1} s (median) and {worst:.1} s (worst)",
-            counted(times.len() as u64, "runs")
-        );
-    }
-    text
+    let (Some(median), Some(worst)) = (times.get(times.len() / 2), times.last()) else {
+        return String::new();
+    };
+    let runs = counted(times.len() as u64, "runs");
+    format!("a violation in {runs}, complete after {median:.1} s (median) and {worst:.1} s (worst)\n")
 }

@@ -14,8 +14,8 @@ use super::local_paths::LocalPaths;
 use super::{Focus, RunTimeline, Violation};
 use crate::{Style, cut};
 
-/// `None` if no check was violated.
-pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
+/// `None` if no check was violated. `hunt_rate` says how many of how many runs of its suite have failed in a hunt.
+pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_rate: Option<(u64, u64)>) -> Option<String> {
     let timeline = RunTimeline::read(dir, judgement);
     let Violation { check, summary, exits, .. } = timeline.violation.as_ref()?;
     let paths = LocalPaths::of(dir, &judgement.plan);
@@ -24,7 +24,7 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
     let fact = |name: &str| escaped(environment[name].as_str().unwrap_or("not known"));
     let speed = match judgement.plan.suite.system.speed {
         1 => String::new(),
-        speed => format!("\n* The clocks of all nodes ran {speed} times as fast as true time."),
+        speed => format!("\n* The clocks of all nodes ran {speed} times as fast as wall-clock time."),
     };
     let mut text = timeline.text(&Focus { width: 110, ..Focus::default() }, Style::Plain);
     text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
@@ -43,7 +43,7 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
         ),
         format!("## What was promised\n\n{}: {}", escaped(check), escaped(promise(check))),
         format!("## What happened\n\n{}\n\n{}", escaped(&cut::lines(summary)), block("text", &text)),
-        format!("## How to reproduce it\n\n{}", paths.shorten(&reproduction(dir))),
+        format!("## How to reproduce it\n\n{}", paths.shorten(&reproduction(dir, hunt_rate))),
     ];
     Some(parts.join("\n\n") + "\n")
 }
@@ -56,12 +56,12 @@ fn promise(check: &str) -> &str {
     }
 }
 
-fn reproduction(dir: &RunDir) -> String {
+fn reproduction(dir: &RunDir, hunt_rate: Option<(u64, u64)>) -> String {
+    let sentence =
+        |(failed, runs): (u64, u64)| (runs > 0).then(|| format!("It failed in {failed} of {runs} new runs."));
     let rate = |file: &str| {
         let result: Json = dir.read_json(file).ok()?;
-        let failed = result["failed"].as_u64()?;
-        let runs = result["runs"].as_u64().filter(|runs| *runs > 0)?;
-        Some(format!("It failed in {failed} of {runs} new runs."))
+        sentence((result["failed"].as_u64()?, result["runs"].as_u64()?))
     };
     let suite = |file: &str| {
         fs::read(dir.file(file)).ok().map(|bytes| block("yaml", &String::from_utf8_lossy(&bytes)))
@@ -72,7 +72,7 @@ fn reproduction(dir: &RunDir) -> String {
         }
         None => (
             "This suite was not shrunk, so not each of its faults may be needed.",
-            rate("replayed.json"),
+            rate("replayed.json").or_else(|| sentence(hunt_rate?)),
             suite("suite.yaml").unwrap_or_default(),
             "replay RUN",
         ),

@@ -1,10 +1,14 @@
 //! The faults and steps of a run that its timeline shows.
 
+use checker::verdict::Evidence;
 use judge::RecordedRun;
-use rundir::{CRASH_AT, FaultSpan, StepRecord};
+use rundir::{CRASH_AT, FaultSpan, StepAction, StepRecord, StepStatus, bare_target};
 
 use super::relevance::Relevance;
 use super::rows::{Row, RowKind};
+
+/// The steps that make one call of a client.
+const CALL_VERBS: [&str; 9] = ["add", "append", "cas", "delete", "get", "lock", "members", "put", "unlock"];
 
 /// The faults that were injected. The wait for a crash point is left out if the injections at it are known.
 pub(super) fn injected(recorded: &RecordedRun) -> Vec<FaultSpan> {
@@ -13,18 +17,29 @@ pub(super) fn injected(recorded: &RecordedRun) -> Vec<FaultSpan> {
     recorded.faults.spans.iter().filter(is_shown).cloned().collect()
 }
 
-/// The kind and the target of a fault: "kill n2". A target may describe what the kind says already, and that part is left out.
+/// The kind and the target of a fault: "kill n2".
 pub(crate) fn label(fault: &FaultSpan) -> String {
-    let FaultSpan { kind, target, .. } = fault;
-    let repeated_kind = format!(": {}", kind.replace('-', " "));
-    let target = match target.split_once(&repeated_kind) {
-        Some((nodes, rest)) if rest.is_empty() || rest.starts_with(',') => format!("{nodes}{rest}"),
-        _ if kind == "kill" => target.trim_end_matches(" down").to_owned(),
-        _ => target.clone(),
-    };
-    format!("{kind} {target}")
+    format!("{} {}", fault.kind, bare_target(&fault.kind, &fault.target))
 }
 
-pub(super) fn steps(steps: &[StepRecord]) -> Vec<Row> {
-    steps.iter().map(|step| Row::new(step.t, RowKind::Step, step.text(), Relevance::Unusual)).collect()
+/// The steps that say something about the cluster which no other row says. A step that was missed always does.
+pub(super) fn steps(steps: &[StepRecord], faults: &[FaultSpan], proof: &[Evidence]) -> Vec<Row> {
+    let has_other_row = |step: &StepRecord| {
+        let is_within = |at| (step.from..=step.t).contains(&at);
+        match step.action {
+            Some(StepAction::Start) => true,
+            Some(StepAction::Edit | StepAction::Order) => false,
+            None if CALL_VERBS.contains(&step.verb()) => {
+                proof.iter().any(|call| is_within(call.start) && call.end.is_none_or(is_within))
+            }
+            None => faults.iter().any(|fault| is_within(fault.start) || fault.end().is_some_and(is_within)),
+        }
+    };
+    let is_shown = |step: &&StepRecord| match step.came {
+        StepStatus::Missed => true,
+        StepStatus::Otherwise => !step.is_control_flow(),
+        StepStatus::Done => !step.is_control_flow() && !has_other_row(step),
+    };
+    let row = |step: &StepRecord| Row::new(step.t, RowKind::Step, step.text(), Relevance::Unusual);
+    steps.iter().filter(is_shown).map(row).collect()
 }

@@ -21,7 +21,7 @@ const REPORT_LINES_MIN: usize = 20;
 const REPORTS_MAX: usize = 64;
 
 impl Line {
-    fn row(&self, relevance: Relevance) -> Row {
+    pub(super) fn row(&self, relevance: Relevance) -> Row {
         Row::new(self.at, RowKind::Log, self.message.clone(), relevance).at_node(&self.node)
     }
 }

@@ -6,6 +6,7 @@
 pub(crate) mod crash_message;
 mod draft;
 pub(crate) mod faults;
+mod knowledge;
 mod leaders;
 mod lines;
 mod local_paths;
@@ -31,6 +32,7 @@ use judge::proof::MissedUpdate;
 use judge::{Check, Judgement};
 use rundir::layout::RunDir;
 use rundir::{ExitRecord, FaultSpan, Nanos};
+use stores::described::UNKNOWN_VERSION;
 
 pub use draft::draft;
 pub use lines::{Line, LineClass};
@@ -135,7 +137,11 @@ impl RunTimeline {
         });
         let faults = faults::injected(recorded);
         let reports: Vec<_> = judge::reports(dir).collect();
-        let mut facts = faults::steps(&recorded.steps);
+        let mut facts = faults::steps(
+            &recorded.steps,
+            &faults,
+            violation.as_ref().map_or(&[], |violation| &violation.proof),
+        );
         facts.extend(roles::setbacks(&reports));
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
         let calm_until = faults.first().map_or(0, |first| first.start);
@@ -174,6 +180,11 @@ impl RunTimeline {
             facts,
             after_proof: Vec::new(),
         };
+        // The rows of an outage have the last status of every node already.
+        if check.is_some_and(|check| ![judge::RECOVERS, COMMIT_ADVANCES].contains(&check.name.as_str())) {
+            let commits = timeline.commit_rows(&reports);
+            timeline.facts.extend(commits);
+        }
         if let Some(Check { name, verdict: Verdict::Violated(found), .. }) = check
             && let Some(missed) = MissedUpdate::of(name, found, &recorded.history)
         {
@@ -244,7 +255,11 @@ fn subject(dir: &RunDir, judgement: &Judgement) -> String {
     let environment: serde_json::Value = dir.read_json("env.json").unwrap_or_default();
     let version = environment["system"].as_str().and_then(|text| text.lines().next()).unwrap_or_default();
     let cluster = &judgement.judged.cluster;
-    if version.is_empty() { cluster.clone() } else { format!("{cluster} ({version})") }
+    if version.is_empty() || version == UNKNOWN_VERSION {
+        cluster.clone()
+    } else {
+        format!("{cluster} ({version})")
+    }
 }
 
 /// The time of the last acknowledged write, and rows for it and for what the calls ended with from then on.

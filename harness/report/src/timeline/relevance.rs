@@ -19,9 +19,9 @@ pub(super) enum Relevance {
     Unusual,
     /// A line that matches a pattern of `events`, or a loss of data that repeats an earlier one.
     Notable,
-    /// A warning, a restart, or a kill at a crash point.
+    /// A warning, a restart, a kill at a crash point, or the commit index of a wrong node.
     Warning,
-    /// An earlier fault, another leader, an unrequested exit, or a line next to the crash message.
+    /// An earlier fault, another leader, an unrequested exit, a line next to the crash message, or a line about what a wrong node knew.
     Clue,
     /// A fault that is active near the proof, an alarming line, a loss of data or of a term, or further crashes.
     Suspect,

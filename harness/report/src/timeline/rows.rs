@@ -109,10 +109,17 @@ impl RunTimeline {
         let crash_reports = if focus.is_brief() { self.crash_reports() } else { Vec::new() };
         let crash_rows = self.crash_rows();
         let shapes_of_crash: BTreeSet<&str> = crash_rows.iter().map(|(line, _)| &*line.shape).collect();
+        // A window that the reader has chosen has all of its lines anyway.
+        let mut knowledge = if focus.is_narrowed() { Vec::new() } else { self.knowledge_lines() };
+        knowledge.retain(|(line, _)| line.class != LineClass::Alarm);
+        let is_like_knowledge = |line: &Line| {
+            knowledge.iter().any(|(known, _)| (&known.node, &known.shape) == (&line.node, &line.shape))
+        };
+        rows.extend(knowledge.iter().map(|(line, relevance)| line.row(*relevance)));
         let lines: Vec<&Line> = self
             .lines
             .iter()
-            .filter(|line| line.kind.is_printed() && line.at <= to)
+            .filter(|line| line.kind.is_printed() && line.at <= to && !is_like_knowledge(line))
             .filter(|line| line.at >= from || (focus.from.is_none() && line.class == LineClass::Alarm))
             .filter(|line| focus.nodes.is_empty() || focus.nodes.contains(&line.node))
             .filter(|line| !shapes_of_crash.contains(&*line.shape))
@@ -242,7 +249,9 @@ impl RunTimeline {
             let relevance =
                 if 2 * new_losses >= losses.len() { Relevance::Suspect } else { Relevance::Notable };
             let words: Vec<&str> = losses.iter().map(|(_, words)| &**words).collect();
-            let text = format!("lost what was not synced: {}", words.join("; "));
+            // The nodes lose different bytes, and the words are those of one of them.
+            let such_as = if nodes.len() > 1 { ", such as" } else { ":" };
+            let text = format!("lost what was not synced{such_as} {}", words.join("; "));
             let row = Row::new(at, RowKind::Lost, text, relevance);
             rows.push(Row { nodes: nodes.into_iter().cloned().collect(), ..row });
         }

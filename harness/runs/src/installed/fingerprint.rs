@@ -2,6 +2,9 @@
 //!
 //! The first ordinary run of a command shows that code. If the fingerprint is needed before any run, a cluster is started only for it.
 //! Invariant: a runner keeps the first fingerprint that it has of a store. It depends on no path, and not on when the files were checked out.
+//!
+//! The client program is started once without a request, to see what it loads. Logs, reports, tests and `__pycache__` folders nearby do not
+//! change the fingerprint, and neither do the faults of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -86,6 +89,7 @@ impl Runner {
     }
 
     /// A runner whose runs also note the code that they load late, for [`Self::late_code`].
+    /// Measurements use it, so that they reuse nothing if any code that their runs loaded has changed.
     pub fn noting_late_code(&self) -> Self {
         Self { late_code: Some(Arc::default()), ..self.clone() }
     }

@@ -3,10 +3,11 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use answers::{Answer, Calibration, Verdict};
+use answers::{Answer, Calibration, Verdict, Violation};
 use checker::history::visible;
 use checker::verdict::counted;
 use report::Style;
+use stores::described::UNKNOWN_VERSION;
 use suite::Language;
 use suite::scenario::{Hits, Topic};
 
@@ -93,8 +94,10 @@ fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> Strin
 /// What is measured, and what the calibration has shown.
 pub(super) fn store(calibration: &Calibration, language: Language) -> String {
     let store = &calibration.store;
-    let about: Vec<&str> = [&store.version].into_iter().chain(&store.settings).map(String::as_str).collect();
-    let name = format!("{} ({})", visible(&store.name), visible(&about.join(", ")));
+    let version = Some(&store.version).filter(|version| *version != UNKNOWN_VERSION);
+    let about: Vec<&str> = version.into_iter().chain(&store.settings).map(String::as_str).collect();
+    let about = if about.is_empty() { String::new() } else { format!(" ({})", about.join(", ")) };
+    let name = visible(&format!("{}{about}", store.name)).into_owned();
     let mut text = match language {
         Language::Zh => format!("存储：{name}，{} 个节点。\n", store.nodes),
         Language::En => format!("Store: {name}, {}.\n", counted(store.nodes.into(), "nodes")),
@@ -145,7 +148,15 @@ pub(super) fn row(answers: &[Answer], calibration: &Calibration, language: Langu
         });
     }
     lines.extend(worst.page.as_deref().map(page));
+    lines.extend(worst.violations.first().and_then(|violation| explain_command(violation, language)));
     block(&mark(worst.verdict, language), worst.situation.text(language), &lines, language)
+}
+
+/// A run may have violated other checks too, so the command names the check of the answer's proof.
+fn explain_command(violation: &Violation, language: Language) -> Option<String> {
+    let run = util::shell::near(violation.page.parent()?);
+    let opening = word(language, "查看原因：", "To see why: ");
+    Some(format!("{opening}raftcheck explain {run} --check {}", util::shell::quote(&violation.check)))
 }
 
 fn block(mark: &str, situation: &str, lines: &[String], language: Language) -> String {
@@ -246,4 +257,27 @@ pub(super) fn summary(questions: &[Answered], args: &Args, language: Language) -
         );
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_kind_of_answer_keeps_its_screen_in_both_languages() {
+        let saved: Vec<(Calibration, Answer)> =
+            serde_json::from_str(include_str!("../../../../tests/screens/answers.json")).unwrap();
+        for (name, language) in [("answers-en", Language::En), ("answers-zh", Language::Zh)] {
+            let screen = |(calibration, answer): &(Calibration, Answer)| {
+                store(calibration, language) + &row(std::slice::from_ref(answer), calibration, language)
+            };
+            let text = Vec::from_iter(saved.iter().map(screen)).join("\n");
+            // The styles depend on the terminal of the test.
+            let text = String::from_utf8_lossy(&stores::logs::without_colours(text.as_bytes())).into_owned();
+            let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/screens");
+            insta::with_settings!({ snapshot_path => folder, prepend_module_to_snapshot => false, omit_expression => true }, {
+                insta::assert_snapshot!(name, report::terminal::wrap(&text, 80));
+            });
+        }
+    }
 }

@@ -124,6 +124,8 @@ enum More {
     NotAsked,
 }
 
+/// Whether more pages follow. The field may be a boolean or a number, also in quotes. If it is absent or `null` after an earlier page
+/// said `true`, this is the last page.
 fn more(paging: &Paging, answer: &StoreAnswer) -> Result<More, String> {
     if paging.more.is_empty() {
         return Ok(More::NotAsked);

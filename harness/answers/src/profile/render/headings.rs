@@ -4,14 +4,13 @@
 
 use checker::verdict::counted;
 use report::terminal::shorten;
+use stores::described::UNKNOWN_VERSION;
 use suite::Language;
 
 use super::plain;
 use crate::profile::label::has_path;
 use crate::profile::{Column, Profile};
 
-/// What a saved profile has for a store that prints no version.
-const UNKNOWN_VERSION: &str = "version unknown";
 const VERSION_COLUMNS_MAX: usize = 40;
 const SETTING_COLUMNS_MAX: usize = 48;
 /// What may stand directly before the version number in a line that a store prints.

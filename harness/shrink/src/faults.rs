@@ -10,18 +10,22 @@ use rundir::CrashEffect;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
 
 use super::stalls;
-use crate::cause::class_of;
 use crate::replay::failover_ns;
 
 /// Something that a suite can do without: a fault, one point of a `crash-at`, one place of a stall, or a step of a scenario.
-pub(super) struct Part {
+pub struct Part {
     pub(super) words: String,
     /// The id of its fault class. `None` if it is no fault.
-    pub(super) class: Option<String>,
-    pub(super) is_point: bool,
+    pub class: Option<String>,
+    pub is_point: bool,
 }
 
-pub(super) fn uses(suite: &Suite) -> impl Iterator<Item = &FaultUse> {
+/// The id of the class of a fault.
+pub fn class_of(used: &FaultUse) -> String {
+    nemesis::traits::class_id(&used.fault, &used.settings)
+}
+
+pub fn uses(suite: &Suite) -> impl Iterator<Item = &FaultUse> {
     suite.faults.iter().flat_map(FaultPlan::uses)
 }
 
@@ -39,13 +43,13 @@ pub(super) fn count(suite: &Suite) -> usize {
 }
 
 /// The points of a `crash-at` that injects its fault at each of them.
-pub(super) fn points(used: &FaultUse) -> Option<Vec<&str>> {
+pub fn points(used: &FaultUse) -> Option<Vec<&str>> {
     let points = settings::words(&used.settings, "point").ok()?;
     (is_at_crash_points(used) && points.len() == injections(used)).then_some(points)
 }
 
 /// The `crash-at` that injects its fault at each of these points. `None` if there are no points.
-pub(crate) fn at_points(used: &FaultUse, points: &[&str]) -> Option<FaultUse> {
+pub fn at_points(used: &FaultUse, points: &[&str]) -> Option<FaultUse> {
     if points.is_empty() {
         return None;
     }
@@ -57,7 +61,7 @@ pub(crate) fn at_points(used: &FaultUse, points: &[&str]) -> Option<FaultUse> {
 }
 
 /// A kill or a power failure of this target at once, for this long.
-pub(crate) fn timed_crash(effect: CrashEffect, target: Param, down_ns: u64) -> Option<FaultUse> {
+pub fn timed_crash(effect: CrashEffect, target: Param, down_ns: u64) -> Option<FaultUse> {
     let kind = nemesis::faults::find(nemesis::traits::timed_fault(effect))?;
     let mut settings = suite::defaults(kind.settings);
     settings.0.insert("target".to_owned(), target);

@@ -10,7 +10,7 @@ use rundir::CrashEffect;
 use suite::{AuditUse, FaultPlan, FaultStep, FaultUse, SEED, Suite};
 
 use super::faults::{self, is_steady, with_plan};
-use crate::cause::class_of;
+use crate::faults::class_of;
 use crate::replay::failover_ns;
 
 /// The smallest cluster that survives the loss of a node.

@@ -37,7 +37,7 @@ struct Token<'a> {
     word: &'a str,
 }
 
-pub(super) fn normalise(line: &str) -> String {
+pub fn normalise(line: &str) -> String {
     let line = without_colours(line.as_bytes());
     let line = String::from_utf8_lossy(&line).replace("µs", "us").replace("μs", "us");
     let line = crash_message::without_date(line.trim()).split_whitespace().collect::<Vec<_>>().join(" ");

@@ -14,8 +14,8 @@ use suite::{Suite, SystemUse};
 use util::exit::Failure;
 use util::shell;
 
+use super::Draft;
 use super::replay::Recorded;
-use super::shrink::Draft;
 
 /// The folder of a run directory that has the copy.
 pub const BUNDLED: &str = "store";

@@ -3,10 +3,10 @@
 //! A hunt has only a few episodes to spare, so it drops whole classes of faults and halves of the crash points.
 
 use episodes::subject::Subject;
+use shrink::Draft;
+use shrink::faults::Part;
 use suite::Suite;
 
-use super::draft::Draft;
-use super::faults::Part;
 use crate::cause::Cause;
 
 /// Simpler suites that may show the same violation, the boldest first.
@@ -77,9 +77,9 @@ fn with_fewer_points(whole: &Draft, cause: &Cause) -> Vec<Draft> {
 
 #[cfg(test)]
 mod tests {
+    use shrink::faults;
     use suite::{FaultPlan, write};
 
-    use super::super::faults;
     use super::*;
     use crate::keep_going_tests::finding;
     use episodes::episode::Episode;

@@ -13,7 +13,7 @@ use super::scenario::Scenario;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Draft {
-    pub(super) suite: Suite,
+    pub suite: Suite,
     /// The steps of a scenario, in the place of the suite's own.
     pub(super) scenario: Option<Scenario>,
 }
@@ -33,7 +33,7 @@ impl Draft {
     }
 
     /// The suite of a draft that is no scenario.
-    pub(crate) fn into_suite(self) -> Suite {
+    pub fn into_suite(self) -> Suite {
         self.suite
     }
 
@@ -49,7 +49,7 @@ impl Draft {
     /// The draft as it is written to this file. The files that its nodes start from are put beside that.
     pub fn for_file(&self, file: &Path) -> io::Result<Self> {
         let mut draft = self.clone();
-        crate::found::carry_start_files(&mut draft.suite, file)?;
+        crate::suite_file::carry_start_files(&mut draft.suite, file)?;
         Ok(draft)
     }
 
@@ -76,13 +76,13 @@ impl Draft {
     }
 
     /// The draft with only some of its faults. The parts that are no faults stay.
-    pub(super) fn keeping(&self, stays: &dyn Fn(&Part) -> bool) -> Self {
+    pub fn keeping(&self, stays: &dyn Fn(&Part) -> bool) -> Self {
         let parts = self.parts();
         self.without(&|at| parts[at].class.is_some() && !stays(&parts[at]))
     }
 
     /// The draft whose `crash-at` injects its fault once at each of these points, and at no other.
-    pub(super) fn at_points(&self, points: &[&str]) -> Self {
+    pub fn at_points(&self, points: &[&str]) -> Self {
         let suite = faults::rebuilt(&self.suite, &mut |_, used| {
             if faults::is_at_crash_points(used) {
                 faults::at_points(used, points)

@@ -12,6 +12,7 @@ use episodes::load::{self, Load};
 use episodes::run_files;
 use episodes::run_pool::{self, Rate, RunPool};
 use episodes::store::Store;
+use judge::store_message::StoreMessage;
 use judge::{Check, Judged, NODES_STAY_UP, RECOVERS, Required};
 use report::Silent;
 use rundir::RunRecord;
@@ -26,7 +27,6 @@ use super::draft::Draft;
 use super::faults;
 use super::kills::{self, Hit};
 use crate::replay::{self, Recorded};
-use crate::store_message::StoreMessage;
 
 /// The most runs for each processor, while it has time to spare.
 const JOBS_PER_CORE_MAX: usize = 3;

@@ -245,7 +245,8 @@ fn a_fault_is_needed_only_if_the_numbers_say_so() {
 fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
     let vocabulary = suite::vocabulary();
     let mut seen = 0;
-    for file in crate::found::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions").as_ref()) {
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions")).unwrap();
+    for file in folder.map(|entry| entry.unwrap().path()).filter(|path| suite::is_suite(path)) {
         let text = std::fs::read_to_string(&file).unwrap();
         let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;
         for mut cell in cells.into_iter().filter(|cell| cell.script.is_some()) {

@@ -1,4 +1,9 @@
 //! Reads from the files of a run the messages with which the store failed: crash messages, `never` lines and assertions.
+//!
+//! The location of a message is the innermost function of its stack trace, or else the printed file and line.
+
+mod normalise;
+mod symptom;
 
 use std::path::Path;
 
@@ -9,16 +14,17 @@ use rundir::crash_message::{self, Alarm};
 use rundir::layout::RunDir;
 use rundir::log_tail::{self, CRASH_MESSAGE_BYTES};
 
-use super::{id, message};
+pub use self::normalise::normalise;
+pub use self::symptom::symptom;
 
 /// The message of one failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct StoreMessage {
-    pub(super) symptom: String,
-    pub(super) message: String,
-    pub(super) location: Option<String>,
+pub struct StoreMessage {
+    pub symptom: String,
+    pub message: String,
+    pub location: Option<String>,
     /// False for a node that exited without a message.
-    pub(super) is_distinctive: bool,
+    pub is_distinctive: bool,
 }
 
 impl StoreMessage {
@@ -26,24 +32,19 @@ impl StoreMessage {
     fn new(run: &Path, line: &str, whole: &str, location: Option<String>) -> Self {
         // The name of the run directory may have any character, so no rule for paths would find its end.
         let whole = whole.replace(&*run.to_string_lossy(), "/run");
-        Self {
-            symptom: id::symptom(line),
-            message: message::normalise(&whole),
-            location,
-            is_distinctive: true,
-        }
+        Self { symptom: symptom(line), message: normalise(&whole), location, is_distinctive: true }
     }
 
-    pub(super) fn of_line(run: &Path, line: &str) -> Self {
+    pub fn of_line(run: &Path, line: &str) -> Self {
         Self::new(run, line, line, None)
     }
 
-    pub(super) fn of_exit(run: &Path, exit: &ExitRecord) -> Self {
+    pub fn of_exit(run: &Path, exit: &ExitRecord) -> Self {
         // Whether a core is dumped depends on the host.
         let status = exit.status.trim_end_matches(" (core dumped)");
         let Some(words) = &exit.words else {
             return Self {
-                symptom: id::symptom(&exit.status),
+                symptom: symptom(&exit.status),
                 message: status.to_owned(),
                 location: None,
                 is_distinctive: false,
@@ -63,9 +64,9 @@ impl StoreMessage {
         Self::new(run, words, &crash.message, location)
     }
 
-    pub(super) fn of_never_lines(dir: &RunDir) -> Vec<Self> {
+    pub fn of_never_lines(dir: &RunDir) -> Vec<Self> {
         let mut all = Vec::new();
-        for report in judge::reports(dir).filter(is_forbidden) {
+        for report in crate::reports(dir).filter(is_forbidden) {
             if let Reported::Line(line) = &report.what {
                 all.push(Self::new(dir.path(), &events::checks::evidence(&report).what, &line.text, None));
             }
@@ -73,8 +74,8 @@ impl StoreMessage {
         all
     }
 
-    pub(super) fn of_assertions(dir: &RunDir) -> Vec<Self> {
-        let message_of = |failed: judge::FailedAssertion| {
+    pub fn of_assertions(dir: &RunDir) -> Vec<Self> {
+        let message_of = |failed: crate::FailedAssertion| {
             let line = format!(
                 "an assertion of the store has failed: {}",
                 checker::history::visible(&failed.message)
@@ -82,6 +83,6 @@ impl StoreMessage {
             let location = failed.location.as_deref().map(crash_message::source_location);
             Self::new(dir.path(), &line, &format!("assertion: {}", failed.message), location)
         };
-        judge::failed_assertions(dir).into_iter().map(message_of).collect()
+        crate::failed_assertions(dir).into_iter().map(message_of).collect()
     }
 }

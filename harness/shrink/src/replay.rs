@@ -134,11 +134,11 @@ impl Recorded {
     }
 
     /// When the violation of a check was complete.
-    pub(super) fn time_of(&self, check: &Check) -> Option<u64> {
+    pub fn time_of(&self, check: &Check) -> Option<u64> {
         time_of(check, self.record.as_ref())
     }
 
-    pub(super) fn start_of(&self, phase: Phase) -> Option<u64> {
+    pub fn start_of(&self, phase: Phase) -> Option<u64> {
         run_files::start_of(phase, self.record.as_ref()?)
     }
 
@@ -148,7 +148,7 @@ impl Recorded {
 }
 
 /// When the violation of a check was complete. Of the nodes that crash, the first one counts.
-pub(super) fn time_of(check: &Check, record: Option<&RunRecord>) -> Option<u64> {
+pub fn time_of(check: &Check, record: Option<&RunRecord>) -> Option<u64> {
     if check.name == NODES_STAY_UP
         && let Some(exit) = record.and_then(|record| record.unexpected_exits.first())
     {

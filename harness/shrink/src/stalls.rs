@@ -22,7 +22,7 @@ pub(super) fn at_places(used: &FaultUse, places: &[&str]) -> Option<FaultUse> {
 }
 
 /// The suite whose stalls include the callees of their functions. Moving a race into a helper must not make its suite pass.
-pub(crate) fn with_callees(suite: &Suite) -> Suite {
+pub fn with_callees(suite: &Suite) -> Suite {
     faults::with_plan(suite, |plan| {
         for step in &mut plan.steps {
             if let FaultStep::Fault(used) = step
@@ -36,7 +36,7 @@ pub(crate) fn with_callees(suite: &Suite) -> Suite {
 }
 
 /// The suite whose stalls are all at these places, whichever they had before.
-pub(crate) fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
+pub fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
     faults::rebuilt(suite, &mut |_, used| match stalled_places(&used.fault, &used.settings) {
         Some(_) => at_places(used, places),
         None => Some(used.clone()),
@@ -44,7 +44,7 @@ pub(crate) fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
 }
 
 /// The suite whose steps stall at none but these places. `None` if that changes nothing.
-pub(crate) fn only_at(suite: &Suite, places: &[String]) -> Option<Suite> {
+pub fn only_at(suite: &Suite, places: &[String]) -> Option<Suite> {
     let has_steps = suite.faults.as_ref().is_some_and(|plan| !plan.steps.is_empty());
     if places.is_empty() || !has_steps {
         return None;

@@ -16,8 +16,8 @@ use util::exit::Failure;
 use super::draft::Draft;
 use super::faults::{self, at_points, is_at_crash_points, with_plan};
 use super::kills::{self, Hit};
-use crate::found;
 use crate::replay::{Recorded, failover_ns, with_margin};
+use crate::suite_file;
 
 /// The few faults that are left of a mix may be played this often.
 const TURNS_OF_A_MIX: u32 = 4;
@@ -62,7 +62,7 @@ impl RecordedFaults {
             )));
         }
         let mut suite = Suite { name: format!("{name}-{}", plan.seed), ..plan.suite.clone() };
-        found::narrow_checks(&mut suite, &[name]);
+        suite_file::narrow_checks(&mut suite, &[name]);
         let until = recorded.time_of(check).unwrap_or(u64::MAX);
         let is_mix = suite.faults.is_some() && !plan.has_steps();
         if is_mix {
