@@ -258,7 +258,8 @@ fn subject(dir: &RunDir, judgement: &Judgement) -> String {
     if version.is_empty() || version == UNKNOWN_VERSION {
         cluster.clone()
     } else {
-        format!("{cluster} ({version})")
+        // Many programs align their version with tabs, which have no width in the head line.
+        format!("{cluster} ({})", version.split_whitespace().collect::<Vec<_>>().join(" "))
     }
 }
 
