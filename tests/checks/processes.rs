@@ -19,7 +19,7 @@ fn only_a_long_episode_lets_a_growth_fail_a_hunt() {
         let arguments =
             ["hunt", "suite.yaml", "--fail-on-leaks", "--jobs", "1", "--for", "20s", "--set", trait_setting];
         let _slot = slot();
-        finish(raftcheck(&arguments).current_dir(place.path()))
+        finish(raftcheck(&arguments).arg("--details").current_dir(place.path()))
     };
     std::thread::scope(|scope| {
         scope.spawn(|| hunt("bugs=leaks").exits(99).prints("the file descriptors of n1 grow"));

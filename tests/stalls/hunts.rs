@@ -56,4 +56,6 @@ fn manual_a_hunt_names_the_function_of_a_race() {
     let (done, result) = hunt(&place, "race", "75s");
     done.exits(1).prints("when a thread stalled in `swap`");
     assert_eq!(result["findings"][0]["cause"]["id"], "wrong-value+stall-thread");
+    let page = std::fs::read_to_string(place.path().join("runs/index.html")).unwrap();
+    assert!(page.contains("stall-thread ("), "the stalls are not listed as tested");
 }

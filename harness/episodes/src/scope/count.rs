@@ -39,9 +39,8 @@ impl Scope {
         }
     }
 
-    fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
-        self.count(Topic::Workloads, &suite.workload.kind, 1);
-        self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
+    /// Adds only the faults of a run with a verdict.
+    pub fn add_faults(&mut self, suite: &Suite, exercised: &Exercised) {
         let damage = OptionalFault::damage_in(suite);
         for (kind, count) in exercised.struck.iter().filter(|(kind, _)| *kind != nemesis::traits::ACTION) {
             let name = match damage {
@@ -50,6 +49,12 @@ impl Scope {
             };
             self.count(Topic::Faults, name, *count);
         }
+    }
+
+    fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
+        self.count(Topic::Workloads, &suite.workload.kind, 1);
+        self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
+        self.add_faults(suite, exercised);
         let values = ValueRange::of_suite(suite);
         if exercised.clients.value_bytes_max > 0 {
             self.count(Topic::Data, LARGE_VALUES, 1);

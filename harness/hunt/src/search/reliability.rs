@@ -136,7 +136,11 @@ impl Searching<'_> {
             new_functions: own.iter().flat_map(|one| &one.new_functions).cloned().collect(),
         };
         let runs = Runs::of(self, finding.seed, cause, end);
-        self.as_saved(&self.adopt(&finding, reproduce(suite, cause, &forms, &runs)))
+        let reproduced = reproduce(suite, cause, &forms, &runs);
+        if let Some(example) = &reproduced.example {
+            self.count_faults_of(&example.finding);
+        }
+        self.as_saved(&self.adopt(&finding, reproduced))
     }
 
     /// Puts what was learned in the place of all occurrences of a finding.
@@ -177,6 +181,14 @@ impl Searching<'_> {
         state.summary.findings = dedup::findings_of(state.occurrences.clone());
         self.save_progress(&state);
         improved
+    }
+
+    /// Counts the faults of a run that has replaced an episode as the example of a finding. No episode may have had them, and the
+    /// result must not list the stalls that its title names as not tested.
+    fn count_faults_of(&self, example: &Finding) {
+        if let Ok(recorded) = Recorded::read(example.directory()) {
+            self.state().summary.scope.add_faults(&recorded.plan.suite, &recorded.judged.exercised);
+        }
     }
 
     /// The finding of this example, with the file of its suite.

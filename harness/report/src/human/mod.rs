@@ -160,7 +160,8 @@ fn brief(judged: &Judged, detail: Detail, style: Style) -> String {
     );
     let CallCounts { ok, failed, unknown } = judged.calls;
     let exercised = judged.exercised.brief(judged.faults);
-    let mut text = if is_plain_pass(judged) {
+    // Only the headline says that a kept suite has passed without reaching its crash point.
+    let mut text = if is_plain_pass(judged) && judged.exercised.missed_aim().is_none() {
         format!("{head}  {ok} ok, {exercised}\n")
     } else {
         format!("{head}  {ok} ok, {failed} failed, {unknown} unknown  {exercised}  {}\n", judged.headline)
