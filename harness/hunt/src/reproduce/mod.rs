@@ -222,6 +222,14 @@ impl Reproduction<'_> {
 
     /// Tries the plain suites and the best one with stalls, and keeps those only if they help.
     fn add_stalls(&mut self) {
+        // A plain suite inherits the stalls of its episode, also if the violation came before the first of them.
+        let inherited = self.best.places();
+        if !inherited.is_empty() {
+            if self.try_places(&self.best.suite.clone(), &inherited) {
+                self.try_plainer();
+            }
+            return;
+        }
         // A slow or failing disk can open the window of a race, too. The plain suite with a stall then names the true cause.
         let may_be_race = !self.is_plain && !self.cause.is_distinctive && self.forms.is_only_finding;
         if self.best.always_fails() && !may_be_race {

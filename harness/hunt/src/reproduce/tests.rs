@@ -125,6 +125,18 @@ fn a_race_that_luck_has_shown_gets_its_place_and_loses_the_other_faults() {
 }
 
 #[test]
+fn a_race_that_came_before_the_first_stall_of_its_episode_gets_its_place() {
+    let race: Bug = |_, places, _| if places.contains(&"commit") { 1.0 } else { 0.03 };
+    let steps = "stall-thread: { target: all, at: [commit, handle, serve] }, wait: write, kill: { for: 1s }";
+    let all = reproduced(steps, race, 1000);
+    let has_place = |one: &Reproduced| {
+        let cause = one.example.as_ref().and_then(|example| example.finding.cause.as_ref());
+        one.proven_needs.contains(STALL) && cause.is_some_and(|cause| cause.stalled_places.len() == 1)
+    };
+    assert!(count(&all, has_place) >= 18, "{}", count(&all, has_place));
+}
+
+#[test]
 fn a_bug_that_any_failover_shows_gets_one_id_whichever_fault_has_found_it() {
     let failover: Bug =
         |classes, _, _| f64::from(["kill", "pause", "network"].iter().any(|class| classes.contains(*class)));
