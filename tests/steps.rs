@@ -45,6 +45,66 @@ fn processes() {
     );
 }
 
+/// The lines of `faults.jsonl` of a passing run, as "KIND TARGET EVENT".
+fn recorded_faults(system: &str, steps: &str) -> Vec<String> {
+    let place = Place::new();
+    place.run(&suite(system, "", steps), &[]).exits(0);
+    let text = |line: &serde_json::Value, key: &str| line[key].as_str().unwrap_or_default().to_owned();
+    let lines = json_lines(&place.only_run().join("faults.jsonl"));
+    lines.iter().map(|line| ["fault", "what", "event"].map(|key| text(line, key)).join(" ")).collect()
+}
+
+#[test]
+fn each_process_fault_of_a_step_is_recorded_as_what_it_was() {
+    let steps = "  - pause: n3\n  - kill: n3\n  - start: n3\n  - restart: n2\n";
+    assert_eq!(
+        recorded_faults("", steps),
+        [
+            "pause n3 installed",
+            "kill n3 installed",
+            "pause n3 undone",
+            "kill n3 undone",
+            "kill n2 installed",
+            "kill n2 undone"
+        ]
+    );
+}
+
+#[test]
+fn a_start_is_no_fault() {
+    assert_eq!(recorded_faults("  spares: 1\n", "  - start: n4\n"), [""; 0]);
+}
+
+#[test]
+fn a_step_can_kill_a_node_that_another_fault_holds() {
+    let steps = "  - { fault: { pause: { target: n3 } }, label: f }\n  - kill: n3\n";
+    let faults = recorded_faults("", steps);
+    assert_eq!(faults[..2], ["pause n3 paused installed", "kill n3 installed"]);
+    assert_eq!(faults[2..], ["kill n3 undone", "pause n3 paused undone"]);
+}
+
+#[test]
+fn a_start_ends_the_fault_that_has_killed_its_node() {
+    let steps = "  - { fault: { kill: { target: n3 } }, label: f }\n  - start: n3\n  - \
+                 { fault: { pause: { target: n3 } }, label: g }\n  - heal: f\n  - assert: paused(n3)\n";
+    assert_eq!(
+        recorded_faults("", steps),
+        [
+            "kill n3 down installed",
+            "kill n3 down undone",
+            "pause n3 paused installed",
+            "pause n3 paused undone"
+        ]
+    );
+}
+
+#[test]
+fn a_kill_of_several_nodes_goes_on_after_one_that_is_down() {
+    let place = Place::new();
+    let done = place.run(&suite("", "", "  - kill: n1\n  - kill: all\n"), &[]);
+    done.exits(2).prints("n2 killed and reaped; n3 killed and reaped; but n1 is down");
+}
+
 #[test]
 fn twins() {
     passes(

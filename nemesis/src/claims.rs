@@ -2,7 +2,7 @@
 //!
 //! The rule: a link is cut while any active fault cuts it, is as bad as all active faults make it together, and passes
 //! untouched only when none does anything to it. A node is
-//! held by at most one process fault. No fault owns a link, so undoing one leaves what another still asks for.
+//! held by at most one process fault, unless a step names it. No fault owns a link, so undoing one leaves what another still asks for.
 
 use cluster::control::{Link, LinkRule};
 use cluster::system::NodeId;

@@ -17,6 +17,7 @@ pub mod fault;
 pub mod faults;
 pub mod ledger;
 pub mod nemesis;
+pub mod node_fault;
 pub mod schedule;
 pub mod select;
 pub mod settings;

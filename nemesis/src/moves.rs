@@ -5,6 +5,7 @@
 
 use std::future::poll_fn;
 use std::task::Poll;
+use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
@@ -43,7 +44,12 @@ pub(crate) async fn signal_all(
         return Ok(());
     }
     let nothing_happened = failed.len() == nodes.len() && failed.iter().all(|(_, error)| error.did_nothing());
-    let why: Vec<String> = failed.iter().map(|(node, error)| format!("{node}: {error}")).collect();
+    let named = |(node, error): &(NodeId, ControlError)| match error {
+        // A wrong state names its node: "n2 is down".
+        ControlError::WrongState(why) => why.clone(),
+        _ => format!("{node}: {error}"),
+    };
+    let why: Vec<String> = failed.iter().map(named).collect();
     let why = why.join("; ");
     Err(if nothing_happened { Injection::Skipped(why) } else { Injection::Indeterminate(why) })
 }
@@ -67,6 +73,17 @@ pub(crate) fn all_in(
 pub(crate) async fn kill(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<(), Injection> {
     signal_all(nodes, NodeSignal::Kill, control).await?;
     all_in(nodes, ProcessState::Down, control)
+}
+
+/// Sends SIGTERM to these nodes at once, and returns those that still run after `timeout`.
+pub(crate) async fn terminate(
+    nodes: &[NodeId],
+    timeout: Duration,
+    control: &dyn ClusterControl,
+) -> Result<Vec<NodeId>, Injection> {
+    signal_all(nodes, NodeSignal::Terminate, control).await?;
+    let exited = together(nodes.iter().map(|node| control.wait_down(*node, timeout)).collect()).await;
+    Ok(nodes.iter().zip(exited).filter(|(_, has_exited)| !has_exited).map(|(node, _)| *node).collect())
 }
 
 /// The effect of a fault that has killed these nodes and changed their files. That lasts, even if the end of another fault restarts them early.

@@ -88,6 +88,8 @@ struct Slot {
     before: Before,
     certainty: Certainty,
     stage: Stage,
+    /// Whether the fault was allowed to hit nodes that another fault holds.
+    may_overlap: bool,
     /// Held while the fault is being installed or undone.
     busy: Arc<tokio::sync::Mutex<()>>,
 }
@@ -155,20 +157,40 @@ impl Nemesis {
 
     /// Writes a fault to the ledger. From now on it counts as active, and [`Nemesis::inject`] may follow.
     pub fn begin(&self, id: FaultId, fault: &str, target: Target) -> Result<(), NemesisError> {
-        let before = before(&target, self.control.as_ref());
+        self.enter(LedgerEntry { id, fault: fault.to_owned(), target }, false)
+    }
+
+    /// Like [`Nemesis::begin`], but another fault may hold the nodes. A scenario can so kill a node whose disk fails.
+    pub fn begin_overlapping(&self, id: FaultId, fault: &str, target: Target) -> Result<(), NemesisError> {
+        self.enter(LedgerEntry { id, fault: fault.to_owned(), target }, true)
+    }
+
+    /// Ends a fault without undoing it, because a later fault has taken its nodes. Returns whether the fault was active.
+    pub fn supersede(&self, id: FaultId) -> bool {
+        let mut faults = self.faults();
+        let is_active = faults.slots.get(&id).is_some_and(|slot| slot.stage == Stage::Active);
+        if is_active {
+            faults.end(id);
+        }
+        is_active
+    }
+
+    fn enter(&self, entry: LedgerEntry, may_overlap: bool) -> Result<(), NemesisError> {
+        let LedgerEntry { id, ref target, .. } = entry;
+        let before = before(target, self.control.as_ref());
         let mut faults = self.faults();
         if faults.slots.contains_key(&id) {
             return Err(NemesisError::Conflict(format!("{id} is active already")));
         }
         let mut held = faults.all_claims();
         held.0.retain(|(_, other)| {
-            !other.is_ambient() || std::mem::discriminant(other) == std::mem::discriminant(&target)
+            !other.is_ambient() || std::mem::discriminant(other) == std::mem::discriminant(target)
         });
-        if let Some(why) = target.processes().iter().find_map(|node| held.conflict(*node)) {
+        if !may_overlap && let Some(why) = target.processes().iter().find_map(|node| held.conflict(*node)) {
             return Err(NemesisError::Conflict(why));
         }
-        faults.ledger.begin(LedgerEntry { id, fault: fault.to_owned(), target })?;
-        faults.slots.insert(id, Slot { before, ..Slot::default() });
+        faults.ledger.begin(entry)?;
+        faults.slots.insert(id, Slot { before, may_overlap, ..Slot::default() });
         Ok(())
     }
 
@@ -225,7 +247,9 @@ impl Nemesis {
     /// Leaves a node down that is down: no healing starts it again.
     pub fn abandon(&self, node: NodeId) {
         let mut faults = self.faults();
-        let down = |target: &Target| *target == Target::Down(vec![node]);
+        let down = |target: &Target| {
+            matches!(target, Target::Down(_) | Target::DiskEdited(_)) && target.processes() == [node]
+        };
         let entries: Vec<FaultId> =
             faults.ledger.active().iter().filter(|entry| down(&entry.target)).map(|entry| entry.id).collect();
         entries.into_iter().for_each(|id| faults.end(id));
@@ -234,7 +258,7 @@ impl Nemesis {
 
     /// Undoes everything, newest first, tries again what fails, and compares the cluster with an unharmed one.
     pub async fn heal(&self) -> Healed {
-        let mut healed = Healed::default();
+        let mut healed = Healed { ended: self.defer_overlapping().await, ..Healed::default() };
         let mut errors: BTreeMap<FaultId, NemesisError> = BTreeMap::new();
         for pause in HEAL_PAUSES {
             let left = self.active();
@@ -265,6 +289,25 @@ impl Nemesis {
         }
         healed.differences = verify_baseline(self.control.as_ref());
         healed
+    }
+
+    /// Ends the faults that have hit a node of another active fault, and leaves their undoing to the end of the healing. Otherwise, a
+    /// node would be restarted on a disk that still fails, and the earlier fault would seem to have had no effect.
+    async fn defer_overlapping(&self) -> Vec<(FaultId, EndedFault)> {
+        let mut ended = Vec::new();
+        for LedgerEntry { id, target, .. } in self.active() {
+            let Some(busy) = self.faults().lock_if_overlapping(id, &target) else { continue };
+            let _busy = busy.lock().await;
+            if self.supersede(id) {
+                let effect = Effect::Seen("in force until the healing".to_owned());
+                ended.push((
+                    id,
+                    EndedFault { effect, undone: Undone::new("after the other faults of its node") },
+                ));
+                self.faults().late.push(target);
+            }
+        }
+        ended
     }
 
     /// Starts the nodes that another fault held when they exited late, if none does any more.
@@ -347,6 +390,13 @@ impl ActiveFaults {
         };
         let entries = self.ledger.active().iter().filter(|entry| counts(entry.id));
         Claims(entries.map(|entry| (entry.id, entry.target.clone())).collect())
+    }
+
+    /// The lock of a fault that shares a node with another active fault; `None` for any other fault.
+    fn lock_if_overlapping(&self, id: FaultId, target: &Target) -> Option<Arc<tokio::sync::Mutex<()>>> {
+        let slot = self.slots.get(&id).filter(|slot| slot.may_overlap)?;
+        let others = self.claims_beside(id);
+        target.processes().iter().any(|node| others.holder(*node).is_some()).then(|| slot.busy.clone())
     }
 
     /// A fault was undone.

@@ -3,6 +3,8 @@
 //! Invariant: a node is out if it cannot take part, not if it only does so late: one that is slow, or goes by a wrong clock, still
 //! answers and still counts for a majority. If the process of a slow node has exited, it counts as out.
 
+use std::collections::BTreeSet;
+
 use cluster::control::ProcessState;
 use cluster::system::NodeId;
 
@@ -15,12 +17,11 @@ pub(crate) fn out_now(snapshot: &ClusterSnapshot) -> usize {
         let node = snapshot.members().find(|node| node.id == *id);
         node.is_some_and(|node| node.process != ProcessState::Running)
     };
-    let free_and_gone =
-        snapshot.ids().iter().filter(|id| snapshot.active.holder(**id).is_none() && gone(id)).count();
-    // A node is held by one fault at most, so nobody is counted twice.
-    let by_fault = |target: &Target| {
-        let gone = target.processes().iter().filter(|id| gone(id)).count();
-        gone.max(target.takes_out())
+    let held = snapshot.active.0.iter().flat_map(|(_, target)| target.processes()).copied();
+    // A step may kill a node that another fault holds. Such a node counts once.
+    let all_gone: BTreeSet<NodeId> = snapshot.ids().into_iter().chain(held).filter(gone).collect();
+    let may_go = |target: &Target| {
+        target.takes_out().saturating_sub(target.processes().iter().filter(|id| gone(id)).count())
     };
-    free_and_gone + snapshot.active.0.iter().map(|(_, target)| by_fault(target)).sum::<usize>()
+    all_gone.len() + snapshot.active.0.iter().map(|(_, target)| may_go(target)).sum::<usize>()
 }

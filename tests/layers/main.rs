@@ -226,6 +226,12 @@ fn the_director_and_what_it_goes_by_read_no_clock() {
     }
 }
 
+#[test]
+fn steps_leave_their_process_faults_to_the_nemesis() {
+    let faults = ["NodeSignal::Kill", "NodeSignal::Terminate", "NodeSignal::Pause", "edit_disk"];
+    refuse("harness/recording/src/executor", &faults);
+}
+
 const IO_AND_CLOCKS: &[&str] =
     &["std::fs", "std::net", "std::process", "std::env", "Instant::now", "SystemTime", "std::io::std"];
 

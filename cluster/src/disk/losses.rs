@@ -45,8 +45,16 @@ pub(super) fn of_file(path: &std::path::Path, seen: &FileContent, left: &FileCon
 }
 
 pub(super) fn proof(lost: Lost, losses: &[String]) -> String {
+    if losses.is_empty() {
+        return lost.to_string();
+    }
+    // The pages that a failed sync has dropped are not counted as unsynced.
+    let lost = if lost == Lost::default() {
+        "data that never became durable was lost".to_owned()
+    } else {
+        lost.to_string()
+    };
     match losses.split_at_checked(IN_PROOF) {
-        _ if losses.is_empty() => lost.to_string(),
         Some((first, rest)) if !rest.is_empty() => {
             format!("{lost} ({}, and {} more)", first.join(", "), rest.len())
         }

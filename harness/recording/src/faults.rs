@@ -3,7 +3,7 @@
 //! Invariant: a fault is in the ledger before anything is changed for it, and all that becomes of it is a line of `faults.jsonl`.
 //! Deliberately absent: when a fault is due, which is the director's decision.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -14,13 +14,14 @@ use nemesis::baseline::Difference;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Fault, Injection, TargetChoice};
 use nemesis::nemesis::{Nemesis, NemesisError};
+use nemesis::node_fault::{NodeFault, NodeFaultKind};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Effect, Target};
 use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::Rng;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{FaultEvent, FaultLine, RunEvent, bare_target};
+use rundir::{FaultEvent, FaultLine, Nanos, RunEvent, bare_target};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
@@ -40,19 +41,33 @@ pub(super) struct FaultRequest<'a, R> {
     pub(super) random: &'a mut R,
 }
 
-/// A fault with its target.
+/// A fault with its target. Each notation of faults is decoded to this form.
 pub(super) struct AimedFault {
     kind: String,
     /// The target in words.
     what: String,
     pub(super) target: Target,
     fault: Box<dyn Fault>,
+    /// Whether it may hit a node that another fault holds.
+    may_overlap: bool,
 }
 
 impl AimedFault {
     /// A fault whose target a step has named.
     pub(super) fn at(target: Target, kind: &str, what: String) -> Self {
-        Self { kind: kind.to_owned(), what, fault: Box::new(Given(target.clone())), target }
+        let fault = Box::new(Given(target.clone()));
+        Self { kind: kind.to_owned(), what, fault, target, may_overlap: false }
+    }
+
+    /// A process fault of a node that a step has named.
+    pub(super) fn at_node(fault: NodeFault) -> Self {
+        Self {
+            kind: fault.kind.name().to_owned(),
+            what: fault.node.to_string(),
+            target: fault.target(),
+            fault: Box::new(fault),
+            may_overlap: true,
+        }
     }
 }
 
@@ -83,6 +98,8 @@ struct Record {
     known: BTreeMap<FaultId, (String, String)>,
     /// The members that faults were to remove until the end of the run.
     to_remove: Vec<NodeId>,
+    /// The entries of the ledger for which nothing was injected. The record does not show them as faults.
+    reserved: BTreeSet<FaultId>,
 }
 
 impl FaultExecutor {
@@ -99,6 +116,7 @@ impl FaultExecutor {
             file: LineFile::create(&dir.file("faults.jsonl"))?,
             known: BTreeMap::new(),
             to_remove: Vec::new(),
+            reserved: BTreeSet::new(),
         };
         let system = &plan.suite.system;
         let is_scripted = plan.suite.script.is_some();
@@ -148,7 +166,7 @@ impl FaultExecutor {
             Some((_, described)) if target == chosen => described.describe(),
             _ => target.describe(),
         };
-        Ok(AimedFault { kind: kind.to_owned(), what, target, fault })
+        Ok(AimedFault { kind: kind.to_owned(), what, target, fault, may_overlap: false })
     }
 
     /// A number for a fault that is in no plan. Begin the fault before the next `await`.
@@ -168,11 +186,15 @@ impl FaultExecutor {
         id: FaultId,
         aimed: AimedFault,
     ) -> impl Future<Output = Result<Injection>> + use<> {
-        let AimedFault { kind, what, target, fault } = aimed;
+        let AimedFault { kind, what, target, fault, may_overlap } = aimed;
         let requested = self.clock.now();
         let this = Arc::clone(self);
         self.record().to_remove.extend(target.removed_for_good());
-        let begun = self.nemesis.begin(id, &kind, target);
+        let begun = if may_overlap {
+            self.nemesis.begin_overlapping(id, &kind, target)
+        } else {
+            self.nemesis.begin(id, &kind, target)
+        };
         self.record().known.insert(id, (kind, what));
         async move {
             let injection = match async {
@@ -205,17 +227,37 @@ impl FaultExecutor {
         self.undo(id, None).await
     }
 
-    /// Begins a fault of one node that steps carry out themselves, signal by signal. Healing has the node running again.
-    pub(super) fn take_over(&self, node: NodeId, kind: &str) -> Result<FaultId> {
-        let id = self.next_id();
-        let now = self.clock.now();
-        self.nemesis.begin(id, kind, Target::Down(vec![node]))?;
-        self.record().known.insert(id, (kind.to_owned(), node.to_string()));
-        let proof = "as the step wants".to_owned();
-        self.write(id, FaultEvent::Installed { requested: now, effective: now, proof }).map(|()| id)
+    /// Ends a fault without undoing it, because a later fault of this kind has taken its node.
+    pub(super) fn supersede(&self, id: FaultId, later: &str) -> Result {
+        if !self.nemesis.supersede(id) {
+            return Ok(());
+        }
+        let effect = Effect::Seen("in force until then".to_owned());
+        self.write(id, FaultEvent::Undone { how: format!("a `{later}` took its place"), effect })
     }
 
-    /// Ends a fault of [`Self::take_over`]. That its node runs is the work of a step, and no sign that the fault had no effect.
+    /// Gives a node an entry in the ledger, so that healing starts it if it is down. That is no fault, until [`Self::confirm`] says so.
+    pub(super) fn reserve(&self, node: NodeId) -> Result<FaultId> {
+        let id = self.next_id();
+        let kill = NodeFault { node, kind: NodeFaultKind::Kill };
+        self.nemesis.begin(id, kill.kind.name(), kill.target())?;
+        let mut record = self.record();
+        record.known.insert(id, (kill.kind.name().to_owned(), node.to_string()));
+        record.reserved.insert(id);
+        Ok(id)
+    }
+
+    /// Records a reserved entry as a fault, because its node has accepted the order to kill itself.
+    pub(super) fn confirm(&self, id: FaultId, requested: Nanos, proof: String) -> Result {
+        self.record().reserved.remove(&id);
+        self.write(id, FaultEvent::Installed { requested, effective: self.now(), proof })
+    }
+
+    pub(super) fn now(&self) -> Nanos {
+        self.clock.now()
+    }
+
+    /// Ends a fault whose node a step has running again. That the node runs is no sign that the fault had no effect.
     pub(super) async fn hand_back(&self, id: FaultId) -> Result<Option<FaultEvent>> {
         self.undo(id, Some(Effect::Seen("until a step had it running again".to_owned()))).await
     }
@@ -278,15 +320,20 @@ impl FaultExecutor {
 
     /// The faults in force as short texts.
     pub(super) fn active(&self) -> Vec<String> {
+        let reserved = self.record().reserved.clone();
         self.nemesis
             .active()
             .iter()
+            .filter(|entry| !reserved.contains(&entry.id))
             .map(|entry| format!("{} {}", entry.fault, bare_target(&entry.fault, &entry.target.describe())))
             .collect()
     }
 
     fn write(&self, id: FaultId, event: FaultEvent) -> Result {
         let mut record = self.record();
+        if record.reserved.contains(&id) && matches!(event, FaultEvent::Undone { .. }) {
+            return Ok(());
+        }
         let (fault, what) = record.known.get(&id).cloned().unwrap_or_default();
         let line = FaultLine { t: self.clock.now(), id: id.0, fault, what, event };
         record.file.json(&line)?;

@@ -98,14 +98,15 @@ fn mode(mode: ReadMode) -> &'static str {
 impl Timeline {
     pub(super) fn step_command(&mut self, command: ScriptCommand) -> Result {
         match command {
-            ScriptCommand::Execute { ticket, action } => {
+            ScriptCommand::Execute { ticket, action, within_ns } => {
                 let snapshot = self.snapshot_with_spares();
                 let Some(scripted) = &mut self.scripted else { return Ok(()) };
                 let (excuse, nodes) = excused(ticket, &action, &self.cluster);
                 for node in nodes {
                     self.exits.expect(node, excuse);
                 }
-                let executor = scripted.executor.clone();
+                let within = within_ns.map(|ns| Duration::from_nanos(ns) / self.clock.speed());
+                let executor = scripted.executor.for_step(within);
                 let sender = self.sender.clone();
                 self.state.entries.under_way += 1;
                 self.spawn(async move {

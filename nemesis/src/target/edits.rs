@@ -81,16 +81,22 @@ async fn kill_and_edit(nodes: &[NodeId], edit: &FileEdit, control: &dyn ClusterC
 
 /// Kills these nodes and edits their disks. Returns the proofs of the edits.
 async fn kill_and_edit_disks(edited: &DiskEdited, control: &dyn ClusterControl) -> Injection {
-    let nodes = &edited.nodes;
-    if let Err(injection) = kill(nodes, control).await {
+    if let Err(injection) = kill(&edited.nodes, control).await {
         return injection;
     }
-    let edit = |node: &NodeId| {
-        // Each disk of its own, or all would lose the same pages.
-        control.edit_disk(*node, edited.edit.clone(), edited.seed.wrapping_add(node.0.into()))
-    };
-    let results = together(nodes.iter().map(edit).collect()).await;
-    outcome_of_edits(nodes, results, "its disk is as it was")
+    edited.edit_disks(control).await
+}
+
+impl DiskEdited {
+    /// Edits the disks of the nodes, which are down.
+    pub(crate) async fn edit_disks(&self, control: &dyn ClusterControl) -> Injection {
+        let edit = |node: &NodeId| {
+            // Each disk of its own, or all would lose the same pages.
+            control.edit_disk(*node, self.edit.clone(), self.seed.wrapping_add(node.0.into()))
+        };
+        let results = together(self.nodes.iter().map(edit).collect()).await;
+        outcome_of_edits(&self.nodes, results, "its disk is as it was")
+    }
 }
 
 /// The outcome of the edits of these nodes, which were killed for the edits. For a failed edit, `means` states the consequence.

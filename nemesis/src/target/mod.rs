@@ -184,6 +184,18 @@ impl Target {
         }
     }
 
+    /// Whether nothing is left of the fault once its nodes run again.
+    pub fn only_keeps_nodes_out(&self) -> bool {
+        matches!(
+            self,
+            Target::Down(_)
+                | Target::Paused(_)
+                | Target::Edited(_)
+                | Target::DiskEdited(_)
+                | Target::Damaged(_)
+        )
+    }
+
     /// How many of its nodes the fault takes out at one time, at most.
     pub fn takes_out(&self) -> usize {
         self.family().takes_out()

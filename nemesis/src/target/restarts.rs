@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use vocabulary::params::Params;
 
 use super::family::{Before, Family, Undoing};
-use crate::moves::{AfterExit, all_in, bring_back, signal_all, still_in, together};
+use crate::moves::{AfterExit, all_in, bring_back, signal_all, still_in, terminate};
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 use crate::settings;
 
@@ -68,10 +68,7 @@ impl GracePeriod {
         nodes: &[NodeId],
         control: &dyn ClusterControl,
     ) -> Result<Vec<NodeId>, Injection> {
-        signal_all(nodes, NodeSignal::Terminate, control).await?;
-        let exited = together(nodes.iter().map(|node| control.wait_down(*node, self.length)).collect()).await;
-        let running: Vec<NodeId> =
-            nodes.iter().zip(exited).filter(|(_, has_exited)| !has_exited).map(|(node, _)| *node).collect();
+        let running = terminate(nodes, self.length, control).await?;
         if !running.is_empty() && !self.ends_with_kill {
             let why = format!(
                 "{} did not exit within the `grace` of {:?} after SIGTERM. Give the fault a longer `grace`, or `then: kill`",

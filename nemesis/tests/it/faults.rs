@@ -223,7 +223,7 @@ async fn a_node_that_died_before_its_fault_makes_it_skipped_and_nothing_stays_ac
     nemesis.begin(ONE, "kill", target("kill: { target: n2 }", &model)).expect("begun");
     model.state().processes.insert(NodeId(2), ProcessState::Down);
     let injection = nemesis.inject(ONE, fault("kill: { target: n2 }", 3).as_ref()).await.expect("begun");
-    assert_eq!(injection, Injection::Skipped("n2: n2 is down".to_owned()));
+    assert_eq!(injection, Injection::Skipped("n2 is down".to_owned()));
     assert!(nemesis.active().is_empty());
     assert!(matches!(nemesis.undo(ONE).await, Err(NemesisError::NotActive(ONE))));
 }
@@ -235,7 +235,7 @@ async fn a_fault_that_reached_only_some_of_its_nodes_stays_active_until_it_is_un
     model.state().processes.insert(NodeId(2), ProcessState::Down);
     let injection =
         nemesis.inject(ONE, fault("pause: { target: minority }", 5).as_ref()).await.expect("begun");
-    assert_eq!(injection, Injection::Indeterminate("n2: n2 is down".to_owned()));
+    assert_eq!(injection, Injection::Indeterminate("n2 is down".to_owned()));
     assert_eq!(nemesis.active().len(), 1);
     let ended = nemesis.undo(ONE).await.expect("undone");
     assert_eq!(seen(&ended), "n3 still paused at the end, n2 no longer");

@@ -7,6 +7,7 @@ mod examples;
 mod faults;
 mod limits;
 mod model;
+mod node_faults;
 mod overlap;
 mod params;
 mod points;

@@ -88,7 +88,8 @@ pub enum ScriptEvent {
 #[derive(Clone, Debug, PartialEq)]
 pub enum ScriptCommand {
     /// Do this, and answer with [`ScriptEvent::Executed`].
-    Execute { ticket: u64, action: Action },
+    /// `within_ns` is the limit that the step itself states.
+    Execute { ticket: u64, action: Action, within_ns: Option<u64> },
     /// Call this, and answer with [`ScriptEvent::Ended`].
     Invoke(Invocation),
     /// Write this into the step log of the run.

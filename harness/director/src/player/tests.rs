@@ -68,7 +68,9 @@ impl Play {
 
     /// The next action, which is done at once.
     fn action(&mut self) -> Action {
-        let ScriptCommand::Execute { ticket, action } = self.commands.remove(0) else { panic!("no action") };
+        let ScriptCommand::Execute { ticket, action, .. } = self.commands.remove(0) else {
+            panic!("no action")
+        };
         self.executed(ticket, ActionStatus::Done);
         action
     }

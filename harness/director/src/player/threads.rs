@@ -411,7 +411,11 @@ impl Player {
         }
         self.tickets += 1;
         self.cut_links.note(&action);
-        out.push(ScriptCommand::Execute { ticket: self.tickets, action });
+        out.push(ScriptCommand::Execute {
+            ticket: self.tickets,
+            action,
+            within_ns: self.title(number).within_ns,
+        });
         match verb {
             Verb::Order { run_mode: RunMode::Background, name, .. } => {
                 self.begin_order(index, number, name.clone(), now)

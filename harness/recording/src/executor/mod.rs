@@ -1,18 +1,16 @@
 //! Executes the actions of steps on the cluster, and undoes all of them at the end.
 //!
-//! Invariant: every fault begins and ends in the [`FaultExecutor`], so healing needs only its ledger. A node that a step takes down,
-//! or may take down, has one entry there until a step has it running again. Each cut of links has an entry of its own.
-//! Actions on one node run one at a time. All others run in parallel. Nodes and links were chosen before.
+//! Invariant: every fault begins and ends in the [`FaultExecutor`], so healing needs only its ledger. Each cut of links has an
+//! entry of its own there. Actions on one node run one at a time. All others run in parallel. Nodes and links were chosen before.
+
+mod processes;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::visible;
 use cluster::cluster::Cluster;
-use cluster::control::{ClusterControl, ControlError, Link, LinkRule, NodeSignal, ProcessState};
-use cluster::disk::{DiskEdit, Survival};
-use cluster::start::{StartAs, StartOutcome};
+use cluster::control::{ClusterControl, ControlError, Link, LinkRule, ProcessState};
 use director::player::{Action, ActionResult, ActionStatus, StorageEdit};
 use nemesis::claims::FaultId;
 use nemesis::fault::Injection;
@@ -21,21 +19,17 @@ use nemesis::target::{Cut, Target};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use rundir::FaultEvent;
-use script::model::{BeforeStart, Signal};
-use stores::ids::list;
 use stores::messages::MessageOrder;
 use stores::order::{Elections, Fsync, Order, OrderKind};
 use stores::system::NodeId;
-use tokio::sync::{Mutex, MutexGuard};
+use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 
 use super::error::{RecordingError, Result};
 use super::faults::{AimedFault, FaultExecutor, FaultRequest};
 
-/// How long a node that is started may take until it answers or ends.
-const START_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a node may take over SIGTERM.
-const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+/// The timeout for stopping or starting a node, unless the step has a longer `within`.
+const PROCESS_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the nodes may take at the end until they answer and take orders.
 const ARM_TIMEOUT: Duration = Duration::from_secs(3);
 /// How often the nodes are asked while their timers are being armed.
@@ -51,12 +45,15 @@ pub(super) struct StepExecutor {
     processes: Arc<BTreeMap<NodeId, Mutex<()>>>,
     /// For what is random in an action.
     seed: u64,
+    /// How long a node may take to exit after SIGTERM, or to answer after its start.
+    process_timeout: Duration,
 }
 
 #[derive(Default)]
 struct ActiveFaults {
-    /// The entry of each node that is not left to itself.
-    nodes: BTreeMap<NodeId, FaultId>,
+    /// The ledger's entries of each node that a step has taken down, or that may exit because of a step. A node has several only after a
+    /// fault whose outcome is unknown.
+    nodes: BTreeMap<NodeId, Vec<FaultId>>,
     /// Cuts, oldest first.
     cuts: Vec<ActiveCut>,
     /// Faults of the registry, by label. Held while one is installed.
@@ -71,11 +68,20 @@ struct ActiveCut {
     kind: Kind,
 }
 
-/// A fault of the registry that is in force.
+/// A fault of the registry that no step has healed yet.
 struct Ongoing {
     id: FaultId,
     /// The nodes whose processes it changes.
     nodes: Vec<NodeId>,
+    state: OngoingState,
+}
+
+enum OngoingState {
+    LastsUntilHealed,
+    /// It only keeps its nodes down or paused, so it is over once steps have all of them running again.
+    LastsUntilRunning,
+    /// That has happened, and it was undone like this. A later `heal` has nothing left to do.
+    Ended(String),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -130,7 +136,12 @@ impl StepExecutor {
     pub(super) fn new(cluster: Arc<Cluster>, faults: Arc<FaultExecutor>, seed: u64) -> Self {
         let hosts = cluster.nodes().into_iter().chain(cluster.spares());
         let processes = Arc::new(hosts.map(|node| (node, Mutex::default())).collect());
-        Self { cluster, faults, active: Arc::default(), processes, seed }
+        Self { cluster, faults, active: Arc::default(), processes, seed, process_timeout: PROCESS_TIMEOUT }
+    }
+
+    /// The executor for a step with this `within`, in wall-clock time.
+    pub(super) fn for_step(&self, within: Option<Duration>) -> Self {
+        Self { process_timeout: within.unwrap_or_default().max(PROCESS_TIMEOUT), ..self.clone() }
     }
 
     pub(super) async fn execute(
@@ -162,7 +173,7 @@ impl StepExecutor {
         match action {
             Action::Signal { nodes, signal } => self.signal(&nodes, signal).await,
             Action::Start { nodes, first, how } => self.start(&nodes, first, &how, refused).await,
-            Action::PowerLoss { nodes } => self.power_loss(&nodes, ticket).await,
+            Action::PowerLoss { nodes } => self.power_loss(&nodes).await,
             Action::Cut { links, what } => {
                 let mut active = self.active.lock().await;
                 self.cut(&mut active, links, what, Kind::Cut).await
@@ -195,147 +206,6 @@ impl StepExecutor {
             Action::Order { orders } => self.order(orders).await,
             Action::Edit { nodes, edit } => self.edit(&nodes, edit).await,
         }
-    }
-
-    /// Waits until no other action changes the processes of these nodes.
-    async fn lock_nodes(&self, nodes: &[NodeId]) -> Vec<MutexGuard<'_, ()>> {
-        let mut held = Vec::new();
-        // In one order everywhere, so that no two wait for each other.
-        for (_, process) in self.processes.iter().filter(|(node, _)| nodes.contains(node)) {
-            held.push(process.lock().await);
-        }
-        held
-    }
-
-    /// Gives a node an entry in the ledger, unless it has one.
-    async fn claim_node(&self, node: NodeId, fault: &str) -> Done<()> {
-        let mut active = self.active.lock().await;
-        if !active.nodes.contains_key(&node) && self.faults.nemesis.claims().holder(node).is_none() {
-            active.nodes.insert(node, self.faults.take_over(node, fault)?);
-        }
-        Ok(())
-    }
-
-    /// Takes the entry of a node from the ledger: it is as it should be.
-    async fn release_node(&self, node: NodeId) -> Done<()> {
-        let mut active = self.active.lock().await;
-        let Some(id) = active.nodes.remove(&node) else { return Ok(()) };
-        undone(id, self.faults.hand_back(id).await?).map(drop)
-    }
-
-    async fn signal(&self, nodes: &[NodeId], signal: Signal) -> Done {
-        let word = match signal {
-            Signal::Kill => "killed and reaped",
-            Signal::Stop => "ended",
-            Signal::Pause => "stopped by the kernel",
-            Signal::Resume => "running again",
-        };
-        let _alone = self.lock_nodes(nodes).await;
-        let mut done = Vec::new();
-        for node in nodes {
-            self.signal_one(*node, signal).await.map_err(|error| error.after(&done))?;
-            done.push(format!("{node} {word}"));
-        }
-        Ok(format!("{} {word}", list(nodes)))
-    }
-
-    async fn signal_one(&self, node: NodeId, signal: Signal) -> Done<()> {
-        match signal {
-            Signal::Kill => {
-                self.claim_node(node, "kill").await?;
-                self.cluster.signal(node, NodeSignal::Kill).await?;
-            }
-            Signal::Stop => {
-                self.claim_node(node, "stop").await?;
-                self.cluster.signal(node, NodeSignal::Terminate).await?;
-                if !self.cluster.wait_down(node, STOP_TIMEOUT).await {
-                    return Err(ActionError::Failed(format!("{node} did not exit within {STOP_TIMEOUT:?}")));
-                }
-            }
-            Signal::Pause => {
-                self.claim_node(node, "pause").await?;
-                self.cluster.signal(node, NodeSignal::Pause).await?;
-            }
-            Signal::Resume => {
-                self.cluster.signal(node, NodeSignal::Resume).await?;
-                self.release_node(node).await?;
-            }
-        }
-        Ok(())
-    }
-
-    async fn start(
-        &self,
-        nodes: &[NodeId],
-        first: BeforeStart,
-        how: &StartAs,
-        refused: &mut Vec<NodeId>,
-    ) -> Done {
-        let _alone = self.lock_nodes(nodes).await;
-        let mut starts = JoinSet::new();
-        for node in nodes.iter().copied() {
-            self.claim_node(node, "kill").await?;
-            if first == BeforeStart::Kill && self.cluster.process(node) != ProcessState::Down {
-                self.cluster.signal(node, NodeSignal::Kill).await?;
-            }
-            let cluster = Arc::clone(&self.cluster);
-            let how = how.clone();
-            starts.spawn(async move { (node, cluster.start_as(node, how, START_TIMEOUT).await) });
-        }
-        let mut up = Vec::new();
-        let mut ended = Vec::new();
-        let mut silent = Vec::new();
-        while let Some(started) = starts.join_next().await {
-            let (node, outcome) = started.map_err(|error| ActionError::Failed(error.to_string()))?;
-            match outcome? {
-                StartOutcome::Answers => {
-                    self.release_node(node).await?;
-                    up.push(node);
-                }
-                StartOutcome::Refused { status, said, .. } => {
-                    refused.push(node);
-                    let said = visible(said.lines().last().unwrap_or_default().trim()).into_owned();
-                    ended.push(format!("{node} exited ({status}) before it answered: {said}"));
-                }
-                // Its process runs, so it is no longer down. It may just be slow, or wait for a quorum.
-                StartOutcome::Silent => {
-                    self.release_node(node).await?;
-                    silent.push(node);
-                }
-            }
-        }
-        up.sort_unstable();
-        silent.sort_unstable();
-        if !silent.is_empty() {
-            ended.push(format!("{} did not answer within {START_TIMEOUT:?}", list(&silent)));
-            Err(ActionError::Failed(ended.join("; ")))
-        } else if ended.is_empty() {
-            Ok(format!("{} answers", list(&up)))
-        } else {
-            Err(ActionError::Refused(ended.join("; ")))
-        }
-    }
-
-    async fn power_loss(&self, nodes: &[NodeId], ticket: u64) -> Done {
-        let _alone = self.lock_nodes(nodes).await;
-        for node in nodes {
-            self.claim_node(*node, "power-failure").await?;
-            if self.cluster.process(*node) != ProcessState::Down {
-                self.cluster.signal(*node, NodeSignal::Kill).await?;
-            }
-        }
-        let mut proofs = Vec::new();
-        for node in nodes {
-            let edit = DiskEdit::PowerFailure { survival: Survival::Nothing };
-            let lost = self.cluster.edit_disk(*node, edit, self.seed ^ ticket).await;
-            proofs.push(match lost {
-                Ok(proof) => format!("{node}: {proof}"),
-                // Everything was synced: the power is gone anyway.
-                Err(ControlError::WrongState(why)) => format!("{node}: {why}"),
-                Err(error) => return Err(error.into()),
-            });
-        }
-        Ok(proofs.join("; "))
     }
 
     async fn cut(&self, active: &mut ActiveFaults, links: Vec<Link>, what: String, kind: Kind) -> Done {
@@ -377,11 +247,7 @@ impl StepExecutor {
     /// Returns the number of the fault, and the proof that it is in force.
     async fn begin(&self, aimed: AimedFault) -> Done<(FaultId, String)> {
         let id = self.faults.next_id();
-        match self.faults.begin(id, aimed).await? {
-            Injection::Installed(installed) => Ok((id, installed.proof)),
-            Injection::Skipped(why) => Err(ActionError::NotDone(why)),
-            Injection::Indeterminate(why) => Err(ActionError::Failed(why)),
-        }
+        Ok((id, proof_of(self.faults.begin(id, aimed).await?)?))
     }
 
     async fn begin_fault(&self, label: String, aimed: AimedFault) -> Done {
@@ -389,8 +255,13 @@ impl StepExecutor {
         let _alone = self.lock_nodes(&nodes).await;
         let slot = Arc::clone(self.active.lock().await.faults.entry(label).or_default());
         let mut slot = slot.lock().await;
+        let state = if aimed.target.only_keeps_nodes_out() {
+            OngoingState::LastsUntilRunning
+        } else {
+            OngoingState::LastsUntilHealed
+        };
         let (id, proof) = self.begin(aimed).await?;
-        *slot = Some(Ongoing { id, nodes });
+        *slot = Some(Ongoing { id, nodes, state });
         Ok(proof)
     }
 
@@ -400,24 +271,33 @@ impl StepExecutor {
             Some(slot) => slot.lock().await.take(),
             None => None,
         };
-        let Some(Ongoing { id, nodes }) = ongoing else {
+        let Some(Ongoing { id, nodes, state }) = ongoing else {
             return Err(ActionError::NotDone(format!("the fault {label} is not in force")));
         };
+        if let OngoingState::Ended(how) = state {
+            return Ok(how);
+        }
         let _alone = self.lock_nodes(&nodes).await;
-        undone(id, self.faults.end(id).await?)
+        let how = undone(id, self.faults.end(id).await?)?;
+        self.release_running(&nodes).await.map(|()| how)
     }
 
     async fn order(&self, orders: Vec<(NodeId, Order)>) -> Done {
         let doomed = Action::Order { orders: orders.clone() }.dooms();
         let alone = self.lock_nodes(&doomed).await;
+        let mut reserved = BTreeMap::new();
         for node in doomed {
-            self.claim_node(node, "kill").await?;
+            reserved.extend(self.reserve(node).await?.map(|id| (node, id)));
         }
         drop(alone);
         let mut said = Vec::new();
         for (node, order) in orders {
+            let requested = self.faults.now();
             let answer = self.cluster.order(node, order).await;
             let answer = answer.map_err(|error| ActionError::from(error).after(&said))?;
+            if let Some(id) = reserved.remove(&node) {
+                self.faults.confirm(id, requested, format!("{node} will kill itself at a failpoint"))?;
+            }
             said.push(format!("{node} {answer}"));
         }
         Ok(said.join("; "))
@@ -507,6 +387,15 @@ impl StepExecutor {
             });
         }
         while arming.join_next().await.is_some() {}
+    }
+}
+
+/// The proof that a fault is in force.
+fn proof_of(injection: Injection) -> Done {
+    match injection {
+        Injection::Installed(installed) => Ok(installed.proof),
+        Injection::Skipped(why) => Err(ActionError::NotDone(why)),
+        Injection::Indeterminate(why) => Err(ActionError::Failed(why)),
     }
 }
 
