@@ -1,6 +1,9 @@
-//! Sorts occurrences into findings by their cause. A finding is its simplest occurrence, with the count of all.
+//! Sorts occurrences into findings by their cause. A finding has the count of all, and its example is the simplest occurrence
+//! with the worst anomaly. So the title, which names that anomaly, describes the run that the user opens.
 //!
 //! Invariant: the findings depend on the occurrences alone, and deduplicating them again changes no count. So results can be merged.
+
+use std::collections::BTreeMap;
 
 use nemesis::traits::FaultClass;
 
@@ -22,6 +25,7 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
     let mut findings: Vec<Finding> = Vec::new();
     // The position of a finding with the run and the anomaly of each of its occurrences.
     let mut counted: Vec<(usize, String, Option<Anomaly>)> = Vec::new();
+    let mut worse_examples: BTreeMap<usize, Finding> = BTreeMap::new();
     for occurrence in occurrences {
         let Some(cause) = &occurrence.cause else {
             findings.push(occurrence);
@@ -40,11 +44,19 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
         let is_counted = |(position, run, anomaly): &(usize, String, Option<Anomaly>)| {
             *position == at && *run == occurrence.directory && *anomaly != cause.anomaly
         };
+        let is_worse = cause.anomaly > known.anomaly;
         known.add(&Cause {
             count: if counted.iter().any(is_counted) { 0 } else { cause.count },
             ..cause.clone()
         });
         counted.push((at, occurrence.directory.clone(), cause.anomaly));
+        if is_worse {
+            worse_examples.insert(at, occurrence);
+        }
+    }
+    // Only now, because the faults of the simplest occurrence decide which others join it.
+    for (at, example) in worse_examples {
+        findings[at].take_example(example);
     }
     findings.sort_by_key(|finding| {
         finding.cause.as_ref().map(|cause| (cause.severity, milliseconds(cause.first_after_seconds)))
@@ -63,6 +75,21 @@ fn rarity(cause: &Cause) -> [bool; FaultClass::RARE.len()] {
 }
 
 impl Finding {
+    /// Shows the run of another occurrence. The id, the count and all else that is about the occurrences together stay.
+    fn take_example(&mut self, example: Finding) {
+        let cause = self.cause.take().zip(example.cause).map(|(all, run)| Cause {
+            fault_classes: run.fault_classes,
+            faults: run.faults,
+            point: run.point,
+            suspects: run.suspects,
+            stalled_places: run.stalled_places,
+            stalled_line: run.stalled_line,
+            ..all
+        });
+        let (file, former_ids) = (example.file.or(self.file.take()), std::mem::take(&mut self.former_ids));
+        *self = Finding { cause, file, former_ids, ..example };
+    }
+
     /// Whether `other` is an occurrence of this finding.
     pub fn has_occurrence(&self, other: &Finding) -> bool {
         match (&self.cause, &other.cause) {
@@ -95,12 +122,12 @@ impl Cause {
         }
     }
 
-    /// Whether this has only shown stale reads, while `other` has lost data after a fault that can do that by itself.
+    /// Whether this has shown no loss, while `other` has lost data after a fault that can do that by itself.
     fn would_hide_loss(&self, other: &Cause) -> bool {
         let is_only_in_other =
             |class: &FaultClass| other.needs.contains(class.id) && !self.fault_classes.contains_key(class.id);
-        self.anomaly == Some(Anomaly::StaleRead)
-            && other.anomaly > self.anomaly
+        self.anomaly <= Some(Anomaly::StaleRead)
+            && other.anomaly > Some(Anomaly::StaleRead)
             && FaultClass::RARE.iter().any(is_only_in_other)
     }
 

@@ -14,7 +14,7 @@ use super::id::covers;
 use super::lifecycle::{FailureRate, FindingState};
 use super::true_speed::TrueSpeed;
 
-/// A violation that was not expected. In a result, it is the simplest occurrence, and its cause counts them all.
+/// A violation that was not expected. In a result, it is one occurrence as an example, and its cause counts them all.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Finding {
     /// The violated checks, each with its sentence. The worst comes first.

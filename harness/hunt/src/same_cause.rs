@@ -18,7 +18,26 @@ pub(super) fn merge(findings: Vec<Finding>) -> Vec<Finding> {
             None => merged.push(finding),
         }
     }
+    let mut merged = Vec::from_iter(merged.into_iter().map(with_worst_first));
+    // Stale reads and lost data have one severity, because ids depend on it. The loss is still worse.
+    merged.sort_by_key(|finding| {
+        finding.cause.as_ref().is_none_or(|cause| cause.anomaly <= Some(Anomaly::StaleRead))
+    });
     merged
+}
+
+/// The title of merged findings names their worst anomaly. So the finding that shows it comes first, and lends its run.
+fn with_worst_first(mut first: Finding) -> Finding {
+    let anomaly = |finding: &Finding| finding.cause.as_ref().and_then(|cause| cause.anomaly);
+    let worst = first.members().map(anomaly).max().flatten();
+    match first.also.iter().position(|member| anomaly(member) == worst) {
+        Some(at) if anomaly(&first) < worst => {
+            let mut also = std::mem::take(&mut first.also);
+            let head = std::mem::replace(&mut also[at], first);
+            Finding { also, ..head }
+        }
+        _ => first,
+    }
 }
 
 /// Undoes [`merge`].

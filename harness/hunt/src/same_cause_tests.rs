@@ -1,5 +1,7 @@
 //! Tests of which findings are one bug, without processes.
 
+use std::collections::BTreeSet;
+
 use super::cause::{Anomaly, Trigger};
 use super::finding::Finding;
 use super::keep_going_tests::finding;
@@ -20,8 +22,35 @@ fn stale(classes: &[&str]) -> Finding {
 
 fn titles(occurrences: Vec<Finding>) -> Vec<String> {
     let merged = same_cause::merge(dedup::findings_of(occurrences));
-    assert_eq!(same_cause::merge(same_cause::split(merged.clone())), merged);
-    merged.iter().map(|finding| format!("{} x {}", finding.count(), finding.title())).collect()
+    let lines = |findings: &[Finding]| {
+        Vec::from_iter(findings.iter().map(|finding| format!("{} x {}", finding.count(), finding.title())))
+    };
+    // A merge of parts does this, and may only change the order of equally severe findings.
+    let again = same_cause::merge(dedup::findings_of(same_cause::split(merged.clone())));
+    assert_eq!(BTreeSet::from_iter(lines(&again)), BTreeSet::from_iter(lines(&merged)));
+    lines(&merged)
+}
+
+#[test]
+fn the_run_of_a_finding_shows_the_anomaly_of_its_title() {
+    let shown = |occurrences| {
+        let merged = same_cause::merge(dedup::findings_of(occurrences));
+        let [finding] = &merged[..] else { panic!("{merged:?}") };
+        [finding.id(), finding.title(), finding.directory.clone()]
+    };
+    let loss = |classes| wrong_value(Anomaly::LostWrite, Some(Trigger::Failover), classes);
+    assert_eq!(
+        shown(vec![stale(&["kill"]), loss(&["clock", "kill", "pause"]), loss(&["kill", "pause"])]),
+        ["wrong-value+kill", "An acknowledged write was lost after a kill", r#"LostWrite ["kill", "pause"]"#]
+    );
+    assert_eq!(
+        shown(vec![stale(&["pause"]), loss(&["network"])]),
+        [
+            "wrong-value+network",
+            "An acknowledged write was lost after a failover",
+            r#"LostWrite ["network"]"#
+        ]
+    );
 }
 
 #[test]
@@ -41,14 +70,20 @@ fn a_stale_read_after_a_partition_does_not_explain_what_a_power_failure_has_lost
     assert_eq!(
         titles(vec![stale(&["network"]), loss(&["network", "power-failure"])]),
         [
-            "1 x A read returned a stale value after a network fault",
-            "1 x An acknowledged write was lost after a network fault and a power failure"
+            "1 x An acknowledged write was lost after a network fault and a power failure",
+            "1 x A read returned a stale value after a network fault"
         ]
     );
     assert_eq!(
         titles(vec![stale(&["network"]), loss(&["network", "power-failure"]), loss(&["kill", "network"])]),
         ["3 x An acknowledged write was lost after a network fault"]
     );
+}
+
+#[test]
+fn a_wrong_answer_after_a_kill_does_not_explain_what_a_power_failure_has_lost() {
+    let loss = wrong_value(Anomaly::LostWrite, None, &["kill", "power-failure"]);
+    assert_eq!(titles(vec![finding("wrong-value", &["kill"], "set"), loss]).len(), 2);
 }
 
 #[test]
@@ -69,8 +104,8 @@ fn stale_reads_without_a_fault_do_not_explain_a_lost_write() {
     assert_eq!(
         titles(vec![stale(&["power-failure"]), loss, stale(&[])]),
         [
-            "2 x A read returned a stale value without any fault",
-            "1 x An acknowledged write was lost after a power failure"
+            "1 x An acknowledged write was lost after a power failure",
+            "2 x A read returned a stale value without any fault"
         ]
     );
 }
@@ -111,8 +146,8 @@ fn a_wrong_value_after_any_failover_is_one_bug_and_a_loss_by_the_disk_is_another
     assert_eq!(
         titles([&reads[..], &[loss(Some(Trigger::Failover), "power-failure")]].concat()),
         [
-            "3 x A read returned a stale value after a failover",
-            "1 x An acknowledged write was lost after a power failure"
+            "1 x An acknowledged write was lost after a power failure",
+            "3 x A read returned a stale value after a failover"
         ]
     );
     let failover = Some(Trigger::Failover);

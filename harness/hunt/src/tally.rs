@@ -3,11 +3,14 @@
 //! Invariant: a drawn episode counts if any of its faults was injected. It is usual that one of them is skipped, and only the sums can tell
 //! whether a kind of fault never works.
 
+use std::collections::BTreeSet;
+
 use episodes::exercised::{self, ExercisedTotals, Needs, Skipped};
 use episodes::run_files;
 use episodes::scope::Scope;
 use episodes::situations::observed::Reached;
 use episodes::subject::FaultSource;
+use events::moment::Moment;
 use judge::{Check, Judged, Required};
 use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
 use suite::Suite;
@@ -36,8 +39,8 @@ impl Finished<'_> {
         summary.episodes += 1;
         summary.calls += self.judged.calls.ok;
         summary.leaks.add_episode(self.judged);
-        for name in self.record.iter().flat_map(|record| record.moments.keys()) {
-            summary.reached.entry(name.clone()).and_modify(|count| *count += 1);
+        for name in self.record.into_iter().flat_map(reached_moments) {
+            summary.reached.entry(name.to_owned()).and_modify(|count| *count += 1);
         }
         for (message, is_reached) in &self.judged.exercised.assertions {
             *summary.assertions.entry(message.clone()).or_default() += u64::from(*is_reached);
@@ -112,4 +115,10 @@ impl Finished<'_> {
             _ => 0,
         }
     }
+}
+
+/// The names of the moments of a run. Its record has the moment `leader` only if a step has waited for it.
+fn reached_moments(record: &RunRecord) -> BTreeSet<&str> {
+    let had_leader = record.leaders.as_ref().is_some_and(|leaders| !leaders.is_empty());
+    record.moments.keys().map(String::as_str).chain(had_leader.then(|| Moment::Leader.name())).collect()
 }
