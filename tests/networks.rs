@@ -104,6 +104,26 @@ fn a_suite_that_needs_link_shaping_is_not_run_over_the_kernels_bridge() {
 }
 
 #[test]
+fn the_verdict_and_the_json_name_a_suite_that_could_not_run() {
+    let place = Place::new();
+    let with_step = |step: &str| {
+        format!(
+            "version: 1\nname: short\nsystem: {{ use: raftkv, nodes: 3, data: memory, network: kernel }}\n\
+             steps: [{step}]\nexpect: safe\n"
+        )
+    };
+    let other =
+        place.write("other.yaml", with_step("{ fault: { network: { target: n1, delay: 20ms } }, label: f }"));
+    let (own, other) = (with_step("put: { key: a, value: 1 }"), other.to_str().expect("UTF-8"));
+    let done = place.run(&own, &[other]).exits(77);
+    let last = done.stdout.lines().last().unwrap_or_default();
+    assert!(last.starts_with("UNAVAILABLE: not all could run, see 1 error above; 1 of 1 run"), "{done}");
+    let done = place.run(&own, &[other, "--format", "json"]).exits(77);
+    let result: serde_json::Value = serde_json::from_str(&done.stdout).expect("JSON");
+    assert!(result["problems"][0].to_string().contains("the suite injects network"), "{done}");
+}
+
+#[test]
 fn a_step_that_needs_a_bad_line_is_not_taken_over_the_kernels_bridge() {
     let place = Place::new();
     let text = "version: 1\nname: short\nsystem: { use: raftkv, nodes: 3, data: memory, network: kernel }\nsteps:\n  \

@@ -5,9 +5,10 @@ use rundir::RunEvent;
 use rundir::plan::Plan;
 use serde::Serialize;
 use serde_json::json;
+use util::exit::Exit;
 use util::stdout::print;
 
-use super::Reporter;
+use super::{NotRun, Reporter};
 
 /// One JSON document with all runs, at the end.
 pub(super) struct Document;
@@ -21,8 +22,12 @@ impl Reporter for Document {
     fn judged(&self, _: &Judged) {}
 
     fn finished(&self, all: &[Judged]) {
-        let text = serde_json::to_string_pretty(&json!({ "format": 1, "runs": all }));
-        print(&(text.unwrap_or_default() + "\n"));
+        print(&format!("{:#}\n", json!({ "format": 1, "runs": all })));
+    }
+
+    fn concluded(&self, all: &[Judged], not_run: &[NotRun], exit: Exit) {
+        let problems = Vec::from_iter(not_run.iter().map(|one| &one.why));
+        print(&format!("{:#}\n", json!({ "format": 1, "exit": exit, "problems": problems, "runs": all })));
     }
 }
 

@@ -43,7 +43,7 @@ pub trait Reporter: Sync {
     fn finished(&self, all: &[Judged]);
 
     /// Like [`Self::finished`], for a command whose exit code is a verdict on all its runs, also on those that could not start.
-    fn concluded(&self, all: &[Judged], _exit: Exit) {
+    fn concluded(&self, all: &[Judged], _not_run: &[NotRun], _exit: Exit) {
         self.finished(all);
     }
 }

@@ -1,9 +1,8 @@
 //! `raftcheck run --merge`: the results of the parts of one command, as one report and one exit code.
 
-use report::{NotRun, OutputFormat, terminal};
+use report::{NotRun, terminal};
 use runs::part::merge;
 use util::exit::{Exit, Failure};
-use util::stdout;
 
 use super::Args;
 use super::part_file::RunPart;
@@ -40,17 +39,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let exit = exits.fold(Exit::AsExpected, Exit::worst);
 
     let reporter = args.output.reporter(runs.len().max(SEVERAL));
-    if args.output.format == OutputFormat::Json {
-        let problems: Vec<&str> = not_run.iter().map(|one| one.why.as_str()).collect();
-        let document = serde_json::json!({ "format": 1, "exit": exit, "problems": problems, "runs": runs });
-        stdout::print(&format!("{document:#}\n"));
-    } else {
-        runs.iter().for_each(|run| reporter.judged(run));
-    }
+    runs.iter().for_each(|run| reporter.judged(run));
     not_run.iter().for_each(|one| terminal::note(&format!("error: {}", one.why)));
     let exit = exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run)));
-    if args.output.format != OutputFormat::Json {
-        reporter.concluded(&runs, exit);
-    }
+    reporter.concluded(&runs, &not_run, exit);
     Ok(exit)
 }

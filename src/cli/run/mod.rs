@@ -201,7 +201,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(file) = &part_file {
         exit = exit.worst(failure::exit_of(file.finish(&judged, &not_run, exit)));
     }
-    reporter.concluded(&judged, exit);
+    reporter.concluded(&judged, &not_run, exit);
     Ok(exit)
 }
 

@@ -15,7 +15,7 @@ use rundir::{CallCounts, Phase, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
 use util::shell;
 
-use super::{OutputFormat, Reporter, Style};
+use super::{NotRun, OutputFormat, Reporter, Style};
 use crate::terminal::{self, Busy};
 
 /// How much is shown of what went as expected.
@@ -117,11 +117,12 @@ impl Reporter for Human {
         }
     }
 
-    fn concluded(&self, all: &[Judged], exit: Exit) {
+    fn concluded(&self, all: &[Judged], not_run: &[NotRun], exit: Exit) {
         self.progress().line = None;
         // The verdict of an only run is on the screen already.
-        if self.runs > 1 || all.len() > 1 || all.iter().any(|only| only.exit != exit) {
-            terminal::print(&conclusion(all, exit, self.style));
+        let is_one_of_several = !all.is_empty() && !not_run.is_empty();
+        if self.runs > 1 || all.len() > 1 || is_one_of_several || all.iter().any(|only| only.exit != exit) {
+            terminal::print(&conclusion(all, not_run, exit, self.style));
         }
     }
 }
@@ -312,9 +313,14 @@ fn details(judged: &Judged, detail: Detail, style: Style) -> String {
 }
 
 /// The last lines of several runs. They end with the verdict of the command.
-fn conclusion(all: &[Judged], exit: Exit, style: Style) -> String {
+fn conclusion(all: &[Judged], not_run: &[NotRun], exit: Exit, style: Style) -> String {
     let of_runs = all.iter().fold(Exit::AsExpected, |worst, judged| worst.worst(judged.exit));
-    let reason = if exit == of_runs || exit == Exit::Interrupted { "" } else { "see the errors above; " };
+    // The totals count only runs with a directory, so they must not stand alone if others are missing.
+    let reason = match not_run.len() as u64 {
+        0 if exit == of_runs || exit == Exit::Interrupted => String::new(),
+        0 => "see the errors above; ".to_owned(),
+        errors => format!("not all could run, see {} above; ", counted(errors, "errors")),
+    };
     format!("\n{}{}: {reason}{}", violation_times(all), word(exit, style), totals(all, style))
 }
 
