@@ -117,6 +117,14 @@ fn every_command_is_in_one_group_and_has_a_man_page_and_a_completion() {
 }
 
 #[test]
+fn the_short_help_has_only_the_commands_of_users() {
+    let help = typed("-h").exits(0).stdout;
+    assert!(help.contains("\n  hunt ") && help.contains("\n\nOptions:\n"), "{help}");
+    assert!(!help.contains("developers") && !help.contains("\n  bench "), "{help}");
+    assert_fits(&help);
+}
+
+#[test]
 fn the_help_fits() {
     assert_fits(&typed("--help").exits(0).stdout);
     for name in commands(&raftcheck::cli::command()) {

@@ -10,22 +10,30 @@ use clap::{Arg, ArgAction, Command};
 mod sections;
 
 /// The commands by job, in the order in which a new user needs them.
-const GROUPS: [(&str, &[&str]); 6] = [
+const GROUPS: [Group; 5] = [
     ("Start here", &["demo", "ask", "doctor"]),
     ("Describe your store", &["init", "try", "list"]),
     ("Break it", &["run", "hunt", "profile", "up"]),
     ("Understand a result", &["explain", "replay", "shrink", "check", "report", "summary"]),
     ("Set up your shell and editor", &["completions", "man", "schema"]),
-    ("For developers of raftcheck", &["selftest", "book", "bench", "generate", "node", "design-node"]),
 ];
+/// Only `--help` lists these commands. It cannot drop them, because scripts of users may look for them there.
+const FOR_DEVELOPERS: Group =
+    ("For developers of raftcheck", &["selftest", "book", "bench", "generate", "node", "design-node"]);
+
+/// A heading, and the names of its commands.
+type Group = (&'static str, &'static [&'static str]);
 
 /// The command line as people see it.
 pub(super) fn arrange(command: Command) -> Command {
+    let header = command.get_styles().get_header();
     let template = format!(
-        "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{}{{options}}{{after-help}}",
-        commands(&command)
+        "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{{before-help}}{header}Options:{header:#}\n{{options}}{{after-help}}"
     );
-    command.help_template(template).mut_subcommands(with_one_name).mut_subcommands(with_sections)
+    let short = commands(&command, &GROUPS);
+    let long = commands(&command, &[&GROUPS[..], &[FOR_DEVELOPERS]].concat());
+    let command = command.help_template(template).before_help(short).before_long_help(long);
+    command.mut_subcommands(with_one_name).mut_subcommands(with_sections)
 }
 
 /// Sorts the options of a large command into sections, and adds its examples. Both `-h` and `--help` then print the compact form, because
@@ -54,13 +62,13 @@ fn with_sections(command: Command) -> Command {
     command.after_long_help(None).after_help(format!("{header}Examples:{header:#}\n{}{older}", page.examples))
 }
 
-/// The list of commands, and the heading of the options below it.
-fn commands(command: &Command) -> String {
+/// The list of the commands in these groups.
+fn commands(command: &Command, groups: &[Group]) -> String {
     let header = command.get_styles().get_header();
     let literal = command.get_styles().get_literal();
-    let width = GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
+    let width = groups.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
     let mut text = format!("{header}Commands:{header:#}\n");
-    for (job, names) in GROUPS {
+    for (job, names) in groups {
         let _ = writeln!(text, " {header}{job}{header:#}");
         // A build may leave some tools of developers out.
         for one in names.iter().filter_map(|name| command.find_subcommand(name)) {
@@ -69,7 +77,7 @@ fn commands(command: &Command) -> String {
         }
         text.push('\n');
     }
-    text + &format!("{header}Options:{header:#}\n")
+    text.trim_end().to_owned()
 }
 
 fn with_one_name(command: Command) -> Command {

@@ -92,7 +92,7 @@ pub(super) struct Args {
     /// List the cells, and start nothing
     #[arg(long)]
     dry_run: bool,
-    /// How many rows run side by side. By default, two for each core
+    /// How many rows run side by side. By default, two for each core, and 8 at most
     #[arg(long, value_parser = super::jobs)]
     jobs: Option<usize>,
     /// The seed of the runs; random if not given
