@@ -7,7 +7,7 @@ use util::exit::Exit;
 
 use super::folded::{Entry, PageColumn};
 use super::summary::{Line, Statement};
-use super::{Table, TableCell, TableRow, words};
+use super::{Table, TableCell, TableRow, legend, words};
 use crate::Verdict;
 
 impl Table {
@@ -69,7 +69,7 @@ impl Table {
             title: words::summary_heading(self.language),
             headings: self.summary.headings[1..].to_vec(),
             rows: self.summary.lines.iter().map(row).collect(),
-            caption: self.summary.caption.clone(),
+            caption: self.summary.caption.clone() + &legend::times_in_short(self.language),
         }
     }
 

@@ -42,6 +42,16 @@ pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
     lines
 }
 
+/// The meaning of the times, for the top of a page whose legend is many screens further down.
+pub(super) fn times_in_short(language: Language) -> String {
+    localized!(
+        language,
+        "下面各表中，“不可用”是读写都得不到确认的最长时段，箭头比较的是故障前和故障期间。完整的说明在页面末尾。",
+        " In the tables below, \"down\" is the longest time in which neither a read nor a write was acknowledged, and an arrow \
+         leads from before the fault to during it. The whole legend is at the end of the page."
+    )
+}
+
 fn meaning(verdict: Verdict, language: Language) -> String {
     match verdict {
         Verdict::Safe => localized!(
