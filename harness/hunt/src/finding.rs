@@ -9,7 +9,7 @@ use report::cut;
 use serde::{Deserialize, Serialize};
 use util::shell;
 
-use super::cause::Cause;
+use super::cause::{Anomaly, Cause};
 use super::id::covers;
 use super::lifecycle::{FailureRate, FindingState};
 use super::true_speed::TrueSpeed;
@@ -109,6 +109,11 @@ impl Finding {
         self.attempts > 0
             && self.count() == 1
             && self.true_speed.as_ref().is_none_or(|at_1x| at_1x.failed == 0)
+    }
+
+    /// Whether it shows a lost write or a wrong replica.
+    pub fn has_lost_data(&self) -> bool {
+        self.cause.as_ref().is_some_and(|cause| cause.anomaly > Some(Anomaly::StaleRead))
     }
 
     /// Whether no fault came before the violation.

@@ -18,12 +18,7 @@ pub(super) fn merge(findings: Vec<Finding>) -> Vec<Finding> {
             None => merged.push(finding),
         }
     }
-    let mut merged = Vec::from_iter(merged.into_iter().map(with_worst_first));
-    // Stale reads and lost data have one severity, because ids depend on it. The loss is still worse.
-    merged.sort_by_key(|finding| {
-        finding.cause.as_ref().is_none_or(|cause| cause.anomaly <= Some(Anomaly::StaleRead))
-    });
-    merged
+    merged.into_iter().map(with_worst_first).collect()
 }
 
 /// The title of merged findings names their worst anomaly. So the finding that shows it comes first, and lends its run.

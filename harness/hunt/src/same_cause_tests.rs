@@ -70,8 +70,8 @@ fn a_stale_read_after_a_partition_does_not_explain_what_a_power_failure_has_lost
     assert_eq!(
         titles(vec![stale(&["network"]), loss(&["network", "power-failure"])]),
         [
-            "1 x An acknowledged write was lost after a network fault and a power failure",
-            "1 x A read returned a stale value after a network fault"
+            "1 x A read returned a stale value after a network fault",
+            "1 x An acknowledged write was lost after a network fault and a power failure"
         ]
     );
     assert_eq!(
@@ -104,8 +104,8 @@ fn stale_reads_without_a_fault_do_not_explain_a_lost_write() {
     assert_eq!(
         titles(vec![stale(&["power-failure"]), loss, stale(&[])]),
         [
-            "1 x An acknowledged write was lost after a power failure",
-            "2 x A read returned a stale value without any fault"
+            "2 x A read returned a stale value without any fault",
+            "1 x An acknowledged write was lost after a power failure"
         ]
     );
 }
@@ -146,8 +146,8 @@ fn a_wrong_value_after_any_failover_is_one_bug_and_a_loss_by_the_disk_is_another
     assert_eq!(
         titles([&reads[..], &[loss(Some(Trigger::Failover), "power-failure")]].concat()),
         [
-            "1 x An acknowledged write was lost after a power failure",
-            "3 x A read returned a stale value after a failover"
+            "3 x A read returned a stale value after a failover",
+            "1 x An acknowledged write was lost after a power failure"
         ]
     );
     let failover = Some(Trigger::Failover);

@@ -95,7 +95,9 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
 /// Those that fail the hunt, the worst first, and then the accepted ones.
 fn findings(summary: &Summary) -> impl Iterator<Item = &Finding> {
     let mut failing: Vec<&Finding> = summary.findings.iter().collect();
-    failing.sort_by_key(|finding| finding.cause.as_ref().map(|cause| cause.severity));
+    failing.sort_by_key(|finding| {
+        (finding.cause.as_ref().map(|cause| cause.severity), !finding.has_lost_data())
+    });
     failing.into_iter().chain(summary.accepted())
 }
 

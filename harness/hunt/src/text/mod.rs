@@ -87,9 +87,12 @@ impl Summary {
         let Some(kept_going) = &self.kept_going else {
             return self.findings.iter().map(|finding| finding.text(self.state_of(finding))).collect();
         };
-        let entries: String = self
-            .findings
-            .iter()
+        // Stale reads and lost data have one severity in the stored order. For the reader, the loss is worse.
+        let (losses, others): (Vec<_>, Vec<_>) =
+            self.findings.iter().partition(|finding| finding.has_lost_data());
+        let entries: String = losses
+            .into_iter()
+            .chain(others)
             .zip(1..)
             .map(|(finding, number)| finding.entry(number, self.state_of(finding)))
             .collect();
