@@ -63,7 +63,7 @@ fn an_honest_cluster_passes_a_mix_of_faults_and_leaves_everything_that_judging_n
     assert_eq!(history[0]["format"], "raftcheck-history");
     let acknowledged = history.iter().filter(|event| event["type"] == "ok").count() as u64;
     assert_eq!(judged["calls"]["ok"].as_u64(), Some(acknowledged));
-    assert!(acknowledged > 100, "{acknowledged} acknowledged calls show little");
+    assert!(acknowledged > 300, "{acknowledged} acknowledged calls show little");
 
     assert_eq!(json(&run.join("run.json"))["end"], "complete");
     every_fault_was_undone(&run);
