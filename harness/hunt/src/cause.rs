@@ -154,8 +154,23 @@ struct TimedFault {
     nodes: usize,
     class: String,
     phrase: String,
+    /// " on 2 nodes at once", or empty for one node.
+    extent: String,
     kind: String,
     is_graceful: bool,
+}
+
+/// Names each kind of fault of a class once, such as "a kill, and a stop with SIGTERM". `timed` is sorted by the number of nodes, so
+/// the fault on the most nodes stands for its kind.
+fn phrases_by_class(timed: Vec<TimedFault>) -> BTreeMap<String, String> {
+    let mut kinds: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
+    for TimedFault { class, phrase, extent, .. } in timed {
+        kinds.entry(class).or_default().insert(phrase, extent);
+    }
+    let joined = |phrases: BTreeMap<String, String>| {
+        Vec::from_iter(phrases.into_iter().map(|(phrase, extent)| phrase + &extent)).join(", and ")
+    };
+    kinds.into_iter().map(|(class, phrases)| (class, joined(phrases))).collect()
 }
 
 fn has_only_graceful_stops(timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> bool {
@@ -309,9 +324,7 @@ impl Violated<'_> {
         } else {
             String::new()
         };
-        // Of the faults of one class, the one on the most nodes comes last, so its phrase stays.
-        let mut fault_classes: BTreeMap<String, String> =
-            timed.into_iter().map(|fault| (fault.class, fault.phrase)).collect();
+        let mut fault_classes = phrases_by_class(timed);
         if let Some(injection) = injections.first() {
             let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
             let before =
@@ -385,8 +398,9 @@ impl Violated<'_> {
                 .find(|entry| entry.id.0 == id)
                 .map_or(0, |entry| entry.target.processes_at_once());
             let is_graceful = traits::is_graceful(&used.fault, &used.settings);
-            let phrase = traits::phrase(&used.fault, &used.settings) + &self.at_once(nodes);
-            faults.push(TimedFault { nodes, class: class_of(&used), phrase, kind: used.fault, is_graceful });
+            let (phrase, extent) = (traits::phrase(&used.fault, &used.settings), self.at_once(nodes));
+            let class = class_of(&used);
+            faults.push(TimedFault { nodes, class, phrase, extent, kind: used.fault, is_graceful });
         }
         faults.sort();
         faults
@@ -417,6 +431,11 @@ impl Violated<'_> {
 }
 
 impl Cause {
+    /// Whether it shows a lost write or a wrong replica, and not only a stale read.
+    pub(super) fn has_lost_data(&self) -> bool {
+        self.anomaly > Some(Anomaly::StaleRead)
+    }
+
     /// Whether reads are stale without any fault. That shows in most episodes, and ends them before any other bug can.
     pub(super) fn is_stale_without_faults(&self) -> bool {
         self.needs.is_empty() && self.anomaly == Some(Anomaly::StaleRead)
@@ -456,5 +475,31 @@ impl Cause {
             _ => format!("It came after: {}. Not all of them may be needed.", phrases.join("; ")),
         };
         visible(&sentence).into_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_kind_of_fault_of_a_class_is_named_once() {
+        let fault = |class: &str, phrase: &str, extent: &str| TimedFault {
+            nodes: 1,
+            class: class.to_owned(),
+            phrase: phrase.to_owned(),
+            extent: extent.to_owned(),
+            kind: String::new(),
+            is_graceful: false,
+        };
+        let phrases = phrases_by_class(vec![
+            fault("kill", "a kill", ""),
+            fault("kill", "a stop with SIGTERM", ""),
+            fault("pause", "a pause", ""),
+            fault("pause", "a pause", ""),
+            fault("kill", "a kill", " on all nodes at once"),
+        ]);
+        assert_eq!(phrases["kill"], "a kill on all nodes at once, and a stop with SIGTERM");
+        assert_eq!(phrases["pause"], "a pause");
     }
 }

@@ -126,9 +126,7 @@ impl Cause {
     fn would_hide_loss(&self, other: &Cause) -> bool {
         let is_only_in_other =
             |class: &FaultClass| other.needs.contains(class.id) && !self.fault_classes.contains_key(class.id);
-        self.anomaly <= Some(Anomaly::StaleRead)
-            && other.anomaly > Some(Anomaly::StaleRead)
-            && FaultClass::RARE.iter().any(is_only_in_other)
+        !self.has_lost_data() && other.has_lost_data() && FaultClass::RARE.iter().any(is_only_in_other)
     }
 
     fn add(&mut self, other: &Cause) {

@@ -9,7 +9,7 @@ use report::cut;
 use serde::{Deserialize, Serialize};
 use util::shell;
 
-use super::cause::{Anomaly, Cause};
+use super::cause::Cause;
 use super::id::covers;
 use super::lifecycle::{FailureRate, FindingState};
 use super::true_speed::TrueSpeed;
@@ -113,7 +113,7 @@ impl Finding {
 
     /// Whether it shows a lost write or a wrong replica.
     pub fn has_lost_data(&self) -> bool {
-        self.cause.as_ref().is_some_and(|cause| cause.anomaly > Some(Anomaly::StaleRead))
+        self.cause.as_ref().is_some_and(Cause::has_lost_data)
     }
 
     /// Whether no fault came before the violation.

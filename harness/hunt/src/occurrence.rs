@@ -45,7 +45,7 @@ impl Finding {
     pub(super) fn separate_from_stale_reads(&mut self) {
         let is_audited = self.violated.iter().any(|(check, _)| check == judge::AUDIT);
         let has = |cause: &Cause, class: &FaultClass| cause.fault_classes.contains_key(class.id);
-        let Some(cause) = self.cause.as_mut().filter(|cause| cause.anomaly > Some(Anomaly::StaleRead)) else {
+        let Some(cause) = self.cause.as_mut().filter(|cause| cause.has_lost_data()) else {
             return;
         };
         if !is_audited

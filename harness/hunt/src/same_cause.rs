@@ -101,7 +101,7 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
         // Each workload has its own check for the same damage.
         let has_same_needs = !one.needs.is_empty() && one.needs == other.needs;
         // Nearly any fault causes a failover. That links two symptoms only if data was lost in it, which every workload notices.
-        let has_loss = one.anomaly.max(other.anomaly) > Some(Anomaly::StaleRead);
+        let has_loss = one.has_lost_data() || other.has_lost_data();
         return one.workloads.is_disjoint(&other.workloads)
             && (has_same_needs || (both_need_failover && has_loss));
     }

@@ -1,7 +1,5 @@
 //! Tests of which findings are one bug, without processes.
 
-use std::collections::BTreeSet;
-
 use super::cause::{Anomaly, Trigger};
 use super::finding::Finding;
 use super::keep_going_tests::finding;
@@ -22,13 +20,9 @@ fn stale(classes: &[&str]) -> Finding {
 
 fn titles(occurrences: Vec<Finding>) -> Vec<String> {
     let merged = same_cause::merge(dedup::findings_of(occurrences));
-    let lines = |findings: &[Finding]| {
-        Vec::from_iter(findings.iter().map(|finding| format!("{} x {}", finding.count(), finding.title())))
-    };
-    // A merge of parts does this, and may only change the order of equally severe findings.
-    let again = same_cause::merge(dedup::findings_of(same_cause::split(merged.clone())));
-    assert_eq!(BTreeSet::from_iter(lines(&again)), BTreeSet::from_iter(lines(&merged)));
-    lines(&merged)
+    // A merge of parts does this.
+    assert_eq!(same_cause::merge(dedup::findings_of(same_cause::split(merged.clone()))), merged);
+    merged.iter().map(|finding| format!("{} x {}", finding.count(), finding.title())).collect()
 }
 
 #[test]

@@ -122,3 +122,16 @@ fn reached_moments(record: &RunRecord) -> BTreeSet<&str> {
     let had_leader = record.leaders.as_ref().is_some_and(|leaders| !leaders.is_empty());
     record.moments.keys().map(String::as_str).chain(had_leader.then(|| Moment::Leader.name())).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_with_a_leader_has_reached_that_moment_although_no_step_waited_for_it() {
+        let with = |leaders| RunRecord { leaders: Some(leaders), ..RunRecord::empty() };
+        let leader = serde_json::from_str(r#"{ "node": 1, "at": 0 }"#).unwrap();
+        assert_eq!(reached_moments(&with(vec![leader])), BTreeSet::from(["leader"]));
+        assert_eq!(reached_moments(&with(Vec::new())), BTreeSet::new());
+    }
+}

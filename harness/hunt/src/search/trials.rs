@@ -22,7 +22,7 @@ use util::exit::Exit;
 
 use super::Searching;
 use super::outcome::is_lasting;
-use crate::cause::{Anomaly, Cause, Violated, is_read_check};
+use crate::cause::{Cause, Violated, is_read_check};
 use crate::finding::Finding;
 use crate::found;
 use crate::reproduce::{Example, Outcome, Trials, Until};
@@ -104,7 +104,7 @@ impl<'a, 's> Runs<'a, 's> {
         let mut plan = run_pool::plan(suite, self.seed.fetch_add(1, Ordering::SeqCst)).ok()?;
         plan.demands.may_lack_audit = true;
         // Only the final reads tell a lost write from a stale read.
-        let needs_final_reads = self.cause.anomaly > Some(Anomaly::StaleRead);
+        let needs_final_reads = self.cause.has_lost_data();
         let is_sought =
             |check: &Check| check.is_unexpected() && !(needs_final_reads && is_read_check(&check.name));
         let judged = search
@@ -152,7 +152,6 @@ impl<'a, 's> Runs<'a, 's> {
             return cause.has_symptom_of(self.cause) && !search.kept.iter().any(is_known);
         };
         // A hunt that lists all bugs must not trade a lost write for a stale read after other faults.
-        let is_loss = |cause: &Cause| cause.anomaly > Some(Anomaly::StaleRead);
         let has_other_faults = cause
             .needs
             .iter()
@@ -163,6 +162,6 @@ impl<'a, 's> Runs<'a, 's> {
         cause.has_symptom_of(self.cause)
             && !search.kept.iter().any(is_known)
             && accepted.decide(cause, &[]).reason.is_none()
-            && !(is_loss(self.cause) && !is_loss(cause) && has_other_faults)
+            && !(self.cause.has_lost_data() && !cause.has_lost_data() && has_other_faults)
     }
 }
