@@ -156,6 +156,7 @@ fn bring_one_back(
                 .map(|()| format!("restarted (it had lost {})", lost.join(" and ").escape_debug()));
         }
         let done = match (control.process(node), after_exit) {
+            (ProcessState::Running, _) if control.is_shutting_down(node) => Ok("has not exited yet"),
             (ProcessState::Running, _) => Ok("was running"),
             (ProcessState::Paused, _) => control.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
             (ProcessState::Down, AfterExit::Start | AfterExit::StartWhole) => {

@@ -61,3 +61,16 @@ pub(super) fn proof(lost: Lost, losses: &[String]) -> String {
         _ => format!("{lost} ({})", losses.join(", ")),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_loss_of_pages_that_a_failed_sync_has_dropped_is_not_counted_as_none() {
+        let losses = ["all 9 bytes of log".to_owned()];
+        let said = proof(Lost::default(), &losses);
+        assert_eq!(said, "data that never became durable was lost (all 9 bytes of log)");
+        assert_eq!(proof(Lost::default(), &[]), "everything was durable, so nothing was lost");
+    }
+}

@@ -60,6 +60,8 @@ pub(crate) struct State {
     pub(crate) undecided: bool,
     /// Nodes that ignore SIGTERM.
     pub(crate) stubborn: BTreeSet<NodeId>,
+    /// Nodes that got SIGTERM since their last start.
+    pub(crate) terminated: BTreeSet<NodeId>,
     /// How many of the next starts of a node fail.
     pub(crate) failing_starts: BTreeMap<NodeId, u32>,
     /// Nodes whose files cannot be edited.
@@ -211,6 +213,7 @@ impl State {
             (NodeSignal::Pause, _) => ProcessState::Paused,
             (NodeSignal::Resume, _) => ProcessState::Running,
         };
+        self.terminated.extend((signal == NodeSignal::Terminate).then_some(node));
         Ok(())
     }
 
@@ -222,6 +225,7 @@ impl State {
         match self.processes.insert(node, ProcessState::Running) {
             Some(ProcessState::Down) => {
                 self.limits.remove(&node);
+                self.terminated.remove(&node);
                 Ok(())
             }
             _ => Err(ControlError::WrongState(format!("{node} is not down"))),
@@ -321,6 +325,11 @@ impl ClusterControl for Model {
 
     fn process(&self, node: NodeId) -> ProcessState {
         self.state().process(node)
+    }
+
+    fn is_shutting_down(&self, node: NodeId) -> bool {
+        let state = self.state();
+        state.terminated.contains(&node) && state.process(node) != ProcessState::Down
     }
 
     fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>> {

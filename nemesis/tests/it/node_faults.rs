@@ -49,6 +49,7 @@ async fn a_stop_that_the_node_ignores_is_indeterminate() {
     model.state().stubborn.insert(N2);
     let injection = inject(&nemesis, ONE, NodeFaultKind::Stop { timeout: Duration::from_secs(5) }).await;
     assert_eq!(injection, Injection::Indeterminate("n2 did not exit within 5s".to_owned()));
+    assert_eq!(nemesis.undo(ONE).await.expect("it is active").undone.done, "n2 has not exited yet");
 }
 
 #[tokio::test]
