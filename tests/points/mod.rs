@@ -57,6 +57,33 @@ fn around_the_kill(place: &Place, node: u8) -> (u64, String) {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_power_failure_ends_when_a_crash_point_restarts_its_node() {
+    if lacks_fuse("a power failure") {
+        return;
+    }
+    let place = place();
+    let suite = format!(
+        "version: 1
+name: points
+system: {{ use: {}/keeper.yaml, nodes: 3 }}
+steps:
+  - {{ fault: {{ crash-at: {{ target: n1, point: rename snap.tmp, down: 2s }} }}, label: f }}
+  - {{ wait: exited(n1), within: 30s }}
+  - power-loss: n1
+  - {{ wait: running(n1), within: 30s }}
+  - put: {{ key: a, value: 1 }}
+  - wait: 500ms
+",
+        place.path().display()
+    );
+    place.run(&suite, &[]).exits(0);
+    let faults = support::json_lines(&place.only_run().join("faults.jsonl"));
+    let end = faults.iter().find(|line| line["fault"] == "power-failure" && line["event"] == "undone");
+    assert_eq!(end.expect("its end")["effect"]["seen"], "until another fault restarted it", "{faults:#?}");
+}
+
+#[test]
 fn each_effect_is_injected_exactly_at_its_point() {
     let place = place();
     let at = |more| format!("crash-at: {{ point: rename snap.tmp, skip: 2, {more} }}");

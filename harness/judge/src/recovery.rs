@@ -18,6 +18,9 @@ use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
 
 /// The most characters of a node's answer in a remark.
 const ANSWER_LENGTH_MAX: usize = 200;
+/// From this mean delay of the harness's timers on, the host is to blame for an outage. Each message passes the harness, so a round
+/// trip then takes as long as a short election timeout. Hunts that use all cores have delays of a few milliseconds.
+const TIMER_DELAY_MAX_NS: Nanos = 25_000_000;
 
 /// The checks that every run is subject to.
 pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
@@ -40,24 +43,43 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
                 undecided(format!("after healing it still waits for {}", left.join("; ")))
             }
             Some(_) => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
-            None => match (&recorded.history_spent, excuse_for_outage(suite, record)) {
-                (Some(cause), _) => Verdict::Inconclusive(cause.clone()),
-                (None, Some(excuse)) => undecided(excuse),
-                (None, None) => not_recovered(suite, healed, &recorded.history, record.outage),
-            },
+            None => {
+                match (&recorded.history_spent, busy_host(suite, record).or(excuse_for_outage(suite, record)))
+                {
+                    (Some(cause), _) => Verdict::Inconclusive(cause.clone()),
+                    (None, Some(excuse)) => undecided(excuse),
+                    (None, None) => not_recovered(suite, healed, &recorded.history, record.outage),
+                }
+            }
         };
         checks.push(check(RECOVERS, verdict));
     }
     if let Some(Unformed { why, .. }) = &record.unformed {
         let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
         let summary = format!("the cluster never came up after a fault in its first start: {why}");
-        checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(evidence_of_hit).collect())));
+        let verdict = match busy_host(suite, record) {
+            Some(excuse) => undecided(excuse),
+            None => violated(summary, record.strikes.iter().map(evidence_of_hit).collect()),
+        };
+        checks.push(check(RECOVERS, verdict));
     }
     if let Some(why) = &record.undecided_start {
         checks.push(check(RECOVERS, undecided(visible(why).into_owned())));
     }
     checks.push(check(NODES_STAY_UP, processes::stay_up(suite, record)));
     checks
+}
+
+/// Says so if the host was too busy to show whether the cluster works. A suite that expects the outage needs no excuse.
+fn busy_host(suite: &Suite, record: &RunRecord) -> Option<String> {
+    let delay_ns = record.timer_delay_ns.filter(|delay_ns| *delay_ns >= TIMER_DELAY_MAX_NS)?;
+    (expected(RECOVERS, suite) == Expected::Holds).then(|| {
+        format!(
+            "no write was acknowledged, but the host was so busy that raftcheck's own timers fired {} ms late on average. Use \
+             fewer --jobs, or a host with less load",
+            delay_ns / 1_000_000
+        )
+    })
 }
 
 /// Why a cluster may be right to stay unavailable: it lacks nodes that refuse to run on damaged data. A suite that expects the

@@ -137,6 +137,27 @@ fn a_cluster_that_nobody_wrote_to_is_not_accused_of_refusing_writes() {
 }
 
 #[test]
+fn a_host_that_starves_the_harness_leaves_an_outage_undecided() {
+    let out = tempfile::tempdir().unwrap();
+    let dir = run(out.path(), 5, false);
+    let record: RunRecord = dir.read_json("run.json").unwrap();
+    let recovers = |record: &RunRecord, delay_ms: u64| {
+        let record = RunRecord { timer_delay_ns: Some(delay_ms * 1_000_000), ..record.clone() };
+        dir.write_json("run.json", &record).unwrap();
+        let checks = again(&dir, &limits(ENOUGH, None)).unwrap().judged.checks;
+        format!("{:?}", checks.iter().find(|check| check.name == crate::RECOVERS).unwrap().verdict)
+    };
+    let unformed = Some(rundir::Unformed { node: None, why: "no answer".to_owned() });
+    let never_up = RunRecord { unformed, ..record.clone() };
+    assert!(recovers(&never_up, 3).starts_with("Violated"));
+    assert!(recovers(&never_up, 200).contains("timers fired 200 ms late"));
+    let phases = vec![PhaseRecord { phase: Phase::Recovery, at: 0, events: 0 }];
+    let down = RunRecord { phases, ..record };
+    assert!(!recovers(&down, 3).contains("timers fired"));
+    assert!(recovers(&down, 200).contains("timers fired 200 ms late"));
+}
+
+#[test]
 fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
     let out = tempfile::tempdir().unwrap();
     let dir = run(out.path(), 5, true);

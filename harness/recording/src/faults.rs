@@ -71,6 +71,14 @@ impl AimedFault {
     }
 }
 
+/// What has a node running again that a step had taken down or paused.
+#[derive(Clone, Copy)]
+pub(super) enum RestoredBy {
+    Step,
+    /// A crash point restarts its victim after `down`, whatever else has hit the node meanwhile.
+    OtherFault,
+}
+
 struct Given(Target);
 
 impl Fault for Given {
@@ -257,9 +265,13 @@ impl FaultExecutor {
         self.clock.now()
     }
 
-    /// Ends a fault whose node a step has running again. That the node runs is no sign that the fault had no effect.
-    pub(super) async fn hand_back(&self, id: FaultId) -> Result<Option<FaultEvent>> {
-        self.undo(id, Some(Effect::Seen("until a step had it running again".to_owned()))).await
+    /// Ends a fault whose node runs again. That the node runs is no sign that the fault had no effect.
+    pub(super) async fn hand_back(&self, id: FaultId, by: RestoredBy) -> Result<Option<FaultEvent>> {
+        let effect = match by {
+            RestoredBy::Step => "until a step had it running again",
+            RestoredBy::OtherFault => "until another fault restarted it",
+        };
+        self.undo(id, Some(Effect::Seen(effect.to_owned()))).await
     }
 
     async fn undo(&self, id: FaultId, effect: Option<Effect>) -> Result<Option<FaultEvent>> {

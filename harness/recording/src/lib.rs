@@ -29,6 +29,7 @@ pub mod reporter;
 mod scripted;
 mod speed;
 mod timeline;
+mod timer_delay;
 mod traffic;
 pub mod warm_up_failure;
 mod watch;
@@ -71,6 +72,7 @@ use scripted::ScriptRunner;
 use stores::system::NodeId;
 use suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite};
 use timeline::{Incoming, Timeline, TimelineState};
+use timer_delay::TimerDelay;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use util::exit::Exit;
@@ -253,6 +255,7 @@ async fn start(
     let end =
         async |record: RunRecord| end_at_start(&record, cluster, dir, clock).await.map(|()| Start::Ended);
     let mut unprepared = None;
+    let timer_delay = TimerDelay::start();
     let launching = launch(plan, dir, cluster, options.ready_timeout);
     let launched = tokio::select! {
         launched = loads::watch_start(args.watch_loads, dir, cluster, launching) => launched,
@@ -267,7 +270,10 @@ async fn start(
     }
     if let Err(error) = launched {
         match first_start::after_failure(error, plan, cluster, clock)? {
-            AfterFailedStart::End(record) => return end(*record).await,
+            AfterFailedStart::End(mut record) => {
+                record.note_timer_delay(timer_delay.mean_ns());
+                return end(*record).await;
+            }
             AfterFailedStart::WarmUp { why_unprepared } => unprepared = Some(why_unprepared),
         }
     }
@@ -476,6 +482,7 @@ fn timeline(
         incoming,
         sender,
         state: TimelineState::default(),
+        timer_delay: TimerDelay::start(),
     })
 }
 
@@ -517,6 +524,7 @@ async fn examine(probes: &mut PostRunProbes<'_>, record: &mut RunRecord) -> bool
             // A permanent fault has ended by now, so a recovery says nothing.
             let is_evidence = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
             record.outage = probes.confirm_outage().await.filter(is_evidence);
+            record.note_timer_delay(probes.timer_delay.mean_ns());
         }
         _ => {}
     }

@@ -136,6 +136,17 @@ impl Timeline {
         }
     }
 
+    /// Takes note that a node was seen running, which ends the fault of a step that had taken it down.
+    pub(super) fn seen_running(&self, node: NodeId) {
+        let Some(scripted) = self.scripted.as_ref().filter(|one| one.executor.holds_down(node)) else {
+            return;
+        };
+        let executor = scripted.executor.clone();
+        self.spawn(async move {
+            Incoming::Fault(executor.release_restarted(node).await.map(|()| FaultReport::Nothing))
+        });
+    }
+
     fn invoke(&mut self, mut call: Invocation) -> Result {
         call.timeout_ns /= Nanos::from(self.clock.speed());
         let Some(scripted) = &mut self.scripted else { return Ok(()) };

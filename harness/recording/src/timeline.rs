@@ -40,6 +40,7 @@ use super::planned::FaultReport;
 use super::post_run_probes::{self, Examples, InterruptibleWait, LateEvent, PostRunProbes};
 use super::prober::Prober;
 use super::scripted::{ScriptRunner, StepCall};
+use super::timer_delay::TimerDelay;
 use super::traffic::Traffic;
 use super::warm_up_failure::CallErrors;
 use super::watch::NodeWatch;
@@ -112,6 +113,8 @@ pub(super) struct Timeline {
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
     pub(super) state: TimelineState,
+    /// Measures from the healing on, once that is done.
+    pub(super) timer_delay: TimerDelay,
     /// The runner that takes the steps of a scenario; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
     /// `None` for a run without a socket.
@@ -191,6 +194,7 @@ impl Timeline {
             ..super::points::record(&self.cluster, self.clock)
         };
         self.exits.update(&mut record);
+        record.note_timer_delay(self.timer_delay.mean_ns());
         record
     }
 
@@ -227,6 +231,7 @@ impl Timeline {
             prober: prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
             examples: self.state.examples,
             leaders: self.state.leaders,
+            timer_delay: self.timer_delay,
             removed: self.director.removed_members().into_iter().chain(removed_for_good).collect(),
             absent_until: BTreeMap::new(),
             wait,
@@ -303,6 +308,9 @@ impl Timeline {
             Incoming::Observed { node, asked, life, mut view, process } => {
                 if self.state.asked.get(&node) == Some(&asked) {
                     self.state.asked.remove(&node);
+                }
+                if process == ProcessState::Running {
+                    self.seen_running(node);
                 }
                 if let Some(view) = &view {
                     self.note_view(now, node, view, asked);
@@ -422,6 +430,9 @@ impl Timeline {
                 }
                 if phase > Phase::Faults {
                     self.state.entries.end();
+                }
+                if phase == Phase::Recovery {
+                    self.timer_delay.reset();
                 }
                 if phase >= Phase::Settling {
                     self.audit_writers.abort_all();

@@ -102,6 +102,9 @@ pub struct RunRecord {
     /// What became of a cluster that did not recover in time, if that was examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
+    /// For a cluster that did not recover or come up: the mean delay of the harness's timers while it waited for that, in true time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timer_delay_ns: Option<Nanos>,
     /// The nodes that served nothing after the healing, although they should.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub silent: Vec<SilentNode>,
@@ -223,6 +226,7 @@ impl RunRecord {
             leader_answer: None,
             restarts: None,
             outage: None,
+            timer_delay_ns: None,
             silent: Vec::new(),
             returns: Vec::new(),
             deaths: Vec::new(),
@@ -239,6 +243,11 @@ impl RunRecord {
             undecided_start: None,
             guests: None,
         }
+    }
+
+    /// Keeps the mean delay of the harness's timers if it may explain why the cluster does not work.
+    pub fn note_timer_delay(&mut self, mean_ns: Nanos) {
+        self.timer_delay_ns = self.recovered_after.is_none().then_some(mean_ns);
     }
 }
 

@@ -5,7 +5,7 @@
 
 mod processes;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -54,6 +54,8 @@ struct ActiveFaults {
     /// The ledger's entries of each node that a step has taken down, or that may exit because of a step. A node has several only after a
     /// fault whose outcome is unknown.
     nodes: BTreeMap<NodeId, Vec<FaultId>>,
+    /// Those of `nodes` whose process is proven to have ended. The others may run while their entry stands.
+    ended: BTreeSet<NodeId>,
     /// Cuts, oldest first.
     cuts: Vec<ActiveCut>,
     /// Faults of the registry, by label. Held while one is installed.

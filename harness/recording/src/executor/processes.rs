@@ -1,7 +1,7 @@
 //! The steps that take the process of a node down, and those that have it running again.
 //!
 //! Invariant: the nemesis injects each kill, stop, pause and power failure. The steps hold an entry of the ledger for a node, from the
-//! first such fault until a step has the node running again. A later fault takes the place of the earlier one, which is recorded as ended.
+//! first such fault until the node runs again. A later fault takes the place of the earlier one, which is recorded as ended.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 
 use super::{ActionError, Done, Ongoing, OngoingState, StepExecutor, proof_of, undone};
 use crate::error::Result;
-use crate::faults::AimedFault;
+use crate::faults::{AimedFault, RestoredBy};
 
 impl StepExecutor {
     /// Waits until no other action changes the processes of these nodes.
@@ -140,6 +140,11 @@ impl StepExecutor {
                 for earlier in active.nodes.insert(fault.node, vec![id]).unwrap_or_default() {
                     self.faults.supersede(earlier, fault.kind.name())?;
                 }
+                if fault.kind == NodeFaultKind::Pause {
+                    active.ended.remove(&fault.node);
+                } else {
+                    active.ended.insert(fault.node);
+                }
             }
             // The earlier fault may still be in force: a paused node ignores SIGTERM.
             Injection::Indeterminate(_) => active.nodes.entry(fault.node).or_default().push(id),
@@ -167,8 +172,9 @@ impl StepExecutor {
     /// Ends the faults that have kept a node down or paused, because the node runs.
     async fn release(&self, node: NodeId) -> Done<()> {
         let mut active = self.active.lock().await;
+        active.ended.remove(&node);
         for id in active.nodes.remove(&node).unwrap_or_default() {
-            undone(id, self.faults.hand_back(id).await?)?;
+            undone(id, self.faults.hand_back(id, RestoredBy::Step).await?)?;
         }
         // A fault whose slot is locked is still being installed, and so is about other nodes.
         for mut slot in active.faults.values().filter_map(|slot| slot.try_lock().ok()) {
@@ -178,7 +184,25 @@ impl StepExecutor {
             };
             let runs = |node: &NodeId| self.cluster.process(*node) == ProcessState::Running;
             if nodes.contains(&node) && nodes.iter().all(runs) {
-                *state = OngoingState::Ended(undone(*id, self.faults.hand_back(*id).await?)?);
+                *state =
+                    OngoingState::Ended(undone(*id, self.faults.hand_back(*id, RestoredBy::Step).await?)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a step has ended the process of this node, and none has started it again. It is `false` while an action is recorded.
+    pub(crate) fn holds_down(&self, node: NodeId) -> bool {
+        self.active.try_lock().is_ok_and(|active| active.ended.contains(&node))
+    }
+
+    /// Ends the faults that hold a node down if the node runs, although no step has started it.
+    pub(crate) async fn release_restarted(&self, node: NodeId) -> Result {
+        let _alone = self.lock_nodes(&[node]).await;
+        let mut active = self.active.lock().await;
+        if self.cluster.process(node) == ProcessState::Running && active.ended.remove(&node) {
+            for id in active.nodes.remove(&node).unwrap_or_default() {
+                self.faults.hand_back(id, RestoredBy::OtherFault).await?;
             }
         }
         Ok(())

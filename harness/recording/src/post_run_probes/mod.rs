@@ -23,6 +23,7 @@ use super::exits::Exits;
 use super::leaders::LeaderWatch;
 use super::output::{self, PROGRESS_EVERY};
 use super::prober::Prober;
+use super::timer_delay::TimerDelay;
 use super::watch::NodeWatch;
 use crate::error::Result;
 
@@ -78,6 +79,7 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) prober: Prober,
     pub(super) examples: Examples,
     pub(super) leaders: LeaderWatch,
+    pub(super) timer_delay: TimerDelay,
     /// The members that steps have removed from the cluster.
     pub(super) removed: Vec<NodeId>,
     /// When each node has last failed to serve a call of the probes.

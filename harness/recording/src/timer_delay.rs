@@ -1,0 +1,78 @@
+//! Measures how late the timers of the recording process fire.
+//!
+//! The clients and the packet switch run in this process. On a host that gives it too little processor time, calls time out and
+//! messages come late, and a correct store can look dead.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::{Duration, Instant};
+
+use rundir::Nanos;
+
+const INTERVAL: Duration = Duration::from_millis(25);
+
+/// A timer that repeats until this is dropped.
+pub(super) struct TimerDelay(Arc<Mutex<Ticks>>);
+
+struct Ticks {
+    since: Instant,
+    count: u32,
+}
+
+impl TimerDelay {
+    pub(super) fn start() -> Self {
+        let ticks = Arc::new(Mutex::new(Ticks::none()));
+        tokio::spawn(count_ticks(Arc::downgrade(&ticks)));
+        Self(ticks)
+    }
+
+    /// Forgets the delays so far.
+    pub(super) fn reset(&self) {
+        *lock(&self.0) = Ticks::none();
+    }
+
+    /// The mean delay since the start or the last reset, in true time.
+    pub(super) fn mean_ns(&self) -> Nanos {
+        let ticks = lock(&self.0);
+        // The tick that is awaited counts too, so the mean is never too high.
+        let period = ticks.since.elapsed() / ticks.count.saturating_add(1);
+        period.saturating_sub(INTERVAL).as_nanos() as Nanos
+    }
+}
+
+impl Ticks {
+    fn none() -> Self {
+        Self { since: Instant::now(), count: 0 }
+    }
+}
+
+async fn count_ticks(ticks: Weak<Mutex<Ticks>>) {
+    loop {
+        tokio::time::sleep(INTERVAL).await;
+        let Some(ticks) = ticks.upgrade() else { return };
+        let mut ticks = lock(&ticks);
+        ticks.count = ticks.count.saturating_add(1);
+    }
+}
+
+fn lock(ticks: &Mutex<Ticks>) -> MutexGuard<'_, Ticks> {
+    ticks.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn the_time_in_which_the_process_did_not_run_is_a_delay() {
+        let delay = TimerDelay::start();
+        // This blocks the only thread of the runtime, as a busy host does.
+        std::thread::sleep(5 * INTERVAL);
+        assert!(u128::from(delay.mean_ns()) >= (4 * INTERVAL).as_nanos());
+    }
+
+    #[test]
+    fn a_timer_that_fires_in_time_has_no_delay() {
+        let delay = TimerDelay(Arc::new(Mutex::new(Ticks { since: Instant::now(), count: u32::MAX })));
+        assert_eq!(delay.mean_ns(), 0);
+    }
+}
