@@ -25,7 +25,7 @@ matrix:
       zh: 客户端持有带 TTL 的键时，leader 崩溃
       role: leader
       worst-case:
-        with: { en: with 300 ms of lag, zh: 复制延迟 300 ms 时 }
+        with: { en: if they lag, zh: follower 落后时 }
         without: { en: if the followers are up to date, zh: follower 没有落后时 }
       race: true
     # A key that the failover has lost shows only while its TTL lasts.
@@ -34,7 +34,19 @@ matrix:
       - kill: L
         label: fault
         worst-case: false
-      - call: crash-with-lag
+      # This is `crash-with-lag`, which can write no marker beside leases. Only a client can put a lease at risk, so it gets more time.
+      - call: lag-behind
+        with: { ahead: L, limit: 1s }
+        worst-case: true
+      - if: others(L) != {}
+        worst-case: true
+        then:
+          - wait: write
+            within: 1s
+            else: []
+          - fault: { connections: { target: L, how: reset, links: all } }
+            label: discarded
+      - kill: L
         worst-case: true
       - call: hold
       - heal: all
