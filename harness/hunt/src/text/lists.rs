@@ -6,6 +6,7 @@ use checker::history::visible;
 use checker::verdict::counted;
 use episodes::scope::{MORE_TIME, Priority, Scope};
 use events::moment::Moment;
+use rundir::without_numbers;
 use util::exit::Exit;
 
 use super::Detail;
@@ -39,6 +40,20 @@ fn first(mut lines: Vec<String>, shown: usize, place_of_others: &str) -> Vec<Str
 
 fn never(counts: &BTreeMap<String, u64>) -> impl Iterator<Item = &String> {
     counts.iter().filter(|(_, count)| **count == 0).map(|(name, _)| name)
+}
+
+/// One line for each reason. Reasons that differ only in their numbers share a line, or a busy host would fill several screens.
+fn counted_reasons(counts: &BTreeMap<String, u64>) -> Vec<String> {
+    let mut alike: BTreeMap<String, Vec<(&String, u64)>> = BTreeMap::new();
+    for (why, count) in counts {
+        alike.entry(without_numbers(why)).or_default().push((why, *count));
+    }
+    let line = |reasons: Vec<(&String, u64)>| {
+        let count = reasons.iter().map(|(_, count)| *count).fold(0, u64::saturating_add);
+        let others = if reasons.len() > 1 { " (the numbers vary)" } else { "" };
+        format!("{count} x {}{others}", reasons[0].0)
+    };
+    alike.into_values().map(line).collect()
 }
 
 impl Summary {
@@ -138,8 +153,7 @@ impl Summary {
     /// What has happened beside the findings.
     fn news(&self, detail: Detail) -> Vec<List> {
         let kept_going = self.kept_going.clone().unwrap_or_default();
-        let mut undecided =
-            Vec::from_iter(self.undecided.iter().map(|(why, count)| format!("{count} x {why}")));
+        let mut undecided = counted_reasons(&self.undecided);
         // A few episodes without a verdict are usual under faults, so a pass gives only their reasons.
         if detail == Detail::All || self.exit() != Exit::AsExpected {
             undecided.extend(self.undecided_runs.iter().map(|run| format!("see {run}")));
@@ -183,5 +197,19 @@ impl KeptGoing {
         let seen = || self.accepted.iter().filter_map(|finding| finding.cause.as_ref());
         let is_seen = |id: &str| seen().any(|cause| covers(id, &cause.id) || covers(id, &cause.old_id()));
         self.ids.iter().filter(|id| !is_seen(id)).map(|id| visible(id).into_owned()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reasons_that_differ_only_in_their_numbers_share_a_line() {
+        let counts = [("53 of 65 calls timed out", 1), ("7 of 9 calls timed out", 2), ("n1 hangs", 4)];
+        assert_eq!(
+            counted_reasons(&counts.map(|(why, count)| (why.to_owned(), count)).into()),
+            ["3 x 53 of 65 calls timed out (the numbers vary)", "4 x n1 hangs"]
+        );
     }
 }
