@@ -73,7 +73,6 @@ steps:
   - power-loss: n1
   - {{ wait: running(n1), within: 30s }}
   - put: {{ key: a, value: 1 }}
-  - wait: 500ms
 ",
         place.path().display()
     );

@@ -1,7 +1,7 @@
 //! Measures how late the timers of the recording process fire.
 //!
 //! The clients and the packet switch run in this process. On a host that gives it too little processor time, calls time out and
-//! messages come late, and a correct store can look dead.
+//! messages come late, and a correct store can miss its deadline for recovery.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
@@ -33,15 +33,19 @@ impl TimerDelay {
     /// The mean delay since the start or the last reset, in true time.
     pub(super) fn mean_ns(&self) -> Nanos {
         let ticks = lock(&self.0);
-        // The tick that is awaited counts too, so the mean is never too high.
-        let period = ticks.since.elapsed() / ticks.count.saturating_add(1);
-        period.saturating_sub(INTERVAL).as_nanos() as Nanos
+        ticks.mean_delay_ns(ticks.since.elapsed())
     }
 }
 
 impl Ticks {
     fn none() -> Self {
         Self { since: Instant::now(), count: 0 }
+    }
+
+    fn mean_delay_ns(&self, elapsed: Duration) -> Nanos {
+        // The tick that is awaited counts too, so the mean is never too high.
+        let period = elapsed / self.count.saturating_add(1);
+        period.saturating_sub(INTERVAL).as_nanos() as Nanos
     }
 }
 
@@ -71,8 +75,9 @@ mod tests {
     }
 
     #[test]
-    fn a_timer_that_fires_in_time_has_no_delay() {
-        let delay = TimerDelay(Arc::new(Mutex::new(Ticks { since: Instant::now(), count: u32::MAX })));
-        assert_eq!(delay.mean_ns(), 0);
+    fn the_delay_is_what_a_tick_has_taken_beyond_its_interval() {
+        let mean =
+            |count| Duration::from_nanos(Ticks { count, ..Ticks::none() }.mean_delay_ns(40 * INTERVAL));
+        assert_eq!([mean(39), mean(19), mean(0)], [Duration::ZERO, INTERVAL, 39 * INTERVAL]);
     }
 }
