@@ -19,7 +19,7 @@ use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
 /// The most characters of a node's answer in a remark.
 const ANSWER_LENGTH_MAX: usize = 200;
 /// From this mean delay of the harness's timers on, the host is to blame for an outage. Each message passes the harness, so a round
-/// trip then takes as long as a short election timeout. Hunts that use all cores have delays of a few milliseconds.
+/// trip then takes as long as a short election timeout.
 const TIMER_DELAY_MAX_NS: Nanos = 25_000_000;
 
 /// The checks that every run is subject to.
