@@ -18,8 +18,15 @@ question:
       WAIT tells the client that a write is not safe. It does not undo the write, and other clients can still read it.
 system: { use: redis-sentinel, nodes: 3 }
 workload: { kind: set, clients: 6, rate: 100/s, keys: 2, mix: { add: 1 } }
-duration: 11s
-faults: { every: 6s, mix: [{ pause: { target: leader, for: 4s } }] }
+duration: 45s
+faults:
+  steps:
+    - wait: 3s
+    - pause: { target: leader, for: 4s }
+    - wait: healed
+    # Until the sentinels demote the old master, it still has its writes, and a final read there would find them.
+    - wait: deposed
+  within: 30s
 checks: [lost-commits]
 matrix:
   - cell: failover
