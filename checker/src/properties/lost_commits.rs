@@ -26,7 +26,7 @@ use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OP
 use crate::model::Turn;
 use crate::params::Params;
 use crate::sort;
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Verdict, counted};
 pub(super) use counters::judge as of_counters;
 use overwritten::{Hidden, Timeline};
 
@@ -85,6 +85,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             KeyVerdict::Kept => {
                 let hidden = timeline.map(|timeline| timeline.hidden(&calls, is_final));
                 tally.add(acknowledged, hidden.unwrap_or_default());
+                tally.diverged_keys += u64::from(has_diverged(&updates, &reads));
             }
             KeyVerdict::NotRead if key.0.starts_with(WRITE_ONCE_PREFIX) => tally.not_sampled += acknowledged,
             KeyVerdict::NotRead if acknowledged > 0 => unread.push(key),
@@ -182,6 +183,8 @@ struct Tally {
     hidden: Hidden,
     /// Writes to keys that are written once, and that the final reads left out.
     not_sampled: u64,
+    /// The keys whose updates are spread over several final reads.
+    diverged_keys: u64,
 }
 
 impl Tally {
@@ -193,7 +196,14 @@ impl Tally {
 
     fn coverage(&self) -> Coverage {
         let Hidden { replaced, missed } = self.hidden;
+        let diverged = counted(self.diverged_keys, "keys");
         let limits = [
+            (
+                self.diverged_keys,
+                format!(
+                    "the replicas of {diverged} have diverged, so updates may still be lost: no final read has them all"
+                ),
+            ),
             (replaced, format!("later writes replaced {replaced} of them, and can hide a loss")),
             (missed, format!("{missed} of those may be lost: a read missed them, and nobody saw them again")),
             (self.not_sampled, format!("{} more were not read at the end", self.not_sampled)),
@@ -271,6 +281,14 @@ fn missing_elements<'h>(
     }
     let gone = updates.iter().filter(|call| call.puts().is_some_and(|item| !shown.contains(item)));
     Ok(gone.filter_map(|call| Some((*call, *reads.iter().find(|read| call.ret < read.call)?))).collect())
+}
+
+/// Whether each final read of a list or a set lacks an element that another one has, as in a split brain. The store may still merge
+/// its replicas, so that proves no loss. But it may also discard one of them.
+fn has_diverged<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> bool {
+    let is_incomplete =
+        |read: &Call<'h>| missing_elements(updates, &[*read]).is_ok_and(|gone| !gone.is_empty());
+    reads.len() > 1 && only_grows(updates) && reads.iter().all(is_incomplete)
 }
 
 /// Registers: some order of the updates must end in what the read saw.

@@ -59,6 +59,20 @@ fn holds_says_which_writes_it_could_not_judge() {
 }
 
 #[test]
+fn holds_says_that_no_replica_has_all_elements() {
+    let ending_in = |one: &str, other: &str| {
+        let appends = "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok";
+        on_history(
+            "lost-commits",
+            &format!("{appends}\nfinal\n2 invoke read l\n2 ok {one}\n3 invoke read l\n3 ok {other}"),
+        )
+    };
+    assert!(unit(&ending_in("[1]", "[2]")).contains("the replicas of 1 key have diverged"));
+    assert_eq!(unit(&ending_in("[1]", "[1,2]")), "acknowledged updates", "a replica that only lags");
+    assert_violated(&ending_in("[1]", "[1]"), "is gone");
+}
+
+#[test]
 fn keys_that_are_written_once_are_sampled() {
     let writes = "1 invoke write once-1 1\n1 ok\n1 invoke write once-2 2\n1 ok\nfinal";
     let on = |reads: &str| on_history("lost-commits", &format!("{writes}\n{reads}"));
