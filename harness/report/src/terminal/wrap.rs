@@ -9,7 +9,8 @@ const COMMANDS: [&str; 4] = ["raftcheck ", "sudo ", "apt-get ", "ulimit "];
 const HANG: usize = 2;
 /// The least room for the last column of a table.
 const LAST_COLUMN_MIN: usize = 28;
-/// Chinese text has no spaces. It may break after any character, but not before these.
+/// Chinese text has no spaces. It may break after any character, but not after the opening ones or before the closing ones.
+const OPENING: &str = "（《";
 const CLOSING: &str = "，。、；：？！）”》";
 
 /// A text whose lines have `width` columns at most.
@@ -44,7 +45,9 @@ fn pieces(line: &str) -> impl Iterator<Item = &str> {
     let mut rest = line;
     std::iter::from_fn(move || {
         let mut pairs = rest.chars().zip(rest.char_indices().skip(1));
-        let may_break = |one, next| one == ' ' || is_wide(one) && next != ' ' && !CLOSING.contains(next);
+        let may_break = |one, next| {
+            one == ' ' || is_wide(one) && !OPENING.contains(one) && next != ' ' && !CLOSING.contains(next)
+        };
         let end = pairs.find(|(one, (_, next))| may_break(*one, *next)).map_or(rest.len(), |(_, (at, _))| at);
         let piece;
         (piece, rest) = rest.split_at(end);
@@ -56,12 +59,13 @@ fn pieces(line: &str) -> impl Iterator<Item = &str> {
 fn start_of_command(line: &str) -> Option<usize> {
     let is_command = |text: &str| {
         let unquoted = text.split('\'').step_by(2).collect::<Vec<_>>().join("''");
-        let is_sentence = [", ", "; ", ". ", "  "].iter().any(|mark| unquoted.contains(mark));
+        let is_sentence =
+            [", ", "; ", ". ", "  ", "，", "；", "。"].iter().any(|mark| unquoted.contains(mark));
         COMMANDS.iter().any(|start| text.starts_with(start)) && !is_sentence
     };
     let indent = line.len() - line.trim_start_matches(' ').len();
-    let labels = line.match_indices(": ").map(|(at, label)| at + label.len());
-    std::iter::once(indent).chain(labels).find(|at| is_command(&line[*at..]))
+    let labels = line.match_indices(": ").chain(line.match_indices('：')).map(|(at, label)| at + label.len());
+    std::iter::once(indent).chain(labels).filter(|at| is_command(&line[*at..])).min()
 }
 
 /// The column in which the rest of a line stands.
@@ -123,6 +127,7 @@ mod tests {
     fn a_command_or_a_path_stays_whole() {
         let command = "raftcheck run a.yaml --set 'x=[1, 2]' --seed 7";
         assert_eq!(wrap(&format!("AGAIN: {command}"), 30), format!("AGAIN:\n  {command}"));
+        assert_eq!(wrap(&format!("重试：{command}"), 30), format!("重试：\n  {command}"));
         assert_eq!(wrap(&format!("  {command}"), 30), format!("  {command}"));
         assert_eq!(wrap("page a/very/long/path.html is it", 20), "page\n  a/very/long/path.html\n  is it");
         assert_eq!(wrap("raftcheck runs, and judges", 20), "raftcheck runs, and\n  judges");
@@ -132,6 +137,7 @@ mod tests {
     fn colours_take_no_room_and_chinese_twice_as_much() {
         assert_eq!(wrap("\x1b[32;1mok\x1b[0m one two", 10), "\x1b[32;1mok\x1b[0m one two");
         assert_eq!(wrap("节点挂了，还能写吗", 8), "节点挂\n  了，还\n  能写吗");
+        assert_eq!(wrap("节点挂（12）", 8), "节点挂\n  （12）");
         assert_eq!(shorten("节点\x1b挂了还能写", 10), "节点 挂...");
         assert_eq!(shorten("abcdef", 2), "..");
     }
