@@ -11,7 +11,7 @@ pub struct Bilingual {
     pub en: String,
 }
 
-/// The languages of the catalogue.
+/// The languages of the catalogue and of results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Language {
@@ -19,6 +19,16 @@ pub enum Language {
     Zh,
     /// English.
     En,
+}
+
+impl Language {
+    /// The one of two texts that is in this language.
+    pub fn pick<'t>(self, zh: &'t str, en: &'t str) -> &'t str {
+        match self {
+            Self::Zh => zh,
+            Self::En => en,
+        }
+    }
 }
 
 /// The question that a suite answers.
@@ -39,9 +49,6 @@ pub struct Question {
 
 impl Bilingual {
     pub fn text(&self, language: Language) -> &str {
-        match language {
-            Language::Zh => &self.zh,
-            Language::En => &self.en,
-        }
+        language.pick(&self.zh, &self.en)
     }
 }

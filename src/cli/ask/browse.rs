@@ -9,7 +9,6 @@ use suite::Language;
 use util::exit::Failure;
 
 use super::scope::Scope;
-use super::show::word;
 use super::{Args, pick};
 use crate::catalogue::Heading;
 use crate::catalogue::browse::{Menus, Trouble, Wish};
@@ -37,7 +36,7 @@ pub(super) fn walk(
     });
     let troubles: Vec<Item<'_>> = troubles.collect();
     let command = |name: &str| args.command(&format!("--browse {name}"));
-    let title = word(language, "什么坏了？", "What broke?");
+    let title = language.pick("什么坏了？", "What broke?");
     let Some(at) = step(title, &troubles, path.first(), &command, language)? else { return Ok(Vec::new()) };
     let trouble = &menus.troubles[at];
     let wishes = trouble.wishes.iter().map(|wish| Item {
@@ -46,7 +45,7 @@ pub(super) fn walk(
         has_questions: has_questions(wish),
     });
     let wishes: Vec<Item<'_>> = wishes.collect();
-    let title = word(language, "你想知道什么？", "What do you want to know?");
+    let title = language.pick("你想知道什么？", "What do you want to know?");
     let command = |name: &str| command(&format!("{} {name}", trouble.name));
     let Some(at) = step(title, &wishes, path.get(1), &command, language)? else { return Ok(Vec::new()) };
     let questions = scope.offered(&trouble.wishes[at].questions);
@@ -70,8 +69,7 @@ fn step(
         if items[at].has_questions {
             return Ok(Some(at));
         }
-        print(word(
-            language,
+        print(language.pick(
             "这一项里没有可以在这个存储上实测的问题。\n\n",
             "No question of this menu can be measured on this store.\n\n",
         ));
@@ -82,6 +80,6 @@ fn step(
     };
     let lines: String = (1..).zip(shown.iter().map(|at| &items[*at])).map(line).collect();
     print(&format!("{title}\n\n{lines}\n"));
-    let prompt = word(language, "输入序号；直接回车退出：", "Type a number, or only Enter to leave: ");
+    let prompt = language.pick("输入序号；直接回车退出：", "Type a number, or only Enter to leave: ");
     Ok(pick::numbers(prompt, shown.len()).first().map(|at| shown[*at]))
 }

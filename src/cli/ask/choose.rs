@@ -7,7 +7,6 @@ use suite::Language;
 use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
-use super::show::word;
 use super::{Args, browse, json, pick, show};
 use crate::catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood};
 use crate::cli::failure;
@@ -100,7 +99,7 @@ fn pick_among(
         }
         print(&pick::closest_first(candidates, args, scope, language)?);
         let others = args.command(if args.names_store() { "--list" } else { "--browse" });
-        print(&format!("{}{others}\n", word(language, "都不是？试试：", "If none fits: ")));
+        print(&format!("{}{others}\n", language.pick("都不是？试试：", "If none fits: ")));
         picked = pick::choose(candidates, language);
     }
     if candidates.is_empty() {

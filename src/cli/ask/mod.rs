@@ -136,13 +136,12 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if chosen.names.is_empty() {
         return Ok(Exit::AsExpected);
     }
-    let _busy = busy(show::word(language, "正在读取问题", "reading the questions"));
+    let _busy = busy(language.pick("正在读取问题", "reading the questions"));
     let catalogue = Catalogue::part(&chosen.names.iter().map(String::as_str).collect::<Vec<_>>())?;
     let entries = entries(args, &catalogue, &chosen);
     check_arguments(args, &entries)?;
     interrupt::watch()?;
-    let opening =
-        if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
+    let opening = if args.query.is_empty() { "" } else { language.pick("理解为：", "Understood as: ") };
     let (mut exit, mut results) = answer(args, &catalogue, &entries, opening, language);
     let outcome = measured::on_bundled_node(args, &entries, language)?;
     exit = exit.worst(outcome.exit);
@@ -196,7 +195,7 @@ fn demonstrate(
         note(&format!("note: no run shows this answer: {failure}"));
         return Ok((Exit::AsExpected, Results::default()));
     }
-    let opening = show::word(language, "\n用运行来演示：", "\nA run shows it: ");
+    let opening = language.pick("\n用运行来演示：", "\nA run shows it: ");
     let (exit, results) = answer(args, &catalogue, &entries, opening, language);
     // The words are the answer. A run that decides nothing does not take it back.
     Ok((if matches!(exit, Exit::Differs | Exit::Interrupted) { exit } else { Exit::AsExpected }, results))

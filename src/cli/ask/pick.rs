@@ -13,7 +13,7 @@ use util::stdout;
 
 use super::Args;
 use super::scope::Scope;
-use super::show::{first_paragraph, prose, word};
+use super::show::{first_paragraph, prose};
 use crate::catalogue::{Catalogue, Heading};
 
 /// The questions under a title, with numbers.
@@ -49,8 +49,7 @@ pub(super) fn closest_first(
     language: Language,
 ) -> Result<String, Failure> {
     let Some((closest, others)) = candidates.split_first() else { return Ok(String::new()) };
-    let title = word(
-        language,
+    let title = language.pick(
         "不能确定你问的是哪个问题。最接近的是：",
         "It is not clear which question you mean. This is the closest one:",
     );
@@ -58,18 +57,17 @@ pub(super) fn closest_first(
     let catalogue = Catalogue::part(&[closest.id])?;
     if let Some(answer) = catalogue.entry(closest.id).and_then(|entry| catalogue.general_answer(entry)) {
         let label = match args.names_store() {
-            true => word(
-                language,
+            true => language.pick(
                 "它的一般答案（没有在你的存储上实测）：",
                 "Its general answer, not measured on your store: ",
             ),
-            false => word(language, "它的简答（没有运行）：", "Its short answer, without a run: "),
+            false => language.pick("它的简答（没有运行）：", "Its short answer, without a run: "),
         };
         text += &prose(&format!("{label}{}", first_paragraph(answer.text(language))));
         text.push('\n');
     }
     if !others.is_empty() {
-        let title = word(language, "也可能是：", "You may also mean:");
+        let title = language.pick("也可能是：", "You may also mean:");
         let _ = writeln!(text, "{title}\n\n{}", numbered(2, others, args, scope, language));
     }
     Ok(text)
@@ -85,8 +83,7 @@ pub(super) fn unanswered_part(
     if candidates.is_empty() {
         return String::new();
     }
-    let title = word(
-        language,
+    let title = language.pick(
         "\n问题的另一部分还没有作答。可能是：",
         "\nAnother part of your question has no answer yet. It may be one of these:",
     );
@@ -100,8 +97,7 @@ pub(super) fn is_possible() -> bool {
 
 /// Lets the user choose questions of a [`list`].
 pub(super) fn choose(questions: &[&'static Heading], language: Language) -> Vec<&'static Heading> {
-    let prompt = word(
-        language,
+    let prompt = language.pick(
         "输入一个或几个序号；直接回车表示都不是：",
         "Type one or more numbers, or only Enter for none: ",
     );

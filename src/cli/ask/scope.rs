@@ -5,7 +5,6 @@
 use suite::Language;
 use suite::scenario::TargetRole;
 
-use super::show::word;
 use crate::catalogue::black_box::Mismatch;
 use crate::catalogue::{Heading, QueryResult, StoreCatalogue, find};
 
@@ -53,18 +52,15 @@ impl<'a> Scope<'a> {
     ) -> Option<&'static str> {
         let Scope::Store(store) = self else { return None };
         Some(match store.mismatch(closest.id, query)? {
-            Mismatch::Role(TargetRole::Follower) => word(
-                language,
+            Mismatch::Role(TargetRole::Follower) => language.pick(
                 "你问的是 follower，而最接近的实验把故障注入 leader。",
                 "You ask about a follower, but the closest experiment injects its fault into the leader.",
             ),
-            Mismatch::Role(TargetRole::Leader) => word(
-                language,
+            Mismatch::Role(TargetRole::Leader) => language.pick(
                 "你问的是 leader，而最接近的实验把故障注入 follower。",
                 "You ask about the leader, but the closest experiment injects its fault into a follower.",
             ),
-            Mismatch::Count => word(
-                language,
+            Mismatch::Count => language.pick(
                 "最接近的实验中，发生故障的节点数与你问的不同。",
                 "The closest experiment injects its fault into another number of nodes than you ask about.",
             ),

@@ -6,8 +6,6 @@ use suite::{
     Behaviour, Claim, ClaimedEvent, Degrades, Expect, Factor, Language, Liveness, ProgressKind, Suite, When,
 };
 
-use super::show::word;
-
 /// The damage that a violated check means. The order is that of importance to a user of the store.
 const DAMAGE: &[(&str, &str, &str)] = &[
     ("lost-commits", "已确认的写丢了", "An acknowledged write is gone"),
@@ -61,9 +59,9 @@ impl Mark {
 
     pub(in crate::cli) fn word(self, language: Language) -> &'static str {
         match self {
-            Mark::Safe => word(language, "安全", "safe"),
-            Mark::Stalls => word(language, "停滞", "stalls"),
-            Mark::Unsafe => word(language, "不安全", "unsafe"),
+            Mark::Safe => language.pick("安全", "safe"),
+            Mark::Stalls => language.pick("停滞", "stalls"),
+            Mark::Unsafe => language.pick("不安全", "unsafe"),
         }
     }
 }
@@ -84,18 +82,18 @@ pub(in crate::cli) fn outcome(
     language: Language,
 ) -> String {
     let mut sentences: Vec<String> = match &suite.expect {
-        Expect::Safe => vec![word(language, "没有发现错误", "No error was found").to_owned()],
+        Expect::Safe => vec![language.pick("没有发现错误", "No error was found").to_owned()],
         Expect::Shows(claims) => shown(suite, claims, situation, language),
         Expect::Violates(_) => {
-            telling(violated).map(|(_, zh, en)| word(language, zh, en).to_owned()).collect()
+            telling(violated).map(|(_, zh, en)| language.pick(zh, en).to_owned()).collect()
         }
     };
     if sentences.is_empty() {
-        let opening = word(language, "这些检查发现了错误：", "These checks found an error: ");
+        let opening = language.pick("这些检查发现了错误：", "These checks found an error: ");
         sentences.push(format!("{opening}{}", violated.join(", ")));
     }
     sentences.dedup();
-    sentences.iter().map(|text| sentence(text, language)).collect::<Vec<_>>().join(word(language, "", " "))
+    sentences.iter().map(|text| sentence(text, language)).collect::<Vec<_>>().join(language.pick("", " "))
 }
 
 /// A text with a full stop, and with a capital letter unless it begins with a name such as `n1` or `commitIndex`.
@@ -105,7 +103,7 @@ pub(in crate::cli) fn sentence(text: &str, language: Language) -> String {
     if language == Language::En && !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase()) {
         text[..1].make_ascii_uppercase();
     }
-    text + word(language, "。", ".")
+    text + language.pick("。", ".")
 }
 
 /// The claims in the order of the steps. Two of them may say the opposite about different parts of the run, so "later" parts them.
@@ -128,7 +126,7 @@ fn shown(
         .collect();
     told.sort_by_key(|(line, _)| *line);
     let is_later = |at: usize| at > 0 && told[at - 1].0.is_some() && told[at - 1].0 < told[at].0;
-    let opening = |at| if is_later(at) { word(language, "之后，", "later, ") } else { "" };
+    let opening = |at| if is_later(at) { language.pick("之后，", "later, ") } else { "" };
     told.iter().enumerate().map(|(at, (_, text))| format!("{}{text}", opening(at))).collect()
 }
 
@@ -146,32 +144,32 @@ fn begin(suite: &Suite, label: Option<&str>) -> Option<usize> {
 /// "1.2 s", "350 毫秒".
 fn time(ns: u64, language: Language) -> String {
     match ns {
-        ..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, word(language, "毫秒", "ms")),
-        _ => format!("{} {}", ns as f64 / 1e9, word(language, "秒", "s")),
+        ..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, language.pick("毫秒", "ms")),
+        _ => format!("{} {}", ns as f64 / 1e9, language.pick("秒", "s")),
     }
 }
 
 fn live(claim: &Liveness, language: Language) -> String {
     let text = match claim.of {
         ProgressKind::Writes => {
-            word(language, "写入能够成功，中断不超过 {}", "writes succeed, with no gap of more than {}")
+            language.pick("写入能够成功，中断不超过 {}", "writes succeed, with no gap of more than {}")
         }
         ProgressKind::Reads => {
-            word(language, "读能得到回答，中断不超过 {}", "reads get answers, with no gap of more than {}")
+            language.pick("读能得到回答，中断不超过 {}", "reads get answers, with no gap of more than {}")
         }
-        ProgressKind::Elections => word(language, "{}之内选出了 leader", "a leader is elected within {}"),
+        ProgressKind::Elections => language.pick("{}之内选出了 leader", "a leader is elected within {}"),
     };
     text.replace("{}", &time(claim.bound_ns, language))
 }
 
 fn stalls(claim: &Liveness, language: Language) -> String {
     let text = match claim.of {
-        ProgressKind::Writes => word(language, "至少 {}没有写入成功", "no write succeeds for at least {}"),
+        ProgressKind::Writes => language.pick("至少 {}没有写入成功", "no write succeeds for at least {}"),
         ProgressKind::Reads => {
-            word(language, "至少 {}没有读得到回答", "no read gets an answer for at least {}")
+            language.pick("至少 {}没有读得到回答", "no read gets an answer for at least {}")
         }
         ProgressKind::Elections => {
-            word(language, "至少 {}选不出 leader", "no leader is elected for at least {}")
+            language.pick("至少 {}选不出 leader", "no leader is elected for at least {}")
         }
     };
     text.replace("{}", &time(claim.bound_ns, language))
@@ -216,7 +214,7 @@ fn behaviour(claim: &Behaviour, language: Language) -> String {
 fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
     let name = format!("{}.{}", claim.measure, claim.aggregate);
     let known = MEASURES.iter().find(|(known, ..)| *known == name);
-    let what = known.map_or(name.as_str(), |(_, zh, en)| word(language, zh, en));
+    let what = known.map_or(name.as_str(), |(_, zh, en)| language.pick(zh, en));
     let (factor, is_floor) = match claim.factor {
         Factor::AtLeast(factor) => (factor, true),
         Factor::AtMost(factor) => (factor, false),
@@ -224,13 +222,13 @@ fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
     // Less throughput is worse, and more of anything else.
     let is_rate = claim.measure == "throughput";
     let bound = if is_floor == is_rate {
-        word(language, "至多", "at most")
+        language.pick("至多", "at most")
     } else {
-        word(language, "至少", "at least")
+        language.pick("至少", "at least")
     };
     let (size, unit) = match is_rate {
-        true => ((100.0 / factor).round(), word(language, "%", " % of")),
-        false => (factor, word(language, " 倍", " times")),
+        true => ((100.0 / factor).round(), language.pick("%", " % of")),
+        false => (factor, language.pick(" 倍", " times")),
     };
     match (language, &claim.node) {
         (Language::Zh, None) => format!("{what}{bound}是“{control}”时的 {size}{unit}"),

@@ -18,14 +18,6 @@ fn style() -> Style {
     Style::of(&io::stdout())
 }
 
-/// One of two texts, by the language.
-pub(in crate::cli) fn word<'a>(language: Language, zh: &'a str, en: &'a str) -> &'a str {
-    match language {
-        Language::Zh => zh,
-        Language::En => en,
-    }
-}
-
 /// Paragraphs of a suite, wrapped for the terminal.
 pub(super) fn prose(text: &str) -> String {
     // Prose needs no hanging indent.
@@ -68,7 +60,7 @@ pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
     }
     let missing = unwritten.entries().filter(|entry| Heading::of(&entry.id).is_none()).count();
     if missing > 0 {
-        let what = word(language, "个问题还没有套件。", "questions have no suite yet.");
+        let what = language.pick("个问题还没有套件。", "questions have no suite yet.");
         let _ = writeln!(text, "\n{missing} {what}");
     }
     format!("{text}\n{}", ways(language))
@@ -76,8 +68,7 @@ pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
 
 /// The ways to a question.
 pub(super) fn ways(language: Language) -> &'static str {
-    word(
-        language,
+    language.pick(
         "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n\
          在自己的存储上实测：raftcheck ask --store my-kv.yaml 两台机器断电会怎样\n",
         "Ask in your own words: raftcheck ask three of five servers are down\n\
@@ -88,8 +79,7 @@ pub(super) fn ways(language: Language) -> &'static str {
 
 /// The error for a query that the catalogue has nothing on.
 pub(super) fn nothing_fits(browse_command: &str, language: Language) -> String {
-    let text = word(
-        language,
+    let text = language.pick(
         "没有合适的问题。这里的问题都是关于 Raft 和多副本存储的。按菜单查找：",
         "nothing fits this question. The catalogue is about Raft and replicated stores. Find a question by menus: ",
     );
@@ -98,12 +88,11 @@ pub(super) fn nothing_fits(browse_command: &str, language: Language) -> String {
 
 /// The error for an unknown name, with the questions that have similar ones.
 pub(super) fn nearest(query: &str, near: &[&Heading], list_command: &str, language: Language) -> String {
-    let what = word(
-        language,
+    let what = language.pick(
         "没有这个问题；最接近的是：",
         "nothing fits, there is no such question; the nearest names are:",
     );
-    let all = word(language, "全部问题：", "all questions: ");
+    let all = language.pick("全部问题：", "all questions: ");
     format!("`{}`: {what}{}\n{all}{list_command}", visible(query), listed(near, language))
 }
 
@@ -120,10 +109,10 @@ pub(super) fn question(opening: &str, entry: &CatalogueEntry, query: &str, langu
     let about = Heading::of(&entry.id).and_then(|heading| heading.share);
     text += match share_of(query).filter(|share| about == Some(*share)) {
         Some(Share::Few) => {
-            word(language, "按你给的数字，多数派还在。\n", "With your numbers, a majority is left.\n")
+            language.pick("按你给的数字，多数派还在。\n", "With your numbers, a majority is left.\n")
         }
         Some(Share::Most) => {
-            word(language, "按你给的数字，已经没有多数派。\n", "With your numbers, no majority is left.\n")
+            language.pick("按你给的数字，已经没有多数派。\n", "With your numbers, no majority is left.\n")
         }
         Some(Share::Untold) | None => "",
     };
@@ -136,7 +125,7 @@ pub(super) fn question(opening: &str, entry: &CatalogueEntry, query: &str, langu
 pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> String {
     let mut text = format!("\n{}", prose(answer.text(language)));
     if !see.is_empty() {
-        let _ = writeln!(text, "\n{}{}", word(language, "参见：", "See also: "), see.join(", "));
+        let _ = writeln!(text, "\n{}{}", language.pick("参见：", "See also: "), see.join(", "));
     }
     text
 }
@@ -146,7 +135,7 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     let mut text = format!(
         "{}\n\n{}\n",
         catalogue.brief_answer(&entry.id).map_or("", |answer| answer.text(language)),
-        word(language, "还没有套件用运行来验证它。", "No suite shows this by a run yet.")
+        language.pick("还没有套件用运行来验证它。", "No suite shows this by a run yet.")
     );
     let numbers = entry.asked.iter().filter_map(|number| catalogue.number(number));
     let mut others: Vec<&str> = numbers
@@ -157,14 +146,14 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     others.sort_unstable();
     others.dedup();
     if !others.is_empty() {
-        let _ = writeln!(text, "{}: {}", word(language, "参见", "see"), others.join(", "));
+        let _ = writeln!(text, "{}: {}", language.pick("参见", "see"), others.join(", "));
     }
     text
 }
 
 /// The way to the pages of the runs in a folder.
 pub(super) fn pages(folder: &Path, language: Language) -> String {
-    let opening = word(language, "每次运行的页面: ", "A page for each run: ");
+    let opening = language.pick("每次运行的页面: ", "A page for each run: ");
     format!("\n{opening}raftcheck report {}\n", util::shell::path(folder))
 }
 
@@ -218,8 +207,7 @@ pub(super) fn summary(results: &Results, runs: u64, language: Language) -> Strin
         };
     }
     if runs == 1 && !results.entries.is_empty() {
-        let luck = word(
-            language,
+        let luck = language.pick(
             "每种情形只运行了一次，也可能是运气：--runs 20 会显示这种结果出现的次数。",
             "One run may be luck: --runs 20 shows how often it ends like this.",
         );

@@ -15,7 +15,6 @@ use util::exit::Exit;
 
 use super::cells::FinishedCell;
 use super::sentence::{Mark, outcome, sentence, telling};
-use super::show::word;
 
 const INDENT: &str = "          ";
 /// The columns of the widest [`Mark`].
@@ -30,8 +29,8 @@ pub(super) fn cell(
     let (style, result) = (Style::of(&std::io::stdout()), cell.result);
     let (mark, mut lines) = match cell.exit {
         Exit::AsExpected => (mark(cell.suite, style, language), shown(cell, situation, language)),
-        Exit::Differs => (style.bad(word(language, "与预期不符", "NOT AS EXPECTED")), reasons(cell)),
-        _ => (style.warn(word(language, "没有结论", "NO VERDICT")), reasons(cell)),
+        Exit::Differs => (style.bad(language.pick("与预期不符", "NOT AS EXPECTED")), reasons(cell)),
+        _ => (style.warn(language.pick("没有结论", "NO VERDICT")), reasons(cell)),
     };
     let (good, all) = (result.as_expected, result.runs);
     lines.extend((all > 1).then(|| match language {
@@ -55,9 +54,9 @@ pub(super) fn cell(
 /// The expectation of each cell, for a dry run.
 pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, language: Language) -> String {
     let style = Style::of(&std::io::stdout());
-    let mut text =
-        word(language, "没有运行。预期的结果是：\n", "Nothing was run. These results are expected:\n")
-            .to_owned();
+    let mut text = language
+        .pick("没有运行。预期的结果是：\n", "Nothing was run. These results are expected:\n")
+        .to_owned();
     for suite in suites {
         let cell = suite.cell.as_deref();
         let cell = cell.map(|cell| {

@@ -9,7 +9,7 @@ use suite::{Expect, Language, Suite};
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 use crate::cli::ask::sentence::{Mark, outcome, sentence};
-use crate::cli::ask::show::{sources, word};
+use crate::cli::ask::show::sources;
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
@@ -69,8 +69,8 @@ pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
 
 /// All questions as they were found, by number, with what answers each.
 pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
-    let title = word(language, "按编号", "By number");
-    let heads = word(language, "| 编号 | 问题 | 回答 |", "| number | question | answered by |");
+    let title = language.pick("按编号", "By number");
+    let heads = language.pick("| 编号 | 问题 | 回答 |", "| number | question | answered by |");
     let mut text = format!("{GENERATED}# {title}\n\n{heads}\n|---|---|---|\n");
     for (number, question) in catalogue.numbers() {
         let links: Vec<String> = question
@@ -88,7 +88,7 @@ pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
 fn link(entry: &CatalogueEntry, language: Language) -> String {
     match entry.group {
         Some(_) => format!("[{}]({})", entry.id, place(entry)),
-        None => format!("{} ({})", entry.id, word(language, "还没有", "not yet")),
+        None => format!("{} ({})", entry.id, language.pick("还没有", "not yet")),
     }
 }
 
@@ -136,7 +136,7 @@ fn one(
         EntryAnswer::Words { text: answer, see, .. } => {
             let _ = writeln!(text, "{}", answer.text(language).trim_end());
             if !see.is_empty() {
-                let _ = writeln!(text, "\n{}: {}", word(language, "参见", "See"), see.join(", "));
+                let _ = writeln!(text, "\n{}: {}", language.pick("参见", "See"), see.join(", "));
             }
         }
         EntryAnswer::NotYet => {}
@@ -159,13 +159,13 @@ fn answered(
     }
     match result {
         None => {
-            let _ = writeln!(text, "{}\n", word(language, "还没有运行过。", "It was not run yet."));
+            let _ = writeln!(text, "{}\n", language.pick("还没有运行过。", "It was not run yet."));
         }
         Some(result) => {
             let is_current = result.digest == digest(runs.text);
             if !is_current {
                 let changed =
-                    word(language, "这个套件在运行之后改动过。", "The suite was changed after this run.");
+                    language.pick("这个套件在运行之后改动过。", "The suite was changed after this run.");
                 let _ = writeln!(text, "{changed}\n");
             }
             let suites = if is_current { runs.suite.suites.as_slice() } else { &[] };
@@ -176,7 +176,7 @@ fn answered(
                 Language::Zh => format!("[各次运行的证据（英文）](../en/{})\n\n", place(entry)),
                 Language::En => result.cells.iter().map(evidence).collect(),
             });
-            let made = word(language, "运行环境", "Run with");
+            let made = language.pick("运行环境", "Run with");
             let _ = writeln!(text, "{made}: raftcheck {}, {}.\n", result.raftcheck, result.host);
         }
     }
@@ -197,8 +197,7 @@ fn table(
     situation: &dyn Fn(&str) -> String,
     language: Language,
 ) -> String {
-    let heads = word(
-        language,
+    let heads = language.pick(
         "| 情形 | 结果 | 符合预期的运行 | 秒（中位数） |",
         "| situation | result | runs as expected | seconds (median) |",
     );
@@ -241,7 +240,7 @@ fn result(
     let violated: Vec<&str> =
         expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
     let mark = sentence(&format!("**{}**", Mark::of(&suite.expect).word(language)), language);
-    format!("{mark}{}{}", word(language, "", " "), outcome(suite, &violated, situation, language))
+    format!("{mark}{}{}", language.pick("", " "), outcome(suite, &violated, situation, language))
 }
 
 fn evidence(cell: &CellResult) -> String {

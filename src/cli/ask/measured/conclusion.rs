@@ -11,7 +11,6 @@ use suite::Language;
 use super::Answered;
 use crate::catalogue::black_box::{BroadQuestion, Concern};
 use crate::cli::ask::Args;
-use crate::cli::ask::show::word;
 
 /// A row of a broad question: the words for its situation, and the answers of its runs.
 struct Evidence<'a> {
@@ -32,7 +31,7 @@ pub(super) fn heading(opening: &str, broad: &BroadQuestion, args: &Args, languag
 pub(super) fn list(questions: &[BroadQuestion], language: Language) -> String {
     let width = questions.iter().map(|broad| broad.id.len()).max().unwrap_or(0);
     let title =
-        word(language, "宽泛的问题，每个会运行多种情形", "Broad questions, which run several situations");
+        language.pick("宽泛的问题，每个会运行多种情形", "Broad questions, which run several situations");
     let mut text = format!("{}\n", Style::of(&std::io::stdout()).bold(title));
     for broad in questions {
         let _ = writeln!(text, "  {:width$}  {}", broad.id, broad.title.text(language));
@@ -170,9 +169,9 @@ fn outages(rows: &[Evidence<'_>], language: Language) -> (String, usize) {
 fn duration(outage: Outage, language: Language) -> String {
     let seconds = outage.ms as f64 / 1000.0;
     if !outage.has_ended {
-        word(language, "中断到运行结束", "until the run ended").to_owned()
+        language.pick("中断到运行结束", "until the run ended").to_owned()
     } else if outage.lasted_until_healing {
-        word(language, "中断到故障结束", "until the fault was ended").to_owned()
+        language.pick("中断到故障结束", "until the fault was ended").to_owned()
     } else if language == Language::Zh {
         format!("中断了 {seconds:.1} 秒")
     } else {

@@ -16,7 +16,6 @@ use suite::Language;
 use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
-use super::show::word;
 use super::{Args, choose, pick};
 use crate::catalogue::black_box::{BlackBoxIndex, Relation};
 use crate::catalogue::results::Results;
@@ -94,7 +93,7 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
     let needs_texts = args.is_json() || questions.iter().any(|question| question.relation != Relation::Same);
     let catalogue = Catalogue::part(if needs_texts { &ids } else { &[] })?;
-    let opening = if args.query.is_empty() { "" } else { word(language, "理解为：", "Understood as: ") };
+    let opening = if args.query.is_empty() { "" } else { language.pick("理解为：", "Understood as: ") };
     let session = Session { args, subject: &subject, catalogue: &catalogue, opening, language };
     let outcome = if is_list {
         let outcome = session.plan(questions)?;
@@ -132,7 +131,7 @@ pub(super) fn on_bundled_node(
         args,
         subject: &subject(None, &[], None)?,
         catalogue: &Catalogue::part(&[])?,
-        opening: word(language, "\n在自带的节点上实测：", "\nMeasured on the bundled node: "),
+        opening: language.pick("\n在自带的节点上实测：", "\nMeasured on the bundled node: "),
         language,
     };
     session.answer(questions)
@@ -199,7 +198,7 @@ impl Session<'_> {
                 .collect();
             self.print(&blocks.join("\n"));
             if self.args.dry_run {
-                self.print(word(self.language, "\n没有运行。\n", "\nNothing was run.\n"));
+                self.print(self.language.pick("\n没有运行。\n", "\nNothing was run.\n"));
                 return Ok(outcome);
             }
         } else {
@@ -237,8 +236,7 @@ impl Session<'_> {
         if let ([_], Some(first)) = (questions.as_slice(), tasks.first_mut()) {
             self.print(&(std::mem::take(&mut first.heading) + "\n"));
         }
-        let waiting = busy(word(
-            language,
+        let waiting = busy(language.pick(
             "正在测量故障切换时间，并做无故障的对照运行",
             "measuring the failover time, then a run without faults",
         ));

@@ -17,7 +17,7 @@ use crate::catalogue::Catalogue;
 use crate::catalogue::black_box::Relation;
 use crate::cli::ask::Args;
 use crate::cli::ask::sentence::sentence;
-use crate::cli::ask::show::{prose, word};
+use crate::cli::ask::show::prose;
 
 const INDENT: &str = "      ";
 
@@ -46,13 +46,11 @@ pub(super) fn heading(
     };
     let mut text = titled(opening, entry.question.text(language), &entry.id);
     text += match question.relation {
-        Relation::Rule => word(
-            language,
+        Relation::Rule => language.pick(
             "\n这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。一般性的回答是：\n",
             "\nThis question is about a rule of Raft, and a real store has no switch for it. The general answer:\n",
         ),
-        Relation::Same | Relation::Related => word(
-            language,
+        Relation::Same | Relation::Related => language.pick(
             "\n这个问题无法通过从外部做实验来回答。一般性的回答是：\n",
             "\nNo experiment from outside a store answers this question. The general answer:\n",
         ),
@@ -63,12 +61,11 @@ pub(super) fn heading(
     match scenario {
         Some((title, id)) => {
             let opening =
-                word(language, "可以实测的最接近的问题：", "The closest question that can be measured: ");
+                language.pick("可以实测的最接近的问题：", "The closest question that can be measured: ");
             text + &titled(opening, title, id)
         }
         None => {
-            let nothing = word(
-                language,
+            let nothing = language.pick(
                 "没有相近的问题可以实测。全部问题：",
                 "No question near it can be measured. All that can: ",
             );
@@ -80,9 +77,9 @@ pub(super) fn heading(
 fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> String {
     let meaning = match hits {
         Hits::One => return String::new(),
-        Hits::Minority => word(language, "少数", "a minority"),
-        Hits::Majority => word(language, "剩下的不到多数", "enough to leave no majority"),
-        Hits::All => word(language, "全部节点", "all of them"),
+        Hits::Minority => language.pick("少数", "a minority"),
+        Hits::Majority => language.pick("剩下的不到多数", "enough to leave no majority"),
+        Hits::All => language.pick("全部节点", "all of them"),
     };
     match (language, hits) {
         (Language::Zh, Hits::Majority) => format!("在 {cluster_size} 个节点的集群中，这意味着{meaning}。\n"),
@@ -155,7 +152,7 @@ pub(super) fn row(answers: &[Answer], calibration: &Calibration, language: Langu
 /// A run may have violated other checks too, so the command names the check of the answer's proof.
 fn explain_command(violation: &Violation, language: Language) -> Option<String> {
     let run = util::shell::near(violation.page.parent()?);
-    let opening = word(language, "查看原因：", "To see why: ");
+    let opening = language.pick("查看原因：", "To see why: ");
     Some(format!("{opening}raftcheck explain {run} --check {}", util::shell::quote(&violation.check)))
 }
 
@@ -177,7 +174,7 @@ pub(super) fn planned(answered: &Answered, language: Language) -> String {
                 block(&mark(answer.verdict, language), situation, &answer.sentences(language), language)
             }
             None => {
-                block(word(language, "将运行", "would run"), situation, &[style().faint(&row.id())], language)
+                block(language.pick("将运行", "would run"), situation, &[style().faint(&row.id())], language)
             }
         };
     }
@@ -204,7 +201,7 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
     }
     let all = questions.len();
     let possible = questions.iter().filter(|one| one.answers.len() < one.question.rows.len()).count();
-    let command = args.command(word(language, "问题", "QUESTION"));
+    let command = args.command(language.pick("问题", "QUESTION"));
     let _ = match language {
         Language::Zh => writeln!(text, "\n{all} 个问题中有 {possible} 个可以在这个存储上实测：{command}"),
         Language::En => {
@@ -216,11 +213,11 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
 
 fn topic(topic: Topic, language: Language) -> &'static str {
     match topic {
-        Topic::Nodes => word(language, "节点", "Nodes"),
-        Topic::Network => word(language, "网络", "Network"),
-        Topic::Disks => word(language, "磁盘", "Disks"),
-        Topic::Clocks => word(language, "时钟", "Clocks"),
-        Topic::Operations => word(language, "运维操作", "Operations"),
+        Topic::Nodes => language.pick("节点", "Nodes"),
+        Topic::Network => language.pick("网络", "Network"),
+        Topic::Disks => language.pick("磁盘", "Disks"),
+        Topic::Clocks => language.pick("时钟", "Clocks"),
+        Topic::Operations => language.pick("运维操作", "Operations"),
     }
 }
 
@@ -232,7 +229,7 @@ fn tally<'a>(answers: impl Iterator<Item = &'a Answer>, language: Language) -> S
         Language::Zh => format!("{} {} 次", same[0].word(language), same.len()),
         Language::En => format!("{} {}", same[0].word(language), same.len()),
     });
-    counts.collect::<Vec<_>>().join(word(language, "，", ", "))
+    counts.collect::<Vec<_>>().join(language.pick("，", ", "))
 }
 
 /// The verdicts of several questions in one line, and how to find out whether a pass was luck.
@@ -244,14 +241,13 @@ pub(super) fn summary(questions: &[Answered], args: &Args, language: Language) -
             text,
             "\n{}",
             sentence(
-                &(word(language, "合计：", "in all: ").to_owned() + &tally(answers(), language)),
+                &(language.pick("合计：", "in all: ").to_owned() + &tally(answers(), language)),
                 language
             )
         );
     }
     if args.runs == 1 && answers().any(|answer| answer.verdict == Verdict::Safe) {
-        text += word(
-            language,
+        text += language.pick(
             "\n“安全”表示这些运行没有发现错误，而不是证明。--runs 10 会重复运行。\n",
             "\n\"Safe\" means that raftcheck found nothing wrong, which is no proof. --runs 10 tries more often.\n",
         );
