@@ -47,6 +47,27 @@ fn a_violation_is_found_kept_replayed_and_shrunk() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn the_language_changes_the_screen_and_nothing_that_is_stored() {
+    let folder = tempfile::tempdir().unwrap();
+    let _slot = slot();
+    let run = |command: &str| {
+        finish(raftcheck(&Vec::from_iter(command.split(' '))).current_dir(folder.path())).exits(1)
+    };
+    run("hunt --set persist_log=false --jobs 2 --seed 1 --for 40s --lang zh --junit junit.xml")
+        .prints("FAIL  发现违例");
+    run("hunt --merge raftcheck-runs").prints("FAIL  found a violation");
+    let merged = json(folder.path(), "hunt --merge raftcheck-runs --lang zh", 1);
+    assert_eq!(merged, json(folder.path(), "hunt --merge raftcheck-runs", 1));
+    for file in
+        ["junit.xml", "raftcheck-runs/hunt-1-of-1.json", merged["findings"][0]["file"].as_str().unwrap()]
+    {
+        let text = fs::read_to_string(folder.path().join(file)).unwrap();
+        assert!(!text.contains(|character| ('一'..='龥').contains(&character)), "{file}: {text}");
+    }
+}
+
+#[test]
 fn a_majority_must_go_on_under_a_permanent_fault() {
     let folder = tempfile::tempdir().unwrap();
     let _slot = slot();

@@ -7,10 +7,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use checker::verdict::Verdict;
 use hunt::accepted::Accepted;
 use hunt::cause::Cause;
+use hunt::finding::Finding;
+use hunt::summary::Summary;
 use judge::JudgeLimits;
 use rundir::layout::RunDir;
+use suite::Language;
 
 use crate::support::{Place, finish, raftcheck};
 
@@ -70,8 +74,12 @@ fn each_run_keeps_the_id_and_the_severity_of_its_finding() {
         text += &format!("{name}\n");
         for finding in findings(&run) {
             let stored = serde_json::to_value(&finding).unwrap();
-            text +=
-                &format!("  id {}\n  severity {}\n  {}\n", finding.id, stored["weight"], finding.sentence());
+            text += &format!(
+                "  id {}\n  severity {}\n  {}\n",
+                finding.id,
+                stored["weight"],
+                finding.sentence(Language::En)
+            );
             if let Some(message) = &finding.message {
                 text += &format!("  message {message}\n");
             }
@@ -91,6 +99,26 @@ fn the_ids_of_the_previous_release_still_accept_the_findings() {
             findings(run).iter().map(|finding| accepted.decide(finding, &[]).reason).collect();
         assert_eq!(reasons, [Some("known".to_owned())], "{name}");
     }
+}
+
+#[test]
+fn a_proof_is_restated_in_chinese_only_from_its_own_run() {
+    let run = &saved_runs()["nats-unsynced-writes"];
+    let dir = RunDir::open(run.path()).unwrap();
+    let judged = judge::look(&dir, &JudgeLimits::default()).unwrap().judged;
+    dir.write_json("verdict.json", &judged).unwrap();
+    let check = judged.checks.iter().find(|check| check.is_violated()).unwrap();
+    let Verdict::Violated(found) = &check.verdict else { unreachable!() };
+    let shown = |proof: &str, directory: &Path| {
+        let mut finding = Finding::default();
+        finding.violated.push((check.name.clone(), proof.to_owned()));
+        finding.directory = directory.display().to_string();
+        let summary = Summary { findings: vec![finding], ..Summary::default() };
+        summary.with_quotes_in(Language::Zh, &[]).findings[0].violated[0].1.clone()
+    };
+    assert!(shown(&found.summary, run.path()).contains("客户端"), "{found:?}");
+    assert_eq!(shown("the proof of another run", run.path()), "the proof of another run");
+    assert_eq!(shown(&found.summary, &run.path().join("gone")), found.summary);
 }
 
 #[test]

@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use checker::verdict::counted;
 use hunt::finding::Finding;
-use hunt::lifecycle::review;
 use hunt::results::Stored;
 use hunt::summary::Summary;
-use hunt::text::Detail;
+use hunt::text::{Detail, known_findings};
 use judge::Judged;
 use report::ci;
+use suite::Language;
 use util::exit::{Exit, Failure};
 use util::stdout;
 
@@ -54,7 +54,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let current = || shown.iter().filter(|(hunt, _)| !hunt.is_earlier()).map(|(_, summary)| summary);
     let mut known = record.reviews(None);
     known.retain(|review| current().all(|summary| !summary.earlier.contains(review)));
-    let known = review::lines(&known);
+    let known = known_findings(&known, Language::En);
     let (runs, earlier) = current_and_earlier(stored, &hunts, args);
     let unread = left_out.join("\n");
     // A run that was killed before its verdict may hold a violation.
@@ -65,7 +65,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         );
         // A finding has the annotation of its run.
         for hunt in current().filter(|hunt| hunt.findings.is_empty()) {
-            let annotation = ci::annotate(hunt.exit(), &hunt.text(Detail::Short), args.file.as_deref());
+            let annotation =
+                ci::annotate(hunt.exit(), &hunt.text(Detail::Short, Language::En), args.file.as_deref());
             stdout::print_workflow_commands(&annotation.unwrap_or_default());
         }
         stdout::print_workflow_commands(
@@ -84,7 +85,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
             hunt.reminder(&record).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
         stdout::print(&format!(
             "### {title}\n\n{}",
-            ci::code_block(&(summary.text(Detail::All) + &reminder))
+            ci::code_block(&(summary.text(Detail::All, Language::En) + &reminder))
         ));
     }
     if !runs.is_empty() {

@@ -189,13 +189,9 @@ impl Coverage {
         unhit.map(|(name, _)| checker::history::visible(name).into_owned()).collect()
     }
 
-    /// "71 of 74 crash points hit". `None` if none is known.
-    pub fn line(&self) -> Option<String> {
+    /// How many crash points were hit, and how many are known.
+    pub fn share_of_points(&self) -> (usize, usize) {
         let all = self.known_points().count();
-        if all == 0 {
-            return None;
-        }
-        let hit = all - self.unhit_points().len();
-        Some(format!("{hit} of {all} crash points hit"))
+        (all - self.unhit_points().len(), all)
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::verdict::counted;
+use judge::Leak;
 use serde::{Deserialize, Serialize};
 
 /// A pass needs this many drawn episodes, because each has only one or two fault patterns.
@@ -57,6 +57,38 @@ pub struct Needs {
     pub faults: BTreeSet<String>,
 }
 
+/// A reason why a hunt has tested too little for a pass.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Shortfall<'a> {
+    /// No episode with a fault came to its end.
+    NoFault,
+    /// Too many episodes tested nothing, most often for this reason.
+    VacuousEpisodes {
+        vacuous: u64,
+        all: u64,
+        why: &'a str,
+    },
+    FewEpisodes {
+        counting: u64,
+        needed: u64,
+    },
+    FewCalls {
+        answered: u64,
+        needed: u64,
+    },
+    NoLeaderChange,
+    /// The hunted suite names this kind of fault, and it was skipped each time.
+    SkippedFault {
+        kind: &'a str,
+        count: u64,
+        why: &'a str,
+    },
+    /// The hunt is to fail on leaks, and no long episode has decided about this growth.
+    UnconfirmedLeak(&'a Leak),
+    /// The hunt is to fail on leaks, and no episode could have shown one.
+    NoLeakCheck,
+}
+
 /// The answered calls that an episode needs. Its clients call at `rate` a second, or as fast as they can.
 pub fn calls_needed(rate: Option<f64>, faults_ns: u64) -> u64 {
     let planned = rate.map_or(f64::INFINITY, |rate| rate * faults_ns as f64 / 1e9);
@@ -95,65 +127,35 @@ impl ExercisedTotals {
         self.needs.faults.extend(other.needs.faults);
     }
 
-    /// Each reason why this is too little for a pass, with a hint. `injected` counts the installed faults by kind.
-    pub fn shortfalls(&self, injected: &BTreeMap<String, u64>) -> Vec<String> {
+    /// Each reason why this is too little for a pass. `injected` counts the installed faults by kind.
+    pub fn shortfalls(&self, injected: &BTreeMap<String, u64>) -> Vec<Shortfall<'_>> {
         let mut reasons = Vec::from_iter(self.shortfall_of_episodes());
         if self.calls < self.needs.calls {
-            reasons.push(format!(
-                "The store answered {}, and these episodes need {}. Try fewer --jobs and --speed 1x. If the store is that slow, \
-                 hunt a suite with a lower `rate`.",
-                counted(self.calls, "calls"),
-                self.needs.calls
-            ));
+            reasons.push(Shortfall::FewCalls { answered: self.calls, needed: self.needs.calls });
         }
         if self.needs.leader_change && self.counting > 0 && self.leader_changes.unwrap_or(0) == 0 {
-            reasons.push(
-                "The leader never changed, so no failover was tested. Give the hunt more time with --for, and enough --nodes for \
-                 a failover. If the store never replaces its leader, take `leader:` out of its file."
-                    .to_owned(),
-            );
+            reasons.push(Shortfall::NoLeaderChange);
         }
         for (kind, Skipped { count, why }) in &self.skipped {
             let was_injected = injected.get(kind).is_some_and(|count| *count > 0);
             if self.needs.faults.contains(kind) && !was_injected && *count >= SKIPS_MIN {
-                reasons.push(format!(
-                    "`{kind}` was skipped all {count} times: {why}. Fix that, or take the fault out of the suite."
-                ));
+                reasons.push(Shortfall::SkippedFault { kind, count: *count, why });
             }
         }
         reasons
     }
 
-    fn shortfall_of_episodes(&self) -> Option<String> {
+    fn shortfall_of_episodes(&self) -> Option<Shortfall<'_>> {
         let vacuous = sum(self.vacuous.values());
         let most_often = self.vacuous.iter().max_by_key(|(_, count)| **count);
         match most_often {
-            Some((why, _)) if vacuous > self.counting.saturating_mul(VACUOUS_RATIO_MAX) => Some(format!(
-                "{vacuous} of {} tested nothing, most often for this reason: {why}.",
-                counted(vacuous.saturating_add(self.counting), "episodes")
-            )),
-            _ if self.counting < self.needs.episodes => Some(format!(
-                "{} tested the store, and a pass needs {}. Give the hunt more time with --for.",
-                counted(self.counting, "episodes"),
-                self.needs.episodes
-            )),
+            Some((why, _)) if vacuous > self.counting.saturating_mul(VACUOUS_RATIO_MAX) => {
+                Some(Shortfall::VacuousEpisodes { vacuous, all: vacuous.saturating_add(self.counting), why })
+            }
+            _ if self.counting < self.needs.episodes => {
+                Some(Shortfall::FewEpisodes { counting: self.counting, needed: self.needs.episodes })
+            }
             _ => None,
         }
-    }
-
-    /// What the faults have done to the clusters: "5 leader changes, 12 restarts".
-    pub fn line(&self) -> String {
-        let leaders = self
-            .leader_changes
-            .map_or_else(|| "no known leader".to_owned(), |count| counted(count, "leader changes"));
-        format!("{leaders}, {}", counted(self.restarts, "restarts"))
-    }
-
-    /// How many faults were skipped, with the most frequent reason. `None` if none was.
-    pub fn skipped_line(&self) -> Option<String> {
-        let (kind, most) = self.skipped.iter().max_by_key(|(_, skipped)| skipped.count)?;
-        let all = sum(self.skipped.values().map(|skipped| &skipped.count));
-        let which = if most.count < all { "most often " } else { "" };
-        Some(format!("{} skipped ({which}`{kind}`: {})", counted(all, "faults"), most.why))
     }
 }

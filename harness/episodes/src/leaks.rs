@@ -1,16 +1,16 @@
-//! The leaks that the episodes of a hunt have shown, and their lines in its result.
+//! The leaks that the episodes of a hunt have shown.
 //!
 //! Invariant: a leak is no finding. It changes the exit code only on request, and only after a long episode has confirmed it. In a
 //! short one, a cache or a pool that is still filling looks the same.
 
 use std::collections::BTreeMap;
 
-use checker::history::visible;
-use checker::verdict::counted;
 use judge::{Judged, Leak, LeakCheck, Resource};
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 use util::files::shown;
+
+use crate::exercised::Shortfall;
 
 /// An episode with this many cycles decides whether a growth goes on or levels off.
 pub const DECIDING_CYCLES: u64 = 48;
@@ -126,41 +126,13 @@ impl LeakTotals {
     }
 
     /// Why a hunt that was asked to fail on leaks cannot pass.
-    pub fn shortfall(&self) -> Option<String> {
+    pub fn shortfall(&self) -> Option<Shortfall<'_>> {
         if !self.is_failure || self.has_confirmed() {
             None
         } else if let Some(found) = self.found.first() {
-            Some(format!(
-                "No episode with {DECIDING_CYCLES} cycles of `{}` came to its end, so the growth of the {} may be a leak or a bounded \
-                 cache. Hunt a suite that repeats this fault more often.",
-                visible(&found.leak.fault),
-                found.leak.resource.name()
-            ))
+            Some(Shortfall::UnconfirmedLeak(&found.leak))
         } else {
-            self.checked.is_empty().then(|| {
-                "No episode repeated a fault often enough to show a leak. Give the hunt more time with --for."
-                    .to_owned()
-            })
+            self.checked.is_empty().then_some(Shortfall::NoLeakCheck)
         }
-    }
-
-    /// One line for each leak.
-    pub fn lines(&self) -> Vec<String> {
-        let line = |found: &FoundLeak| {
-            let checked = self.checked.get(&found.leak.resource).copied().unwrap_or(found.episodes);
-            let doubt = if found.is_unconfirmed {
-                ". No long episode has confirmed it, so it may be a cache or a pool that is still filling"
-            } else {
-                ""
-            };
-            format!(
-                "{}{doubt}. Seen in {} of {} with repeated faults, such as {}",
-                found.leak.sentence(),
-                found.episodes,
-                counted(checked, "episodes"),
-                visible(&found.directory)
-            )
-        };
-        self.found.iter().map(line).collect()
     }
 }

@@ -4,7 +4,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::history::visible;
 use checker::params::Params;
 use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
@@ -453,28 +452,6 @@ impl Cause {
             return None;
         }
         Some(self.message.as_deref().unwrap_or(&self.symptom))
-    }
-
-    /// The [`Self::quote`] with its source location, as a sentence.
-    pub fn quoted_message(&self) -> Option<String> {
-        let place = self.location.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
-        Some(visible(&format!("The store said: {}{place}", report::cut::lines(self.quote()?))).into_owned())
-    }
-
-    /// The faults before it, in one sentence.
-    pub fn sentence(&self) -> String {
-        let phrases: Vec<&str> = self.fault_classes.values().map(String::as_str).collect();
-        let sentence = match phrases[..] {
-            [] => "No fault was needed.".to_owned(),
-            [only] => format!("It came after {only}, with no other kind of fault."),
-            _ if self.proven_needs.is_some()
-                && self.fault_classes.keys().all(|class| self.is_proven(class)) =>
-            {
-                format!("It came after: {}. Each of them is needed.", phrases.join("; "))
-            }
-            _ => format!("It came after: {}. Not all of them may be needed.", phrases.join("; ")),
-        };
-        visible(&sentence).into_owned()
     }
 }
 

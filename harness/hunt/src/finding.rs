@@ -1,17 +1,13 @@
-//! A finding of a hunt, and its text.
+//! A finding of a hunt. `text` words it.
 
-use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-use checker::history::visible;
-use checker::verdict::counted;
-use report::cut;
+use judge::NODES_STAY_UP;
 use serde::{Deserialize, Serialize};
-use util::shell;
 
 use super::cause::Cause;
-use super::id::covers;
 use super::lifecycle::{FailureRate, FindingState};
+use super::severity::Severity;
 use super::true_speed::TrueSpeed;
 
 /// A violation that was not expected. In a result, it is one occurrence as an example, and its cause counts them all.
@@ -92,16 +88,11 @@ impl Finding {
             .fold(0, u64::saturating_add)
     }
 
-    /// How often its suite fails, as a sentence.
-    pub fn rate_sentence(&self) -> Option<String> {
-        if self.never_came_back() {
-            let (runs, run) = (counted(self.attempts, "runs"), shell::path(self.directory()));
-            return Some(format!(
-                "It did not come back in {runs}. To try for longer: raftcheck shrink {run} --for 10m"
-            ));
-        }
-        let FailureRate { failed, runs } = self.rate?;
-        Some(format!("Its suite failed in {failed} of {}.", counted(runs, "runs")))
+    /// The check that its title is about: the worst one, or the crash behind an outage.
+    pub fn main_check(&self) -> Option<&str> {
+        let is_crash = self.cause.as_ref().is_some_and(|cause| cause.severity != Severity::WrongAnswer)
+            && self.violated.iter().any(|(check, _)| check == NODES_STAY_UP);
+        if is_crash { Some(NODES_STAY_UP) } else { self.violated.first().map(|(check, _)| check.as_str()) }
     }
 
     /// Whether it was seen once, and all runs since have passed.
@@ -120,91 +111,4 @@ impl Finding {
     pub(super) fn needs_no_fault(&self) -> bool {
         self.cause.as_ref().is_some_and(|cause| cause.faults == 0)
     }
-
-    /// The only finding of a hunt, with its steps and what to do next.
-    pub(super) fn text(&self, state: FindingState) -> String {
-        let mut text = format!(
-            "Found after {:.1} s: {} ({})\n{}\n",
-            self.after_seconds,
-            self.title(),
-            state.words(),
-            self.description()
-        );
-        for line in fault_section(&self.suite) {
-            let _ = writeln!(text, "  {}", cut::lines(line));
-        }
-        let run = shell::path(self.directory());
-        let _ = writeln!(text, "\n{}  to make it small: raftcheck shrink {run}", self.files());
-        if self.true_speed.is_some() {
-            let _ = writeln!(text, "  to try it at 1x: raftcheck replay {run} --runs 20 --speed 1x");
-        }
-        format!("{text}  to see how often: raftcheck replay {run} --runs 20\n\n")
-    }
-
-    /// One entry of a list of findings.
-    pub(super) fn entry(&self, number: usize, state: FindingState) -> String {
-        let Some(cause) = &self.cause else { return self.text(state) };
-        format!(
-            "{number}. {} ({}, {}, first after {:.0} s)\n{}{}\n",
-            self.title(),
-            state.words(),
-            times(self.count()),
-            cause.first_after_seconds,
-            self.description(),
-            self.files()
-        )
-    }
-
-    /// The proof of the worst check, the crash message of a node, and the faults before the violation.
-    fn description(&self) -> String {
-        let (worst, others) = self.violated.split_at(self.violated.len().min(1));
-        let mut lines =
-            Vec::from_iter(worst.iter().map(|(check, proof)| format!("{check}: {}", cut::lines(proof))));
-        if !others.is_empty() {
-            let names = Vec::from_iter(others.iter().map(|(check, _)| check.as_str()));
-            lines.push(format!("Also violated: {}.", names.join(", ")));
-        }
-        if let Some(cause) = &self.cause {
-            lines.extend(cause.quoted_message());
-            lines.push(cause.sentence());
-        }
-        lines.extend(self.former_ids.iter().filter(|former| !covers(&self.id(), former)).map(|former| {
-            format!(
-                "It was first seen as {}. If that is another bug, a hunt after the fix finds it again.",
-                visible(former)
-            )
-        }));
-        lines.extend(self.rate_sentence());
-        lines.extend(self.true_speed.as_ref().map(TrueSpeed::text));
-        lines.iter().map(|line| format!("  {line}\n")).collect()
-    }
-
-    /// Its files, and the command that comes next.
-    fn files(&self) -> String {
-        let suite = self.file.as_ref().map(|file| format!("  suite      {file}\n")).unwrap_or_default();
-        let page = self.directory().join("report.html");
-        let run = shell::path(self.directory());
-        let id = self
-            .cause
-            .as_ref()
-            .map(|cause| format!("  id         {}\n", visible(&cause.id)))
-            .unwrap_or_default();
-        let also: String = self
-            .also
-            .iter()
-            .map(|one| format!("  also as    {}: {}\n", visible(&one.id()), one.title()))
-            .collect();
-        format!("{id}{also}  page       {}\n{suite}  to see why: raftcheck explain {run}\n", page.display())
-    }
-}
-
-/// "once", or "3 times".
-pub fn times(count: u64) -> String {
-    if count == 1 { "once".to_owned() } else { counted(count, "times") }
-}
-
-/// The lines of `faults:` in the text of a suite.
-fn fault_section(suite: &str) -> impl Iterator<Item = &str> {
-    let mut lines = suite.lines().skip_while(|line| *line != "faults:");
-    lines.next().into_iter().chain(lines.take_while(|line| line.starts_with(' ')))
 }

@@ -153,7 +153,7 @@ fn points_that_were_not_hit_come_first() {
             .collect::<BTreeSet<_>>()
     };
     let unhit = BTreeSet::from_iter(coverage.unhit_points());
-    assert_eq!(coverage.line().unwrap(), "10 of 20 crash points hit");
+    assert_eq!(coverage.share_of_points(), (10, 20));
     for seed in 0..3 {
         assert_eq!(armed(seed), unhit);
     }

@@ -2,6 +2,7 @@
 
 use episodes::leaks::LeakTotals;
 use judge::{Leak, LeakCheck, Resource};
+use suite::Language;
 use util::exit::Exit;
 
 use crate::summary::Summary;
@@ -45,11 +46,11 @@ fn only_a_long_episode_of_the_same_fault_confirms_or_clears_a_growth() {
 fn the_leaks_of_parts_add_up_and_fail_only_on_request() {
     let mut all = hunted("pause", 29, true);
     all.add(serde_json::from_str(&serde_json::to_string(&hunted("pause", 59, true)).unwrap()).unwrap());
-    let text = all.text(Detail::Short);
+    let text = all.text(Detail::Short, Language::En);
     assert!(text.contains("by 2.0 per election") && text.contains("in 2 of 2 episodes"), "{text}");
     assert_eq!(all.exit(), Exit::AsExpected);
     all.leaks.is_failure = true;
-    assert_eq!((all.exit(), all.verdict().0), (Exit::Thresholds, "FAIL"));
+    assert_eq!((all.exit(), all.verdict(Language::En).0), (Exit::Thresholds, "FAIL"));
 }
 
 #[test]

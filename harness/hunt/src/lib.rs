@@ -38,7 +38,6 @@ mod tally;
 #[cfg(test)]
 mod tests;
 pub mod text;
-mod title;
 pub mod true_speed;
 
 pub use util::exit::Failure;

@@ -6,6 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use suite::Language;
 use util::exit::Exit;
 use util::shell;
 
@@ -131,9 +132,9 @@ fn problem(part: &Stored, newest: &Stored, results: usize) -> Option<Problem> {
     if has_passed || exit == Exit::Differs || results == 1 {
         return None;
     }
-    let mut sentences = vec![format!("{file}: {}.", summary.verdict().1)];
+    let mut sentences = vec![format!("{file}: {}.", summary.verdict(Language::En).1)];
     if exit == Exit::Vacuous {
-        sentences.extend(summary.shortfalls());
+        sentences.extend(summary.shortfall_lines(Language::En));
     }
     Some(Problem { exit, why: sentences.join(" ") })
 }

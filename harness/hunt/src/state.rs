@@ -297,7 +297,7 @@ mod tests {
             let state = refused(subject, "clock, power-failure", speed, lack);
             (
                 state.banned.join(" "),
-                state.summary.remarks.len() + state.summary.scope.gaps("").len(),
+                state.summary.remarks.len() + state.summary.scope.gaps().len(),
                 state.failure.is_some(),
             )
         };

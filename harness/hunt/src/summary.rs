@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use episodes::coverage::Coverage;
-use episodes::exercised::{self, ExercisedTotals, add_counts};
+use episodes::exercised::{self, ExercisedTotals, Shortfall, add_counts};
 use episodes::leaks::LeakTotals;
 use episodes::scope::Scope;
 use rundir::functions::FunctionCoverage;
@@ -267,16 +267,14 @@ impl Summary {
         self.merge_findings();
     }
 
-    /// Each reason why the hunt has tested too little for a pass, with a hint.
-    pub fn shortfalls(&self) -> Vec<String> {
+    /// Each reason why the hunt has tested too little for a pass.
+    pub(super) fn shortfalls(&self) -> Vec<Shortfall<'_>> {
         let mut reasons =
             self.exercised.as_ref().map(|exercised| exercised.shortfalls(&self.faults)).unwrap_or_default();
         reasons.extend(self.leaks.shortfall());
         let is_empty = self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0);
         if reasons.is_empty() && is_empty {
-            return vec![
-                "No episode with a fault came to its end. Give the hunt more time with --for.".to_owned(),
-            ];
+            return vec![Shortfall::NoFault];
         }
         reasons
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 use episodes::exercised::{ExercisedTotals, Needs, Skipped, calls_needed};
 use episodes::subject::Subject;
 use runs::part::Part;
+use suite::Language;
 use util::exit::{Exit, Failure};
 
 use super::finding::Finding;
@@ -29,9 +30,10 @@ fn a_moment_is_unreached_only_if_no_part_reached_it() {
     let mut all = part(1, 0);
     all.add(part(3, 1));
     assert!(
-        all.text(Detail::All).starts_with("Never reached in 8 episodes:\n  no log was truncated\n\n"),
+        all.text(Detail::All, Language::En)
+            .starts_with("Never reached in 8 episodes:\n  no log was truncated\n\n"),
         "{}",
-        all.text(Detail::Short)
+        all.text(Detail::Short, Language::En)
     );
     all.undecided.insert("busy".to_owned(), 3);
     assert_eq!((all.exit(), Summary::default().exit()), (Exit::Inconclusive, Exit::Vacuous));
@@ -88,10 +90,16 @@ fn a_hunt_that_tested_too_little_says_why_and_does_not_pass() {
         let mut summary = clean(1);
         reduce(summary.exercised.as_mut().unwrap());
         assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
-        assert!(summary.text(Detail::Short).contains(words), "{}", summary.text(Detail::Short));
+        assert!(
+            summary.text(Detail::Short, Language::En).contains(words),
+            "{}",
+            summary.text(Detail::Short, Language::En)
+        );
     };
     assert!(
-        clean(1).text(Detail::Short).ends_with("; 5 leader changes, 0 restarts\nPASS  no violation found\n")
+        clean(1)
+            .text(Detail::Short, Language::En)
+            .ends_with("; 5 leader changes, 0 restarts\nPASS  no violation found\n")
     );
     assert_eq!(clean(1).exit(), Exit::AsExpected);
     falls_short(&|exercised| exercised.counting = 2, "2 episodes tested the store, and a pass needs 3");
@@ -134,8 +142,8 @@ fn a_merge_passes_only_if_every_part_has_passed_on_one_build() {
     ];
     for (row, (change, exit)) in rows.into_iter().enumerate() {
         let all = merge(&[part(1, &|_| ()), part(2, change)]);
-        assert_eq!(all.exit(), exit, "row {row}: {}", all.text(Detail::Short));
-        assert_eq!(all.verdict().0 == "PASS", exit == Exit::AsExpected, "row {row}");
+        assert_eq!(all.exit(), exit, "row {row}: {}", all.text(Detail::Short, Language::En));
+        assert_eq!(all.verdict(Language::En).0 == "PASS", exit == Exit::AsExpected, "row {row}");
     }
 }
 
@@ -143,9 +151,9 @@ fn a_merge_passes_only_if_every_part_has_passed_on_one_build() {
 fn a_hunt_with_leader_changes_does_not_deny_its_elections() {
     let reached = [("campaign".to_owned(), 0)].into();
     let mut summary = Summary { reached, ..clean(1) };
-    assert!(summary.text(Detail::All).contains("the moment `campaign` could not be observed"));
+    assert!(summary.text(Detail::All, Language::En).contains("the moment `campaign` could not be observed"));
     summary.exercised.as_mut().unwrap().leader_changes = Some(0);
-    assert!(summary.text(Detail::All).contains("no node stood for election"));
+    assert!(summary.text(Detail::All, Language::En).contains("no node stood for election"));
 }
 
 #[test]
@@ -165,7 +173,11 @@ fn a_later_hunt_hides_no_finding_and_says_how_to_remove_it() {
         for command in
             [format!("rm {}", earlier.display()), format!("shrink {}/hunt/run-1", folder.path().display())]
         {
-            assert!(all.text(Detail::Short).contains(&command), "{}", all.text(Detail::Short));
+            assert!(
+                all.text(Detail::Short, Language::En).contains(&command),
+                "{}",
+                all.text(Detail::Short, Language::En)
+            );
         }
         std::fs::remove_file(earlier).unwrap();
         assert_eq!(merged(folder.path()).exit(), Exit::AsExpected);
@@ -198,7 +210,7 @@ fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
     summary.findings[0].true_speed = Some(TrueSpeed { found_at: 5, runs: 5, failed: 0 });
     assert!(
         summary
-            .text(Detail::Short)
+            .text(Detail::Short, Language::En)
             .contains("did not come again in 5 runs. It may be an effect of the speed")
     );
     assert_eq!(summary.exit(), Exit::Differs);
@@ -218,7 +230,7 @@ fn a_killed_hunt_never_merges_into_a_pass_and_neither_does_one_that_could_not_ru
     assert_eq!(merged(folder.path()).exit(), Exit::Inconclusive);
     assert!(
         merged(folder.path())
-            .text(Detail::Short)
+            .text(Detail::Short, Language::En)
             .contains("the hunt could not run: the store does not start")
     );
     // On a full disk, a hunt can rename the result before it, and can write none.

@@ -160,19 +160,6 @@ impl TrueSpeed {
         (speed > 1).then_some(Self { found_at: speed, runs: 0, failed: 0 })
     }
 
-    pub(super) fn text(&self) -> String {
-        let Self { found_at, runs, failed } = *self;
-        let counted = counted(runs.into(), "runs");
-        let result = match (runs, failed) {
-            (0, _) => "No run at 1x has confirmed or refuted it".to_owned(),
-            (_, 0) => format!(
-                "At 1x it did not come again in {counted}. It may be an effect of the speed, or only rare"
-            ),
-            _ => format!("At 1x a violation came again in {failed} of {counted}"),
-        };
-        format!("It was found at {found_at}x. {result}.")
-    }
-
     /// The remark for a violation that is blamed on the speed.
     pub(super) fn remark(&self, finding: &Finding) -> String {
         let check = finding.violated.first().map_or("", |(check, _)| check);

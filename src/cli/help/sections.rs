@@ -17,7 +17,7 @@ pub(super) const PAGES: [Page; 4] = [
             ("Faults and checks", &["without", "with", "fail-on-leaks", "clients-only", "no-coverage"]),
             ("Earlier hunts", &["found", "no-found", "forget"]),
             ("On several machines", &["part", "merge"]),
-            ("Output", &["details", "out", "format", "junit", "help"]),
+            ("Output", &["details", "lang", "out", "format", "junit", "help"]),
         ],
         examples: "  raftcheck hunt my-kv.yaml                     stop at the first bug
   raftcheck hunt my-kv.yaml --keep-going        list all bugs of 10 minutes

@@ -11,8 +11,10 @@ use hunt::finding::Finding;
 use hunt::id::covers;
 use hunt::lifecycle::FindingState;
 use hunt::summary::Summary;
+use judge::localized;
 use report::Style;
 use report::terminal::{self, Busy, note};
+use suite::Language;
 use util::shell;
 
 use crate::cli::{finding, overview};
@@ -34,7 +36,7 @@ pub(super) struct LiveView<'a> {
 
 impl<'a> LiveView<'a> {
     /// For a hunt that writes to `out`, and whose time is over at `end`.
-    pub(super) fn new(out: &'a Path, end: Instant) -> Self {
+    pub(super) fn new(out: &'a Path, end: Instant, language: Language) -> Self {
         let now = Instant::now();
         let out_option = if out == Path::new(finding::OUT) {
             String::new()
@@ -44,11 +46,11 @@ impl<'a> LiveView<'a> {
         Self {
             out,
             end,
-            status: terminal::busy("hunting"),
+            status: terminal::busy(language.pick("正在搜索", "hunting")),
             next_log: now + LOG_INTERVAL,
             next_page: now,
             has_named_page: false,
-            news: News { style: Style::of(&io::stderr()), out_option, findings: Vec::new() },
+            news: News { style: Style::of(&io::stderr()), language, out_option, findings: Vec::new() },
         }
     }
 
@@ -61,7 +63,9 @@ impl<'a> LiveView<'a> {
             self.next_page = now + PAGE_INTERVAL.max(now.elapsed() * PAGE_COST_RATIO);
         }
         news.iter().for_each(|text| note(text));
-        let parts = [vec![time_left(self.end.saturating_duration_since(now))], summary.progress()].concat();
+        let language = self.news.language;
+        let left = time_left(self.end.saturating_duration_since(now), language);
+        let parts = [vec![left], summary.progress(language)].concat();
         self.status.show(&fitting(&parts, self.status.room()));
         if now >= self.next_log && !io::stderr().is_terminal() {
             self.next_log = now + LOG_INTERVAL;
@@ -73,15 +77,23 @@ impl<'a> LiveView<'a> {
         if let Some(page) = overview::write_live(self.out)
             && !std::mem::replace(&mut self.has_named_page, true)
         {
-            note(&format!("follow it in your browser: {}", util::files::shown(&page)));
+            let page = util::files::shown(&page);
+            note(&localized!(
+                self.news.language,
+                "可在浏览器中查看进展：{page}",
+                "follow it in your browser: {page}"
+            ));
         }
     }
 }
 
-fn time_left(left: Duration) -> String {
+fn time_left(left: Duration, language: Language) -> String {
     match left.as_secs_f64().ceil() as u64 {
-        0 => "finishing".to_owned(),
-        seconds => format!("{} left", units::duration_text(seconds.saturating_mul(1_000_000_000))),
+        0 => localized!(language, "正在收尾", "finishing"),
+        seconds => {
+            let time = units::duration_text(seconds.saturating_mul(1_000_000_000));
+            localized!(language, "剩余 {time}", "{time} left")
+        }
     }
 }
 
@@ -94,6 +106,7 @@ fn fitting(parts: &[String], room: usize) -> String {
 /// What has been said about the findings so far.
 struct News {
     style: Style,
+    language: Language,
     /// What a command needs to find the runs of this hunt.
     out_option: String,
     findings: Vec<Finding>,
@@ -109,11 +122,19 @@ impl News {
         for old in before.iter().filter(|one| !is_in(&current, one)) {
             let successor = current.iter().find(|new| is_successor(new, old));
             let what = match successor {
-                Some(new) if new.former_ids.contains(&old.id()) => {
-                    format!("is now reported as: {} [{}]", new.title(), new.id())
+                Some(new) => {
+                    let change = if new.former_ids.contains(&old.id()) {
+                        self.language.pick("现在报告为：", "is now reported as: ")
+                    } else {
+                        self.language.pick("已并入：", "is now part of: ")
+                    };
+                    format!("{change}{} [{}]", new.title_in(self.language), new.id())
                 }
-                Some(new) => format!("is now part of: {} [{}]", new.title(), new.id()),
-                None => "is no longer listed by itself. The result will have the details".to_owned(),
+                None => localized!(
+                    self.language,
+                    "不再单独列出，详情见最终结果",
+                    "is no longer listed by itself. The result will have the details"
+                ),
             };
             news.push(visible(&format!("{} {what}", old.id())).into_owned());
             added.retain(|new| successor.is_none_or(|successor| successor.id() != new.id()));
@@ -124,11 +145,13 @@ impl News {
 
     fn announcement(&self, finding: &Finding, state: FindingState) -> String {
         let id = visible(&finding.id()).into_owned();
+        let (words, title) = (state.words_in(self.language), finding.title_in(self.language));
+        let colon = self.language.pick("：", ": ");
         if state == FindingState::Accepted {
-            return format!("{}: {} [{id}]", self.style.faint(state.words()), finding.title());
+            return format!("{}{colon}{title} [{id}]", self.style.faint(words));
         }
         let command = format!("raftcheck explain {}{}", shell::quote(&id), self.out_option);
-        format!("{}: {} [{id}]\n  {command}", self.style.bad(state.words()), finding.title())
+        format!("{}{colon}{title} [{id}]\n  {command}", self.style.bad(words))
     }
 }
 
@@ -161,7 +184,12 @@ mod tests {
 
     #[test]
     fn a_finding_is_announced_once_and_a_shorter_id_is_no_new_finding() {
-        let mut news = News { style: Style::Plain, out_option: String::new(), findings: Vec::new() };
+        let mut news = News {
+            style: Style::Plain,
+            language: Language::En,
+            out_option: String::new(),
+            findings: Vec::new(),
+        };
         let first = with_findings(&[(&["kill", "pause"], 2.0)]);
         assert_eq!(
             news.since_last(&first),
@@ -180,8 +208,11 @@ mod tests {
 
     #[test]
     fn a_narrow_terminal_gets_fewer_parts_and_no_cut_one() {
-        let parts =
-            [time_left(Duration::from_millis(89_100)), "7 episodes".to_owned(), "1 finding".to_owned()];
+        let parts = [
+            time_left(Duration::from_millis(89_100), Language::En),
+            "7 episodes".to_owned(),
+            "1 finding".to_owned(),
+        ];
         assert_eq!(fitting(&parts, 30), "1m30s left, 7 episodes");
     }
 }

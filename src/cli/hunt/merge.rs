@@ -33,7 +33,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     results::infer_times(&mut stored);
     match hunt::merge::merge(&stored, &Record::of(&stored, &[])) {
         Ok(all) if problems.is_empty() => {
-            args.common.print(&all.text(args.detail()), &serde_json::json!(all));
+            args.common.print(&args.text(&all, &stored), &serde_json::json!(all));
             Ok(all.exit().worst(args.write_junit(&all)))
         }
         merged => {

@@ -10,6 +10,8 @@ pub(super) mod shrink;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use judge::localized;
+
 use self::live::LiveView;
 use super::run::sources::{self, Source};
 use super::{amount, builtin_suites, failure, stores};
@@ -29,7 +31,7 @@ use crate::hunt::text::Detail;
 use crate::interrupt::runner;
 use crate::report::terminal::{self, note};
 use crate::runs::part::Part;
-use crate::suite::{self, Replaced, Suite};
+use crate::suite::{self, Language, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
 
 /// The arguments of `raftcheck hunt`.
@@ -104,6 +106,9 @@ pub(super) struct Args {
     /// List all that was and was not tested. By default, only the overview does
     #[arg(long)]
     details: bool,
+    /// The language of the progress and the result in the terminal
+    #[arg(long, value_enum, default_value = "en")]
+    lang: Language,
     /// Also write a JUnit report, with a test case for each finding
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
@@ -139,8 +144,10 @@ fn exit(result: Result<Exit, Failure>) -> Exit {
 }
 
 impl Args {
-    fn detail(&self) -> Detail {
-        if self.details { Detail::All } else { Detail::Short }
+    /// The result for people. `results` are those that its known findings may have come from.
+    fn text(&self, summary: &Summary, results: &[Stored]) -> String {
+        let detail = if self.details { Detail::All } else { Detail::Short };
+        summary.with_quotes_in(self.lang, results).text(detail, self.lang)
     }
 
     fn write_junit(&self, summary: &Summary) -> Exit {
@@ -237,30 +244,35 @@ fn search(
     let accepted = args.keep_going.then(|| accepted(&folder, key, &args.common.out)).transpose()?;
     let kept = if args.no_found { Vec::new() } else { kept(&folder, accepted.as_ref())? };
     let pool = args.common.pool(subject.suite())?;
-    note(&format!(
-        "hunting {key} for {} from seed {seed}, with --jobs {}",
-        units::duration_text(args.limit.as_nanos() as u64),
-        pool.jobs
+    let (limit, jobs) = (units::duration_text(args.limit.as_nanos() as u64), pool.jobs);
+    note(&localized!(
+        args.lang,
+        "正在搜索 {key}，时长 {limit}，起始种子 {seed}，--jobs {jobs}",
+        "hunting {key} for {limit} from seed {seed}, with --jobs {jobs}"
     ));
     if env!("OPT_LEVEL") == "0" {
         note("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
     let start = Instant::now();
     let coverage = if args.forget { Default::default() } else { results::coverage(&pool.out, key) };
-    let measuring = terminal::busy("measuring how fast the store starts and replaces its leader");
+    let measuring = terminal::busy(args.lang.pick(
+        "正在测量存储启动和更换 leader 的速度",
+        "measuring how fast the store starts and replaces its leader",
+    ));
     let cache = runs::failover::Cache { out: &pool.out, may_reuse: !args.forget };
     let reused_from =
         subject.calibrate(args.speed, coverage.calibration.as_ref(), cache, &pool, start + args.limit)?;
     drop(measuring);
     if let Some(file) = reused_from {
-        note(&format!("note: {}", runs::failover::reuse_sentence(&file, suite::Language::En)));
+        note(&format!("note: {}", runs::failover::reuse_sentence(&file, args.lang)));
     }
     // A violation in the calibration ends the hunt, so no fault is timed then.
     if subject.failover_ns > 0 && (subject.violated_run().is_none() || args.keep_going) {
-        note(&format!(
-            "faults are timed for a failover time of {}, and time runs at {}x",
-            units::duration_text(subject.failover_ns),
-            subject.suite().system.speed
+        let (failover, speed) = (units::duration_text(subject.failover_ns), subject.suite().system.speed);
+        note(&localized!(
+            args.lang,
+            "故障按 {failover} 的故障切换时间安排，时钟速度为 {speed}x",
+            "faults are timed for a failover time of {failover}, and time runs at {speed}x"
         ));
     }
 
@@ -285,7 +297,7 @@ fn search(
         measures_rates: !args.shrink,
         covers_functions: !args.no_coverage,
     };
-    let mut live = LiveView::new(&pool.out, start + args.limit);
+    let mut live = LiveView::new(&pool.out, start + args.limit, args.lang);
     let summary = search.run(Some(result), |summary| live.update(summary))?;
     drop(live);
     Ok((summary, kept, pool))
@@ -320,9 +332,14 @@ fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) ->
     let mut ending = summary.exit();
     let mut text = "\n".to_owned();
     if ending == Exit::Interrupted {
-        text += &format!("To go on, run the same command with --seed {}\n\n", summary.next_seed);
+        let seed = summary.next_seed;
+        text += &localized!(
+            args.lang,
+            "要继续搜索，请运行同一条命令并加上 --seed {seed}\n\n",
+            "To go on, run the same command with --seed {seed}\n\n"
+        );
     }
-    text += &summary.text(args.detail());
+    text += &args.text(summary, &results::read_all(results::in_folder(&pool.out)));
     if args.shrink
         && !interrupt::interrupted()
         && let Some(finding) = summary.findings.first()

@@ -13,6 +13,7 @@ use hunt::results::Stored;
 use hunt::summary::Summary;
 use report::html::Tone;
 use report::html::overview::{self, Grid, Part, Reach, Run, State};
+use suite::Language;
 use util::exit::Exit;
 
 use super::folder::StoredRun;
@@ -75,7 +76,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
     // The verdict of such a hunt was about an older store. The runs that have closed its findings give today's.
     let is_outdated =
         summary.findings.is_empty() && results.iter().any(|one| !one.is_earlier() && one.is_resolved(record));
-    let (_, headline) = summary.verdict();
+    let (_, headline) = summary.verdict(Language::En);
     Part {
         title: format!("Hunt of {}", summary.subject),
         result: (!is_outdated).then_some((summary.exit(), headline)),
@@ -83,8 +84,8 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
         findings: listed,
         earlier,
         suites: Vec::new(),
-        tested: summary.scope.tested(),
-        not_tested: summary.not_tested(),
+        tested: summary.tested(Language::En),
+        not_tested: summary.not_tested(Language::En),
         grid: pairs(&summary.coverage.situations),
         reach: reach(&summary),
         functions: functions(&summary),
@@ -111,11 +112,18 @@ fn entry(finding: &Finding, summary: &Summary) -> overview::Finding {
     let (cause, first) = (finding.cause.as_ref(), finding.violated.first());
     let sentences = [
         first.map(|(check, sentence)| format!("{check}: {sentence}")),
-        cause.and_then(|cause| cause.quoted_message()),
+        cause.and_then(|cause| cause.quoted_message(Language::En)),
         cause.map(|cause| {
-            format!("{} The first one was found after {:.0} s.", cause.sentence(), cause.first_after_seconds)
+            format!(
+                "{} The first one was found after {:.0} s.",
+                cause.sentence(Language::En),
+                cause.first_after_seconds
+            )
         }),
-        summary.review_of(finding).map(|review| review.sentence()).or_else(|| finding.rate_sentence()),
+        summary
+            .review_of(finding)
+            .map(|review| review.sentence(Language::En))
+            .or_else(|| finding.rate_sentence(Language::En)),
         finding.reason.as_ref().map(|reason| format!("Accepted: {reason}")),
     ];
     let also =
@@ -136,7 +144,7 @@ pub(super) fn entry_of_review(review: &Review) -> overview::Finding {
         title: review.title.clone().unwrap_or_else(|| "A finding of an earlier hunt".to_owned()),
         id: Some(review.id.clone()),
         state: Some(state(review.state())),
-        sentences: vec![review.sentence()],
+        sentences: vec![review.sentence(Language::En)],
         ..overview::Finding::default()
     }
 }
@@ -191,7 +199,7 @@ fn reach(summary: &Summary) -> Vec<Reach> {
         if count != 0 {
             return None;
         }
-        Some(summary.absence_of(events::moment::Moment::named(name)?))
+        Some(summary.absence_of(events::moment::Moment::named(name)?, Language::En))
     };
     let point = |(name, point): (&String, &PointCoverage)| {
         (
@@ -242,7 +250,8 @@ fn pairs(counts: &PairCounts) -> Option<Grid> {
 }
 
 fn notes(summary: &Summary) -> Vec<String> {
-    let mut notes = if summary.exit() == Exit::Vacuous { summary.shortfalls() } else { Vec::new() };
+    let mut notes =
+        if summary.exit() == Exit::Vacuous { summary.shortfall_lines(Language::En) } else { Vec::new() };
     notes.extend(summary.missing.iter().map(|part| format!("The part {part} has no result.")));
     notes.extend(
         summary
@@ -255,7 +264,7 @@ fn notes(summary: &Summary) -> Vec<String> {
             .logged_lines()
             .map(|(count, line)| format!("In the logs of {}: {line}", counted(count, "episodes"))),
     );
-    notes.extend(summary.leaks.lines().iter().map(|line| format!("Possible leak: {line}")));
+    notes.extend(summary.leak_lines(Language::En).iter().map(|line| format!("Possible leak: {line}")));
     notes.extend(summary.problems.iter().map(|problem| problem.why.clone()));
     notes.extend(summary.unfinished_work.iter().map(|work| format!("The time was too short for {work}")));
     notes.extend(summary.error.iter().chain(&summary.remarks).cloned());

@@ -6,9 +6,11 @@ use episodes::run_pool::RunPool;
 use hunt::found::KeptSuite;
 use hunt::lifecycle::gate::{self, FurtherRuns, Retested};
 use hunt::lifecycle::{Review, Source, review};
+use hunt::text::known_findings;
 use judge::Judged;
 use report::{OutputFormat, Reporter, terminal};
 use rundir::layout::RunDir;
+use suite::Language;
 
 use super::Args;
 use super::sources::LoadedSuite;
@@ -54,7 +56,7 @@ pub(super) fn retest(
         };
         let remarks: Vec<String> = review::per_bug(&its)
             .iter()
-            .map(|bug| format!("{}: {}", bug.state().words(), bug.sentence()))
+            .map(|bug| format!("{}: {}", bug.state().words(), bug.sentence(Language::En)))
             .collect();
         own.iter().for_each(|at| judged[*at].remarks.extend(remarks.clone()));
         if let Some(mut run) = failure {
@@ -84,6 +86,9 @@ fn is_run_of(suite: &LoadedSuite, run: &Judged) -> bool {
 
 pub(super) fn print(reviews: &[Review], format: OutputFormat) {
     if format == OutputFormat::Human && !reviews.is_empty() {
-        terminal::print(&format!("\nKnown findings:\n  {}\n", review::lines(reviews).join("\n  ")));
+        terminal::print(&format!(
+            "\nKnown findings:\n  {}\n",
+            known_findings(reviews, Language::En).join("\n  ")
+        ));
     }
 }

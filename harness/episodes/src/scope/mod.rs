@@ -10,29 +10,25 @@ mod inventory;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use checker::history::visible;
 use judge::NotTested;
 use rundir::Lack;
 use serde::{Deserialize, Serialize};
 
 pub use self::gap::{Gap, Priority};
 
-/// The usual remedy for everything that the store and the host allow.
-pub const MORE_TIME: &str = "give the hunt more time with --for";
-
 // The names of the items that are no faults or workloads.
 const MANY_KEYS: &str = "thousands of keys";
 const EARLIER_FILES: &str = "files of an earlier episode";
-const LARGE_VALUES: &str = "large values";
+pub const LARGE_VALUES: &str = "large values";
 const EMPTY_VALUES: &str = "empty values";
 const DELETED_KEYS: &str = "deleted keys";
 const FEWER_MEMBERS: &str = "a member that is removed for good";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Topic {
+pub enum Topic {
     Faults,
-    /// By their phrases. The table of pairs has the details, so only the missing ones are printed.
+    /// By their phrases.
     Situations,
     Workloads,
     Clusters,
@@ -41,33 +37,6 @@ enum Topic {
     Replicas,
     /// By the resource.
     Leaks,
-}
-
-impl Topic {
-    /// What is counted.
-    fn label(self) -> &'static str {
-        match self {
-            Self::Faults => "faults injected",
-            Self::Situations => "faults at a node that",
-            Self::Workloads => "episodes by workload",
-            Self::Clusters => "episodes by cluster",
-            Self::Data => "episodes with",
-            Self::Replicas => "replicas audited",
-            Self::Leaks => "episodes checked for leaks of",
-        }
-    }
-
-    /// Some items in the list of what was not tested.
-    fn phrase(self, names: &[&str]) -> String {
-        let list = names.join(", ");
-        match self {
-            Self::Workloads if names.len() == 1 => format!("the {list} workload"),
-            Self::Workloads => format!("the workloads {list}"),
-            Self::Situations => format!("faults at a node that {}", names.join(", or ")),
-            Self::Leaks => format!("leaks of {list}"),
-            _ => list,
-        }
-    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -166,54 +135,44 @@ impl Scope {
         crate::exercised::add_counts(&mut self.unaudited, other.unaudited);
     }
 
-    /// One line for each topic, with the most frequent item first.
-    pub fn tested(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        for (topic, items) in self.items.iter().filter(|(topic, _)| **topic != Topic::Situations) {
-            let mut tested: Vec<(&String, &Item)> = items.iter().filter(|(_, item)| item.count > 0).collect();
-            tested.sort_by_key(|(_, item)| Reverse(item.count));
-            let counts: Vec<String> =
-                tested.iter().map(|(name, item)| format!("{} ({})", self.title(name), item.count)).collect();
-            if !counts.is_empty() {
-                lines.push(visible(&format!("{}: {}", topic.label(), counts.join(", "))).into_owned());
+    /// The tested items of each topic with their counts, the most frequent one first.
+    pub fn tested(&self) -> BTreeMap<Topic, Vec<(&str, u64)>> {
+        let mut tested: BTreeMap<Topic, Vec<(&str, u64)>> = BTreeMap::new();
+        for (topic, items) in &self.items {
+            for (name, item) in items.iter().filter(|(_, item)| item.count > 0) {
+                tested.entry(*topic).or_default().push((name, item.count));
             }
         }
-        lines
+        tested.values_mut().for_each(|items| items.sort_by_key(|(_, count)| Reverse(*count)));
+        tested
     }
 
-    fn title(&self, name: &str) -> String {
-        if name == LARGE_VALUES {
-            format!("values of up to {}", units::bytes_text(self.value_bytes_max))
-        } else {
-            name.to_owned()
-        }
+    pub fn value_bytes_max(&self) -> u64 {
+        self.value_bytes_max
     }
 
-    /// What was not tested, with one entry for each remedy. `more_time` is the remedy for all that the store and the host allow.
-    pub fn gaps<'a>(&'a self, more_time: &'a str) -> Vec<Gap<'a>> {
-        let mut gaps: Vec<Gap<'a>> = Vec::new();
+    pub fn unaudited(&self) -> &BTreeMap<String, u64> {
+        &self.unaudited
+    }
+
+    /// What was not tested, with one entry for each remedy.
+    pub fn gaps(&self) -> Vec<Gap<'_>> {
+        let mut gaps: Vec<Gap<'_>> = Vec::new();
         for (topic, items) in &self.items {
             for (name, item) in items.iter().filter(|(_, item)| item.count == 0) {
-                let remedy = item.remedy.as_deref().unwrap_or(more_time);
+                let (reason, remedy) = (item.reason.as_ref(), item.remedy.as_deref());
                 match gaps.iter_mut().find(|gap| gap.remedy == remedy) {
                     Some(gap) => gap.items.push((*topic, name)),
-                    None => {
-                        gaps.push(Gap { remedy, priority: Priority::of(item), items: vec![(*topic, name)] })
-                    }
+                    None => gaps.push(Gap {
+                        reason,
+                        remedy,
+                        priority: Priority::of(item),
+                        items: vec![(*topic, name)],
+                    }),
                 }
             }
         }
         gaps
-    }
-
-    /// One line for each gap, and for each reason why an audit could not read a replica.
-    pub fn not_tested(&self, more_time: &str) -> Vec<String> {
-        let replicas = self.unaudited.iter().map(|(why, count)| match count {
-            1 => format!("the audit of 1 replica: {why}"),
-            _ => format!("the audits of {count} replicas, each for this reason: {why}"),
-        });
-        let replicas = replicas.map(|line| visible(&line).into_owned());
-        self.gaps(more_time).iter().map(Gap::line).chain(replicas).collect()
     }
 }
 
@@ -237,11 +196,15 @@ mod tests {
         Scope::of(subject, &crate::situations::choice::Offer::of(subject))
     }
 
-    fn line_about(scope: &Scope, item: &str) -> String {
-        let is_about = |line: &String| {
-            line.split(": ").next().unwrap().split([',', ';']).any(|name| name.trim() == item)
-        };
-        scope.not_tested(MORE_TIME).into_iter().find(is_about).unwrap_or_default()
+    const MORE_TIME: &str = "more time";
+
+    /// Each item that was not tested, with its remedy.
+    fn remedies(scope: &Scope) -> BTreeMap<&str, &str> {
+        let mut remedies = BTreeMap::new();
+        for gap in scope.gaps() {
+            remedies.extend(gap.items.iter().map(|(_, name)| (*name, gap.remedy.unwrap_or(MORE_TIME))));
+        }
+        remedies
     }
 
     #[test]
@@ -250,14 +213,14 @@ mod tests {
         for (item, remedy) in [
             ("transfer-leader", "`actions.transfer-leader`"),
             ("remove-member", "`actions.remove-member`"),
-            ("the lease workload", "`client.grant-lease`"),
+            ("lease", "`client.grant-lease`"),
             ("deleted keys", "`client.delete`"),
             ("bit-rot", "--with bit-rot"),
             ("upgrade", "--upgrade-from"),
             ("kill", MORE_TIME),
             ("crash-at", MORE_TIME),
         ] {
-            assert!(line_about(&scope, item).contains(remedy), "{item}: {:#?}", scope.not_tested(MORE_TIME));
+            assert!(remedies(&scope)[item].contains(remedy), "{item}: {:#?}", remedies(&scope));
         }
         assert!(scope.tested().is_empty());
     }
@@ -267,7 +230,7 @@ mod tests {
         let built_in = ["raftkv", "etcd-gateway", "nats"];
         let subjects = built_in.map(|name| Subject::of_store(name, &[], &suite::vocabulary()).unwrap());
         for subject in subjects.iter().chain([&minimal_store()]) {
-            let text = scope_of(subject).not_tested(MORE_TIME).join("\n");
+            let scope = scope_of(subject);
             let facts = subject.suite().system.facts();
             let faults = nemesis::faults::registry().iter().map(|kind| kind.name);
             let names = faults
@@ -275,7 +238,7 @@ mod tests {
                 .chain(facts.actions().map(|action| &*action.name))
                 .chain(workloads::registry().iter().map(|kind| kind.name));
             for name in names {
-                assert!(text.split([' ', ',', ';', ':', '\n']).any(|word| word == name), "{name}: {text}");
+                assert!(remedies(&scope).contains_key(name), "{name}: {scope:#?}");
             }
         }
     }
@@ -284,21 +247,21 @@ mod tests {
     fn a_fault_that_the_user_leaves_out_is_not_tested() {
         let mut subject = minimal_store();
         subject.leave_out(&["clock".to_owned()]).unwrap();
-        assert!(line_about(&scope_of(&subject), "clock").contains("--without"));
+        assert!(remedies(&scope_of(&subject))["clock"].contains("--without"));
     }
 
     #[test]
     fn a_fault_counts_if_any_host_has_injected_it() {
         let mut without_fuse = Scope::default();
         without_fuse.exclude_faults(&["disk-full", "disk-slow"], Lack::Disks, "no FUSE");
-        assert_eq!(without_fuse.not_tested(MORE_TIME), ["disk-full, disk-slow: no FUSE"]);
+        assert_eq!(remedies(&without_fuse), [("disk-full", "no FUSE"), ("disk-slow", "no FUSE")].into());
         let mut with_fuse = Scope::default();
         with_fuse.count(Topic::Faults, "disk-full", 2);
         with_fuse.count(Topic::Faults, "kill", 5);
         for (mut first, second) in [(without_fuse.clone(), with_fuse.clone()), (with_fuse, without_fuse)] {
             first.add(second);
-            assert_eq!(first.tested(), ["faults injected: kill (5), disk-full (2)"]);
-            assert_eq!(first.not_tested(MORE_TIME), ["disk-slow: no FUSE"]);
+            assert_eq!(first.tested(), [(Topic::Faults, vec![("kill", 5), ("disk-full", 2)])].into());
+            assert_eq!(remedies(&first), [("disk-slow", "no FUSE")].into());
         }
     }
 }

@@ -1,17 +1,11 @@
-//! The state of a finding with the evidence for it, as it is printed and stored. `state` derives it, and nothing here decides anything.
+//! The state of a finding with the evidence for it, as it is stored. `state` derives it, and `text` words it.
 
 use std::collections::BTreeSet;
 
-use checker::history::visible;
-use checker::verdict::counted;
 use judge::Omission;
 use serde::{Deserialize, Serialize};
 
 use super::{FailureRate, Timestamp};
-use crate::finding::times;
-
-/// A sentence names at most this many of the nearest crash points or moments.
-const NEAREST_SHOWN: usize = 2;
 
 /// The state that needs the most attention comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -28,6 +22,7 @@ pub enum FindingState {
 }
 
 impl FindingState {
+    /// Its English name, which the headers of kept suites store.
     pub fn words(self) -> &'static str {
         match self {
             Self::BackAgain => "back again",
@@ -150,98 +145,6 @@ impl Review {
         })
     }
 
-    /// The evidence for its state.
-    pub fn sentence(&self) -> String {
-        let sentences = [self.about_runs(), self.about_missing_passes(), self.about_omission()];
-        visible(&Vec::from_iter(sentences.into_iter().flatten()).join(" ")).into_owned()
-    }
-
-    fn about_runs(&self) -> Option<String> {
-        let SuiteRuns { passed, failed, without_evidence, .. } = self.runs;
-        let runs = counted(passed.saturating_add(failed), "runs");
-        let before = match self.before {
-            Some(FailureRate { failed: 0, runs }) => {
-                format!("; it was rare before, and none of {} failed", counted(runs, "reruns"))
-            }
-            Some(rate) => format!("; it failed {rate} before"),
-            None => String::new(),
-        };
-        Some(match (self.outcome, self.store) {
-            (Outcome::CameBack, _) if failed == 0 => format!("It was found again {}.", times(self.count)),
-            (Outcome::CameBack, _) => format!("It failed in {failed} of {runs}{before}."),
-            _ if failed > 0 => {
-                format!("Its suite failed in another way in {failed} of {runs}, which may hide it.")
-            }
-            _ if passed == 0 && without_evidence > 0 => return None,
-            (Outcome::Gone, _) if passed == 0 => "Earlier runs have shown the fix.".to_owned(),
-            _ if passed == 0 => "No run of its suite came to a verdict.".to_owned(),
-            (_, StoreChange::Changed) if self.passes_needed == 0 => {
-                format!(
-                    "It failed in 0 of {runs} on the changed store{before}. Earlier runs have shown the fix."
-                )
-            }
-            (_, StoreChange::Changed) => format!("It failed in 0 of {runs} on the changed store{before}."),
-            (_, StoreChange::Unchanged) => {
-                format!(
-                    "It failed in 0 of {runs}{before}. But the store is unchanged since it failed, so it may only be rare."
-                )
-            }
-            (_, StoreChange::Unknown) => {
-                format!("It failed in 0 of {runs}{before}. It is not known whether the store has changed.")
-            }
-        })
-    }
-
-    /// The command that finishes the proof of a fix, with its duration.
-    fn about_missing_passes(&self) -> Option<String> {
-        let missing = self.passes_needed.saturating_sub(self.runs.passed);
-        if self.outcome != Outcome::Gone || missing == 0 {
-            return None;
-        }
-        let needed = format!("It takes {} passing runs to call it fixed.", self.passes_needed);
-        let duration = self.run_milliseconds.map(|ms| {
-            let seconds = ms.saturating_mul(missing).div_ceil(1000);
-            format!(" in about {}", units::duration_text(seconds.saturating_mul(1_000_000_000)))
-        });
-        Some(match &self.rerun {
-            Some(command) => format!(
-                "{needed} To add {missing}{}, run `{command} --runs {missing}`.",
-                duration.unwrap_or_default()
-            ),
-            None => format!("{needed} The passes of later hunts on this store add to these."),
-        })
-    }
-
-    fn about_omission(&self) -> Option<String> {
-        let SuiteRuns { without_evidence, unreached, nearest, .. } = self.runs;
-        let point = self.unreached.as_deref().unwrap_or("its crash point or moment");
-        if nearest > 0 && (self.runs.passed > 0 || self.runs.failed > 0) {
-            let names = self.nearest[..self.nearest.len().min(NEAREST_SHOWN)].join("` and `");
-            let runs = counted(nearest, "runs");
-            return Some(format!(
-                "Its suite no longer reaches {point}, so {runs} tried the nearest ones, such as `{names}`."
-            ));
-        }
-        let runs = counted(without_evidence, "runs");
-        match &self.omission {
-            Some(omission) if self.runs.passed.saturating_add(self.runs.failed) == 0 => {
-                Some(format!("Its suite could not have shown it in {runs} ({omission})."))
-            }
-            Some(omission) => Some(format!("Not counted: {runs} that could not have shown it ({omission}).")),
-            None => (unreached > 0)
-                .then(|| format!("Its suite did not reach {point} in {}.", counted(unreached, "runs"))),
-        }
-    }
-
-    /// Its title and its id, and the evidence in a second line.
-    pub fn description(&self) -> String {
-        let name = match &self.title {
-            Some(title) => format!("{title} [{}]", self.id),
-            None => self.id.clone(),
-        };
-        format!("{}\n  {}", visible(&name), self.sentence())
-    }
-
     /// Adds the review of a finding that was merged into this one. The bug is in the worse of the two states.
     fn absorb(&mut self, member: &Review) {
         if member.state() < self.state() {
@@ -287,10 +190,4 @@ pub fn per_bug(reviews: &[Review]) -> Vec<Review> {
     }
     bugs.sort_by(|one, other| (one.state(), &one.id).cmp(&(other.state(), &other.id)));
     bugs
-}
-
-/// The lines of the list "Known findings".
-pub fn lines(reviews: &[Review]) -> Vec<String> {
-    let line = |bug: &Review| format!("{}: {}", bug.state().words(), bug.description().replace('\n', "\n  "));
-    per_bug(reviews).iter().map(line).collect()
 }

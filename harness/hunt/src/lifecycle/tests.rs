@@ -5,17 +5,19 @@ use std::time::Duration;
 
 use episodes::subject::Subject;
 use judge::{Exercised, Item, NotTested, Omission, Required};
+use suite::Language;
 use util::exit::Exit;
 
 use super::observation::{FindingRef, Observed, Substitute};
 use super::record::Record;
-use super::review::{self, Outcome};
+use super::review::Outcome;
 use super::*;
 use crate::found::{self, Header, KeptSuite};
 use crate::keep_going_tests::finding;
 use crate::results::{self, Stored};
 use crate::summary::Summary;
 use crate::tests::{clean, merged, save};
+use crate::text::known_findings;
 
 const ID: &str = "wrong-value+kill";
 /// A fix then needs 3 passes.
@@ -165,7 +167,7 @@ fn the_sentence_names_what_is_missing() {
              `sync log`, so 3 runs tried the nearest ones, such as `1` and `2`.",
         ),
     ] {
-        assert_eq!(review_of(observations(commands)).sentence(), sentence);
+        assert_eq!(review_of(observations(commands)).sentence(Language::En), sentence);
     }
 }
 
@@ -198,7 +200,7 @@ fn a_merged_finding_is_fixed_when_all_its_suites_are() {
             };
         }
         all.extend(observations("a:R b:ppp"));
-        review::lines(&Record::new(all).reviews(None))
+        known_findings(&Record::new(all).reviews(None), Language::En)
     };
     assert_eq!(
         lines("a:R b:ppp"),

@@ -62,7 +62,7 @@ fn every_point_is_hit_eventually_even_a_rare_one() {
     let store = store(&subject, 1);
     assert!(store.sites.iter().any(|site| site.rate < 0.2));
     let coverage = Simulation::new(&subject, &store, TUNED, 1).run(400).state.coverage;
-    assert_eq!(coverage.line().unwrap(), "32 of 32 crash points hit");
+    assert_eq!(coverage.share_of_points(), (32, 32));
 }
 
 #[test]

@@ -3,16 +3,19 @@
 use std::collections::BTreeMap;
 
 use checker::history::visible;
-use checker::verdict::counted;
-use episodes::scope::{MORE_TIME, Priority, Scope};
+use episodes::scope::{Priority, Scope};
 use events::moment::Moment;
+use judge::localized;
 use rundir::without_numbers;
+use suite::Language;
 use util::exit::Exit;
 
-use super::Detail;
+use super::count::{Noun, count};
+use super::scope::{self, GoOn};
+use super::stored_phrases::translated;
+use super::{Detail, known_findings};
 use crate::finding::Finding;
 use crate::id::covers;
-use crate::lifecycle::review;
 use crate::summary::{KeptGoing, Summary};
 
 /// The most names in the list of crash points that were not hit.
@@ -20,7 +23,6 @@ const UNHIT_SHOWN: usize = 12;
 /// The short form names this many of the things that were not tested, and this many alarming lines of the logs.
 const GAPS_SHOWN: usize = 3;
 const LOGGED_SHOWN: usize = 2;
-const KEEP_GOING: &str = "the hunt stopped at its first finding; add --keep-going";
 
 /// A title and its lines. A list without lines is not printed.
 type List = (String, Vec<String>);
@@ -30,10 +32,14 @@ fn list(title: &str, lines: impl IntoIterator<Item = String>) -> List {
 }
 
 /// The first lines, and how many others there are.
-fn first(mut lines: Vec<String>, shown: usize, place_of_others: &str) -> Vec<String> {
+fn first(mut lines: Vec<String>, shown: usize, place_of_others: &str, language: Language) -> Vec<String> {
     if lines.len() > shown {
         let others = lines.split_off(shown).len();
-        lines.push(format!("and {others} more, {place_of_others}"));
+        lines.push(localized!(
+            language,
+            "另有 {others} 项，{place_of_others}",
+            "and {others} more, {place_of_others}"
+        ));
     }
     lines
 }
@@ -43,42 +49,59 @@ fn never(counts: &BTreeMap<String, u64>) -> impl Iterator<Item = &String> {
 }
 
 /// One line for each reason. Reasons that differ only in their numbers share a line, or a busy host would fill several screens.
-fn counted_reasons(counts: &BTreeMap<String, u64>) -> Vec<String> {
+fn counted_reasons(counts: &BTreeMap<String, u64>, language: Language) -> Vec<String> {
     let mut alike: BTreeMap<String, Vec<(&String, u64)>> = BTreeMap::new();
     for (why, count) in counts {
         alike.entry(without_numbers(why)).or_default().push((why, *count));
     }
     let line = |reasons: Vec<(&String, u64)>| {
         let count = reasons.iter().map(|(_, count)| *count).fold(0, u64::saturating_add);
-        let others = if reasons.len() > 1 { " (the numbers vary)" } else { "" };
+        let others = if reasons.len() > 1 {
+            language.pick("（数字各不相同）", " (the numbers vary)")
+        } else {
+            ""
+        };
         format!("{count} x {}{others}", reasons[0].0)
     };
     alike.into_values().map(line).collect()
 }
 
 impl Summary {
-    pub(super) fn lists(&self, detail: Detail) -> String {
+    pub(super) fn lists(&self, detail: Detail, language: Language) -> String {
         let coverage = match detail {
-            Detail::Short => vec![list("Not tested", self.main_gaps())],
-            Detail::All => self.coverage_lists(),
+            Detail::Short => vec![list(language.pick("未测试", "Not tested"), self.main_gaps(language))],
+            Detail::All => self.coverage_lists(language),
         };
-        let lists = coverage.into_iter().chain(self.news(detail)).filter(|(_, lines)| !lines.is_empty());
-        lists.map(|(title, lines)| format!("{title}:\n  {}\n\n", lines.join("\n  "))).collect()
+        let lists =
+            coverage.into_iter().chain(self.news(detail, language)).filter(|(_, lines)| !lines.is_empty());
+        let colon = language.pick("：", ":");
+        lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+    }
+
+    /// What was tested and how often, with one line for each topic.
+    pub fn tested(&self, language: Language) -> Vec<String> {
+        scope::tested(&self.scope, language)
     }
 
     /// Everything that was not tested, each with its remedy.
-    pub fn not_tested(&self) -> Vec<String> {
-        self.scope.not_tested(if self.has_stopped_early() { KEEP_GOING } else { MORE_TIME })
+    pub fn not_tested(&self, language: Language) -> Vec<String> {
+        let go_on = if self.has_stopped_early() { GoOn::KeepGoing } else { GoOn::MoreTime };
+        scope::not_tested(&self.scope, go_on, language)
     }
 
     /// Why a moment is missing from all episodes.
-    pub fn absence_of(&self, moment: Moment) -> String {
+    pub fn absence_of(&self, moment: Moment, language: Language) -> String {
         let leader_changes = self.exercised.as_ref().and_then(|exercised| exercised.leader_changes);
         let is_of_election = matches!(moment, Moment::Campaign | Moment::Vote | Moment::Elected);
+        let (name, absence) = (moment.name(), moment.absence());
         if is_of_election && leader_changes > Some(0) {
-            format!("the leader changed, but the moment `{}` could not be observed", moment.name())
+            localized!(
+                language,
+                "leader 切换过，但未能观察到注入时机 `{name}`",
+                "the leader changed, but the moment `{name}` could not be observed"
+            )
         } else {
-            moment.absence().to_owned()
+            localized!(language, "注入时机 `{name}` 从未出现", "{absence}")
         }
     }
 
@@ -100,85 +123,104 @@ impl Summary {
         }
     }
 
-    fn coverage_lists(&self) -> Vec<List> {
+    fn coverage_lists(&self, language: Language) -> Vec<List> {
         let scope = self.scope_to_show();
-        let mut lists = vec![list("Tested", scope.tested()), list("Not tested", scope.not_tested(MORE_TIME))];
+        let mut lists = vec![
+            list(language.pick("已测试", "Tested"), scope::tested(&scope, language)),
+            list(language.pick("未测试", "Not tested"), scope::not_tested(&scope, GoOn::MoreTime, language)),
+        ];
         if self.has_searched() {
-            let unhit =
-                first(self.coverage.unhit_points(), UNHIT_SHOWN, "which `memory` in the JSON result names");
-            let unreached =
-                self.unreached_moments().chain(self.idle_faults()).chain(self.unreached_assertions());
-            lists.push(list("Crash points that were not hit", unhit));
-            lists.push(list(&format!("Never reached in {}", counted(self.episodes, "episodes")), unreached));
+            let in_json =
+                language.pick("见 JSON 结果中的 `memory`", "which `memory` in the JSON result names");
+            let unhit = first(self.coverage.unhit_points(), UNHIT_SHOWN, in_json, language);
+            lists.push(list(language.pick("未命中的崩溃点", "Crash points that were not hit"), unhit));
+            let unreached = self
+                .unreached_moments(language)
+                .chain(self.idle_faults(language))
+                .chain(self.unreached_assertions(language));
+            let episodes = count(self.episodes, Noun::Episodes, language);
+            lists.push(list(
+                &localized!(language, "{episodes}中从未到达", "Never reached in {episodes}"),
+                unreached,
+            ));
         }
         lists
     }
 
     /// The gaps that are most worth closing. The store's own assertions say what its authors want to see tested, so they rank high.
-    fn main_gaps(&self) -> Vec<String> {
+    fn main_gaps(&self, language: Language) -> Vec<String> {
         let scope = self.scope_to_show();
-        let gaps = scope.gaps(MORE_TIME);
+        let gaps = scope.gaps();
         let mut ranked: Vec<(Priority, String)> =
-            gaps.iter().map(|gap| (gap.priority, gap.short_line())).collect();
+            gaps.iter().map(|gap| (gap.priority, scope::short_line(gap, language))).collect();
         if self.has_searched() {
-            let assertions =
-                self.unreached_assertions().map(|assertion| format!("{assertion} was never reached"));
+            let assertions = self.unreached_assertions(language).map(|assertion| {
+                localized!(language, "从未到达{assertion}", "{assertion} was never reached")
+            });
             ranked.extend(assertions.map(|line| (Priority::KeyThatAimsFaults, line)));
-            ranked.extend(self.unreached_moments().map(|line| (Priority::OtherKey, line)));
+            ranked.extend(self.unreached_moments(language).map(|line| (Priority::OtherKey, line)));
             // The scope of a suite lists no faults.
-            ranked.extend(self.idle_faults().filter(|_| gaps.is_empty()).map(|line| (Priority::Time, line)));
+            ranked.extend(
+                self.idle_faults(language).filter(|_| gaps.is_empty()).map(|line| (Priority::Time, line)),
+            );
         }
         ranked.sort_by_key(|(priority, _)| *priority);
-        first(
-            ranked.into_iter().map(|(_, line)| line).collect(),
-            GAPS_SHOWN,
-            "which --details and the overview list",
-        )
+        let in_details = language.pick("见 --details 或总览页面", "which --details and the overview list");
+        first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, in_details, language)
     }
 
-    fn unreached_moments(&self) -> impl Iterator<Item = String> {
-        never(&self.reached).filter_map(|name| Some(self.absence_of(Moment::named(name)?)))
+    fn unreached_moments(&self, language: Language) -> impl Iterator<Item = String> {
+        never(&self.reached).filter_map(move |name| Some(self.absence_of(Moment::named(name)?, language)))
     }
 
-    fn idle_faults(&self) -> impl Iterator<Item = String> {
+    fn idle_faults(&self, language: Language) -> impl Iterator<Item = String> {
         // "Not tested" has the actions by their names.
         let faults = never(&self.faults).filter(|name| *name != nemesis::traits::ACTION);
-        faults.map(|name| format!("`{name}` was drawn and never injected"))
+        faults.map(move |name| {
+            localized!(language, "`{name}` 被选中过，但从未注入", "`{name}` was drawn and never injected")
+        })
     }
 
-    fn unreached_assertions(&self) -> impl Iterator<Item = String> {
-        never(&self.assertions).map(|message| format!("the assertion \"{}\"", visible(message)))
+    fn unreached_assertions(&self, language: Language) -> impl Iterator<Item = String> {
+        let assertion = language.pick("断言", "the assertion");
+        never(&self.assertions).map(move |message| format!("{assertion} \"{}\"", visible(message)))
     }
 
     /// What has happened beside the findings.
-    fn news(&self, detail: Detail) -> Vec<List> {
+    fn news(&self, detail: Detail, language: Language) -> Vec<List> {
         let kept_going = self.kept_going.clone().unwrap_or_default();
-        let mut undecided = counted_reasons(&self.undecided);
+        let mut undecided = counted_reasons(&self.undecided, language);
         // A few episodes without a verdict are usual under faults, so a pass gives only their reasons.
         if detail == Detail::All || self.exit() != Exit::AsExpected {
-            undecided.extend(self.undecided_runs.iter().map(|run| format!("see {run}")));
+            undecided
+                .extend(self.undecided_runs.iter().map(|run| localized!(language, "见 {run}", "see {run}")));
         }
         let logged = self.logged_lines().map(|(count, line)| format!("{count} x {line}")).collect();
         let logged_shown = if detail == Detail::All { usize::MAX } else { LOGGED_SHOWN };
-        vec![
-            list("Accepted", kept_going.lines()),
-            list("Accepted, and not found this time", kept_going.unseen()),
-            list("Episodes without a verdict", undecided),
-            list("In the logs", first(logged, logged_shown, "which the overview lists")),
-            list("Possible leaks", self.leaks.lines()),
-            list("Parts without a result", self.missing.clone()),
-            list("Parts that keep the merge from passing", self.problems.iter().map(|one| one.why.clone())),
-            list(
-                "Did not fit into --for",
-                self.unfinished_work.iter().map(|line| visible(line).into_owned()),
+        let logged =
+            first(logged, logged_shown, language.pick("见总览页面", "which the overview lists"), language);
+        let problems = self.problems.iter().map(|one| one.why.clone()).collect();
+        let unfinished = self.unfinished_work.iter().map(|line| visible(line).into_owned()).collect();
+        let shortfalls =
+            if self.exit() == Exit::Vacuous { self.shortfall_lines(language) } else { Vec::new() };
+        let lists = [
+            ("已接受", "Accepted", kept_going.lines()),
+            ("已接受，但这次没有发现", "Accepted, and not found this time", kept_going.unseen()),
+            ("没有结论的轮次", "Episodes without a verdict", undecided),
+            ("日志中的可疑内容", "In the logs", logged),
+            ("疑似泄漏", "Possible leaks", self.leak_lines(language)),
+            ("没有结果的分片", "Parts without a result", self.missing.clone()),
+            ("导致合并结果不通过的分片", "Parts that keep the merge from passing", problems),
+            ("在 --for 时限内没有完成", "Did not fit into --for", unfinished),
+            (
+                "备注",
+                "Remarks",
+                self.error.iter().chain(&self.remarks).map(|remark| translated(remark, language)).collect(),
             ),
-            list("Remarks", self.error.iter().chain(&self.remarks).cloned()),
-            list("Known findings", review::lines(&self.earlier)),
-            list(
-                "Too little was tested",
-                if self.exit() == Exit::Vacuous { self.shortfalls() } else { Vec::new() },
-            ),
-        ]
+            ("已知问题", "Known findings", known_findings(&self.earlier, language)),
+            ("测试太少", "Too little was tested", shortfalls),
+        ];
+        lists.map(|(zh, en, lines)| list(language.pick(zh, en), lines)).into()
     }
 }
 
@@ -208,7 +250,7 @@ mod tests {
     fn reasons_that_differ_only_in_their_numbers_share_a_line() {
         let counts = [("53 of 65 calls timed out", 1), ("7 of 9 calls timed out", 2), ("n1 hangs", 4)];
         assert_eq!(
-            counted_reasons(&counts.map(|(why, count)| (why.to_owned(), count)).into()),
+            counted_reasons(&counts.map(|(why, count)| (why.to_owned(), count)).into(), Language::En),
             ["3 x 53 of 65 calls timed out (the numbers vary)", "4 x n1 hangs"]
         );
     }

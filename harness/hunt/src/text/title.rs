@@ -3,136 +3,184 @@
 //! Invariant: it names only faults that were shown to be needed.
 
 use checker::history::visible;
-use judge::{NODES_STAY_UP, RECOVERS};
+use judge::{NODES_STAY_UP, RECOVERS, localized};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
+use suite::Language;
 
-use super::cause::{Anomaly, Cause, NEVER_FORMS, Trigger, WRONG_VALUE};
-use super::finding::Finding;
-use super::severity::Severity;
+use super::stored_phrases::translated;
+use crate::cause::{Anomaly, Cause, NEVER_FORMS, Trigger, WRONG_VALUE};
+use crate::finding::Finding;
 
 /// The columns for the store's own message.
 const QUOTE_COLUMNS: usize = 100;
-const WITHOUT_FAULTS: &str = " without any fault";
 
 /// What the violation of a check means. Any other check is called by its name.
-const VIOLATIONS: [(&str, &str); 31] = [
-    (WRONG_VALUE, "A client got a wrong answer"),
-    (RECOVERS, "The cluster did not recover"),
-    (NEVER_FORMS, "The cluster never came up"),
-    ("commit-advances", "A node stopped committing"),
-    ("commit-has-quorum", "A leader committed an entry without a majority"),
-    ("commit-monotonic", "A node's commit index went back"),
-    ("config-in-log", "A node kept a configuration whose entry had left its log"),
-    ("converges", "The replicas did not converge"),
-    ("delivery", "A queue lost or invented an element"),
-    ("durable-before-ack", "A node acknowledged an entry before it was durable"),
-    ("echoes", "An echo was answered with another value"),
-    ("election-has-quorum", "A node became the leader without a majority"),
-    ("election-safety", "Two nodes led in the same term"),
-    ("exactly-once", "An update took effect twice"),
-    ("isolation", "Transactions broke their isolation level"),
-    ("keeps-promises", "A node forgot its vote or its entries, or served an outdated leader"),
-    ("leader-append-only", "A leader removed entries of its own log"),
-    ("leader-completeness", "A new leader lacked a committed entry"),
-    ("lease-expiry", "A lease expired too early, or not at all"),
-    ("lease-overlap", "A node read by its lease while another one led"),
-    ("log-matching", "The logs of two nodes diverged"),
-    ("log-order", "A log lost, skipped or reordered messages"),
-    ("mutual-exclusion", "A lock did not exclude its earlier holder"),
-    ("quorum-overlap", "Two consecutive configurations had disjoint majorities"),
-    ("role-transitions", "A node changed its role in a way that Raft forbids"),
-    ("state-hash-equal", "Two replicas had different states at the same index"),
-    ("state-machine-safety", "Two nodes applied different entries at the same index"),
-    ("term-monotonic", "A node's term went back"),
-    ("unique-ids", "The same id was given out twice"),
-    ("vote-once", "A node voted twice in the same term"),
-    ("watch-order", "A watch lost, repeated or reordered events"),
+const VIOLATIONS: [(&str, &str, &str); 31] = [
+    (WRONG_VALUE, "客户端得到了错误的应答", "A client got a wrong answer"),
+    (RECOVERS, "集群没有恢复", "The cluster did not recover"),
+    (NEVER_FORMS, "集群始终没有启动成功", "The cluster never came up"),
+    ("commit-advances", "节点停止了提交", "A node stopped committing"),
+    (
+        "commit-has-quorum",
+        "leader 未获多数派确认就提交了条目",
+        "A leader committed an entry without a majority",
+    ),
+    ("commit-monotonic", "节点的 commit index 回退", "A node's commit index went back"),
+    (
+        "config-in-log",
+        "配置条目已从日志中删除，节点却仍在使用该配置",
+        "A node kept a configuration whose entry had left its log",
+    ),
+    ("converges", "副本没有收敛", "The replicas did not converge"),
+    ("delivery", "队列丢失或凭空多出了元素", "A queue lost or invented an element"),
+    (
+        "durable-before-ack",
+        "节点在条目持久化之前就确认了它",
+        "A node acknowledged an entry before it was durable",
+    ),
+    ("echoes", "echo 返回了别的值", "An echo was answered with another value"),
+    ("election-has-quorum", "节点未获多数票就成为 leader", "A node became the leader without a majority"),
+    ("election-safety", "同一任期出现两个 leader", "Two nodes led in the same term"),
+    ("exactly-once", "一次更新生效了两次", "An update took effect twice"),
+    ("isolation", "事务违反了隔离级别", "Transactions broke their isolation level"),
+    (
+        "keeps-promises",
+        "节点忘记了投票或条目，或听从了过期的 leader",
+        "A node forgot its vote or its entries, or served an outdated leader",
+    ),
+    ("leader-append-only", "leader 删除了自己日志中的条目", "A leader removed entries of its own log"),
+    ("leader-completeness", "新 leader 缺少已提交的条目", "A new leader lacked a committed entry"),
+    ("lease-expiry", "租约提前过期，或始终不过期", "A lease expired too early, or not at all"),
+    (
+        "lease-overlap",
+        "已有别的 leader，节点却仍凭租约读取",
+        "A node read by its lease while another one led",
+    ),
+    ("log-matching", "两个节点的日志出现分歧", "The logs of two nodes diverged"),
+    ("log-order", "日志中的消息丢失、被跳过或乱序", "A log lost, skipped or reordered messages"),
+    ("mutual-exclusion", "锁没有排斥先前的持有者", "A lock did not exclude its earlier holder"),
+    (
+        "quorum-overlap",
+        "相邻两个配置的多数派不相交",
+        "Two consecutive configurations had disjoint majorities",
+    ),
+    (
+        "role-transitions",
+        "节点的角色变化违反了 Raft 的规则",
+        "A node changed its role in a way that Raft forbids",
+    ),
+    (
+        "state-hash-equal",
+        "两个副本在同一 index 处状态不同",
+        "Two replicas had different states at the same index",
+    ),
+    (
+        "state-machine-safety",
+        "两个节点在同一 index 处应用了不同的条目",
+        "Two nodes applied different entries at the same index",
+    ),
+    ("term-monotonic", "节点的任期回退", "A node's term went back"),
+    ("unique-ids", "同一个 id 被分配了两次", "The same id was given out twice"),
+    ("vote-once", "节点在同一任期投了两次票", "A node voted twice in the same term"),
+    ("watch-order", "watch 的事件丢失、重复或乱序", "A watch lost, repeated or reordered events"),
 ];
 
 impl Finding {
-    /// The check that its title is about: the worst one, or the crash behind an outage.
-    pub fn main_check(&self) -> Option<&str> {
-        let is_crash = self.cause.as_ref().is_some_and(|cause| cause.severity != Severity::WrongAnswer)
-            && self.violated.iter().any(|(check, _)| check == NODES_STAY_UP);
-        if is_crash { Some(NODES_STAY_UP) } else { self.violated.first().map(|(check, _)| check.as_str()) }
+    /// The title in English, as results and kept suites store it.
+    pub fn title(&self) -> String {
+        self.title_in(Language::En)
     }
 
-    pub fn title(&self) -> String {
+    pub fn title_in(&self, language: Language) -> String {
         let check = self.main_check().unwrap_or_default();
-        let Some(cause) = &self.cause else { return visible(&violation(check)).into_owned() };
+        let Some(cause) = &self.cause else { return visible(&violation(check, language)).into_owned() };
         let has_crashed = check == NODES_STAY_UP;
         let anomalies = self.members().filter_map(|member| member.cause.as_ref()?.anomaly);
-        let title = match (cause.quote(), anomalies.max()) {
+        let after_faults = |zh, en| (language.pick(zh, en).to_owned(), self.circumstances(cause, language));
+        let (what, when) = match (cause.quote(), anomalies.max()) {
             (Some(quote), _) => {
                 let what = match check {
-                    _ if has_crashed => "A node crashed with",
-                    "assertions" => "The store reported",
-                    _ => "A node logged",
+                    _ if has_crashed => language.pick("节点崩溃，消息为", "A node crashed with"),
+                    "assertions" => language.pick("存储报告了", "The store reported"),
+                    _ => language.pick("节点的日志中出现", "A node logged"),
                 };
-                format!("{what} \"{}\"{}", shorten(quote, QUOTE_COLUMNS), stall(cause))
+                (format!("{what} \"{}\"", shorten(quote, QUOTE_COLUMNS)), stall(cause, language))
             }
             (None, _) if has_crashed => {
-                format!("A node exited without a message{}", self.circumstances(cause))
+                after_faults("节点退出，且没有留下消息", "A node exited without a message")
             }
             (None, Some(Anomaly::LostWrite)) => {
-                format!("An acknowledged write was lost{}", self.circumstances(cause))
+                after_faults("已确认的写入丢失", "An acknowledged write was lost")
             }
-            (None, Some(Anomaly::WrongReplica)) => {
-                format!("A replica had wrong data{}", self.circumstances(cause))
+            (None, Some(Anomaly::WrongReplica)) => after_faults("副本的数据有误", "A replica had wrong data"),
+            (None, Some(Anomaly::StaleRead)) => after_faults("读到了旧值", "A read returned a stale value"),
+            (None, None) if cause.is_distinctive => {
+                (violation(&cause.symptom, language), stall(cause, language))
             }
-            (None, Some(Anomaly::StaleRead)) => {
-                format!("A read returned a stale value{}", self.circumstances(cause))
-            }
-            (None, None) if cause.is_distinctive => violation(&cause.symptom) + &stall(cause),
-            (None, None) => violation(&cause.symptom) + &self.circumstances(cause),
+            (None, None) => (violation(&cause.symptom, language), self.circumstances(cause, language)),
         };
-        visible(&title).into_owned()
+        visible(&localized!(language, "{when}{what}", "{what}{when}")).into_owned()
     }
 
     /// " after a kill". It is empty if the merged findings have nothing of that kind in common.
-    fn circumstances(&self, own: &Cause) -> String {
+    fn circumstances(&self, own: &Cause, language: Language) -> String {
+        let without_faults = localized!(language, "没有任何故障时，", " without any fault");
         let causes = || self.members().filter_map(|member| member.cause.as_ref());
         if causes().any(Cause::is_stale_without_faults) {
-            return WITHOUT_FAULTS.to_owned();
+            return without_faults;
         }
         if causes().any(|cause| !cause.is_distinctive && cause.needs != own.needs) {
             let is_failover = causes().all(|cause| cause.trigger == Some(Trigger::Failover));
-            return if is_failover { " after a failover".to_owned() } else { String::new() };
+            return if is_failover {
+                localized!(language, "故障切换后，", " after a failover")
+            } else {
+                String::new()
+            };
         }
         let named = own.needs.iter().filter(|class| own.is_proven(class) && *class != FaultClass::STALL.id);
-        let phrases: Vec<String> = named.map(|class| phrase(class, own)).collect();
+        let phrases: Vec<String> = named.map(|class| phrase(class, own, language)).collect();
+        let stall = stall(own, language);
         match phrases.split_last() {
-            None if own.needs.is_empty() => WITHOUT_FAULTS.to_owned(),
-            None => stall(own),
-            Some((only, [])) => format!(" after {only}{}", stall(own)),
-            Some((last, others)) => format!(" after {} and {last}{}", others.join(", "), stall(own)),
+            None if own.needs.is_empty() => without_faults,
+            None => stall,
+            Some((only, [])) => localized!(language, "{only}后，{stall}", " after {only}{stall}"),
+            Some((last, others)) => {
+                let others = others.join(language.pick("、", ", "));
+                localized!(language, "{others}和{last}后，{stall}", " after {others} and {last}{stall}")
+            }
         }
     }
 }
 
 /// " when a thread stalled in `commit` (kv.c:57)". It is empty unless the stall was shown to be needed.
-fn stall(cause: &Cause) -> String {
+fn stall(cause: &Cause, language: Language) -> String {
     let line = cause.stalled_line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
     match &cause.stalled_places[..] {
         _ if !cause.is_proven(FaultClass::STALL.id) => String::new(),
-        [place] => format!(" when a thread stalled in `{place}`{line}"),
-        _ => " when threads stalled".to_owned(),
+        [place] => localized!(
+            language,
+            "线程在 `{place}`{line} 处停顿时，",
+            " when a thread stalled in `{place}`{line}"
+        ),
+        _ => localized!(language, "线程停顿时，", " when threads stalled"),
     }
 }
 
-fn violation(check: &str) -> String {
-    match VIOLATIONS.iter().find(|(name, _)| *name == check) {
-        Some((_, sentence)) => (*sentence).to_owned(),
-        None => format!("The store violated `{check}`"),
+fn violation(check: &str, language: Language) -> String {
+    match VIOLATIONS.iter().find(|(name, ..)| *name == check) {
+        Some((_, zh, en)) => language.pick(zh, en).to_owned(),
+        None => localized!(language, "存储违反了 `{check}`", "The store violated `{check}`"),
     }
 }
 
-fn phrase(class: &str, cause: &Cause) -> String {
+fn phrase(class: &str, cause: &Cause, language: Language) -> String {
     match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
-        Some(FaultClass::NETWORK) => "a network fault".to_owned(),
-        Some(FaultClass::KILL) if cause.is_after_graceful_stops => "a stop with SIGTERM".to_owned(),
-        Some(known) => known.phrase.to_owned(),
+        Some(FaultClass::NETWORK) => localized!(language, "网络故障", "a network fault"),
+        Some(FaultClass::KILL) if cause.is_after_graceful_stops => {
+            translated("a stop with SIGTERM", language)
+        }
+        Some(known) => translated(known.phrase, language),
         None => format!("`{class}`"),
     }
 }

@@ -82,10 +82,13 @@ fn restate_in(
 
 /// A proof in Chinese, without a full stop. `None` unless it consists of calls.
 pub fn in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
-    match MissedUpdate::of(check, found, history) {
-        Some(missed) => Some(missed.text(Language::Zh)),
-        None => Some(words::calls_in_chinese(&calls_of(&found.evidence, history)?)),
-    }
+    missed_update_in_chinese(check, found, history)
+        .or_else(|| Some(words::calls_in_chinese(&calls_of(&found.evidence, history)?)))
+}
+
+/// Like [`in_chinese`], but only if the sentence says what is wrong, and does not just list the calls.
+pub fn missed_update_in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
+    Some(MissedUpdate::of(check, found, history)?.text(Language::Zh))
 }
 
 /// The operations behind the evidence. `None` if a piece of it is no call.

@@ -1,0 +1,124 @@
+//! What a hunt has and has not tested, in words.
+
+use checker::history::visible;
+use episodes::scope::{Gap, LARGE_VALUES, Scope, Topic};
+use judge::{NotTested, localized};
+use suite::Language;
+
+use super::stored_phrases::translated;
+
+/// The short line of a gap names this many items.
+const NAMED_MAX: usize = 3;
+
+/// The remedy for everything that the store and the host allow.
+#[derive(Clone, Copy)]
+pub(super) enum GoOn {
+    MoreTime,
+    KeepGoing,
+}
+
+/// One line for each topic.
+pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
+    let item = |topic, (name, count): (&str, u64)| {
+        let name = if name == LARGE_VALUES {
+            let size = units::bytes_text(scope.value_bytes_max());
+            localized!(language, "最大 {size} 的值", "values of up to {size}")
+        } else {
+            item_name(topic, name, language)
+        };
+        localized!(language, "{name}（{count}）", "{name} ({count})")
+    };
+    let line = |(topic, items): (Topic, Vec<(&str, u64)>)| {
+        let label = label(topic, language)?;
+        let items =
+            Vec::from_iter(items.into_iter().map(|one| item(topic, one))).join(language.pick("、", ", "));
+        Some(visible(&localized!(language, "{label}：{items}", "{label}: {items}")).into_owned())
+    };
+    scope.tested().into_iter().filter_map(line).collect()
+}
+
+/// Faults and workloads keep the names that suites and options use. For example, `memory` is both a fault and a resource.
+fn item_name(topic: Topic, name: &str, language: Language) -> String {
+    match topic {
+        Topic::Faults | Topic::Workloads => name.to_owned(),
+        _ => translated(name, language),
+    }
+}
+
+/// What is counted. The table of pairs has the counts of the situations, so they get no line.
+fn label(topic: Topic, language: Language) -> Option<&'static str> {
+    Some(match topic {
+        Topic::Faults => language.pick("注入的故障", "faults injected"),
+        Topic::Situations => return None,
+        Topic::Workloads => language.pick("各负载的轮数", "episodes by workload"),
+        Topic::Clusters => language.pick("各集群规模的轮数", "episodes by cluster"),
+        Topic::Data => language.pick("各类数据的轮数", "episodes with"),
+        Topic::Replicas => language.pick("核对过的副本", "replicas audited"),
+        Topic::Leaks => language.pick("检查过泄漏的轮数", "episodes checked for leaks of"),
+    })
+}
+
+/// One line for each gap, and for each reason why an audit could not read a replica.
+pub(super) fn not_tested(scope: &Scope, go_on: GoOn, language: Language) -> Vec<String> {
+    let gaps = scope.gaps().into_iter().map(|gap| gap_line(&gap, gap.items.len(), go_on, language));
+    let replicas = scope.unaudited().iter().map(|(why, count)| {
+        let why = translated(&visible(why), language);
+        match (language, count) {
+            (Language::Zh, _) => format!("对 {count} 个副本的核对：{why}"),
+            (Language::En, 1) => format!("the audit of 1 replica: {why}"),
+            (Language::En, _) => format!("the audits of {count} replicas, each for this reason: {why}"),
+        }
+    });
+    gaps.chain(replicas).collect()
+}
+
+/// The first items of a gap, and the remedy. The phrase of a situation is long, so it is named only if it comes first, and then alone.
+pub(super) fn short_line(gap: &Gap<'_>, language: Language) -> String {
+    let before_situations = gap.items.iter().take_while(|(topic, _)| *topic != Topic::Situations).count();
+    gap_line(gap, before_situations.clamp(1, NAMED_MAX), GoOn::MoreTime, language)
+}
+
+fn gap_line(gap: &Gap<'_>, named: usize, go_on: GoOn, language: Language) -> String {
+    let (named, others) = gap.items.split_at(named.min(gap.items.len()));
+    let phrases = named.chunk_by(|one, next| one.0 == next.0).map(|items| phrase(items, language));
+    let phrases = Vec::from_iter(phrases).join(language.pick("；", "; "));
+    let more = match others.len() {
+        0 => String::new(),
+        others => localized!(language, "，以及另外 {others} 项", ", and {others} more"),
+    };
+    let remedy = remedy(gap, go_on, language);
+    visible(&localized!(language, "{phrases}{more}：{remedy}", "{phrases}{more}: {remedy}")).into_owned()
+}
+
+/// Names some items of one topic.
+fn phrase(items: &[(Topic, &str)], language: Language) -> String {
+    let names = Vec::from_iter(items.iter().map(|(topic, name)| item_name(*topic, name, language)));
+    let list = names.join(language.pick("、", ", "));
+    match items[0].0 {
+        Topic::Workloads if names.len() == 1 => localized!(language, "{list} 负载", "the {list} workload"),
+        Topic::Workloads => localized!(language, "{list} 负载", "the workloads {list}"),
+        Topic::Situations => {
+            let situations = names.join(language.pick("、", ", or "));
+            localized!(language, "节点{situations}时的故障", "faults at a node that {situations}")
+        }
+        Topic::Leaks => localized!(language, "{list}泄漏", "leaks of {list}"),
+        _ => list,
+    }
+}
+
+fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
+    match (gap.reason, gap.remedy, go_on) {
+        (Some(NotTested::MissingKeys { keys }), ..) if language == Language::Zh => {
+            format!("请在存储文件中添加 `{}`", keys.join("` 和 `"))
+        }
+        (_, Some(remedy), _) => translated(remedy, language),
+        (_, None, GoOn::MoreTime) => {
+            localized!(language, "请用 --for 延长搜索时间", "give the hunt more time with --for")
+        }
+        (_, None, GoOn::KeepGoing) => localized!(
+            language,
+            "搜索在发现第一个问题后就停止了；请加上 --keep-going",
+            "the hunt stopped at its first finding; add --keep-going"
+        ),
+    }
+}

@@ -1,0 +1,110 @@
+//! How much a hunt has done: the line above its verdict, and its status line.
+
+use episodes::exercised::{self, ExercisedTotals};
+use judge::localized;
+use suite::Language;
+
+use super::Detail;
+use super::count::{Noun, count};
+use crate::lifecycle::FindingState;
+use crate::summary::{Summary, sum};
+
+/// A stored result may have any time. More than this would overflow as nanoseconds.
+const SECONDS_MAX: f64 = 1e9;
+
+impl Summary {
+    /// What was done so far, in short phrases. The most important one comes first.
+    pub fn progress(&self, language: Language) -> Vec<String> {
+        let mut parts = vec![
+            count(self.episodes, Noun::Episodes, language),
+            count(self.findings.len() as u64, Noun::Findings, language),
+        ];
+        if let fixed @ 1.. =
+            self.not_found_again().iter().filter(|review| review.state() == FindingState::Fixed).count()
+        {
+            parts.push(localized!(language, "{fixed} 个已修复", "{fixed} fixed"));
+        }
+        if let (hit, all @ 1..) = self.coverage.share_of_points() {
+            parts.push(localized!(language, "崩溃点 {hit}/{all}", "{hit}/{all} crash points"));
+        }
+        if let (reached, all @ 1..) = self.share_of_moments() {
+            parts.push(localized!(language, "注入时机 {reached}/{all}", "{reached}/{all} moments"));
+        }
+        parts.push(count(sum(&self.faults), Noun::Faults, language));
+        parts.push(count(self.calls, Noun::Calls, language));
+        parts
+    }
+
+    /// How much was done, and which share of the store it has reached.
+    pub(super) fn totals(&self, detail: Detail, language: Language) -> String {
+        let subject = &self.subject;
+        let time = units::duration_text(self.seconds.ceil().min(SECONDS_MAX) as u64 * 1_000_000_000);
+        let episodes = count(self.episodes, Noun::Episodes, language);
+        let faults = count(sum(&self.faults), Noun::Faults, language);
+        let calls = count(self.calls, Noun::Calls, language);
+        let mut totals = vec![localized!(
+            language,
+            "{subject}：{episodes}，{faults}，{calls}，用时 {time}",
+            "{subject}: {episodes}, {faults}, {calls} in {time}"
+        )];
+        if let Some(exercised) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
+            totals.push(effects(exercised, language));
+            totals.extend(skipped_faults(exercised, language).filter(|_| detail == Detail::All));
+        }
+        if detail == Detail::All {
+            if let (reached, all @ 1..) = self.share_of_moments() {
+                totals.push(localized!(
+                    language,
+                    "覆盖注入时机 {reached}/{all}",
+                    "{reached} of {all} moments reached"
+                ));
+            }
+            if let (reached, all @ 1..) = self.coverage.situations.share() {
+                totals.push(localized!(
+                    language,
+                    "覆盖节点状态与故障的组合 {reached}/{all}",
+                    "{reached} of {all} pairs of a situation and a fault"
+                ));
+            }
+        }
+        if let (hit, all @ 1..) = self.coverage.share_of_points() {
+            totals.push(localized!(language, "命中崩溃点 {hit}/{all}", "{hit} of {all} crash points hit"));
+        }
+        if let (reached, all @ 1..) = self.functions.share() {
+            let percent = reached * 100 / all;
+            totals.push(localized!(
+                language,
+                "覆盖函数 {reached}/{all}（{percent}%）",
+                "{reached} of {all} functions reached ({percent} %)"
+            ));
+        }
+        totals.join(language.pick("；", "; "))
+    }
+
+    fn share_of_moments(&self) -> (usize, usize) {
+        (self.reached.values().filter(|count| **count > 0).count(), self.reached.len())
+    }
+}
+
+/// What the faults have done to the clusters: "5 leader changes, 12 restarts".
+fn effects(exercised: &ExercisedTotals, language: Language) -> String {
+    let leaders = match exercised.leader_changes {
+        Some(changes) => count(changes, Noun::LeaderChanges, language),
+        None => localized!(language, "leader 未知", "no known leader"),
+    };
+    let restarts = count(exercised.restarts, Noun::Restarts, language);
+    localized!(language, "{leaders}，{restarts}", "{leaders}, {restarts}")
+}
+
+/// How many faults were skipped, with the most frequent reason. `None` if none was.
+fn skipped_faults(exercised: &ExercisedTotals, language: Language) -> Option<String> {
+    let (kind, most) = exercised.skipped.iter().max_by_key(|(_, skipped)| skipped.count)?;
+    let all = exercised::sum(exercised.skipped.values().map(|skipped| &skipped.count));
+    let which = if most.count < all { language.pick("最多的是 ", "most often ") } else { "" };
+    let (faults, why) = (count(all, Noun::Faults, language), &most.why);
+    Some(localized!(
+        language,
+        "跳过 {faults}（{which}`{kind}`：{why}）",
+        "{faults} skipped ({which}`{kind}`: {why})"
+    ))
+}
