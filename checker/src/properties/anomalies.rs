@@ -1,6 +1,6 @@
 //! Counts the lost updates and the stale reads of a history. `lost-commits` and `stale-read` show only one of each.
 //!
-//! Invariant: everything that is counted would violate one of those checks by itself, so the counts are lower bounds.
+//! Invariant: each counted update or read would violate one of those checks by itself, so the counts are lower bounds.
 
 use super::sessions::SessionIndex;
 use super::{PackedRun, lost_commits};
@@ -13,6 +13,8 @@ pub struct Anomalies {
     pub checked_updates: u64,
     /// Each element that a set or a list has lost, and one for each register that has lost any update.
     pub lost_updates: u64,
+    /// The lists and sets whose elements are all in some final read, but not in the same one. They may still lose updates.
+    pub diverged_keys: u64,
     /// Without the reads of keys that have lost an update: after a loss, every read looks stale.
     pub stale_reads: Vec<StaleRead>,
 }
@@ -44,5 +46,10 @@ pub fn count_anomalies(run: &PackedRun<'_>, budget: &Budget<'_>) -> Result<Anoma
             stale_reads.push(StaleRead { returned: returned.time, age_ns });
         }
     }
-    Ok(Anomalies { checked_updates: losses.checked, lost_updates: losses.lost, stale_reads })
+    Ok(Anomalies {
+        checked_updates: losses.checked,
+        lost_updates: losses.lost,
+        diverged_keys: losses.diverged_keys,
+        stale_reads,
+    })
 }

@@ -120,6 +120,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 pub(super) struct Losses<'h> {
     pub(super) checked: u64,
     pub(super) lost: u64,
+    pub(super) diverged_keys: u64,
     /// The keys that have lost an update.
     pub(super) keys: FxHashSet<&'h Key>,
 }
@@ -150,6 +151,8 @@ pub(super) fn count<'h>(run: &PackedRun<'h>, budget: &Budget<'_>) -> Result<Loss
         losses.lost += lost;
         if lost > 0 {
             losses.keys.insert(key);
+        } else if has_diverged(&updates, &reads) {
+            losses.diverged_keys += 1;
         }
     }
     Ok(losses)

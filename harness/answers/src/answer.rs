@@ -170,6 +170,9 @@ pub struct Numbers {
     /// A lower bound, because a later write may hide a loss. A write of unknown outcome counts only if a read has seen it. A key that
     /// may have lost a write is read again through each node, because a node may pass a read on to a lagging replica.
     pub lost_writes: Option<u64>,
+    /// Whether each replica of a list or a set ended without some writes that another one has. That proves no loss, and rules out none.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_diverged: bool,
     /// Reads that missed a write which was acknowledged before they began. Reads of a lost write do not count.
     pub stale_reads: Option<u64>,
     pub oldest_stale_read_ms: Option<u64>,

@@ -277,9 +277,11 @@ fn numbers(
         let later = anomalies.stale_reads.iter().filter(|read| read.returned >= first_fault);
         later.map(|read| read.age_ns / NS_PER_MS).collect()
     });
+    let has_diverged = anomalies.is_some_and(|anomalies| anomalies.diverged_keys > 0);
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
-        lost_writes: lost_writes(judgement, anomalies),
+        lost_writes: lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged),
+        has_diverged,
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()

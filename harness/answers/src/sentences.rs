@@ -84,7 +84,9 @@ impl Answer {
             return String::new();
         };
         let verdict = self.verdict.word(language);
-        let result = match (self.verdict, self.data) {
+        // A run may show the same harm without the fault being to blame. `alike` then counts too few runs with that harm.
+        let counts_harm = self.runs.iter().all(|run| run.data != self.data || run.verdict == self.verdict);
+        let result = match (self.verdict, self.data.filter(|_| counts_harm)) {
             (Verdict::Unsafe, Some(Data::Lost)) => {
                 localized!(
                     language,
@@ -181,6 +183,11 @@ fn with_full_stop(text: &str, language: Language) -> String {
 fn losses(numbers: &Numbers, language: Language) -> String {
     let checked = numbers.checked_writes;
     match numbers.lost_writes {
+        None if numbers.has_diverged => localized!(
+            language,
+            "副本出现了分歧：没有一个副本拥有全部已确认的写入，所以其中一些仍可能丢失。",
+            "The replicas have diverged: none has all acknowledged writes, so some may still be lost."
+        ),
         None if checked == 0 && numbers.recovery == Some(NodeRecovery::ByItself) => {
             localized!(language, "这次运行没有检查写入是否丢失。", "This run did not check for lost writes.")
         }

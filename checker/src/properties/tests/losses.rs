@@ -156,12 +156,16 @@ fn nodes_that_commit_by_themselves_need_not_agree() {
     );
 }
 
-/// The checked updates, the lost updates, and the ages of the stale reads in milliseconds.
-fn counts(lines: &str) -> (u64, u64, Vec<u64>) {
+fn anomalies(lines: &str) -> Anomalies {
     let (history, final_reads_from) = history(lines);
     let recording = Recording::of(history).unwrap();
     let run = PackedRun { history: &recording, final_reads_from, trace: &PackedTrace::default() };
-    let found = count_anomalies(&run, &BUDGET).unwrap();
+    count_anomalies(&run, &BUDGET).unwrap()
+}
+
+/// The checked updates, the lost updates, and the ages of the stale reads in milliseconds.
+fn counts(lines: &str) -> (u64, u64, Vec<u64>) {
+    let found = anomalies(lines);
     let ages = found.stale_reads.iter().map(|read| read.age_ns / 1_000_000).collect();
     (found.checked_updates, found.lost_updates, ages)
 }
@@ -177,6 +181,8 @@ fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
     let list = "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n1 invoke append l 3\n1 ok
                 3 invoke append l 4\n3 info\nfinal\n2 invoke read l\n2 ok [1]";
     assert_eq!(counts(list), (3, 2, vec![]));
+    let split = anomalies(&format!("{list}\n4 invoke read l\n4 ok [2,3]"));
+    assert_eq!((split.lost_updates, split.diverged_keys, anomalies(list).diverged_keys), (0, 1, 0));
 }
 
 #[test]

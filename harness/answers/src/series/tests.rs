@@ -115,6 +115,15 @@ fn a_race_says_how_often_it_was_lost() {
 }
 
 #[test]
+fn harm_that_a_run_shows_without_the_fault_is_not_counted_as_absent() {
+    let mut answer = combine(&[play(Case::Worst, true, "L.L").0]).unwrap();
+    (answer.runs[1].verdict, answer.runs[1].data) = (Verdict::UnsafeWithoutFault, Some(Data::Lost));
+    assert!(
+        answer.sentences(Language::En).contains(&"The verdict was \"unsafe\" in 2 of 3 runs.".to_owned())
+    );
+}
+
+#[test]
 fn the_answer_says_what_it_took() {
     let answer = both_cases(".", "L");
     assert_eq!((answer.verdict, answer.data), (Verdict::Unsafe, Some(Data::Lost)));

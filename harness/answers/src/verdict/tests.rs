@@ -208,6 +208,14 @@ fn a_loss_is_the_first_proof_and_counts_even_if_the_scenario_broke_off() {
 }
 
 #[test]
+fn diverged_replicas_are_not_said_to_have_lost_nothing() {
+    let split = Case::new()
+        .stale_by(900)
+        .with(|case| (case.numbers.lost_writes, case.numbers.has_diverged) = (None, true));
+    assert!(split.answer().sentences(Language::En)[0].starts_with("The replicas have diverged"));
+}
+
+#[test]
 fn a_fault_is_not_blamed_for_what_the_store_does_anyway() {
     for case in [Case::new(), Case::new().stale_by(200)] {
         let answer = case.with_local_reads(3).answer();

@@ -98,6 +98,7 @@ fn has_lost_writes(answer: &Answer) -> Option<bool> {
     match answer.data? {
         Data::Lost => Some(true),
         Data::Wrong => None,
+        _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => None,
         Data::Kept | Data::Stale => (answer.verdict != Verdict::NotTested).then_some(false),
     }
 }
