@@ -280,6 +280,7 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             fills_host: args.jobs.is_none(),
             measures_rates: false,
             covers_functions: false,
+            language: suite::Language::En,
         };
         let summary = search.run(None, |_| ())?;
         if summary.interrupted {

@@ -296,6 +296,7 @@ fn search(
         // `shrink` replaces the suite.
         measures_rates: !args.shrink,
         covers_functions: !args.no_coverage,
+        language: args.lang,
     };
     let mut live = LiveView::new(&pool.out, start + args.limit, args.lang);
     let summary = search.run(Some(result), |summary| live.update(summary))?;

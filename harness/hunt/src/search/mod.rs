@@ -32,6 +32,7 @@ use episodes::scope::Scope;
 use episodes::situations::choice::Offer;
 use episodes::subject::{FaultSource, Subject};
 use runs::part::Part;
+use suite::Language;
 use tempfile::TempPath;
 use util::exit::Failure;
 
@@ -76,6 +77,8 @@ pub struct Search<'a> {
     pub measures_rates: bool,
     /// Whether episodes note which functions of the store they reach.
     pub covers_functions: bool,
+    /// The language of what it prints while it runs.
+    pub language: Language,
 }
 
 struct Searching<'a> {

@@ -7,7 +7,6 @@
 
 use std::time::{Duration, Instant};
 
-use checker::verdict::counted;
 use episodes::episode::plain;
 use report::terminal;
 use shrink::RecordedFaults;
@@ -20,6 +19,7 @@ use crate::dedup;
 use crate::finding::Finding;
 use crate::lifecycle::FailureRate;
 use crate::reproduce::{Example, Forms, Outcome, Reproduced, Trials, Until, reproduce};
+use crate::text::progress;
 use crate::true_speed::{SpeedCheck, SpeedVerdict};
 
 /// The most time for one finding, and the share of it in which suites are tried. The rest is for its runs at 1x and its failure rate.
@@ -93,10 +93,7 @@ impl Searching<'_> {
         if findings.is_empty() || !self.search.measures_rates || self.search.pool.is_interrupted() {
             return;
         }
-        let _busy = terminal::busy(&format!(
-            "reproducing {}; Ctrl-C skips that",
-            counted(findings.len() as u64, "new findings")
-        ));
+        let _busy = terminal::busy(&progress::reproducing(findings.len(), self.search.language));
         for (done, finding) in findings.iter().enumerate() {
             let begun = Instant::now();
             let share = self.deadline().saturating_duration_since(begun) / (findings.len() - done) as u32;

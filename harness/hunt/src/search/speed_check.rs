@@ -11,6 +11,7 @@ use super::{Search, Searching};
 use crate::dedup;
 use crate::finding::Finding;
 use crate::state::State;
+use crate::text::progress;
 use crate::true_speed::{SpeedCheck, SpeedVerdict, TrueSpeed};
 
 /// A sped-up finding that ends most episodes is tried at 1x when it has been found this often.
@@ -68,14 +69,8 @@ impl Searching<'_> {
 
     /// Adds the result at 1x to the finding, or retracts the finding and goes on at 1x.
     pub(super) fn try_at_true_speed(&mut self, finding: &Finding, deadline: Instant) {
-        terminal::note(&format!(
-            "{} was found with faster clocks. Trying it at 1x for up to {}; Ctrl-C skips that",
-            finding.id(),
-            units::duration_text(
-                deadline.saturating_duration_since(Instant::now()).as_secs_f64().ceil() as u64
-                    * 1_000_000_000
-            )
-        ));
+        let limit = deadline.saturating_duration_since(Instant::now());
+        terminal::note(&progress::trying_at_true_speed(&finding.id(), limit, self.search.language));
         self.state().tried.insert(finding.directory.clone());
         let verdict = self.check_speed(finding, deadline).map(|verdict| match verdict {
             SpeedVerdict::Blamed(slow) if self.is_race_at_true_speed(finding, deadline) => {

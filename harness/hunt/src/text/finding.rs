@@ -7,7 +7,7 @@ use suite::Language;
 use util::shell;
 
 use super::count::{Noun, count};
-use super::stored_phrases::translated;
+use super::stored_phrases::translated_faults;
 use crate::cause::Cause;
 use crate::finding::Finding;
 use crate::id::covers;
@@ -143,7 +143,8 @@ impl Cause {
 
     /// The faults before it, in one sentence.
     pub fn sentence(&self, language: Language) -> String {
-        let phrases = Vec::from_iter(self.fault_classes.values().map(|phrase| translated(phrase, language)));
+        let phrases =
+            Vec::from_iter(self.fault_classes.values().map(|phrase| translated_faults(phrase, language)));
         let faults = phrases.join(language.pick("；", "; "));
         let are_proven =
             self.proven_needs.is_some() && self.fault_classes.keys().all(|class| self.is_proven(class));

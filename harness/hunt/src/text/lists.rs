@@ -93,7 +93,7 @@ impl Summary {
     pub fn absence_of(&self, moment: Moment, language: Language) -> String {
         let leader_changes = self.exercised.as_ref().and_then(|exercised| exercised.leader_changes);
         let is_of_election = matches!(moment, Moment::Campaign | Moment::Vote | Moment::Elected);
-        let (name, absence) = (moment.name(), moment.absence());
+        let name = moment.name();
         if is_of_election && leader_changes > Some(0) {
             localized!(
                 language,
@@ -101,7 +101,7 @@ impl Summary {
                 "the leader changed, but the moment `{name}` could not be observed"
             )
         } else {
-            localized!(language, "注入时机 `{name}` 从未出现", "{absence}")
+            translated(moment.absence(), language)
         }
     }
 
@@ -200,7 +200,8 @@ impl Summary {
         let logged =
             first(logged, logged_shown, language.pick("见总览页面", "which the overview lists"), language);
         let problems = self.problems.iter().map(|one| one.why.clone()).collect();
-        let unfinished = self.unfinished_work.iter().map(|line| visible(line).into_owned()).collect();
+        let unfinished =
+            self.unfinished_work.iter().map(|line| translated(&visible(line), language)).collect();
         let shortfalls =
             if self.exit() == Exit::Vacuous { self.shortfall_lines(language) } else { Vec::new() };
         let lists = [

@@ -7,6 +7,7 @@ mod count;
 mod finding;
 mod leaks;
 mod lists;
+pub(crate) mod progress;
 mod quotes;
 mod review;
 mod scope;

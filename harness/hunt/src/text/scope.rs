@@ -98,7 +98,7 @@ fn phrase(items: &[(Topic, &str)], language: Language) -> String {
         Topic::Workloads if names.len() == 1 => localized!(language, "{list} 负载", "the {list} workload"),
         Topic::Workloads => localized!(language, "{list} 负载", "the workloads {list}"),
         Topic::Situations => {
-            let situations = names.join(language.pick("、", ", or "));
+            let situations = names.join(language.pick("、或", ", or "));
             localized!(language, "节点{situations}时的故障", "faults at a node that {situations}")
         }
         Topic::Leaks => localized!(language, "{list}泄漏", "leaks of {list}"),
@@ -109,7 +109,7 @@ fn phrase(items: &[(Topic, &str)], language: Language) -> String {
 fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
     match (gap.reason, gap.remedy, go_on) {
         (Some(NotTested::MissingKeys { keys }), ..) if language == Language::Zh => {
-            format!("请在存储文件中添加 `{}`", keys.join("` 和 `"))
+            format!("请在存储文件中添加 `{}`", keys.join("`、`"))
         }
         (_, Some(remedy), _) => translated(remedy, language),
         (_, None, GoOn::MoreTime) => {

@@ -37,7 +37,7 @@ fn line(shortfall: Shortfall<'_>, language: Language) -> String {
             let episodes = count(counting, Noun::Episodes, language);
             localized!(
                 language,
-                "{episodes}有效，而通过需要 {needed} 轮。{more_time}",
+                "只有 {episodes}有效，而通过需要 {needed} 轮。{more_time}",
                 "{episodes} tested the store, and a pass needs {needed}. {more_time}"
             )
         }

@@ -4,7 +4,7 @@
 
 use suite::Language;
 
-/// Stands for a name or a number, which is copied.
+/// Stands for a name or a number, which is copied. Both languages have their placeholders in the same order.
 const PLACEHOLDER: &str = "{}";
 
 /// The first entry that matches counts.
@@ -27,6 +27,8 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("a wrong clock", "时钟偏差"),
     ("a change of members", "成员变更"),
     ("an upgrade", "升级"),
+    ("a failed {}", "{} 失败"),
+    ("a slow {}", "{} 变慢"),
     // Situations of a node.
     ("leads with a bare majority", "作为 leader 只有刚过半数的支持"),
     ("completes a bare majority", "恰好凑足多数派"),
@@ -42,6 +44,24 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("has just installed a snapshot", "刚安装快照"),
     ("has just restarted", "刚重启"),
     ("has new members", "所在集群有新成员"),
+    // Moments that never came.
+    ("no node was known to lead", "始终不知道哪个节点是 leader"),
+    ("no node stood for election", "没有节点发起选举"),
+    ("no node voted for another one", "没有节点给别的节点投票"),
+    ("no new leader was elected", "没有选出新的 leader"),
+    ("no leader stepped down", "没有 leader 下台"),
+    ("no leader handed over", "没有 leader 移交领导权"),
+    ("no leader appended an entry", "没有 leader 追加条目"),
+    ("no follower acknowledged an entry", "没有 follower 确认条目"),
+    ("no leader committed an entry", "没有 leader 提交条目"),
+    ("no log was truncated", "没有日志被截断"),
+    ("no change of the members began", "没有开始过成员变更"),
+    ("no configuration was rolled back", "没有配置被回滚"),
+    ("no snapshot was taken", "没有生成过快照"),
+    ("no snapshot was installed", "没有安装过快照"),
+    ("no node came back from a crash", "没有节点从崩溃中恢复"),
+    ("no fault ended before the final healing", "在最终恢复之前没有故障结束"),
+    ("no write was acknowledged during the faults", "故障期间没有写入得到确认"),
     // Clusters, data and resources.
     ("1 node", "1 个节点"),
     ("{} nodes", "{} 个节点"),
@@ -102,26 +122,82 @@ const CATALOGUE: &[(&str, &str)] = &[
         "磁盘故障需要 /dev/fuse 的访问权限；解决办法：{}",
     ),
     ("disk faults need access to /dev/fuse: {}", "磁盘故障需要访问 /dev/fuse：{}"),
-    // Remarks.
+    // Unfinished work, and remarks.
+    ("the runs of {} at 1x: {}", "以 1x 重跑 {}：{}"),
+    ("the failure rate of {}: {}", "测量 {} 的失败率：{}"),
+    ("the retest of {}: {}", "重测 {}：{}"),
+    ("the recovery of an episode: {}", "等待某一轮的集群恢复：{}"),
     (
         "--for was too short to measure the failover time of the store, so the hunt assumed {}",
         "--for 太短，来不及测量存储的故障切换时间，所以按 {} 计",
     ),
 ];
 
+/// The circumstances of a fault, the outermost first. The first placeholder is the rest of the phrase.
+const CIRCUMSTANCES: &[(&str, &str)] = &[
+    ("{} in an earlier episode", "{}，发生在此前的轮次中"),
+    ("{} (one of {} injections)", "{}（{} 次注入之一）"),
+    ("{}, in the first start", "{}，在首次启动时"),
+    ("{}, during a recovery", "{}，在恢复过程中"),
+    ("{} before `{}`", "{}，在 `{}` 之前"),
+    ("{} after `{}`", "{}，在 `{}` 之后"),
+    ("{} at `{}`", "{}，在 `{}` 处"),
+    ("{} on all nodes at once", "{}，同时发生在所有节点上"),
+    ("{} on {} nodes at once", "{}，同时发生在 {} 个节点上"),
+];
+
 pub(super) fn translated(phrase: &str, language: Language) -> String {
-    let in_chinese = |(en, zh): &(&str, &str)| match en.split_once(PLACEHOLDER) {
-        Some((before, after)) => {
-            let value = phrase.strip_prefix(before)?.strip_suffix(after)?;
-            // Any sentence might end with "nodes", so only a number fills a placeholder at the beginning.
-            (!before.is_empty() || value.parse::<u64>().is_ok()).then(|| zh.replace(PLACEHOLDER, value))
-        }
-        None => (*en == phrase).then(|| (*zh).to_owned()),
+    let in_chinese = |(en, zh): &(&str, &str)| {
+        let values = values_in(phrase, en)?;
+        // Any sentence might end with "nodes", so only a number fills a placeholder at the beginning.
+        (!en.starts_with(PLACEHOLDER) || values[0].parse::<u64>().is_ok()).then(|| filled(zh, &values))
     };
     match language {
         Language::Zh => CATALOGUE.iter().find_map(in_chinese).unwrap_or_else(|| phrase.to_owned()),
         Language::En => phrase.to_owned(),
     }
+}
+
+/// The phrase of a class of faults in a [`crate::cause::Cause`], such as "a kill on all nodes at once, and a stop with SIGTERM".
+pub(super) fn translated_faults(phrase: &str, language: Language) -> String {
+    match language {
+        Language::Zh => {
+            Vec::from_iter(phrase.split(", and ").map(|fault| fault_in_chinese(fault, CIRCUMSTANCES)))
+                .join("，以及")
+        }
+        Language::En => phrase.to_owned(),
+    }
+}
+
+fn fault_in_chinese(phrase: &str, circumstances: &[(&str, &str)]) -> String {
+    let Some(((en, zh), inner)) = circumstances.split_first() else {
+        return translated(phrase, Language::Zh);
+    };
+    match values_in(phrase, en) {
+        Some(values) => filled(zh, &[&[fault_in_chinese(values[0], inner).as_str()], &values[1..]].concat()),
+        None => fault_in_chinese(phrase, inner),
+    }
+}
+
+/// What a phrase has in place of each placeholder. `None` if it does not fit the pattern.
+fn values_in<'p>(phrase: &'p str, pattern: &str) -> Option<Vec<&'p str>> {
+    let mut literals = Vec::from_iter(pattern.split(PLACEHOLDER)).into_iter();
+    let rest = phrase.strip_prefix(literals.next()?)?;
+    let Some(ending) = literals.next_back() else { return rest.is_empty().then(Vec::new) };
+    let mut rest = rest.strip_suffix(ending)?;
+    let mut values = Vec::new();
+    for literal in literals {
+        let (value, after) = rest.split_once(literal)?;
+        values.push(value);
+        rest = after;
+    }
+    values.push(rest);
+    Some(values)
+}
+
+fn filled(pattern: &str, values: &[&str]) -> String {
+    let values = values.iter().copied().chain([""]);
+    pattern.split(PLACEHOLDER).zip(values).flat_map(|(literal, value)| [literal, value]).collect()
 }
 
 #[cfg(test)]
@@ -145,13 +221,24 @@ mod tests {
     }
 
     #[test]
-    fn each_class_of_faults_and_each_item_of_a_scope_has_its_translation() {
+    fn a_fault_keeps_all_its_circumstances() {
+        let phrase = "a stop with SIGTERM, and a kill on 2 nodes at once before `write log`, in the first start (one of 3 injections)";
+        assert_eq!(
+            translated_faults(phrase, Language::Zh),
+            "进程被 SIGTERM 停止，以及进程被杀，同时发生在 2 个节点上，在 `write log` 之前，在首次启动时（3 次注入之一）"
+        );
+        assert_eq!(translated_faults(phrase, Language::En), phrase);
+    }
+
+    #[test]
+    fn each_class_of_faults_each_moment_and_each_item_of_a_scope_has_its_translation() {
         let subject = Subject::of_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
         let scope = Scope::of(&subject, &Offer::of(&subject));
         let items = scope.gaps().into_iter().flat_map(|gap| gap.items);
         let phrases = items.filter(|(topic, _)| !matches!(topic, Topic::Faults | Topic::Workloads));
         let classes = nemesis::traits::all().filter_map(|(_, traits)| Some(traits.class?.phrase));
-        for phrase in phrases.map(|(_, phrase)| phrase).chain(Vec::from_iter(classes)) {
+        let absences = events::moment::Moment::ALL.iter().map(|moment| moment.absence());
+        for phrase in phrases.map(|(_, phrase)| phrase).chain(Vec::from_iter(classes.chain(absences))) {
             assert_ne!(translated(phrase, Language::Zh), phrase);
         }
     }
