@@ -3,7 +3,7 @@
 //!
 //! Invariant: the findings depend on the occurrences alone, and deduplicating them again changes no count. So results can be merged.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nemesis::traits::FaultClass;
 
@@ -12,16 +12,7 @@ use super::finding::Finding;
 
 /// The findings, the worst first. An occurrence without a cause is a finding of its own.
 pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
-    occurrences.sort_by_key(|one| {
-        let size = one.cause.as_ref().map(|cause| {
-            let places = cause.stalled_places.len();
-            (cause.fault_classes.len(), rarity(cause), places, one.true_speed.is_some(), cause.faults)
-        });
-        // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
-        let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
-        // A suite that was made reliable stays the example.
-        (lacks_message, one.former_ids.is_empty(), size, milliseconds(one.after_seconds))
-    });
+    occurrences.sort_by_key(rank_as_example);
     let mut findings: Vec<Finding> = Vec::new();
     // The position of a finding with the run and the anomaly of each of its occurrences.
     let mut counted: Vec<(usize, String, Option<Anomaly>)> = Vec::new();
@@ -62,6 +53,33 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
         finding.cause.as_ref().map(|cause| (cause.severity, milliseconds(cause.first_after_seconds)))
     });
     findings
+}
+
+/// The simplest occurrence comes first.
+fn rank_as_example(one: &Finding) -> impl Ord + use<> {
+    let size = one.cause.as_ref().map(|cause| {
+        let places = cause.stalled_places.len();
+        (cause.fault_classes.len(), rarity(cause), places, one.true_speed.is_some(), cause.faults)
+    });
+    // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
+    let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
+    // A suite that was made reliable stays the example.
+    (lacks_message, one.former_ids.is_empty(), size, milliseconds(one.after_seconds))
+}
+
+/// The occurrences that may become examples when findings are grouped anew, the simplest first. That happens whenever a finding
+/// turns out to need other faults. Occurrences that the grouping cannot tell apart always stay together, so one of them is enough.
+pub(super) fn possible_examples(occurrences: &[Finding]) -> Vec<&Finding> {
+    let mut possible = Vec::from_iter(occurrences);
+    possible.sort_by_key(|one| rank_as_example(one));
+    let mut kinds = BTreeSet::new();
+    possible.retain(|&one| {
+        one.cause.as_ref().filter(|cause| !cause.is_distinctive).is_some_and(|cause| {
+            let classes = Vec::from_iter(cause.fault_classes.keys());
+            kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads))
+        })
+    });
+    possible
 }
 
 /// Floats have no total order, so a sort key needs whole numbers.

@@ -59,6 +59,22 @@ fn counts(findings: &[Finding]) -> Vec<String> {
 }
 
 #[test]
+fn a_run_stays_while_a_new_grouping_may_make_it_an_example() {
+    let run = |name: &str, classes: &[&str]| Finding {
+        directory: name.to_owned(),
+        ..finding("wrong-value", classes, "register")
+    };
+    let mut occurrences =
+        vec![run("a", &["network"]), run("b", &["network", "pause"]), run("c", &["network", "pause"])];
+    assert_eq!(counts(&dedup::findings_of(occurrences.clone())), ["3 wrong-value+network"]);
+    let kept = Vec::from_iter(dedup::possible_examples(&occurrences).iter().map(|one| one.directory.clone()));
+    assert_eq!(kept, ["a", "b"]);
+    // A more reliable suite with another fault replaces the first example.
+    occurrences[0] = run("a", &["kill"]);
+    assert_eq!(Vec::from_iter(dedup::findings_of(occurrences).into_iter().map(|one| one.directory)), kept);
+}
+
+#[test]
 fn occurrences_are_one_finding_if_they_share_a_crash_message_or_a_fault_class() {
     let findings = dedup::findings_of(vec![
         finding("panic: index #", &["kill", "clock"], "set"),

@@ -91,6 +91,9 @@ pub struct Summary {
     /// Whether that includes a cluster which was still down after its time for recovery. The hunt then cannot pass.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unconfirmed_outage: bool,
+    /// The runs that may still become examples of findings. Only a hunt that is running, or was killed, has any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub spare_runs: Vec<String>,
     pub interrupted: bool,
     /// Whether the hunt was still running when it wrote this. Such a result is also `interrupted`, for readers that do not know this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -148,7 +151,11 @@ impl Summary {
 
     /// The directories of the episodes that were kept although they are no findings.
     pub fn runs_without_finding(&self) -> impl Iterator<Item = &String> {
-        self.undecided_runs.iter().chain(&self.unfinished_runs).chain(self.logged_runs.values())
+        self.undecided_runs
+            .iter()
+            .chain(&self.unfinished_runs)
+            .chain(&self.spare_runs)
+            .chain(self.logged_runs.values())
     }
 
     /// The findings that `accepted.txt` accepts.
@@ -243,6 +250,7 @@ impl Summary {
         add_new(&mut self.remarks, other.remarks);
         add_new(&mut self.unfinished_work, other.unfinished_work);
         self.unfinished_runs.extend(other.unfinished_runs);
+        self.spare_runs.extend(other.spare_runs);
         self.has_unconfirmed_outage |= other.has_unconfirmed_outage;
     }
 

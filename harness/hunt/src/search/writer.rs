@@ -14,6 +14,7 @@ use suite::Suite;
 
 use super::Search;
 use crate::accepted::Decision;
+use crate::dedup;
 use crate::finding::Finding;
 use crate::found::{self, Header};
 use crate::results::ResultFile;
@@ -21,8 +22,8 @@ use crate::summary::Summary;
 
 /// The most run directories of findings that a hunt keeps. The suites of all findings stay.
 const RUNS_MAX: usize = 40;
-/// The most runs that stay because they may still become the example of a finding.
-const SPARE_RUNS_MAX: usize = 8;
+/// The most runs that stay until the hunt ends, because they may still become the example of a finding.
+const SPARE_RUNS_MAX: usize = 100;
 
 pub(super) struct Writer<'a> {
     search: &'a Search<'a>,
@@ -83,6 +84,8 @@ impl<'a> Writer<'a> {
             let id = finding.id();
             finding.also.iter_mut().for_each(|member| keep(member, Some(id.clone())));
         }
+        summary.spare_runs =
+            if summary.unfinished { self.spare_runs(summary, occurrences) } else { Vec::new() };
         if let Some(result) = &mut self.result {
             result.write(summary);
         }
@@ -91,7 +94,7 @@ impl<'a> Writer<'a> {
             let _ = rundir::saved_cluster::remove(&suite_file::start_files_of(&outdated));
             let _ = fs::remove_file(outdated);
         }
-        self.remove_runs(summary, occurrences);
+        self.remove_runs(summary);
     }
 
     /// Gives the accepted findings their reasons. Returns what `accepted.txt` says about each id.
@@ -113,15 +116,19 @@ impl<'a> Writer<'a> {
         decisions
     }
 
-    fn remove_runs(&mut self, summary: &Summary, occurrences: &[Finding]) {
-        let examples: Vec<&Finding> =
-            summary.findings.iter().flat_map(Finding::members).chain(summary.accepted()).collect();
-        let is_spare = |one: &&Finding| summary.unfinished && may_become_example(one, &examples);
-        let is_on_disk = |one: &&Finding| self.runs.contains(&one.directory);
-        let spares = occurrences.iter().filter(is_on_disk).filter(is_spare).take(SPARE_RUNS_MAX);
-        let needed: Vec<&Finding> =
-            examples.iter().copied().filter(is_on_disk).take(RUNS_MAX).chain(spares).collect();
-        for run in self.runs.extract_if(.., |run| needed.iter().all(|one| one.directory != *run)) {
+    fn spare_runs(&self, summary: &Summary, occurrences: &[Finding]) -> Vec<String> {
+        let is_spare =
+            |run: &&String| self.runs.contains(*run) && examples(summary).all(|one| one.directory != **run);
+        let possible = dedup::possible_examples(occurrences).into_iter().map(|one| &one.directory);
+        possible.filter(is_spare).take(SPARE_RUNS_MAX).cloned().collect()
+    }
+
+    fn remove_runs(&mut self, summary: &Summary) {
+        let needed =
+            Vec::from_iter(examples(summary).filter(|one| self.runs.contains(&one.directory)).take(RUNS_MAX));
+        let is_kept =
+            |run: &String| summary.spare_runs.contains(run) || needed.iter().any(|one| one.directory == *run);
+        for run in self.runs.extract_if(.., |run| !is_kept(run)) {
             episodes::run_pool::remove_run(Path::new(&run));
         }
         if let Some(worst) = needed.first() {
@@ -218,14 +225,7 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// Whether a simpler occurrence may still split this one off as a finding of its own. That cannot happen while it has all fault
-/// classes of an example.
-fn may_become_example(occurrence: &Finding, examples: &[&Finding]) -> bool {
-    let Some(cause) = &occurrence.cause else { return false };
-    let mut known = examples.iter().filter_map(|example| example.cause.as_ref());
-    !cause.is_distinctive
-        && !known.any(|example| {
-            example.explains(cause)
-                && example.fault_classes.keys().all(|event| cause.fault_classes.contains_key(event))
-        })
+/// The findings whose runs the result shows, the worst first.
+fn examples(summary: &Summary) -> impl Iterator<Item = &Finding> {
+    summary.findings.iter().flat_map(Finding::members).chain(summary.accepted())
 }
