@@ -9,6 +9,8 @@ const KEPT: &str = "raftcheck-found/files/mine.yaml";
 
 fn keep(project: &Project, failures: &str, faults: &str) {
     let kept = suite("mine", "../../files.yaml", faults).replace("quiesce: 2s", "quiesce: 10s");
+    // A pass counts only if a value from before the kill is read, so no later write may replace that value.
+    let kept = kept.replace("kind: register", "kind: register, write-once: 100%");
     project.write(KEPT, &format!("# store: 0\n# failures: {failures}\n{kept}"));
 }
 
