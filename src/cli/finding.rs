@@ -84,7 +84,7 @@ pub(super) fn of_run(run: &Path) -> Option<Finding> {
 }
 
 fn findings_of(result: &Stored) -> impl Iterator<Item = &Finding> {
-    result.summary.findings.iter().flat_map(Finding::members).chain(result.summary.accepted())
+    result.summary.all_findings()
 }
 
 fn listed(ids: &BTreeSet<String>) -> String {

@@ -15,7 +15,6 @@ use util::exit::Failure;
 use util::files;
 use util::files::named;
 
-use super::finding::Finding;
 use super::lifecycle::{Timestamp, run_time};
 use super::summary::{FORMAT, Summary};
 
@@ -214,7 +213,7 @@ impl Stored {
     }
 
     pub(crate) fn new(file: PathBuf, summary: Summary) -> Self {
-        let findings = summary.findings.iter().flat_map(Finding::members).chain(summary.accepted());
+        let findings = summary.all_findings();
         let runs = findings.map(|finding| &finding.directory).chain(summary.runs_without_finding());
         let time = summary.started.or_else(|| runs.filter_map(|run| run_time(run.as_ref())).max());
         // The header of a kept suite has the times before these.

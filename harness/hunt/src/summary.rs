@@ -163,6 +163,11 @@ impl Summary {
         self.kept_going.as_ref().map_or(&[], |part| &part.accepted)
     }
 
+    /// The failing findings, each with those that were merged into it, and then the accepted ones.
+    pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().flat_map(Finding::members).chain(self.accepted())
+    }
+
     /// What the known findings have become, if this finding is one of them.
     pub fn review_of(&self, finding: &Finding) -> Option<Review> {
         let is_about_it = |review: &Review| {

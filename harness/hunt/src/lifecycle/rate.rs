@@ -1,7 +1,5 @@
 //! How often a suite failed, and how many passing runs it then takes to call its finding fixed.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
 /// The highest probability that a suite passes all its runs although its bug is still there.
@@ -15,12 +13,6 @@ const PASSES_MAX: u64 = 100_000;
 pub struct FailureRate {
     pub failed: u64,
     pub runs: u64,
-}
-
-impl fmt::Display for FailureRate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of {}", self.failed, self.runs)
-    }
 }
 
 /// How many runs of a suite must pass, with no failure, until its finding is fixed. Without a measured rate, it assumes a uniform prior.

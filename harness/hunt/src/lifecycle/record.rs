@@ -14,7 +14,6 @@ use super::observation::{FindingRef, Observation, Observed, run_name};
 use super::review::Outcome;
 use super::state::{self, is_same_store};
 use super::{FindingState, Review, Source, Timestamp, legacy};
-use crate::finding::Finding;
 use crate::results::{self, Stored};
 
 /// A run lies in SUITE/CELL/RUN below its `--out` folder.
@@ -172,7 +171,7 @@ fn collect(results: &[Stored], runs: &[PathBuf]) -> Vec<Observation> {
 /// The findings that a result lists.
 fn reports(result: &Stored) -> impl Iterator<Item = Observation> {
     let summary = &result.summary;
-    summary.findings.iter().flat_map(Finding::members).chain(summary.accepted()).map(|finding| Observation {
+    summary.all_findings().map(|finding| Observation {
         finding: FindingRef {
             subject: summary.subject.clone(),
             id: finding.id(),

@@ -117,15 +117,17 @@ impl<'a> Writer<'a> {
     }
 
     fn spare_runs(&self, summary: &Summary, occurrences: &[Finding]) -> Vec<String> {
-        let is_spare =
-            |run: &&String| self.runs.contains(*run) && examples(summary).all(|one| one.directory != **run);
+        let is_spare = |run: &&String| {
+            self.runs.contains(*run) && summary.all_findings().all(|one| one.directory != **run)
+        };
         let possible = dedup::possible_examples(occurrences).into_iter().map(|one| &one.directory);
         possible.filter(is_spare).take(SPARE_RUNS_MAX).cloned().collect()
     }
 
     fn remove_runs(&mut self, summary: &Summary) {
-        let needed =
-            Vec::from_iter(examples(summary).filter(|one| self.runs.contains(&one.directory)).take(RUNS_MAX));
+        let needed = Vec::from_iter(
+            summary.all_findings().filter(|one| self.runs.contains(&one.directory)).take(RUNS_MAX),
+        );
         let is_kept =
             |run: &String| summary.spare_runs.contains(run) || needed.iter().any(|one| one.directory == *run);
         for run in self.runs.extract_if(.., |run| !is_kept(run)) {
@@ -223,9 +225,4 @@ impl<'a> Writer<'a> {
         comment.extend(Header { required, ..header.clone() }.lines());
         found::save(path, &comment, &|store| suite::write::suite(&suite, store), store)
     }
-}
-
-/// The findings whose runs the result shows, the worst first.
-fn examples(summary: &Summary) -> impl Iterator<Item = &Finding> {
-    summary.findings.iter().flat_map(Finding::members).chain(summary.accepted())
 }
