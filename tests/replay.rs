@@ -21,7 +21,7 @@ fn place_with(steps: &str) -> Place {
     place.write("vault.yaml", STORE);
     let suite = format!(
         "version: 1\nname: s\nsystem: {{ use: ./vault.yaml, nodes: 1 }}\n\
-         workload: {{ kind: register, clients: 2, rate: 60/s, keys: 8, mix: {{ read: 3, write: 1 }} }}\n\
+         workload: {{ kind: register, clients: 2, rate: 60/s, keys: 8, mix: {{ read: 3, write: 1 }}, write-once: 25% }}\n\
          duration: 10s\nfaults: {{ steps: [{steps}] }}\nquiesce: 3s\n"
     );
     place.write("s.yaml", suite);

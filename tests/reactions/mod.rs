@@ -35,11 +35,12 @@ fn place_and_suite(nodes: u8, prepare: &str, sections: &str) -> (Place, String) 
     place.write("vault.py", include_str!("vault.py"));
     place.write("format.py", FORMAT);
     place.write("vault.yaml", STORE.replace("PREPARE", prepare).replace("STARTUP", startup));
+    // Without `write-once`, the clients overwrite all 8 lost values before any read in one run of 256.
     let suite = format!(
         "version: 1
 name: reactions
 system: {{ use: {}/vault.yaml, nodes: {nodes} }}
-workload: {{ kind: register, clients: 3, rate: 60/s, keys: 8, mix: {{ read: 1, write: 1 }} }}
+workload: {{ kind: register, clients: 3, rate: 60/s, keys: 8, mix: {{ read: 1, write: 1 }}, write-once: 50% }}
 duration: 3s
 quiesce: {quiesce}
 {sections}
