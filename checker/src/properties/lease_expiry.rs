@@ -97,6 +97,13 @@ pub fn judge_leases(
     let calm = calm_periods(run, disturbances);
     let mut tally = Tally::default();
     for calls in LeaseCalls::all(run) {
+        let calls = match calls {
+            Ok(calls) => calls,
+            Err(key) => {
+                tally.rewritten.get_or_insert(key);
+                continue;
+            }
+        };
         if (budget.expired)() {
             return decided(Verdict::Inconclusive(Cause::Time {
                 reached: format!("key {}", calls.lease.key),
@@ -128,6 +135,11 @@ pub fn judge_leases(
                 .to_owned(),
         );
     }
+    if let Some(key) = &tally.rewritten {
+        unchecked.push(format!(
+            "not checked: leases whose key was written more than once, such as {key}. Give each lease a key of its own"
+        ));
+    }
     if tally.expired == 0 {
         unchecked.push(
             "not checked: whether a lease that nobody renews expires. None was seen to, and none was left alone in a calm cluster \
@@ -150,6 +162,8 @@ struct Tally<'h> {
     expired: u64,
     /// The leases that were gone before their TTL, which was too short to promise anything.
     too_short: Vec<EarlyExpiry<'h>>,
+    /// The first key that was left out, because it was written more than once.
+    rewritten: Option<Key>,
 }
 
 impl<'h> Tally<'h> {
@@ -220,18 +234,21 @@ struct LeaseCalls<'h> {
 }
 
 impl<'h> LeaseCalls<'h> {
-    /// Leaves out a key that is granted twice, or that other functions change.
-    fn all(run: &PackedRun<'h>) -> impl Iterator<Item = Self> {
+    /// The acknowledged leases. `Err` has the key of one that cannot be judged, because it is granted twice or other functions change it.
+    fn all(run: &PackedRun<'h>) -> impl Iterator<Item = Result<Self, Key>> {
         let mut keys: BTreeMap<&Key, Vec<Operation<'h>>> = BTreeMap::new();
         for call in run.history.operations().filter(|call| !call.failed()) {
             keys.entry(call.op.key()).or_default().push(call);
         }
-        keys.into_values().filter_map(|mut later| {
-            let grant = later.remove(0);
+        keys.into_values().filter_map(|mut calls| {
+            let at =
+                calls.iter().position(|call| call.op.name() == GRANT && call.acknowledged().is_some())?;
+            let later = calls.split_off(at + 1);
+            let grant = calls.pop()?;
             let lease = Lease::of(grant.op)?;
-            let is_granted = grant.op.name() == GRANT && grant.acknowledged().is_some();
-            let is_plain = later.iter().all(|call| call.op.is_read() || *call.op == lease.renew());
-            (is_granted && is_plain).then_some(Self { lease, grant, later })
+            let is_plain = calls.iter().all(|earlier| earlier.op.is_read())
+                && later.iter().all(|call| call.op.is_read() || *call.op == lease.renew());
+            Some(if is_plain { Ok(Self { lease, grant, later }) } else { Err(lease.key) })
         })
     }
 

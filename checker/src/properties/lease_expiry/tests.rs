@@ -74,6 +74,23 @@ fn a_lease_that_is_gone_within_its_ttl_has_expired_early() {
 }
 
 #[test]
+fn a_read_before_the_grant_neither_hides_an_early_expiry_nor_is_one() {
+    let calls = [read(0..50, Value::Nil), grant(10..20), read(490..500, Value::Nil)];
+    assert_eq!(violation(&calls[..2]), None);
+    assert!(violation(&calls).unwrap().contains("only 0.49 s after its grant"));
+}
+
+#[test]
+fn a_key_that_is_granted_twice_is_reported_as_not_checked() {
+    for first in [done(), unknown()] {
+        let calls = [(0..10, lease(1).grant(), first), grant(20..30), read(490..500, Value::Nil)];
+        let judged = judged_with(&calls, &Params::default(), &Disturbances::default());
+        assert!(matches!(judged.verdict, Verdict::Holds(Coverage { examined: 0, .. })), "{judged:?}");
+        assert!(judged.unchecked[0].contains("more than once, such as lease-1"), "{judged:?}");
+    }
+}
+
+#[test]
 fn a_ttl_may_be_off_by_its_resolution() {
     let verdict = |ttl_seconds, resolution_ms: u64, gone_at: u64| {
         let grant = (0..10, Lease { ttl_seconds, ..lease(1) }.grant(), done());
