@@ -23,6 +23,8 @@ const UNHIT_SHOWN: usize = 12;
 /// The short form names this many of the things that were not tested, and this many alarming lines of the logs.
 const GAPS_SHOWN: usize = 3;
 const LOGGED_SHOWN: usize = 2;
+/// Each piece of unfinished work has a command, and so takes two rows of a terminal.
+const UNFINISHED_SHOWN: usize = 2;
 
 /// A title and its lines. A list without lines is not printed.
 type List = (String, Vec<String>);
@@ -196,9 +198,12 @@ impl Summary {
                 .extend(self.undecided_runs.iter().map(|run| localized!(language, "见 {run}", "see {run}")));
         }
         let logged = self.logged_lines().map(|(count, line)| format!("{count} x {line}")).collect();
-        let logged_shown = if detail == Detail::All { usize::MAX } else { LOGGED_SHOWN };
-        let logged =
-            first(logged, logged_shown, language.pick("见总览页面", "which the overview lists"), language);
+        let shortened = |lines, shown| match detail {
+            Detail::Short => {
+                first(lines, shown, language.pick("见总览页面", "which the overview lists"), language)
+            }
+            Detail::All => lines,
+        };
         let problems = self.problems.iter().map(|one| one.why.clone()).collect();
         let unfinished =
             self.unfinished_work.iter().map(|line| translated(&visible(line), language)).collect();
@@ -208,11 +213,11 @@ impl Summary {
             ("已接受", "Accepted", kept_going.lines()),
             ("已接受，但这次没有发现", "Accepted, and not found this time", kept_going.unseen()),
             ("没有结论的轮次", "Episodes without a verdict", undecided),
-            ("日志中的可疑内容", "In the logs", logged),
+            ("日志中的可疑内容", "In the logs", shortened(logged, LOGGED_SHOWN)),
             ("疑似泄漏", "Possible leaks", self.leak_lines(language)),
             ("没有结果的分片", "Parts without a result", self.missing.clone()),
             ("导致合并结果不通过的分片", "Parts that keep the merge from passing", problems),
-            ("在 --for 时限内没有完成", "Did not fit into --for", unfinished),
+            ("在 --for 时限内没有完成", "Did not fit into --for", shortened(unfinished, UNFINISHED_SHOWN)),
             (
                 "备注",
                 "Remarks",
@@ -246,6 +251,18 @@ impl KeptGoing {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_details_list_all_unfinished_work() {
+        let unfinished_work = (1..=15).map(|number| format!("work {number}")).collect();
+        let summary = Summary { unfinished_work, ..crate::tests::clean(1) };
+        let short = summary.lists(Detail::Short, Language::En);
+        assert!(
+            short.contains("--for:\n  work 1\n  work 2\n  and 13 more, which the overview lists\n"),
+            "{short}"
+        );
+        assert_eq!(summary.lists(Detail::All, Language::En).matches("\n  work ").count(), 15);
+    }
 
     #[test]
     fn reasons_that_differ_only_in_their_numbers_share_a_line() {
