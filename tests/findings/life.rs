@@ -29,6 +29,22 @@ fn the_passes_of_several_commands_add_up_on_one_store() {
 }
 
 #[test]
+fn a_regression_says_how_to_make_a_fresh_checkout_demand_a_new_proof() {
+    let project = Project::new("logs BUG: the log is torn\n");
+    let _slot = slot();
+    project.write("files.yaml", &format!("{STORE}logs: {{ never: [BUG] }}\n"));
+    keep(&project, "1/10", KILL);
+    let kept = fs::read_to_string(project.file(KEPT)).unwrap().replace("[linearizable]", "[never]");
+    project.write(KEPT, &format!("# state: fixed\n{kept}"));
+    let regression = project.run(&format!("run {KEPT}")).exits(1).prints("back again: mine");
+    regression.complains("still says `# state: fixed`. Remove that line");
+
+    project.write("mode", "logs the log is whole\n");
+    project.write(KEPT, &kept);
+    project.run(&format!("run {KEPT} --out fresh")).exits(0).prints("It takes 37 passing runs");
+}
+
+#[test]
 fn a_suite_whose_action_is_refused_shows_no_fix() {
     let project = Project::new("good");
     let _slot = slot();
