@@ -8,10 +8,11 @@ system:
   # A lease lasts 363 ms on the leader's clock. At a speed of 0.4, that is 909 ms. Followers may vote for another node after 400 ms.
   rules: { preset: production, read_mode: lease, lease_clock_drift_bound: 1.1, election_timeout: 400ms..600ms, heartbeat_interval: 40ms }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, op-timeout: 500ms }
-# The two faults must meet at one leader, which some seeds manage only late.
+# The two faults must meet at one leader, so they take turns for a long time.
 duration: 24s
 faults:
   every: 500ms..1s
+  order: in-turn
   mix:
     - clock: { target: leader, change: slow, drift: 60%, clocks: both, for: 2s..4s }
     - partition: { shape: isolate-leader, for: 1s..1500ms, weight: 2 }
