@@ -309,7 +309,7 @@ pub(crate) fn failure_of(judged: &Judged) -> Failure {
         Failure::new(Exit::Inconclusive, why)
     });
     let run = util::files::shown(&judged.directory);
-    Failure::new(failure.exit, format!("{}\n  the run is in {run}", failure.message))
+    Failure::new(failure.exit, format!("{}\n  (the run is in {run})", failure.message))
 }
 
 /// Why a row is not tested if the store does not work at its size, or with its workload.

@@ -97,7 +97,9 @@ impl NotTested {
             }
             Self::KeepsNothing | Self::Unsupported { .. } => localized!(language, "不适用", "does not apply"),
             Self::Host { .. } => localized!(language, "本机不支持", "not possible on this host"),
-            Self::NoStart { .. } => localized!(language, "集群没有启动", "the cluster did not start"),
+            Self::NoStart { .. } => {
+                localized!(language, "集群未能提供服务", "the cluster did not begin to serve")
+            }
             Self::NotChosen { .. } => localized!(language, "未选择", "not chosen"),
             Self::NoEffect { .. } | Self::NotReached { .. } => {
                 localized!(language, "故障没有生效", "the fault had no effect")
@@ -143,7 +145,11 @@ impl NotTested {
             }
             Self::NoStart { why } => {
                 let why = clause(why);
-                localized!(language, "集群没有启动：{why}。", "The cluster did not start: {why}.")
+                localized!(
+                    language,
+                    "集群未能提供服务：{why}。",
+                    "The cluster did not begin to serve: {why}."
+                )
             }
             Self::NotChosen { why } => {
                 let why = clause(why);
