@@ -143,7 +143,7 @@ pub fn judge_leases(
     if tally.expired == 0 {
         unchecked.push(
             "not checked: whether a lease that nobody renews expires. None was seen to, and none was left alone in a calm cluster \
-             for long enough to demand it"
+             for long enough to demand it. A cluster counts as calm only while it grants a lease in each half of a TTL"
                 .to_owned(),
         );
     }
