@@ -138,6 +138,11 @@ impl CallLimits {
         seconds.min(u32::MAX.into()) * lease::SECOND_NS
     }
 
+    /// The same, if the store file says anything about TTLs.
+    pub fn stated_lease_ttl_ns(self) -> Option<u64> {
+        self.ttl_ns.or(self.ttl_resolution_ns).map(|_| self.lease_ttl_ns())
+    }
+
     pub fn lease_resolution_ns(self) -> u64 {
         self.ttl_resolution_ns.unwrap_or(lease::USUAL_RESOLUTION_NS)
     }

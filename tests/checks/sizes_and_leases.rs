@@ -27,6 +27,26 @@ fn a_run_that_is_shorter_than_a_ttl_says_what_it_has_not_checked() {
 }
 
 #[test]
+fn the_lease_of_a_step_gets_the_shortest_ttl_of_the_store_and_a_final_read() {
+    let steps = [
+        "get: { key: a-step }",
+        "grant-lease: { key: a-step, value: 1, ttl: 1s, timeout: 30s, expect: ok }",
+        &writes(10),
+    ];
+    let store = twin("lease, ttl: 10m").store("  limits: { ttl: 10m }").steps(&steps);
+    store.clone().run().exits(0);
+    store.bugs("forgets").run().exits(1).done.prints("a-step expired early").prints("the TTL is 600 s");
+}
+
+#[test]
+fn a_step_grants_no_lease_beside_a_workload_that_would_misjudge_it() {
+    let place = twin("register").steps(&["grant-lease: { key: k, value: 1, ttl: 2s }"]).place();
+    finish(raftcheck(&["run", "suite.yaml"]).current_dir(place.path()))
+        .exits(64)
+        .complains("needs the workload `lease`");
+}
+
+#[test]
 fn a_ttl_that_is_too_short_to_promise_anything_gives_no_pass_to_keys_that_vanish() {
     let done = twin("lease, ttl: 1s").bugs("forgets").run().done;
     // On a busy host, no two leases may end within one second. Rounding then explains each of them.

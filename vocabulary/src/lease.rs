@@ -59,6 +59,14 @@ impl Lease {
     }
 }
 
+/// The setting `ttl` in seconds.
+pub fn whole_seconds(ttl_ns: u64) -> Result<u32, &'static str> {
+    match u32::try_from(ttl_ns / SECOND_NS) {
+        Ok(seconds @ 1..) if ttl_ns.is_multiple_of(SECOND_NS) => Ok(seconds),
+        _ => Err("`ttl` must be a whole number of seconds, from 1s to 136 years"),
+    }
+}
+
 /// The answer to a renewal of a lease that the store does not have.
 pub fn expired() -> Reply {
     Reply::Value(Value::Text("expired".into()))

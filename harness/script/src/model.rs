@@ -526,6 +526,10 @@ impl Script {
         self.calls(|one| matches!(one.call.function, OpFunction::Lock | OpFunction::Unlock))
     }
 
+    pub fn grants_leases(&self) -> bool {
+        self.calls(|one| one.call.function == OpFunction::GrantLease)
+    }
+
     /// Whether there is such an operation.
     fn calls(&self, such: impl Fn(&StepOperation) -> bool) -> bool {
         let mut found = false;

@@ -86,6 +86,9 @@ pub struct ScriptCall {
     pub expected: Option<Text>,
     /// How many bytes the value is made to have, where it says so.
     pub bytes: Option<usize>,
+    /// The time to live of a lease.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ttl_seconds: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,6 +107,8 @@ pub enum OpFunction {
     Lock,
     /// Give it back.
     Unlock,
+    /// Write a key that expires.
+    GrantLease,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -142,6 +147,7 @@ impl OpFunction {
             OpFunction::Members => "members",
             OpFunction::Lock => "acquire",
             OpFunction::Unlock => "release",
+            OpFunction::GrantLease => "grant-lease",
         }
     }
 }

@@ -102,11 +102,9 @@ fn keep_limits(workload: &mut YamlNode, store: &SystemEntry, place: &SourceSpan,
     let clients = limits
         .clients
         .filter(|most| own("clients").and_then(|own| own.parse().ok()).is_none_or(|own: usize| own > *most));
-    let ttl = (own("kind") == Some("lease") && limits.ttl_ns.or(limits.ttl_resolution_ns).is_some())
-        .then(|| limits.lease_ttl_ns())
-        .filter(|least| {
-            own("ttl").and_then(|own| scalars::duration(own).ok()).is_none_or(|own| own < *least)
-        });
+    let ttl = limits.stated_lease_ttl_ns().filter(|_| own("kind") == Some("lease")).filter(|least| {
+        own("ttl").and_then(|own| scalars::duration(own).ok()).is_none_or(|own| own < *least)
+    });
     let changes = [
         ("ttl", ttl.map(units::duration_text)),
         ("op-timeout", timeout.map(units::duration_text)),

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use vocabulary::lease::{self, GRANT, Lease, RENEW, SECOND_NS};
+use vocabulary::lease::{self, GRANT, Lease, RENEW};
 use vocabulary::params::{Param, Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
@@ -57,11 +57,7 @@ const RENEWALS_PER_TTL: u32 = 5;
 const HELD_TTLS_MAX: u32 = 10;
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
-    let ttl_ns = settings::duration(params, "ttl")?;
-    let ttl_seconds = match u32::try_from(ttl_ns / SECOND_NS) {
-        Ok(seconds @ 1..) if ttl_ns.is_multiple_of(SECOND_NS) => seconds,
-        _ => return Err("`ttl` must be a whole number of seconds, at least 1s".to_owned()),
-    };
+    let ttl_seconds = lease::whole_seconds(settings::duration(params, "ttl")?)?;
     let values = UniqueValues::new(clients)?;
     let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Leases {
@@ -157,6 +153,8 @@ impl Workload for Leases {
 
 #[cfg(test)]
 mod tests {
+    use vocabulary::lease::SECOND_NS;
+
     use super::*;
     use crate::testing;
 

@@ -22,6 +22,7 @@ use stores::messages::{MessageFilter, MessageOrder, MessagePick, MessageRule};
 use stores::order::{Belief, Failpoint, FailpointAction, MemberChange, Order};
 use stores::system::{NodeId, ReadMode, WriteMode};
 use stores::view::Vote;
+use vocabulary::lease::Lease;
 
 /// Something to be done to the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -381,6 +382,7 @@ impl ActionResolver<'_> {
                 let argument = Datum::Text(client?.into());
                 Op::Other { key, function: call.function.name().into(), argument }
             }
+            OpFunction::GrantLease => Lease { key, value: value()?, ttl_seconds: call.ttl_seconds? }.grant(),
         })
     }
 

@@ -33,6 +33,7 @@ use stores::client::RequestNumber;
 use stores::system::{NodeId, Role, System, View, WriteMode};
 use stores::view::Vote;
 use threads::Thread;
+use vocabulary::lease::Lease;
 
 /// A report of the timeline.
 #[derive(Clone, Debug)]
@@ -317,7 +318,8 @@ impl Player {
     /// The reads that show everything that the operations ever touched.
     pub fn final_reads(&self) -> Vec<Op> {
         let mut reads: Vec<Op> = Vec::new();
-        let of_lock = self.operations.values().filter(|operation| matches!(operation.op, Op::Other { .. }));
+        let is_of_lock = |op: &Op| matches!(op, Op::Other { .. }) && Lease::of(op).is_none();
+        let of_lock = self.operations.values().filter(|operation| is_of_lock(&operation.op));
         let locks: BTreeSet<Key> = of_lock.map(|operation| operation.op.key().clone()).collect();
         for operation in self.operations.values() {
             let key = operation.op.key().clone();

@@ -15,7 +15,7 @@ const LONG: usize = 240;
 
 /// The steps that do nothing to a store that it does not see every day: those that control other steps, calls, and elections.
 const ORDINARY: &str = "wait assert if let repeat for-each parallel call begin retry put get delete cas append add members lock unlock \
-                        campaign elect timers";
+                        grant-lease campaign elect timers";
 
 /// Whether a step has done something to the store that may be the cause of a violation, such as `wipe`.
 pub(super) fn interferes(step: &StepRecord) -> bool {

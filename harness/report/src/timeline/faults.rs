@@ -8,7 +8,8 @@ use super::relevance::Relevance;
 use super::rows::{Row, RowKind};
 
 /// The steps that make one call of a client.
-const CALL_VERBS: [&str; 9] = ["add", "append", "cas", "delete", "get", "lock", "members", "put", "unlock"];
+const CALL_VERBS: [&str; 10] =
+    ["add", "append", "cas", "delete", "get", "grant-lease", "lock", "members", "put", "unlock"];
 
 /// The faults that were injected. The wait for a crash point is left out if the injections at it are known.
 pub(super) fn injected(recorded: &RecordedRun) -> Vec<FaultSpan> {

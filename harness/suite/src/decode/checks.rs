@@ -23,9 +23,10 @@ pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "
 const CONVERGES: &str = "converges";
 /// The time that replicas get to agree if a suite names `converges`, and the store file does not.
 const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
-/// The checks of functions that no step calls.
+const LEASE_EXPIRY: &str = "lease-expiry";
+/// The checks of functions that no step calls, or only beside their workload.
 const NOT_FOR_STEPS: [&str; 8] =
-    [CONVERGES, "watch-order", "delivery", "log-order", "isolation", "echoes", "unique-ids", "lease-expiry"];
+    [CONVERGES, "watch-order", "delivery", "log-order", "isolation", "echoes", "unique-ids", LEASE_EXPIRY];
 
 impl Suite {
     /// How long the replicas get to agree, by the clock of the run. `None` unless each of them is read at the end.
@@ -101,9 +102,18 @@ struct Misfit<'w> {
 pub(super) fn refuse_misfits(
     root: &YamlNode,
     script: &Script,
+    workload: Option<&WorkloadEntry>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) {
+    // The checks of all other workloads would take an expired lease for a lost write.
+    if script.grants_leases() && !workload.is_some_and(|workload| workload.checks.contains(&LEASE_EXPIRY)) {
+        let place = root.entry("workload").map_or(&root.place, |entry| &entry.key_place);
+        out.push(
+            Diagnostic::new(place.clone(), "the step `grant-lease` needs the workload `lease`")
+                .help("write a suite with `workload: { kind: lease }`"),
+        );
+    }
     if script.expires() {
         let misfit = Misfit {
             does: "a step writes with a `ttl`",
@@ -213,7 +223,7 @@ fn all_that_fit(
 fn promised(store: &StoreFacts, check: &str) -> Vec<(String, Param)> {
     let word = |word: &str| Param::Text(word.to_owned());
     let settings = match check {
-        "lease-expiry" => vec![
+        LEASE_EXPIRY => vec![
             ("expiry-delay", store.limits.expiry_delay_ns.map(Param::Duration)),
             ("resolution", store.limits.ttl_resolution_ns.map(Param::Duration)),
         ],

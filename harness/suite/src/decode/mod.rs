@@ -133,7 +133,9 @@ fn suite(
     script.into_iter().for_each(|script| workload.come_after(script));
     let finish = script.map_or(Finish::Heal, |script| script.finish);
     let checks = checks::read(&mut fields, scripted, finish, &system, workload.entry, vocabulary, out);
-    script.into_iter().for_each(|script| checks::refuse_misfits(root, script, vocabulary, out));
+    script
+        .into_iter()
+        .for_each(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
     let audit = audit::read(&mut fields, scripted, &system, workload.entry, out);
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let labels = steps.labels();

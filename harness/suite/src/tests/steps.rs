@@ -48,13 +48,31 @@ fn the_examples_of_verbs_are_steps() {
     for (verb, sentence) in verbs() {
         for example in sentence.split('`').skip(1).step_by(2) {
             let stands_alone = example.starts_with(&format!("{verb}:")) && !sentence.contains("` with ");
-            if stands_alone && !matches!(*verb, "parallel" | "call" | "repeat" | "for-each" | "if") {
+            if stands_alone && *verb == "grant-lease" {
+                accept(&beside_leases(example));
+            } else if stands_alone && !matches!(*verb, "parallel" | "call" | "repeat" | "for-each" | "if") {
                 accept(&format!("{head}  - {example}\nchecks: [state-machine-safety]\n"));
                 read_so_far += 1;
             }
         }
     }
     assert!(read_so_far >= 50, "{read_so_far}");
+}
+
+/// A suite with one step. The bundled store has no leases.
+fn beside_leases(step: &str) -> String {
+    format!(
+        "version: 1\nname: x\nsystem: {{ use: etcd-gateway }}\nworkload: {{ kind: lease }}\nsteps:\n  - {step}\n"
+    )
+}
+
+#[test]
+fn the_ttl_of_a_lease_is_whole_seconds() {
+    for ttl in ["0s", "1500ms", "2000000h"] {
+        let suite = beside_leases(&format!("grant-lease: {{ key: k, value: 1, ttl: {ttl} }}"));
+        let problems = read("suite.yaml", suite.as_bytes(), &[], &vocabulary()).expect_err(ttl).to_string();
+        assert!(problems.contains("`ttl`"), "{problems}");
+    }
 }
 
 #[test]

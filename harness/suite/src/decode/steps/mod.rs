@@ -288,6 +288,10 @@ pub(crate) const VERBS: &[(&str, &str)] = &[
     ("lock", "Takes a lock: `lock: { at: n1, key: l, client: a, ttl: 300ms, as: t }`."),
     ("unlock", "Gives a lock back: `unlock: { key: l, client: a }`."),
     (
+        "grant-lease",
+        "Writes a key that expires, beside the workload `lease`: `grant-lease: { key: k, value: 1, ttl: 20s }`.",
+    ),
+    (
         "begin",
         "Begins an operation or an order, and does not wait for it: `begin: { put: { key: k, value: 1 }, as: w }`.",
     ),

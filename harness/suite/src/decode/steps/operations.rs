@@ -1,10 +1,11 @@
-//! Verbs that are operations of clients: `put`, `get`, `delete`, `cas`, `append`, `add`, `members`, `lock`, `unlock`, `begin`,
-//! `retry`.
+//! Verbs that are operations of clients: `put`, `get`, `delete`, `cas`, `append`, `add`, `members`, `lock`, `unlock`,
+//! `grant-lease`, `begin`, `retry`.
 
 use script::expr::{Text, Type};
 use script::model::{OpExpect, OpFunction, Retries, RunMode, ScriptCall, StepOperation, Verb, Via, WriteUse};
 use stores::system::ReadMode;
 use util::suggest;
+use vocabulary::lease;
 
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};
@@ -19,7 +20,7 @@ use crate::tree::{YamlNode, YamlValue};
 /// How long an operation has to stay open to count as pending, where the step says nothing.
 const PENDING_NS: u64 = 200_000_000;
 
-const FUNCTIONS: [(&str, OpFunction); 10] = [
+const FUNCTIONS: [(&str, OpFunction); 11] = [
     ("put", OpFunction::Put),
     ("poison", OpFunction::Put),
     ("get", OpFunction::Get),
@@ -30,6 +31,7 @@ const FUNCTIONS: [(&str, OpFunction); 10] = [
     ("members", OpFunction::Members),
     ("lock", OpFunction::Lock),
     ("unlock", OpFunction::Unlock),
+    ("grant-lease", OpFunction::GrantLease),
 ];
 
 const MODES: [(&str, Option<ReadMode>); 4] = [
@@ -159,6 +161,12 @@ impl<'r, 'n> Reader<'r, 'n> {
             OpFunction::Put => possible(fields, "bytes", None, out, value_bytes),
             _ => Some(None),
         };
+        let ttl_seconds = match function {
+            OpFunction::GrantLease => required(fields, ("ttl", "ttl: 20s"), out, |node, out| {
+                self.lease_seconds(node, out).map(Some)
+            }),
+            _ => Some(None),
+        };
         let whom = at.as_ref().ok().and_then(Option::as_ref).map(drop);
         let write_mode = self.write_mode(word, whom, fields, out);
         let fresh = |what: &'static str| {
@@ -178,7 +186,14 @@ impl<'r, 'n> Reader<'r, 'n> {
         };
         let retries = one_of(fields, "retries", Retries::None, RETRIES, out);
         Some(StepOperation {
-            call: ScriptCall { function, key: key?, value: value?, expected: expected?, bytes: bytes? },
+            call: ScriptCall {
+                function,
+                key: key?,
+                value: value?,
+                expected: expected?,
+                bytes: bytes?,
+                ttl_seconds: ttl_seconds?,
+            },
             at: at.ok()?,
             via: via?,
             name: name?,
@@ -233,6 +248,15 @@ impl<'r, 'n> Reader<'r, 'n> {
         (out.len() == before).then_some(mode)
     }
 
+    /// The TTL of a lease. It is raised to the shortest one that the store file states, so that a portable scenario fits any store.
+    fn lease_seconds(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<u32> {
+        let ttl_ns = duration(node, "ttl", out)?;
+        let least_ns = self.system.entry.and_then(|system| system.facts.limits.stated_lease_ttl_ns());
+        let seconds =
+            lease::whole_seconds(ttl_ns).and(lease::whole_seconds(ttl_ns.max(least_ns.unwrap_or(0))));
+        seconds.map_err(|why| out.push(Diagnostic::new(node.place.clone(), why))).ok()
+    }
+
     /// The operation whose token a write carries.
     fn token(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<WriteUse> {
         let by = &scalar(node, "the name of an operation that takes a lock", out)?.text;
@@ -263,7 +287,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             self.value(&entry.value, &VALUE, out).map(Some)
         };
         match function {
-            OpFunction::Put | OpFunction::Append | OpFunction::Add => {
+            OpFunction::Put | OpFunction::Append | OpFunction::Add | OpFunction::GrantLease => {
                 (needed("value", "value: 1"), Some(None))
             }
             OpFunction::Cas => {
