@@ -40,7 +40,7 @@ pub(super) fn spelled_out(line: &str) -> Result<String, String> {
 /// The keys that the words after an operation stand for.
 fn places_of(verb: &str) -> Option<&'static [&'static str]> {
     match verb {
-        "put" | "append" | "add" | "poison" | "grant-lease" => Some(&["key", "value"]),
+        "put" | "append" | "add" | "poison" => Some(&["key", "value"]),
         "get" | "delete" | "members" | "lock" | "unlock" => Some(&["key"]),
         "cas" => Some(&["key", "from", "to"]),
         _ => None,

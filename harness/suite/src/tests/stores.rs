@@ -262,3 +262,13 @@ fn the_reference_of_the_keys_is_current() {
         "raftcheck list store-keys --markdown > docs/store-keys.md"
     );
 }
+
+#[test]
+fn an_action_with_the_name_of_the_step_for_leases_stays_an_action() {
+    let text = format!("{MY_KV}actions: {{ grant-lease: {{ post: /lease }} }}\n");
+    let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here")).unwrap();
+    let vocabulary = with_store(vocabulary(), "my-kv.yaml", store);
+    let source = "version: 1\nname: x\nsystem: { use: my-kv.yaml }\nsteps: [grant-lease: leader]\n";
+    let suite = crate::read("x.yaml", source.as_bytes(), &[], &vocabulary).unwrap();
+    assert_eq!(suite.script.unwrap().faults()[0].fault, "action");
+}
