@@ -41,6 +41,15 @@ pub(super) fn steps(steps: &[StepRecord], faults: &[FaultSpan], proof: &[Evidenc
         StepStatus::Otherwise => !step.is_control_flow(),
         StepStatus::Done => !step.is_control_flow() && !has_other_row(step),
     };
-    let row = |step: &StepRecord| Row::new(step.t, RowKind::Step, step.text(), Relevance::Unusual);
-    steps.iter().filter(is_shown).map(row).collect()
+    // The rounds of a `repeat` share one row, so that they do not crowd out the logs.
+    let row = |equal: &[StepRecord]| {
+        let mut shown = equal.iter().filter(is_shown);
+        let first = shown.next()?;
+        let text = match shown.count() {
+            0 => first.text(),
+            more => format!("({}x from here on) {}", more + 1, first.text()),
+        };
+        Some(Row::new(first.t, RowKind::Step, text, Relevance::Unusual))
+    };
+    steps.chunk_by(|one, next| one.text() == next.text()).filter_map(row).collect()
 }

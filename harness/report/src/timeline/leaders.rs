@@ -168,6 +168,7 @@ mod tests {
             end: 30 * SECOND,
             facts: (0..100).map(|at| alarm(at % 20)).collect(),
             after_proof: Vec::new(),
+            retry_loops: Vec::new(),
         };
         let rows = timeline.rows(&Focus::default()).into_iter();
         rows.filter(|row| row.kind == RowKind::Role).map(|row| row.text).collect()

@@ -125,7 +125,7 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], calm_until: Nanos, around: 
     Logs { lines, left_out, are_timed: total > 0 }
 }
 
-fn line(node: &str, at: Nanos, kind: LineKind, text: String) -> Line {
+pub(super) fn line(node: &str, at: Nanos, kind: LineKind, text: String) -> Line {
     let message = if kind.is_printed() { message::of(&text) } else { text.clone() };
     let shape = message::shape(&message);
     Line {

@@ -15,6 +15,7 @@ mod losses;
 mod message;
 mod relevance;
 mod reported_roles;
+mod retries;
 mod roles;
 mod rows;
 mod stack;
@@ -31,7 +32,7 @@ use events::reported::Reported;
 use judge::proof::MissedUpdate;
 use judge::{Check, Judgement};
 use rundir::layout::RunDir;
-use rundir::{ExitRecord, FaultSpan, Nanos};
+use rundir::{ExitRecord, FaultSpan, Nanos, Phase};
 use stores::described::UNKNOWN_VERSION;
 
 pub use draft::draft;
@@ -71,6 +72,7 @@ pub struct RunTimeline {
     facts: Vec<Row>,
     /// Rows that help to read the proof. They are shown although they lie behind its end.
     after_proof: Vec<Row>,
+    retry_loops: Vec<retries::RetryLoop>,
 }
 
 pub struct Violation {
@@ -147,6 +149,7 @@ impl RunTimeline {
         let calm_until = faults.first().map_or(0, |first| first.start);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);
         let logs = lines::read(dir, &reports, calm_until, around);
+        let last_states = |at: Nanos| roles::last_states(&reports, at.min(polled_until(judgement)));
         if let Some(outage) = violation.as_mut().filter(|violation| violation.check == judge::RECOVERS) {
             if is_unformed {
                 // Its proof is the injections, which are shown as faults. What matters is what the nodes logged after them.
@@ -155,10 +158,12 @@ impl RunTimeline {
             }
             let (last_write, rows) = outage_rows(&recorded.history, outage.end());
             outage.anchors.extend(last_write);
-            facts.extend(rows.into_iter().chain(roles::last_states(&reports, outage.end())));
+            facts.extend(rows.into_iter().chain(last_states(outage.end())));
         }
+        let mut retry_loops = Vec::new();
         if let Some(stuck) = violation.as_ref().filter(|violation| violation.check == COMMIT_ADVANCES) {
-            facts.extend(roles::last_states(&reports, stuck.end()));
+            facts.extend(last_states(stuck.end()));
+            retry_loops = retries::loops(stuck, &logs.lines, &reports);
         }
         if let Some(violation) = &mut violation {
             violation.add_earlier_exits(&logs.lines);
@@ -179,6 +184,7 @@ impl RunTimeline {
             end,
             facts,
             after_proof: Vec::new(),
+            retry_loops,
         };
         // The rows of an outage have the last status of every node already.
         if check.is_some_and(|check| ![judge::RECOVERS, COMMIT_ADVANCES].contains(&check.name.as_str())) {
@@ -251,6 +257,12 @@ impl Violation {
     }
 }
 
+/// When the recording of the nodes' status ended. The probes after that can extend a proof by a minute.
+fn polled_until(judgement: &Judgement) -> Nanos {
+    let mut phases = judgement.recorded.record.iter().flat_map(|record| &record.phases);
+    phases.find(|start| start.phase == Phase::Stopping).map_or(Nanos::MAX, |start| start.at)
+}
+
 fn subject(dir: &RunDir, judgement: &Judgement) -> String {
     let environment: serde_json::Value = dir.read_json("env.json").unwrap_or_default();
     let version = environment["system"].as_str().and_then(|text| text.lines().next()).unwrap_or_default();
@@ -258,8 +270,11 @@ fn subject(dir: &RunDir, judgement: &Judgement) -> String {
     if version.is_empty() || version == UNKNOWN_VERSION {
         cluster.clone()
     } else {
-        // Many programs align their version with tabs, which have no width in the head line.
-        format!("{cluster} ({})", version.split_whitespace().collect::<Vec<_>>().join(" "))
+        // Many programs align their version with tabs, which are recorded as `\t`.
+        format!(
+            "{cluster} ({})",
+            version.replace("\\t", " ").split_whitespace().collect::<Vec<_>>().join(" ")
+        )
     }
 }
 

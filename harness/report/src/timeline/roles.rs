@@ -200,10 +200,10 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
 
 /// What each node reported last, up to this time.
 pub(super) fn last_states(reports: &[Report], at: Nanos) -> Vec<Row> {
-    let mut last = BTreeMap::new();
+    let mut last: BTreeMap<NodeId, (Nanos, &Status)> = BTreeMap::new();
     for report in reports.iter().filter(|report| report.t <= at) {
         match &report.what {
-            Reported::Status(status) => {
+            Reported::Status(status) if last.get(&report.node).is_none_or(|(_, had)| *had != status) => {
                 last.insert(report.node, (report.t, status));
             }
             Reported::Exit(_) => {

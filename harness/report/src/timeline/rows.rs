@@ -12,6 +12,7 @@ use rundir::{FaultSpan, Nanos};
 
 use super::lines::{Line, LineClass};
 use super::relevance::{self, Relevance, SHOWN_FROM};
+use super::retries::RetryLoop;
 use super::{
     Focus, LineKind, RunTimeline, SECOND, Violation, crash_message, faults, losses, message, seconds,
 };
@@ -109,19 +110,24 @@ impl RunTimeline {
         let crash_reports = if focus.is_brief() { self.crash_reports() } else { Vec::new() };
         let crash_rows = self.crash_rows();
         let shapes_of_crash: BTreeSet<&str> = crash_rows.iter().map(|(line, _)| &*line.shape).collect();
+        let is_of_chosen_node = |line: &Line| focus.nodes.is_empty() || focus.nodes.contains(&line.node);
+        // A reader who chooses a time wants its single lines.
+        let loops = if focus.from.or(focus.to).is_some() { &[][..] } else { &self.retry_loops };
+        let is_in_loop = |line: &Line| loops.iter().any(|found| found.contains(line));
         // A window that the reader has chosen has all of its lines anyway.
         let mut knowledge = if focus.is_narrowed() { Vec::new() } else { self.knowledge_lines() };
-        knowledge.retain(|(line, _)| line.class != LineClass::Alarm);
+        knowledge.retain(|(line, _)| line.class != LineClass::Alarm && !is_in_loop(line));
         let is_like_knowledge = |line: &Line| {
             knowledge.iter().any(|(known, _)| (&known.node, &known.shape) == (&line.node, &line.shape))
         };
         rows.extend(knowledge.iter().map(|(line, relevance)| line.row(*relevance)));
+        rows.extend(loops.iter().filter(|found| is_of_chosen_node(&found.first)).map(RetryLoop::row));
         let lines: Vec<&Line> = self
             .lines
             .iter()
             .filter(|line| line.kind.is_printed() && line.at <= to && !is_like_knowledge(line))
             .filter(|line| line.at >= from || (focus.from.is_none() && line.class == LineClass::Alarm))
-            .filter(|line| focus.nodes.is_empty() || focus.nodes.contains(&line.node))
+            .filter(|line| is_of_chosen_node(line) && !is_in_loop(line))
             .filter(|line| !shapes_of_crash.contains(&*line.shape))
             .filter(|line| !crash_reports.iter().any(|report| report.contains(line)))
             .collect();
