@@ -9,6 +9,7 @@ from typing import Any
 BUGS = Path(__file__).with_name("bugs.toml")
 PATTERNS = ("weight", "symptom", "point", "workload")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
+STALL = "stall-thread"
 
 
 @dataclass(frozen=True)
@@ -19,6 +20,8 @@ class Group:
     weight: str
     symptom: str
     needs: tuple[str, ...]
+    # Those without which its suite has passed.
+    proven_needs: tuple[str, ...]
     point: str
     workload: str
     seconds: float
@@ -34,6 +37,7 @@ class Group:
             weight=cause["weight"],
             symptom=cause["symptom"],
             needs=tuple(cause["needs"]),
+            proven_needs=tuple(cause.get("proven_needs", [])),
             point=cause.get("point") or "",
             workload="; ".join(cause["workloads"]),
             seconds=float(cause["first_after_seconds"]),
@@ -49,7 +53,9 @@ class Matcher:
     may_need: frozenset[str]
 
     def matches(self, group: Group) -> bool:
-        if not self.needs <= set(group.needs) <= self.needs | self.may_need:
+        # A hunt stalls threads beside its other faults, so a stall can precede any bug by chance.
+        incidental = {STALL} - set(group.proven_needs)
+        if not self.needs <= set(group.needs) <= self.needs | self.may_need | incidental:
             return False
         return all(pattern.search(getattr(group, field)) for field, pattern in self.patterns.items())
 

@@ -72,6 +72,11 @@ class Matching(unittest.TestCase):
         for needs in [[], ["pause"], ["kill", "disk-error"]]:
             self.assertIsNone(self.what(needs=needs))
 
+    def test_only_a_proven_stall_makes_it_another_bug(self) -> None:
+        needs = ["kill", "stall-thread"]
+        self.assertEqual(self.what(needs=needs, proven_needs=["kill"]), "Lost.")
+        self.assertIsNone(self.what(needs=needs, proven_needs=needs))
+
     def test_a_matcher_searches_all_workloads_of_a_group(self) -> None:
         matcher = known_bugs.parse_matcher({"weight": "wrong", "workload": "cas", "needs": ["kill"]})
         self.assertTrue(matcher.matches(group()))
