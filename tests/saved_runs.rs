@@ -130,6 +130,17 @@ fn each_run_keeps_its_explanation() {
 }
 
 #[test]
+fn a_page_draws_no_roles_for_the_wait_in_which_none_were_recorded() {
+    let run = &saved_runs()["hashicorp-raft-stuck-follower"];
+    finish(raftcheck(&["report"]).arg(run.path())).exits(0);
+    let page = fs::read_to_string(run.path().join("report.html")).unwrap();
+    // A span is `[from,to,role,term]`. The run ends before 3 s, and its proof after 32 s.
+    let (before, _) = page.split_once(r#","leader",4]"#).unwrap();
+    let end: u64 = before.rsplit(',').next().unwrap().parse().unwrap();
+    assert_eq!(end / 1_000_000_000, 2);
+}
+
+#[test]
 fn each_run_has_a_suite_that_records_it_again() {
     let planned = finish(raftcheck(&["run", "--dry-run"]).arg(folder())).exits(0);
     for name in saved_runs().keys() {

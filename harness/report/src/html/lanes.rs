@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::escape::{clip, cost};
 use super::page::{Band, Mark};
 use crate::explain::Actor;
-use crate::timeline::{Line, LineClass, NodeState, NodeTimeline, RunTimeline, faults};
+use crate::timeline::{Line, LineClass, NodeState, NodeTimeline, RoleSpan, RunTimeline, faults};
 
 /// Changes of role of all nodes together, and faults.
 const SPANS: usize = 6_000;
@@ -118,8 +118,11 @@ pub(super) fn of(timeline: &RunTimeline, samples: &[TrafficSample], proof: &[Act
     let anchors = Anchors::of(proof, timeline.end);
     let faults =
         anchors.nearest(&timeline.faults, FAULTS, |fault| (fault.start, fault.end().unwrap_or(Nanos::MAX)));
-    let nodes: Vec<Lane> =
-        timeline.nodes.iter().map(|node| lane(node, SPANS / timeline.nodes.len(), &anchors)).collect();
+    let nodes: Vec<Lane> = timeline
+        .nodes
+        .iter()
+        .map(|node| lane(node, timeline.roles_known_until, SPANS / timeline.nodes.len(), &anchors))
+        .collect();
     let lines: Vec<LogLine> = chosen(&timeline.lines, &anchors).into_iter().map(log_line).collect();
     let spans = timeline
         .nodes
@@ -173,17 +176,21 @@ pub(super) fn leaders(timeline: &RunTimeline) -> Vec<Mark> {
     marks.into_iter().step_by(step).collect()
 }
 
-fn lane(node: &NodeTimeline, limit: usize, anchors: &Anchors) -> Lane {
+fn lane(node: &NodeTimeline, roles_known_until: Nanos, limit: usize, anchors: &Anchors) -> Lane {
     let word = |state| match state {
         NodeState::Leader => "leader",
         NodeState::Candidate => "candidate",
         NodeState::Follower => "follower",
         NodeState::Down => "down",
     };
+    let end = |span: &RoleSpan| match span.state {
+        NodeState::Down => span.to,
+        _ => span.to.min(roles_known_until).max(span.from),
+    };
     let spans = anchors.nearest(&node.spans, limit, |span| (span.from, span.to)).into_iter();
     Lane {
         name: node.name.clone(),
-        spans: spans.map(|span| (span.from, span.to, word(span.state), span.term)).collect(),
+        spans: spans.map(|span| (span.from, end(span), word(span.state), span.term)).collect(),
     }
 }
 

@@ -169,6 +169,7 @@ mod tests {
             facts: (0..100).map(|at| alarm(at % 20)).collect(),
             after_proof: Vec::new(),
             retry_loops: Vec::new(),
+            roles_known_until: Nanos::MAX,
         };
         let rows = timeline.rows(&Focus::default()).into_iter();
         rows.filter(|row| row.kind == RowKind::Role).map(|row| row.text).collect()

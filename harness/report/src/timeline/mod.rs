@@ -68,6 +68,8 @@ pub struct RunTimeline {
     /// Whether the nodes belong to several shards, each with its own leader.
     has_shards: bool,
     pub end: Nanos,
+    /// Before `end` if the proof comes from a probe after the run, during which nobody records the roles.
+    pub(crate) roles_known_until: Nanos,
     /// Rows that come from the steps, the history and the status of the nodes.
     facts: Vec<Row>,
     /// Rows that help to read the proof. They are shown although they lie behind its end.
@@ -182,6 +184,7 @@ impl RunTimeline {
             has_timed_logs: logs.are_timed,
             has_shards: reports.iter().any(|report| names_shard(&report.what)),
             end,
+            roles_known_until: roles::known_until(judgement, &reports),
             facts,
             after_proof: Vec::new(),
             retry_loops,

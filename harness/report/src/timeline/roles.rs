@@ -66,6 +66,12 @@ impl NodeState {
     }
 }
 
+/// The end of the run, or the last thing that a node has reported after it.
+pub(super) fn known_until(judgement: &Judgement, reports: &[Report]) -> Nanos {
+    let traced = judgement.recorded.trace.events.iter().map(|event| event.time);
+    reports.iter().map(|report| report.t).chain(traced).fold(judgement.judged.lasted, Nanos::max)
+}
+
 pub(super) fn nodes(
     judgement: &Judgement,
     reports: &[Report],
