@@ -54,7 +54,11 @@ pub(crate) fn of_store() -> Vec<Key> {
             map(object([of_role(), of_node()].concat())),
             "Kinds of nodes, by name. Each has the keys of a node.",
         ),
-        key("startup", text(), "How long a new cluster may take to start."),
+        key(
+            "startup",
+            text(),
+            "How long a new cluster may take to start. A node that a step restarts gets as long, and at least 20 s.",
+        ),
         key("start-interval", text(), "The time between the first starts of two nodes."),
         key("recovery", text(), "How long the store may take to accept writes after faults."),
         key(

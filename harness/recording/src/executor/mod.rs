@@ -28,10 +28,8 @@ use tokio::task::JoinSet;
 use super::error::{RecordingError, Result};
 use super::faults::{AimedFault, FaultExecutor, FaultRequest};
 
-/// The timeout for stopping or starting a node, unless the step has a longer `within`.
-const PROCESS_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long the nodes may take at the end until they answer and take orders.
-const ARM_TIMEOUT: Duration = Duration::from_secs(3);
+/// The timeout for stopping a node, unless the step has a longer `within`.
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often the nodes are asked while their timers are being armed.
 const ARM_INTERVAL: Duration = Duration::from_millis(2);
 const ANSWER_LIMIT: Duration = Duration::from_millis(250);
@@ -45,8 +43,8 @@ pub(super) struct StepExecutor {
     processes: Arc<BTreeMap<NodeId, Mutex<()>>>,
     /// For what is random in an action.
     seed: u64,
-    /// How long a node may take to exit after SIGTERM, or to answer after its start.
-    process_timeout: Duration,
+    /// The `within` of the current step, or zero. It extends the timeouts for stopping and starting a node.
+    within: Duration,
 }
 
 #[derive(Default)]
@@ -138,12 +136,18 @@ impl StepExecutor {
     pub(super) fn new(cluster: Arc<Cluster>, faults: Arc<FaultExecutor>, seed: u64) -> Self {
         let hosts = cluster.nodes().into_iter().chain(cluster.spares());
         let processes = Arc::new(hosts.map(|node| (node, Mutex::default())).collect());
-        Self { cluster, faults, active: Arc::default(), processes, seed, process_timeout: PROCESS_TIMEOUT }
+        Self { cluster, faults, active: Arc::default(), processes, seed, within: Duration::ZERO }
     }
 
     /// The executor for a step with this `within`, in wall-clock time.
     pub(super) fn for_step(&self, within: Option<Duration>) -> Self {
-        Self { process_timeout: within.unwrap_or_default().max(PROCESS_TIMEOUT), ..self.clone() }
+        Self { within: within.unwrap_or_default(), ..self.clone() }
+    }
+
+    /// How long a node may take to answer after its start. A restart may have a log to replay, so a short `startup` of the store
+    /// file does not shorten this.
+    fn start_timeout(&self) -> Duration {
+        self.cluster.system().startup().unwrap_or_default().max(crate::READY_TIMEOUT).max(self.within)
     }
 
     pub(super) async fn execute(
@@ -373,11 +377,11 @@ impl StepExecutor {
 
     /// Arms the election timers of all nodes that run, as soon as each answers: a manual one would stay without a leader.
     async fn arm(&self, nodes: &[NodeId]) {
+        let deadline = Instant::now() + self.start_timeout();
         let mut arming = JoinSet::new();
         for node in nodes.iter().copied() {
             let cluster = Arc::clone(&self.cluster);
             arming.spawn(async move {
-                let deadline = Instant::now() + ARM_TIMEOUT;
                 while Instant::now() < deadline && cluster.process(node) == ProcessState::Running {
                     if cluster.observe(node, ANSWER_LIMIT).await.is_some()
                         && cluster.order(node, Order::Elections(Elections::Armed)).await.is_ok()

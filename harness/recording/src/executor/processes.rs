@@ -17,7 +17,7 @@ use stores::system::NodeId;
 use tokio::sync::MutexGuard;
 use tokio::task::JoinSet;
 
-use super::{ActionError, Done, Ongoing, OngoingState, StepExecutor, proof_of, undone};
+use super::{ActionError, Done, Ongoing, OngoingState, STOP_TIMEOUT, StepExecutor, proof_of, undone};
 use crate::error::Result;
 use crate::faults::{AimedFault, RestoredBy};
 
@@ -35,7 +35,7 @@ impl StepExecutor {
     pub(super) async fn signal(&self, nodes: &[NodeId], signal: Signal) -> Done {
         let (fault, word) = match signal {
             Signal::Kill => (Some(NodeFaultKind::Kill), "killed and reaped"),
-            Signal::Stop => (Some(NodeFaultKind::Stop { timeout: self.process_timeout }), "ended"),
+            Signal::Stop => (Some(NodeFaultKind::Stop { timeout: self.within.max(STOP_TIMEOUT) }), "ended"),
             Signal::Pause => (Some(NodeFaultKind::Pause), "stopped by the kernel"),
             Signal::Resume => (None, "running again"),
         };
@@ -85,6 +85,7 @@ impl StepExecutor {
         refused: &mut Vec<NodeId>,
     ) -> Done {
         let _alone = self.lock_nodes(nodes).await;
+        let timeout = self.start_timeout();
         let mut starts = JoinSet::new();
         for node in nodes.iter().copied() {
             if self.cluster.process(node) == ProcessState::Down {
@@ -93,7 +94,7 @@ impl StepExecutor {
                 self.inject(NodeFault { node, kind: NodeFaultKind::Kill }).await?;
             }
             let cluster = Arc::clone(&self.cluster);
-            let (how, timeout) = (how.clone(), self.process_timeout);
+            let how = how.clone();
             starts.spawn(async move { (node, cluster.start_as(node, how, timeout).await) });
         }
         let mut up = Vec::new();
@@ -121,7 +122,7 @@ impl StepExecutor {
         up.sort_unstable();
         silent.sort_unstable();
         if !silent.is_empty() {
-            ended.push(format!("{} did not answer within {:?}", list(&silent), self.process_timeout));
+            ended.push(format!("{} did not answer within {timeout:?}", list(&silent)));
             Err(ActionError::Failed(ended.join("; ")))
         } else if ended.is_empty() {
             Ok(format!("{} answers", list(&up)))
