@@ -6,7 +6,7 @@
 use checker::history::{Outcome, Reply};
 use nemesis::select::Selector;
 use rundir::{Nanos, StepRecord, StepStatus};
-use script::model::{OrderExpect, OrderUse, StartExpect, Verb};
+use script::model::{FaultUse, OrderExpect, OrderUse, StartExpect, Verb};
 use script::scene;
 
 use super::action::{Action, ActionResult, ActionStatus};
@@ -122,7 +122,7 @@ impl Player {
         // Roles come from views, and the view that shows this one may be on its way.
         if let Verb::Fault { used, .. } = verb.as_ref()
             && result.outcome == ActionStatus::Unaimed
-            && Selector::needs(&used.settings).roles
+            && needs_roles(used)
         {
             let thread = &mut self.threads[index];
             (thread.state, thread.unaimed) = (ThreadState::Looking, Some((now, result.said)));
@@ -151,4 +151,10 @@ impl Player {
             }
         }
     }
+}
+
+/// Whether a fault can only be aimed once the roles are known, because of its target or, like `isolate-leader`, of its kind.
+fn needs_roles(used: &FaultUse) -> bool {
+    Selector::needs(&used.settings).roles
+        || nemesis::faults::find(&used.fault).is_some_and(|kind| (kind.needs)(&used.settings).roles)
 }

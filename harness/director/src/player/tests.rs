@@ -446,8 +446,12 @@ fn an_election_that_cannot_be_won_says_why() {
 
 #[test]
 fn a_fault_waits_until_the_role_that_it_aims_at_is_known() {
-    let steps =
-        "steps:\n  - { fault: { pause: { target: follower } }, label: p, within: 1s }\n  - campaign: n2\n";
+    waits_for_roles("pause: { target: follower }");
+    waits_for_roles("partition: { shape: isolate-leader }");
+}
+
+fn waits_for_roles(fault: &str) {
+    let steps = &format!("steps:\n  - {{ fault: {{ {fault} }}, label: p, within: 1s }}\n  - campaign: n2\n");
     let unaimed = || {
         let mut play = Play::new(steps);
         let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no action") };
