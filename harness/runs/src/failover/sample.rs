@@ -58,8 +58,7 @@ impl Sample {
         if is_late() {
             return Ok(None);
         }
-        let leaderless_ns_max = LEADERLESS_NS_MAX * u64::from(request.suite.system.speed);
-        let watch = LeaderlessWatch { leaderless_ns_max, ..LeaderlessWatch::default() };
+        let watch = LeaderlessWatch::new(request.suite);
         let is_hopeless = || watch.is_hopeless.load(Ordering::Relaxed);
         let supervision = Supervision { is_cancelled: &|| is_hopeless() || is_late(), is_sought: &|_| false };
         let plan = request.plan()?;
@@ -166,17 +165,27 @@ fn failover_ns(judged: &Judged) -> Option<u64> {
 /// Notices a measurement that cannot succeed, because the store acknowledges writes and no node says that it leads.
 #[derive(Default)]
 struct LeaderlessWatch {
-    leaderless_ns_max: u64,
+    /// `None` for a run without faults, which needs no leader.
+    leaderless_ns_max: Option<u64>,
     /// The time to give up. `None` before the faults, and once a leader has been seen.
     deadline: Mutex<Option<u64>>,
     is_hopeless: AtomicBool,
+}
+
+impl LeaderlessWatch {
+    fn new(suite: &Suite) -> Self {
+        let limit = LEADERLESS_NS_MAX * u64::from(suite.system.speed);
+        Self { leaderless_ns_max: suite.faults.is_some().then_some(limit), ..Self::default() }
+    }
 }
 
 impl Reporter for LeaderlessWatch {
     fn event(&self, _: &Plan, event: &RunEvent) {
         let Ok(mut deadline) = self.deadline.lock() else { return };
         match event {
-            RunEvent::Phase { at, phase: Phase::Faults } => *deadline = Some(at + self.leaderless_ns_max),
+            RunEvent::Phase { at, phase: Phase::Faults } => {
+                *deadline = self.leaderless_ns_max.map(|limit| at + limit)
+            }
             RunEvent::Progress { leader: Some(_), .. } | RunEvent::Fault { .. } => *deadline = None,
             RunEvent::Progress { at, .. } if deadline.is_some_and(|deadline| *at >= deadline) => {
                 self.is_hopeless.store(true, Ordering::Relaxed);
@@ -188,4 +197,27 @@ impl Reporter for LeaderlessWatch {
     fn judged(&self, _: &Judged) {}
 
     fn finished(&self, _: &[Judged]) {}
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn is_given_up_without_a_leader(suite: &Suite) -> bool {
+        let plan = RunRequest::new(suite, "", "", 1).plan().unwrap();
+        let watch = LeaderlessWatch::new(suite);
+        watch.event(&plan, &RunEvent::Phase { at: 0, phase: Phase::Faults });
+        let (calls, active) = Default::default();
+        watch.event(&plan, &RunEvent::Progress { at: LEADERLESS_NS_MAX, calls, leader: None, active });
+        watch.is_hopeless.into_inner()
+    }
+
+    #[test]
+    fn only_a_run_whose_fault_waits_for_a_leader_is_given_up_without_one() {
+        let text =
+            "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 10s\n";
+        let calm = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        assert!(!is_given_up_without_a_leader(&calm));
+        assert!(is_given_up_without_a_leader(&suite(&calm, &isolation(), LEADERLESS_NS_MAX)));
+    }
 }
