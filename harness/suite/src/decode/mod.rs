@@ -127,7 +127,7 @@ fn suite(
     let (warm_up, quiesce) = default_times(scripted, &system);
     let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
     let (duration, faults) = duration_and_faults(root, &mut fields, &system, vocabulary, out);
-    let quiesce = time(&mut fields, "quiesce", Some(quiesce), out);
+    let quiesce = read_quiesce(&mut fields, quiesce, workload.op_timeout.as_ref(), out);
     exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     let script = steps.value.as_ref().and_then(Option::as_ref);
     script.into_iter().for_each(|script| workload.come_after(script));
@@ -263,6 +263,17 @@ fn like_a_directory(text: &str) -> String {
     } else {
         String::new()
     }
+}
+
+/// The `quiesce` of a suite. Its default grows with `op-timeout`, because a call has to end before the final reads.
+fn read_quiesce(
+    fields: &mut Fields<'_>,
+    usual: &str,
+    op_timeout: Option<&Timed>,
+    out: &mut Diagnostics,
+) -> Option<Timed> {
+    let default_ns = known(usual).max(op_timeout.map_or(0, |timeout| timeout.ns));
+    time(fields, "quiesce", Some(&units::duration_text(default_ns)), out)
 }
 
 /// The rule for a name that is also used as a directory name.
