@@ -44,7 +44,7 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
             }
             Some(_) => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
             None => {
-                match (&recorded.history_spent, busy_host(suite, record).or(excuse_for_outage(suite, record)))
+                match (&recorded.history_spent, excuse_for_outage(suite, record).or(busy_host(suite, record)))
                 {
                     (Some(cause), _) => Verdict::Inconclusive(cause.clone()),
                     (None, Some(excuse)) => undecided(excuse),

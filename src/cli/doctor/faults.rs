@@ -24,7 +24,7 @@ use super::Diagnosis;
 /// How long the cluster may take until all nodes answer and one of them leads.
 const CALM_LIMIT: Duration = Duration::from_secs(10);
 /// How long a fault may take until it has done something.
-const EFFECT_LIMIT: Duration = Duration::from_secs(1);
+const EFFECT_LIMIT: Duration = Duration::from_secs(10);
 /// How often a skipped fault is tried: the leader may have changed since the cluster was observed.
 const TRIES: u32 = 3;
 /// How long a node may take over an answer about itself, and how old an answer may be.

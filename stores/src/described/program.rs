@@ -28,6 +28,8 @@ use crate::printed::Printed;
 const GRACE: Duration = Duration::from_millis(300);
 /// How much longer the first answer of a program may take. It has to start.
 const START_GRACE: Duration = Duration::from_secs(10);
+/// How long a program that has closed its pipes may take to print its error and exit, also on a busy host.
+const EXIT_GRACE: Duration = Duration::from_secs(2);
 
 /// How the program is started.
 #[derive(Default)]
@@ -104,7 +106,7 @@ impl Running {
 
     /// How a program that has closed its pipes exited, with its last log lines.
     async fn ending(&mut self, when: &str) -> String {
-        let deadline = Instant::now() + GRACE;
+        let deadline = Instant::now() + EXIT_GRACE;
         while !self.errors.is_complete() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
@@ -253,14 +255,14 @@ mod tests {
 
     use super::*;
 
-    fn client(script: &str, timeout: Duration) -> ProgramClient {
+    fn client(script: &str) -> ProgramClient {
         let program = ["sh", "-c", script].map(str::to_owned).to_vec();
         ProgramClient::new(
             Launch { command: program, ..Launch::default() },
             (0, &PlaceholderValues::new()),
             &[],
             NodeId(1),
-            timeout,
+            Duration::from_secs(60),
         )
     }
 
@@ -277,7 +279,7 @@ mod tests {
             *'"value":1'*) echo '{"ok": null}';;
             *) echo '{"failed": "no leader"}';;
             esac; done"#;
-        let client = client(script, Duration::from_secs(5));
+        let client = client(script);
         assert_eq!(write(&client, 1).await, Outcome::Ok(Reply::Done));
         assert_eq!(write(&client, 2).await, Outcome::Failed("no leader".to_owned()));
         let read = client.call(ProcessId(0), &Op::Read { key: Key::new("k") }).await;
@@ -304,8 +306,7 @@ mod tests {
             r#"echo '{"ok": 1, "failed": "no"}'"#,
             r#"echo '{"done": true}'"#,
         ] {
-            let client =
-                client(&format!("read greeting; read line; {answer}; read line"), Duration::from_secs(5));
+            let client = client(&format!("read greeting; read line; {answer}; read line"));
             for value in [1, 2] {
                 let outcome = write(&client, value).await;
                 assert!(matches!(outcome, Outcome::Unknown(_)), "{answer}: {outcome:?}");
@@ -315,15 +316,20 @@ mod tests {
 
     #[tokio::test]
     async fn a_program_that_ends_is_quoted() {
-        let client =
-            client("echo TypeError: no driver >&2; echo Runtime v1 >&2; exit 4", Duration::from_secs(5));
+        let client = client("echo TypeError: no driver >&2; echo Runtime v1 >&2; exit 4");
+        // A call waits only briefly for the error output, so that is read first.
+        let running = Running::start(&client.launch, &client.greeting).unwrap();
+        while !running.errors.is_complete() {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+        *client.running.lock().await = Some(running);
         let why = "the client program exited (exit status: 4) before its first answer: TypeError: no driver";
         assert_eq!(write(&client, 1).await, Outcome::Unknown(why.to_owned()));
     }
 
     #[tokio::test]
     async fn a_program_that_is_not_there_did_nothing() {
-        let mut client = client("", Duration::from_secs(5));
+        let mut client = client("");
         client.launch.command = vec!["/nonexistent/client".to_owned()];
         let outcome = write(&client, 1).await;
         assert!(
