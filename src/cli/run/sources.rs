@@ -124,7 +124,7 @@ fn not_found(path: &Path) -> String {
             "there is no such file; raftcheck carries a suite of that name: raftcheck run {suite}"
         );
     }
-    if Catalogue::get().is_ok_and(|catalogue| catalogue.entry(&name).is_some()) {
+    if Catalogue::part(&[&name]).is_ok_and(|catalogue| catalogue.entry(&name).is_some()) {
         return format!("{NEITHER}; it is a question: raftcheck ask {name}");
     }
     match util::suggest::did_you_mean(&name, &carried) {

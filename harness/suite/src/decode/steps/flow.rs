@@ -39,10 +39,10 @@ impl<'r, 'n> Reader<'r, 'n> {
     fn moment_named(&self, node: &YamlNode) -> Option<String> {
         let YamlValue::Scalar(YamlScalar { text, .. }) = &node.value else { return None };
         let is_free_word = text.chars().all(char::is_alphabetic) && !self.names.bindings.contains_key(text);
-        let is_moment = Moment::named(text).is_some() || suggest::nearest(text, Moment::NAMES).is_some();
+        let is_moment = || Moment::named(text).is_some() || suggest::nearest(text, Moment::NAMES).is_some();
         // An author may have bound the first word of a moment at a function, and then this is a condition.
         let is_entry = text.starts_with(ENTER) && !self.names.bindings.contains_key(ENTER.trim_end());
-        (is_entry || (is_free_word && is_moment)).then(|| text.clone())
+        (is_entry || (is_free_word && is_moment())).then(|| text.clone())
     }
 
     pub(super) fn wait(
