@@ -32,6 +32,7 @@ mod supervision;
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 pub use installed::LateCode;
@@ -189,6 +190,19 @@ impl Runner {
 }
 
 /// A seed for those who do not ask for one. Short, because people type it again.
+///
+/// The tests set `RAFTCHECK_TEST_SEED`, which fixes the sequence of these seeds. It also reaches runs that `--seed` does not, such
+/// as those of `shrink`.
 pub fn random_seed() -> u64 {
+    /// A command counts its runs up from a seed, so two seeds must not be neighbours.
+    const DISTANCE: u64 = 1000;
+    static DRAWN: AtomicU64 = AtomicU64::new(0);
+    match std::env::var("RAFTCHECK_TEST_SEED").ok().and_then(|text| text.parse::<u32>().ok()) {
+        Some(first) => u64::from(first) + DISTANCE * DRAWN.fetch_add(1, Ordering::Relaxed),
+        None => short_random_number(),
+    }
+}
+
+fn short_random_number() -> u64 {
     RandomState::new().build_hasher().finish() % 1_000_000
 }

@@ -310,7 +310,7 @@ fn lost(status: ExitStatus) -> Option<String> {
 
 /// Tells the runs of this process from those of an earlier use of the same command.
 static INVOCATION: LazyLock<String> =
-    LazyLock::new(|| format!("{}-{}", std::process::id(), crate::random_seed()));
+    LazyLock::new(|| format!("{}-{}", std::process::id(), crate::short_random_number()));
 
 /// The facts about the host that a reader of the run needs.
 fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
