@@ -160,7 +160,7 @@ mod tests {
             |items| by_number(items, |item| Reverse(!item.0)),
             |items| by_counting(items, |item| item.0),
         ];
-        for seed in 0..1000 {
+        for seed in testkit::seeds(testkit::rounds(5000)) {
             let mut random = Random::new(seed);
             let count = random.below([40, 400][seed as usize % 2]);
             let first = random.below(1 << 40);

@@ -144,6 +144,9 @@ fn from_ticks(ticks: u64) -> Duration {
 
 #[cfg(test)]
 mod tests {
+    use std::io::{Read, Write};
+    use std::process::{Command, Stdio};
+
     use super::*;
 
     #[test]
@@ -167,26 +170,37 @@ mod tests {
     }
 
     #[test]
-    fn the_resident_set_grows_with_what_is_touched() {
+    fn the_resident_set_is_the_second_number() {
         assert_eq!(parse_resident_pages("25000 700 500 3 0 900 0\n"), Some(700));
         assert_eq!(parse_resident_pages("25000"), None);
-        let own = std::process::id() as i32;
-        let before = resident_bytes(own).unwrap();
-        let touched = std::hint::black_box(vec![1_u8; 64 << 20]);
-        let after = resident_bytes(own).unwrap();
-        assert!(after >= before + (48 << 20), "{before} to {after}, with {} bytes more", touched.len());
     }
 
     #[test]
-    fn writable_memory_counts_from_when_it_is_asked_for() {
+    fn writable_memory_is_read_from_the_status() {
         let status = "Name:\tx\nVmPeak:\t  900 kB\nVmData:\t  312 kB\nVmStk:\t 132 kB\n";
         assert_eq!(parse_data_bytes(status), Some(312 * 1024));
         assert_eq!(parse_data_bytes("Name:\tzombie\n"), None);
-        let own = std::process::id() as i32;
-        let before = data_bytes(own).unwrap();
-        let untouched = std::hint::black_box(Vec::<u8>::with_capacity(64 << 20));
-        let after = data_bytes(own).unwrap();
-        assert!(after >= before + (48 << 20), "{before} to {after}, with {} more", untouched.capacity());
+    }
+
+    /// A child is measured, because other tests change the memory of this process.
+    #[test]
+    fn memory_is_writable_once_it_is_mapped_and_resident_once_it_is_touched() {
+        let script = "import mmap; input('.'); memory = mmap.mmap(-1, 32 << 20, mmap.MAP_PRIVATE); input('.'); \
+                      memory[::4096] = bytes(8192); input('.')";
+        let mut command = Command::new("python3");
+        command.args(["-c", script]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn().unwrap();
+        let id = child.id() as i32;
+        let (mut writable, mut resident) = (Vec::new(), Vec::new());
+        for _ in 0..3 {
+            child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+            writable.push(data_bytes(id).unwrap());
+            resident.push(resident_bytes(id).unwrap());
+            writeln!(child.stdin.as_mut().unwrap()).unwrap();
+        }
+        assert!(child.wait().unwrap().success());
+        assert!(writable[1] >= writable[0] + (24 << 20), "{writable:?}");
+        assert!(resident[2] >= resident[1] + (24 << 20), "{resident:?}");
     }
 
     #[test]

@@ -332,6 +332,10 @@ fn waited_signals() -> SigSet {
 /// The same signal twice within this time counts once: `timeout` signals its child and then the child's whole group.
 const REPEAT_WINDOW: Duration = Duration::from_millis(250);
 
+fn is_repeat((earlier, then): (Signal, Instant), (signal, now): (Signal, Instant)) -> bool {
+    earlier == signal && now - then < REPEAT_WINDOW
+}
+
 fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<SandboxExit> {
     let mut last: Option<(Signal, Instant)> = None;
     loop {
@@ -342,10 +346,8 @@ fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<SandboxExit> {
                 }
             }
             Ok(signal) => {
-                let now = Instant::now();
-                let repeated = last.is_some_and(|(s, at)| s == signal && now - at < REPEAT_WINDOW);
-                last = Some((signal, now));
-                if !repeated {
+                let received = (signal, Instant::now());
+                if !last.replace(received).is_some_and(|last| is_repeat(last, received)) {
                     // It can only have ended, and then SIGCHLD is on its way.
                     let _ = kill(child, signal);
                 }
@@ -372,6 +374,15 @@ pub use self::SandboxExit as Ended;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_same_signal_soon_after_is_a_repeat() {
+        let start = Instant::now();
+        let first = (Signal::SIGINT, start);
+        assert!(is_repeat(first, (Signal::SIGINT, start + REPEAT_WINDOW / 2)));
+        assert!(!is_repeat(first, (Signal::SIGINT, start + REPEAT_WINDOW)));
+        assert!(!is_repeat(first, (Signal::SIGTERM, start)));
+    }
 
     #[test]
     fn a_threaded_process_is_refused() {

@@ -103,6 +103,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(testkit::proptest_config(testkit::rounds(1024)))]
+
         #[test]
         fn it_is_a_map_and_copies_never_change(
             writes in proptest::collection::vec((0..40u8, 0..4u8), 0..200),

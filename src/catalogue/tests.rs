@@ -67,7 +67,7 @@ fn a_part_has_what_the_whole_has() {
     };
     let names =
         Heading::listed().map(|heading| heading.id).chain(catalogue().numbers().map(|(number, _)| number));
-    for name in names.step_by(25) {
+    for name in names.step_by(testkit::quick_or_full(100, 25)) {
         let part = Catalogue::part(&[name]).unwrap();
         assert!(!told(&part, name).is_empty() && part.entries().count() < 20, "{name}");
         assert_eq!(told(&part, name), told(catalogue(), name), "{name}");

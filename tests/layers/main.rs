@@ -269,3 +269,16 @@ fn sources(folder: &Path, files: &mut Vec<PathBuf>) {
         }
     }
 }
+
+/// Cargo does not find the modules of a test program by itself.
+#[test]
+fn every_file_of_tests_is_a_module() {
+    for program in ["tests/command", "tests/live"] {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);
+        let main = std::fs::read_to_string(folder.join("main.rs")).unwrap();
+        for path in folder.read_dir().unwrap().map(|entry| entry.unwrap().path()) {
+            let line = format!("mod {};", path.file_stem().unwrap().display());
+            assert!(path.ends_with("main.rs") || main.contains(&line), "add `{line}` to {program}/main.rs");
+        }
+    }
+}

@@ -3,21 +3,29 @@
 //! Invariant: nothing here waits for a time to pass. Whatever is waited for is a condition with a deadline, and missing
 //! the deadline is a failed test that shows what the program had said until then.
 
+#![allow(dead_code, reason = "the programs `command` and `live` each use a part of this module")]
+
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
 pub(crate) use testkit::not_tested;
 
+pub(crate) mod minimal_store;
 pub(crate) mod processes;
+pub(crate) mod saved;
+pub(crate) mod terminal;
+pub(crate) mod twin;
 
-/// Longer than any run of these tests takes on a slow, busy machine.
-pub(crate) const DEADLINE: Duration = Duration::from_secs(90);
+/// The timeout of every wait. It only guards against a hang, so it is far longer than any run takes on a slow, busy machine.
+pub(crate) const DEADLINE: Duration = Duration::from_secs(300);
+
+/// The keys of a scenario whose timeouts only guard against a hang.
+pub(crate) const LONG_TIMEOUTS: &str = "within: 60s\nop-timeout: 60s\nquiesce: 60s\n";
 
 /// Whether this user may not open `/dev/fuse`. If so, `subject` is [`not_tested`].
 pub(crate) fn lacks_fuse(subject: &str) -> bool {
@@ -35,41 +43,10 @@ pub(crate) fn lacks_program(program: &str, subject: &str) -> bool {
     is_missing
 }
 
-/// How many clusters run at once. A machine has few cores, and a cluster that gets none is slow, not
-/// wrong, but thresholds and deadlines notice.
-const CLUSTERS: usize = 3;
-
-static FREE: Mutex<usize> = Mutex::new(CLUSTERS);
-static FREED: Condvar = Condvar::new();
-
-/// The right to run one cluster.
-pub(crate) struct Slot(());
-
-/// Waits until fewer than [`CLUSTERS`] run. A test that starts nodes takes one slot, and never a second.
-pub(crate) fn slot() -> Slot {
-    let mut free = free();
-    while *free == 0 {
-        free = FREED.wait(free).unwrap_or_else(PoisonError::into_inner);
-    }
-    *free -= 1;
-    Slot(())
-}
-
-fn free() -> MutexGuard<'static, usize> {
-    FREE.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-impl Drop for Slot {
-    fn drop(&mut self) {
-        *free() += 1;
-        FREED.notify_one();
-    }
-}
-
-/// The program under test, with the environment of a script: no colours, no terminal.
+/// The program under test, with the environment of a script: no colours, no terminal, and English messages.
 pub(crate) fn raftcheck(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_raftcheck"));
-    command.args(arguments).env("NO_COLOR", "1").env("CI", "1").stdin(Stdio::null());
+    command.args(arguments).env("NO_COLOR", "1").env("CI", "1").env("LC_ALL", "C.UTF-8").stdin(Stdio::null());
     command
 }
 
@@ -122,8 +99,11 @@ pub(crate) fn finish(command: &mut Command) -> Done {
     let mut child = command.spawn().unwrap_or_else(|error| panic!("{command:?}: {error}"));
     let stdout = drain(child.stdout.take().expect("piped"));
     let stderr = drain(child.stderr.take().expect("piped"));
-    let status = ended(&mut child);
-    Done { status, stdout: stdout.join().expect("reader"), stderr: stderr.join().expect("reader") }
+    let (status, has_hung) = wait_or_kill(&mut child);
+    let done =
+        Done { status, stdout: stdout.join().expect("reader"), stderr: stderr.join().expect("reader") };
+    assert!(!has_hung, "{command:?} had not exited after {DEADLINE:?}: {done}");
+    done
 }
 
 fn drain(mut pipe: impl Read + Send + 'static) -> JoinHandle<String> {
@@ -137,12 +117,18 @@ fn drain(mut pipe: impl Read + Send + 'static) -> JoinHandle<String> {
 
 /// Waits for a child to exit. One that never does is killed, and fails the test.
 pub(crate) fn ended(child: &mut Child) -> ExitStatus {
-    let status = until(DEADLINE, || child.try_wait().expect("wait"));
-    status.unwrap_or_else(|| {
-        let _ = child.kill();
-        let _ = child.wait();
-        panic!("the program had not ended after {DEADLINE:?}")
-    })
+    let (status, has_hung) = wait_or_kill(child);
+    assert!(!has_hung, "the program had not exited after {DEADLINE:?}");
+    status
+}
+
+/// The exit status of a child, and whether it had to be killed at the deadline.
+fn wait_or_kill(child: &mut Child) -> (ExitStatus, bool) {
+    let has_hung = until(DEADLINE, || child.try_wait().expect("wait")).is_none();
+    if has_hung {
+        child.kill().expect("kill");
+    }
+    (child.wait().expect("wait"), has_hung)
 }
 
 /// Asks until there is an answer; `None` if there was none in time.
@@ -175,6 +161,7 @@ impl Place {
 
     pub(crate) fn write(&self, name: &str, text: impl AsRef<[u8]>) -> PathBuf {
         let path = self.path().join(name);
+        std::fs::create_dir_all(path.parent().expect("a folder")).expect("create");
         std::fs::write(&path, text).expect("write");
         path
     }
@@ -194,8 +181,19 @@ impl Place {
 
     /// Runs a suite to its end.
     pub(crate) fn run(&self, suite: &str, arguments: &[&str]) -> Done {
-        let _slot = slot();
         finish(&mut self.command(suite, arguments))
+    }
+
+    /// The program with this place as its working directory. The line is split at its spaces.
+    pub(crate) fn raftcheck(&self, line: &str) -> Command {
+        let mut command = raftcheck(&Vec::from_iter(line.split(' ')));
+        command.current_dir(self.path());
+        command
+    }
+
+    /// Runs [`Self::raftcheck`] to its end.
+    pub(crate) fn typed(&self, line: &str) -> Done {
+        finish(&mut self.raftcheck(line))
     }
 
     /// The run directories, oldest first.
@@ -352,8 +350,27 @@ pub(crate) fn copy_run(from: &Path, to: &Path) {
     }
 }
 
-/// A seed that nobody chose. Tests print it.
-pub(crate) fn fresh_seed() -> u64 {
-    use std::hash::{BuildHasher, Hasher, RandomState};
-    RandomState::new().build_hasher().finish()
+/// Runs a command as root of a user and mount namespace of its own, with shell commands around it; `None`, said loudly,
+/// where the host does not allow that.
+pub(crate) fn in_namespaces(command: &Command, before: &str, after: &str) -> Option<Done> {
+    let allowed = finish(Command::new("unshare").args(["-rm", "true"]));
+    if !allowed.status.success() {
+        not_tested(format!("this host does not let a test make namespaces with `unshare -rm`: {allowed}"));
+        return None;
+    }
+    let mut outer = Command::new("unshare");
+    let script = format!("{before} || exit 98\n\"$@\"\ncode=$?\n{after} || exit 97\nexit $code");
+    outer.args(["-rm", "sh", "-c", &script, "sh"]).arg(command.get_program()).args(command.get_args());
+    outer.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    Some(finish(&mut outer))
+}
+
+/// `sh -c` with the program under test as `raftcheck`, in this directory.
+pub(crate) fn shell(line: &str, place: &Place) -> Command {
+    let program = Path::new(env!("CARGO_BIN_EXE_raftcheck")).parent().expect("a folder");
+    let path = std::env::var("PATH").unwrap_or_default();
+    let mut command = Command::new("sh");
+    command.args(["-c", line]).current_dir(place.path()).env("NO_COLOR", "1").env("CI", "1");
+    command.env("PATH", format!("{}:{path}", program.display()));
+    command
 }

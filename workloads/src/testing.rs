@@ -102,7 +102,7 @@ fn apply(store: &mut BTreeMap<Key, Value>, op: &Op) -> Reply {
             items.push(value.clone());
             store.insert(key.clone(), Value::List(items))
         }
-        // A token or an offset. `tests/stores` runs these workloads on real stores.
+        // A token or an offset. `tests/live/stores` runs these workloads on real stores.
         Op::Other { .. } => return Reply::Value(Value::Int(1)),
     };
     Reply::Done

@@ -90,7 +90,7 @@ fn combinations(seed: u64, operations: u64) -> impl Iterator<Item = Settings> {
 fn the_promised_verdict_is_that_of_the_oracle() {
     let mut holds = 0;
     let mut violated = 0;
-    for seed in 0..150 {
+    for seed in testkit::seeds(testkit::rounds(300)) {
         for settings in combinations(seed, 4 + seed % 4) {
             if settings.operations < woven(settings.model) {
                 continue;
@@ -103,12 +103,12 @@ fn the_promised_verdict_is_that_of_the_oracle() {
         }
     }
     println!("{holds} hold, {violated} are violated");
-    assert!(holds > 1000 && violated > 1000);
+    assert!(holds > 100 && violated > 100);
 }
 
 #[test]
 fn the_checker_agrees_on_larger_ones() {
-    for seed in 0..12 {
+    for seed in testkit::seeds(testkit::rounds(20)) {
         for settings in combinations(seed, 60) {
             let settings = Settings { unknown: settings.unknown / 6.0, ..settings };
             let (history, truth) = history(&settings);

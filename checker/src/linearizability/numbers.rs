@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn values_are_numbered_as_a_list_of_them_would() {
-        for seed in 0..200 {
+        for seed in testkit::seeds(200) {
             let mut random = Random::new(seed);
             let calls = random.below(30) as usize;
             let values: Vec<Value> = (0..200)

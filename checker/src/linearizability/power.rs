@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn the_tables_give_the_power_of_the_definition() {
         let mut refuted = 0;
-        for seed in 0..500 {
+        for seed in testkit::seeds(500) {
             let mut random = Random::new(seed);
             let values = 1 + random.below(12);
             let draw = |_| {

@@ -132,22 +132,14 @@ pub(super) fn generate(rng: &mut ChaCha8Rng, flavour: Flavour) -> Vec<Owned> {
     owned
 }
 
-pub(super) fn seed() -> u64 {
-    let seed = match std::env::var("CHECKER_SEED") {
-        Ok(text) => text.parse().expect("CHECKER_SEED is a number"),
-        Err(_) => 20_261_120,
-    };
-    println!("CHECKER_SEED={seed}");
-    seed
-}
-
 pub(super) fn histories() -> usize {
-    std::env::var("CHECKER_HISTORIES")
-        .map_or(testkit::rounds(HISTORIES) as usize, |n| n.parse().expect("CHECKER_HISTORIES is a number"))
+    std::env::var("CHECKER_HISTORIES").map_or(testkit::quick_or_full(1000, HISTORIES) as usize, |n| {
+        n.parse().expect("CHECKER_HISTORIES is a number")
+    })
 }
 
 fn compare<M: Model>(flavour: Flavour, model: &M, kind: Kind) {
-    let mut rng = ChaCha8Rng::seed_from_u64(seed());
+    let mut rng = ChaCha8Rng::seed_from_u64(testkit::seed());
     let mut held = 0;
     let mut violated = 0;
     let mut covered = 0;
@@ -317,7 +309,7 @@ fn honest_run(seed: u64, n: usize) -> Vec<Owned> {
 #[test]
 fn many_unknown_outcomes_and_refused_cas_are_decided_without_a_search() {
     let mut without_search = 0;
-    for seed in 0..50 {
+    for seed in testkit::seeds(50) {
         let owned = honest_run(seed, 300);
         let calls = view(&owned);
         match unique::judge(&calls, &unlimited()) {
@@ -358,7 +350,7 @@ fn a_hard_key_does_not_hide_the_violation_of_another() {
     let mut events = Vec::new();
     hard_key(&mut events);
     let looks = AtomicUsize::new(0);
-    let expired = || looks.fetch_add(1, Ordering::Relaxed) > 500;
+    let expired = || looks.fetch_add(1, Ordering::Relaxed) > 200;
     let budget = Budget { expired: &expired, memory_bytes: 1 << 30 };
     let alone = check(&History { events: events.clone() }, FailedCas::Observe, &budget);
     assert!(matches!(alone, Verdict::Inconclusive(Cause::Time { .. })), "the key is not hard: {alone:?}");

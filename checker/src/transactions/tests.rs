@@ -259,10 +259,12 @@ fn generated_histories_get_their_known_verdict() {
     use crate::generate::{self, Settings, Values, Violation};
     use crate::history::formats::Specification;
     let violations = [None, Some(Violation::Stale), Some(Violation::Lost), Some(Violation::Reordered)];
-    for (seed, violation) in (0..60).flat_map(|seed| violations.map(|violation| (seed, violation))) {
+    for (seed, violation) in testkit::seeds(testkit::quick_or_full(12, 60))
+        .flat_map(|seed| violations.map(|violation| (seed, violation)))
+    {
         let settings = Settings {
             model: Specification::Append,
-            operations: 20 + seed * 10,
+            operations: 20 + seed % 60 * 10,
             clients: 1 + seed as u32 % 12,
             unknown: seed as f64 % 5.0 / 20.0,
             keys: 1 + seed as u32 % 4,

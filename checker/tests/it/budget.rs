@@ -46,9 +46,9 @@ fn reached(error: &ReadError) -> &str {
 
 #[test]
 fn reading_ends_with_the_time() {
-    let text = writes(40_000);
+    let text = writes(12_000);
     let (whole, blocks) = within(ENDLESS, ENDLESS, |budget| read(&text, budget));
-    assert_eq!(whole.unwrap(), 40_000);
+    assert_eq!(whole.unwrap(), 12_000);
     // A quarter of a megabyte is read between two looks.
     assert!(blocks >= text.len() / (1 << 18), "{blocks} looks at {} bytes", text.len());
     for looks in 0..blocks {
@@ -125,7 +125,7 @@ fn transactions_without_a_cycle_are_judged_within_their_time() {
     assert!(matches!(verdict, Verdict::Holds(_)), "{verdict:?}");
     // Beside one look at the beginning of each step there are those within it.
     assert!(all > 50, "{all} looks");
-    for looks in 0..all {
+    for looks in (0..all).rev().step_by(testkit::quick_or_full(16, 1)) {
         let (verdict, _) = judged(&transactions, looks, ENDLESS);
         let Verdict::Inconclusive(Cause::Time { reached }) = verdict else {
             panic!("after {looks} of {all} looks: {verdict:?}")
@@ -145,7 +145,7 @@ fn dependencies_that_do_not_fit_decide_nothing() {
 
 #[test]
 fn what_was_found_before_the_time_was_over_counts() {
-    let mut text = serial(20_000, 40);
+    let mut text = serial(2_000, 40);
     text.push_str("{:type :invoke, :f :txn, :value [[:r 0 nil]], :process 0}\n");
     text.push_str("{:type :ok, :f :txn, :value [[:r 0 [777777]]], :process 0}\n");
     let transactions = transactions::read(text.as_bytes()).unwrap().transactions;

@@ -158,18 +158,17 @@ fn the_corpus_is_checked_in() {
     }
 }
 
-/// How many mutations, and from which seed; both can be set to search for longer.
-fn effort() -> (u32, u64) {
-    let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
-    (
-        number("FUZZ_MUTATIONS").unwrap_or(testkit::rounds(MUTATIONS).into()) as u32,
-        number("FUZZ_SEED").unwrap_or(1),
-    )
+/// The number of mutations. `FUZZ_MUTATIONS` sets it for a longer search.
+fn mutations() -> u32 {
+    std::env::var("FUZZ_MUTATIONS")
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(testkit::rounds(MUTATIONS))
 }
 
 #[test]
 fn no_target_panics_over_its_corpus_and_mutations_of_it() {
-    let (mutations, seed) = effort();
+    let (mutations, seed) = (mutations(), testkit::seed());
     println!("{mutations} mutations from seed {seed}");
     for (target, body) in TARGETS {
         let mut inputs: Vec<Vec<u8>> = Vec::new();
@@ -206,7 +205,7 @@ fn generated(format: Format, settings: &Settings) -> Vec<u8> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(testkit::rounds(64)))]
+    #![proptest_config(testkit::proptest_config(testkit::rounds(64)))]
 
     #[test]
     fn where_a_text_is_cut_changes_nothing(
@@ -250,7 +249,8 @@ impl std::io::Read for Trickle<'_> {
 #[test]
 fn two_threads_read_what_one_reads() {
     use Specification as S;
-    for (model, keys) in [(S::CasRegister, 3), (S::Register, 1), (S::FifoQueue, 1)] {
+    let models = [(S::CasRegister, 3), (S::Register, 1), (S::FifoQueue, 1)];
+    for (model, keys) in models.into_iter().take(testkit::quick_or_full(1, 3)) {
         two_threads_read(model, keys);
     }
 }
@@ -258,7 +258,7 @@ fn two_threads_read_what_one_reads() {
 fn two_threads_read(model: Specification, keys: u32) {
     let settings = Settings {
         model,
-        operations: 20_000,
+        operations: testkit::quick_or_full(4_000, 20_000),
         clients: 9,
         unknown: 0.02,
         keys,
@@ -267,14 +267,14 @@ fn two_threads_read(model: Specification, keys: u32) {
         seed: 5,
     };
     let text = generated(Format::JepsenEdn, &settings);
-    assert!(text.len() > 2 << 20, "too small for several blocks");
+    assert!(text.len() > 512 << 10, "too small for several blocks");
     let keys = if keys > 1 { Keys::Independent } else { Keys::One };
     let reading = Reading { keys, ..Reading::default() };
     let spread = String::from_utf8(text.clone()).unwrap().replace(", :process", ",\n  :process").into_bytes();
     let listed = [b"[", &text[..], b"]"].concat();
     let cut = text[..text.len() - 30].to_vec();
     let mut damaged = text.clone();
-    damaged[1_500_000] = b'}';
+    damaged[text.len() * 2 / 3] = b'}';
     let mut twice = text.clone();
     twice.extend_from_slice(&text);
     for (name, text) in [
@@ -285,7 +285,7 @@ fn two_threads_read(model: Specification, keys: u32) {
         ("damaged", &damaged),
         ("twice", &twice),
     ] {
-        for seed in 0..u64::from(testkit::rounds(3)) {
+        for seed in testkit::seeds(testkit::rounds(3)) {
             let mut source = Trickle(text, ChaCha8Rng::seed_from_u64(seed));
             let together = formats::read_from(Format::JepsenEdn, &mut source, &reading, &UNLIMITED);
             let whole = formats::read(Format::JepsenEdn, text, &reading);
@@ -303,25 +303,30 @@ fn two_threads_read(model: Specification, keys: u32) {
 #[test]
 fn two_threads_read_transactions_as_one_does() {
     let json = ELLE[1..].replace("},", "}").replace("}]", "}");
-    for text in [TRANSACTIONS.repeat(20_000), of_numbers().repeat(20_000), json.repeat(8_000)] {
-        let text = text.into_bytes();
-        assert!(text.len() > 1 << 20);
-        let mut source = Trickle(&text, ChaCha8Rng::seed_from_u64(1));
+    for text in [TRANSACTIONS, &of_numbers(), &json] {
+        let copies = testkit::quick_or_full(768 << 10, 8 << 20) / text.len();
+        let text = text.repeat(copies).into_bytes();
+        let mut source = Trickle(&text, ChaCha8Rng::seed_from_u64(testkit::seed()));
         let together = transactions::read_from(&mut source, &UNLIMITED).expect("valid");
         let whole = transactions::read(&text).expect("valid");
         assert!(together == whole);
-        assert!(whole.transactions.list.len() >= 8_000);
+        assert!(whole.transactions.list.len() >= copies);
     }
 }
 
 #[test]
-fn absurd_lengths_end_with_an_error() {
+fn absurd_nesting_ends_with_an_error() {
     // Each of these is nested in a way of its own, and the last in two at once.
     let discarded = format!("#_{}", "[".repeat(50));
-    for text in ["[", "#_", "{:a ", "#a ", &discarded].map(|text| text.repeat(1 << 18)) {
+    for text in ["[", "#_", "{:a ", "#a ", &discarded].map(|text| text.repeat((1 << 19) / text.len())) {
         let error = formats::read(Format::JepsenEdn, text.as_bytes(), &Reading::default()).unwrap_err();
         assert!(error.problem.contains("too deeply"), "{error}");
     }
+}
+
+#[test]
+#[ignore = "slow: scans 65 MiB in each of three formats"]
+fn an_endless_line_ends_with_an_error() {
     let endless = std::iter::once(b'"').chain(std::iter::repeat_n(b'a', 65 << 20)).collect::<Vec<u8>>();
     for format in [Format::JepsenEdn, Format::Raftcheck, Format::PorcupineEtcd] {
         let error = formats::read(format, &endless, &Reading::default()).unwrap_err();

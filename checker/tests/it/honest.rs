@@ -180,12 +180,14 @@ fn judge(name: &str, history: &History, from: usize) -> Verdict {
     (properties::find(name).unwrap().judge)(&run, &Params::default(), &budget)
 }
 
-const RUNS: u64 = 400;
+fn runs() -> u32 {
+    testkit::rounds(1000)
+}
 
 #[test]
 fn an_honest_store_is_never_accused() {
     for kind in [Kind::Register, Kind::List, Kind::Set] {
-        for seed in 0..RUNS {
+        for seed in testkit::seeds(runs()) {
             let (history, from) = World::new(seed, kind).play(60 + seed as usize % 60, |_| {});
             for name in ["linearizable", "lost-commits"] {
                 let verdict = judge(name, &history, from);
@@ -202,7 +204,7 @@ fn an_honest_store_is_never_accused() {
 fn what_was_taken_away_is_missed() {
     for kind in [Kind::Register, Kind::List, Kind::Set] {
         let mut found = [0; 2];
-        for seed in 0..RUNS {
+        for seed in testkit::seeds(runs()) {
             // A last write that is acknowledged and then gone, and no ghost that could explain what is left.
             let (history, from) = World::new(seed, kind).play(80, |world| {
                 let before = world.state.clone();
@@ -219,11 +221,11 @@ fn what_was_taken_away_is_missed() {
                 world.state = before;
             });
             for (count, name) in found.iter_mut().zip(["linearizable", "lost-commits"]) {
-                *count += u64::from(matches!(judge(name, &history, from), Verdict::Violated(_)));
+                *count += u32::from(matches!(judge(name, &history, from), Verdict::Violated(_)));
             }
         }
         // In a register an open call may explain the old value; a list or a set has no such excuse.
-        let least = if kind == Kind::Register { RUNS / 4 } else { RUNS };
-        assert!(found.iter().all(|&count| count >= least), "{found:?} of {RUNS}");
+        let least = if kind == Kind::Register { runs() / 4 } else { runs() };
+        assert!(found.iter().all(|&count| count >= least), "{found:?} of {}", runs());
     }
 }

@@ -262,7 +262,9 @@ mod tests {
 
     #[test]
     fn a_function_is_found_by_the_end_of_its_name_and_a_misspelled_one_gets_suggestions() {
-        let program = Program::read(Path::new("/proc/self/exe")).unwrap();
+        let mut program = Program::read(Path::new("/proc/self/exe")).unwrap();
+        // Edit distances to all functions of this program would take seconds.
+        program.functions.retain(|function| function.name().starts_with("cluster::code"));
         let found: Vec<&Function> = program.named("code::Program::read").collect();
         assert_eq!(Vec::from_iter(found.iter().map(|one| one.name())), ["cluster::code::Program::read"]);
         assert!(program.sites(found[0]).len() > 3);

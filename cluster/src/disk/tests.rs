@@ -333,7 +333,7 @@ fn allowed(content: &[u8], states: &[Vec<u8>]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: testkit::rounds(256), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(testkit::proptest_config(testkit::rounds(256)))]
 
     #[test]
     fn a_power_failure_leaves_what_it_may(

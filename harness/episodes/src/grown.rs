@@ -280,7 +280,7 @@ mod tests {
     fn every_episode_is_audited_and_a_grown_one_fits_its_files() {
         let subject = subject("etcd-gateway");
         let start = Start::Saved(Arc::new(saved(1)));
-        for seed in 0..10 {
+        for seed in testkit::seeds(testkit::rounds(40)) {
             let audit = drawn(&subject, seed, &Start::New).suite.audit.unwrap();
             assert_eq!((audit.from, audit.pauses), (None, 0));
             assert!(drawn(&subject, seed, &Start::ManyKeys).suite.audit.unwrap().keys >= 1000);
@@ -328,8 +328,9 @@ mod tests {
         AuditRecord::new(5).write(saved.folder.path()).unwrap();
         assert!(saved.is_usable(&options));
         let mut random = ChaCha12Rng::seed_from_u64(1);
-        std::fs::write(node.join("log"), Vec::from_iter((0..2 << 20).map(|_| random.random::<u8>())))
-            .unwrap();
+        // A file system that compresses would store regular bytes in too few blocks.
+        let block = Vec::from_iter((0..128 << 10).map(|_| random.random::<u8>()));
+        std::fs::write(node.join("log"), block.repeat(16)).unwrap();
         std::fs::File::open(node.join("log")).unwrap().sync_all().unwrap();
         assert!(!saved.is_usable(&options));
     }

@@ -79,7 +79,10 @@ mod tests {
                 Guide { maintenance: (seed < 6).then_some(Maintenance::StuckLeader), ..Guide::default() };
             episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap()
         };
-        (0..30).filter_map(draw).filter(|drawn| has_leases(&drawn.suite)).collect()
+        (0..testkit::quick_or_full(10, 30))
+            .filter_map(draw)
+            .filter(|drawn| has_leases(&drawn.suite))
+            .collect()
     }
 
     #[test]

@@ -36,7 +36,7 @@ fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
 #[test]
 fn the_bundled_node_takes_every_step_of_the_grammar() {
     let subject = subject("raftkv", &[]);
-    let mut random = SeedableRng::seed_from_u64(1);
+    let mut random = SeedableRng::seed_from_u64(testkit::seed());
     let mut drawn = BTreeSet::new();
     for _ in 0..testkit::rounds(1000) {
         let steps = fault_patterns::expand(
@@ -61,7 +61,8 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
     let vocabulary = suite::with_store(suite::vocabulary(), "store.yaml", description);
     let subject =
         Subject { failover_ns: 200_000_000, ..Subject::of_store("store.yaml", &[], &vocabulary).unwrap() };
-    let texts: Vec<String> = (0..40).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
+    let texts: Vec<String> =
+        (0..testkit::quick_or_full(12, 40)).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
     for step in ["hold-traffic", "wait: vote"] {
         assert!(texts.iter().any(|text| text.contains(step)), "{step}");
     }
@@ -100,7 +101,7 @@ fn a_mix_on_the_kernels_network_gets_no_moment_that_only_the_traffic_shows() {
     assert!(Moment::Vote.is_inferred(&suite.system.facts()));
     let subject = Subject { failover_ns: 200_000_000, ..Subject::of_suite(suite, text) };
     assert_eq!(subject.faults, FaultSource::Mix);
-    for seed in 0..20 {
+    for seed in testkit::seeds(testkit::rounds(100)) {
         assert_eq!(rundir::plan::network_lacks(&drawn_without(&subject, seed, &[]).suite), None);
     }
 }
@@ -108,7 +109,7 @@ fn a_mix_on_the_kernels_network_gets_no_moment_that_only_the_traffic_shows() {
 #[test]
 fn drawn_rules_and_settings_can_be_taken_back() {
     let subject = subject("raftkv", &["fsync=never"]);
-    for seed in 0..20 {
+    for seed in testkit::seeds(testkit::rounds(100)) {
         let mut system = subject.suite().system.clone();
         profile::vary(&mut system, &subject.profile, 1_000_000_000, &mut SeedableRng::seed_from_u64(seed));
         assert_ne!(system, subject.suite().system);
@@ -127,9 +128,9 @@ fn checks_that_count_majorities_are_left_out_under_other_rules() {
 
 #[test]
 fn episodes_of_every_store_read_back_from_their_text() {
-    for system in suite::vocabulary().systems {
+    for (position, system) in suite::vocabulary().systems.iter().enumerate() {
         let subject = subject(system.entry.name, &[]);
-        for seed in 0..testkit::rounds(20).into() {
+        for seed in testkit::seeds(testkit::rounds(20)) {
             let drawn = drawn_without(&subject, seed, &["clock"]);
             let read = subject.store.read(&drawn.text).unwrap();
             assert_eq!(
@@ -138,7 +139,9 @@ fn episodes_of_every_store_read_back_from_their_text() {
                 "{}",
                 drawn.text
             );
-            assert_eq!(drawn.text, drawn_without(&subject, seed, &["clock"]).text);
+            if position % testkit::quick_or_full(8, 1) == 0 {
+                assert_eq!(drawn.text, drawn_without(&subject, seed, &["clock"]).text);
+            }
             assert!(!drawn.text.contains("- clock"), "{}", drawn.text);
         }
     }
@@ -147,7 +150,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
 #[test]
 fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
     let subject = subject("raftkv", &["read_mode=lease", "lease_duration=120ms"]);
-    for seed in 0..20 {
+    for seed in testkit::seeds(testkit::rounds(100)) {
         let rules = drawn_without(&subject, seed, &[]).suite.system.rules.unwrap().set;
         assert_eq!((rules["read_mode"].as_str(), rules.get("election_timeout")), ("lease", None));
     }

@@ -185,7 +185,7 @@ fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
     );
     let guide = Guide { banned: vec!["compact".to_owned()], ..Guide::default() };
     let mut drawn = BTreeSet::new();
-    for seed in 0..20 {
+    for seed in 0..testkit::quick_or_full(6, 20) {
         let suite = episode::draw(&subject, seed, &guide, TUNED).unwrap().unwrap().suite;
         drawn.insert(subject.varied_in(&suite).collect::<String>());
         let steps = steps(&subject, seed, &guide);

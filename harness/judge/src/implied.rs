@@ -210,7 +210,7 @@ mod tests {
     fn certain_means_in_every_history() {
         let trace = TraceBuilder::new(0).finish();
         let mut seen = std::collections::BTreeSet::new();
-        for seed in 0..400 {
+        for seed in testkit::seeds(testkit::quick_or_full(200, 4000)) {
             let (history, from) = history(&mut ChaCha8Rng::seed_from_u64(seed));
             let run = Run { history: &history, final_reads_from: Some(from), trace: &trace };
             let judge = |name: &str| {

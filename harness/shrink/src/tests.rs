@@ -246,7 +246,11 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
     let vocabulary = suite::vocabulary();
     let mut seen = 0;
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions")).unwrap();
-    for file in folder.map(|entry| entry.unwrap().path()).filter(|path| suite::is_suite(path)) {
+    let mut files =
+        Vec::from_iter(folder.map(|entry| entry.unwrap().path()).filter(|path| suite::is_suite(path)));
+    files.sort();
+    let stride = testkit::quick_or_full(16, 1);
+    for file in files.into_iter().step_by(stride) {
         let text = std::fs::read_to_string(&file).unwrap();
         let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;
         for mut cell in cells.into_iter().filter(|cell| cell.script.is_some()) {
@@ -264,5 +268,5 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
             seen += 1;
         }
     }
-    assert!(seen > 100, "{seen}");
+    assert!(seen > 100 / stride, "{seen}");
 }

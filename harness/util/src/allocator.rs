@@ -186,9 +186,9 @@ mod tests {
     #[test]
     fn blocks_keep_their_bytes_while_others_come_go_and_change_their_size() {
         reuse_small_blocks();
-        let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(1);
+        let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(testkit::seed());
         let mut blocks: Vec<(*mut u8, Layout, u8)> = Vec::new();
-        for turn in 0..100_000_u32 {
+        for turn in 0..testkit::rounds(200_000) {
             let size = match random.random_range(0..8) {
                 0 => HTTP_BUFFER - 1 + random.random_range(0..3),
                 1 => 1 + random.random_range(0..1200),

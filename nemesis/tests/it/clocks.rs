@@ -42,7 +42,7 @@ fn refused(entry: &str) -> String {
     try_fault(entry, 3).err().unwrap_or_else(|| panic!("{entry} was not refused"))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wall_clock_steps_and_comes_back() {
     for (change, offset_ns) in [("forward", 3_000_000_000), ("back", -3_000_000_000)] {
         let model = Arc::new(Model::new(3));
@@ -58,7 +58,7 @@ async fn a_wall_clock_steps_and_comes_back() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_monotonic_clock_keeps_its_lead() {
     let model = Arc::new(Model::new(3));
     let (nemesis, injection) =
@@ -73,7 +73,7 @@ async fn a_monotonic_clock_keeps_its_lead() {
     assert!(verify_baseline(model.as_ref()).is_empty(), "a lead is no difference");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn speeds_are_set_and_healed() {
     for (change, speed_ppm) in [("fast", 1_200_000), ("slow", 800_000), ("freeze", 0)] {
         let model = Arc::new(Model::new(3));
@@ -87,7 +87,7 @@ async fn speeds_are_set_and_healed() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_clock_that_nobody_reads_is_a_fault_without_effect() {
     let model = Arc::new(Model::new(3));
     model.state().timeless = true;
@@ -97,7 +97,7 @@ async fn a_clock_that_nobody_reads_is_a_fault_without_effect() {
     assert!(matches!(end(&nemesis).await.effect, Effect::None(_)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_has_one_clock_fault_at_a_time() {
     let model = Arc::new(Model::new(3));
     let entry = "clock: { target: leader, change: fast }";

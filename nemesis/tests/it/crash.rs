@@ -116,7 +116,7 @@ async fn after_death_at_any_lever_the_ledger_restores_the_baseline() {
 async fn after_the_ledger_ends_at_any_byte_it_restores_the_baseline() {
     let file = File::with_room(usize::MAX);
     play(&Arc::new(Model::new(5)), &file).await;
-    for room in 0..=file.content().len() {
+    for room in (0..=file.content().len()).step_by(testkit::quick_or_full(23, 1)) {
         let model = Arc::new(Model::new(5));
         let file = File::with_room(room);
         play(&model, &file).await;
@@ -125,7 +125,7 @@ async fn after_the_ledger_ends_at_any_byte_it_restores_the_baseline() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nothing_is_done_that_could_not_be_written_down() {
     let model = Arc::new(Model::new(3));
     let nemesis =

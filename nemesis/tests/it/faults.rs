@@ -64,7 +64,7 @@ pub(crate) fn seen(ended: &EndedFault) -> &str {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn kill_takes_the_leader_down_and_brings_it_back() {
     let (model, nemesis) = nemesis(3);
     let injection = install("kill: { target: leader }", &model, &nemesis).await;
@@ -75,7 +75,7 @@ async fn kill_takes_the_leader_down_and_brings_it_back() {
     assert!(verify_baseline(model.as_ref()).is_empty() && nemesis.active().is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_power_failure_keeps_its_effect_if_somebody_else_restarts_the_node() {
     let (model, nemesis) = nemesis(3);
     install("power-failure: { target: n2 }", &model, &nemesis).await;
@@ -83,7 +83,7 @@ async fn a_power_failure_keeps_its_effect_if_somebody_else_restarts_the_node() {
     assert_eq!(seen(&nemesis.undo(ONE).await.expect("undone")), "n2 restarted before the end");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pause_is_shown_by_the_kernel_at_both_ends() {
     let (model, nemesis) = nemesis(5);
     let injection = install("pause: { target: minority }", &model, &nemesis).await;
@@ -94,7 +94,7 @@ async fn pause_is_shown_by_the_kernel_at_both_ends() {
     assert_eq!(model.out(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_pause_that_somebody_else_ended_is_reported_as_without_effect() {
     let (model, nemesis) = nemesis(3);
     install("pause: { target: n2 }", &model, &nemesis).await;
@@ -103,7 +103,7 @@ async fn a_pause_that_somebody_else_ended_is_reported_as_without_effect() {
     assert_eq!(ended.effect, Effect::None("n2 not paused at the end".to_owned()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_paused_node_that_died_is_left_for_the_report() {
     let (model, nemesis) = nemesis(3);
     install("pause: { target: n2 }", &model, &nemesis).await;
@@ -149,7 +149,7 @@ async fn a_node_that_ends_late_is_healed() {
     assert!(healed.differences.is_empty() && healed.broken.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_files_are_edited_while_the_node_is_down_and_the_proof_is_the_edits_own() {
     for (entry, edit) in [
         ("truncate-log: { target: n2, entries: 4 }", FileEdit::TruncateLog { entries: 4 }),
@@ -166,7 +166,7 @@ async fn the_files_are_edited_while_the_node_is_down_and_the_proof_is_the_edits_
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_power_of_all_nodes_fails_and_each_disk_loses_something_of_its_own() {
     let (model, nemesis) = nemesis(3);
     let entry = "power-failure: { target: all, unsynced: some, keep: 25%, torn: 100% }";
@@ -181,7 +181,7 @@ async fn the_power_of_all_nodes_fails_and_each_disk_loses_something_of_its_own()
     assert_eq!(model.out(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_disk_in_trouble_is_sound_again_and_its_node_started_if_that_ended_it() {
     let (model, nemesis) = nemesis(3);
     install("disk-error: { target: n2, errors: 1 }", &model, &nemesis).await;
@@ -197,7 +197,7 @@ async fn a_disk_in_trouble_is_sound_again_and_its_node_started_if_that_ended_it(
     assert!(verify_baseline(model.as_ref()).is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_trouble_that_met_no_request_says_so() {
     let (model, nemesis) = nemesis(3);
     install("disk-full: { target: n2 }", &model, &nemesis).await;
@@ -206,7 +206,7 @@ async fn a_trouble_that_met_no_request_says_so() {
     assert_eq!(ended.effect, Effect::None(why));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_edit_that_fails_leaves_an_indeterminate_fault_that_is_healed() {
     let (model, nemesis) = nemesis(5);
     model.state().unreadable.insert(NodeId(2));
@@ -217,7 +217,7 @@ async fn an_edit_that_fails_leaves_an_indeterminate_fault_that_is_healed() {
     assert!(nemesis.heal().await.differences.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_died_before_its_fault_makes_it_skipped_and_nothing_stays_active() {
     let (model, nemesis) = nemesis(3);
     nemesis.begin(ONE, "kill", target("kill: { target: n2 }", &model)).expect("begun");
@@ -228,7 +228,7 @@ async fn a_node_that_died_before_its_fault_makes_it_skipped_and_nothing_stays_ac
     assert!(matches!(nemesis.undo(ONE).await, Err(NemesisError::NotActive(ONE))));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_fault_that_reached_only_some_of_its_nodes_stays_active_until_it_is_undone() {
     let (model, nemesis) = nemesis(5);
     nemesis.begin(ONE, "pause", Target::Paused(vec![NodeId(2), NodeId(3)])).expect("begun");
@@ -242,7 +242,7 @@ async fn a_fault_that_reached_only_some_of_its_nodes_stays_active_until_it_is_un
     assert_eq!(verify_baseline(model.as_ref()), [Difference::Process(NodeId(2), ProcessState::Down)]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_fault_that_was_undone_before_its_injection_began_never_moves_a_lever() {
     let (model, nemesis) = nemesis(3);
     let kill = fault("kill: { target: n2 }", 3);
@@ -254,7 +254,7 @@ async fn a_fault_that_was_undone_before_its_injection_began_never_moves_a_lever(
     assert_eq!(model.out(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_partition_counts_the_frames_that_it_dropped() {
     let (model, nemesis) = nemesis(3);
     model.traffic();
@@ -267,7 +267,7 @@ async fn a_partition_counts_the_frames_that_it_dropped() {
     assert!(model.dropping().is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_partition_that_nobody_noticed_is_reported_as_without_effect() {
     let (model, nemesis) = nemesis(3);
     install("partition: { shape: isolate-leader }", &model, &nemesis).await;
@@ -456,7 +456,7 @@ fn a_bad_network_is_that_of_the_target_in_the_direction_asked_for() {
     assert_eq!(cut.what, "40 ms delay ±1500 ms, 2.5% loss in rows of 3, 64 kbit/s to and from n2");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn orders_go_to_their_nodes_and_are_over_at_once() {
     let three = [
         ("campaign: { target: n2 }", (NodeId(2), Order::Campaign)),
@@ -476,7 +476,7 @@ async fn orders_go_to_their_nodes_and_are_over_at_once() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_that_every_node_refused_is_skipped_and_one_without_an_answer_is_not() {
     let (model, nemesis) = nemesis(3);
     let refusal = ControlError::Refused("PreVote forbids it".to_owned());
@@ -499,7 +499,7 @@ fn leadership_is_not_handed_to_whoever_has_it() {
     assert_eq!(why, "n1 leads already");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_rule_for_messages_goes_up_and_down_and_its_node_says_what_it_did() {
     let (model, nemesis) = nemesis(3);
     let entry = "messages: { target: n2, kinds: [append-reply, heartbeat-reply], how: drop, share: 30% }";
@@ -552,7 +552,7 @@ async fn a_rolling_restart_ends_with_all_nodes_running() {
     assert_eq!(model.out(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn other_rules_last_as_long_as_the_fault() {
     let (model, nemesis) = nemesis(3);
     let entry = "reconfigure: { target: n3, rules: [pre_vote=off, read_mode=log] }";
@@ -572,7 +572,7 @@ async fn other_rules_last_as_long_as_the_fault() {
     assert_eq!(model.state().own_rules[&NodeId(3)], own);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn another_program_lasts_as_long_as_the_fault() {
     let (model, nemesis) = nemesis(3);
     let entry = "upgrade: { target: n3 }";
@@ -586,7 +586,7 @@ async fn another_program_lasts_as_long_as_the_fault() {
     assert!(model.state().own_rules.is_empty(), "its rules were left alone");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_member_is_removed_by_the_leader_and_added_by_whoever_leads() {
     let (model, nemesis) = nemesis(3);
     let proof = proof(install("remove-member: { target: n3 }", &model, &nemesis).await);
@@ -619,7 +619,7 @@ fn a_later_term_has_the_vote_that_was_asked_for() {
     assert_eq!(votes("edit-hard-state: { vote: [nobody, anybody] }").len(), 4);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_member_is_promoted_and_removed_and_its_data_stays() {
     let (model, nemesis) = nemesis(3);
     let entry = "add-member: { part: voter }";
@@ -680,7 +680,7 @@ async fn a_removal_that_is_not_committed_is_not_said_to_be_and_is_undone_all_the
     assert!(model.state().removed.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_twin_runs_on_the_spare_host_and_leaves_nothing() {
     let (model, nemesis) = nemesis(3);
     let entry = "twin: { target: n2, data: copy }";
@@ -703,7 +703,7 @@ async fn a_twin_runs_on_the_spare_host_and_leaves_nothing() {
     assert_eq!((state.spares[&NodeId(4)], state.data_edits.as_slice()), (None, edits.as_slice()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_twin_that_exits_at_once_is_installed_and_a_copy_that_failed_is_indeterminate() {
     let (model, nemesis) = nemesis(3);
     model.state().spares.insert(NodeId(4), None);

@@ -8,7 +8,7 @@ use nemesis::target::{Effect, Target};
 
 use crate::faults::{ONE, install, nemesis, proof, seen};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn limits_go_up_and_down_and_a_node_that_ended_of_them_is_started() {
     let (model, nemesis) = nemesis(3);
     let injection = install("starve: { target: n2, share: 20%, period: 50ms }", &model, &nemesis).await;
@@ -33,7 +33,7 @@ async fn limits_go_up_and_down_and_a_node_that_ended_of_them_is_started() {
     assert_eq!(ended.effect, Effect::None(why));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_may_get_no_memory_is_started_again_if_it_ended_of_that() {
     let (model, nemesis) = nemesis(3);
     let injection = install("memory: { target: n3, headroom-kib: 64 }", &model, &nemesis).await;
@@ -56,7 +56,7 @@ async fn a_node_that_may_get_no_memory_is_started_again_if_it_ended_of_that() {
     assert!(matches!(&ended.effect, Effect::None(why) if why.contains("kept running")), "{ended:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_its_limit_ends_at_once_is_started_again() {
     let (model, nemesis) = nemesis(3);
     model.state().greedy.insert(NodeId(3));
@@ -65,7 +65,7 @@ async fn a_node_that_its_limit_ends_at_once_is_started_again() {
     assert_eq!((seen(&ended), ended.undone.done.as_str()), ("n3 exited", "n3 started"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_ends_of_a_fault_after_its_end_comes_back_at_once_or_with_healing() {
     let (model, nemesis) = nemesis(3);
     let down = || model.state().processes.extend([(NodeId(3), ProcessState::Down)]);
@@ -82,7 +82,7 @@ async fn a_node_that_ends_of_a_fault_after_its_end_comes_back_at_once_or_with_he
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_another_fault_holds_when_it_ends_late_comes_back_behind_that() {
     let (model, nemesis) = nemesis(3);
     install("memory: { target: n3 }", &model, &nemesis).await;
@@ -95,7 +95,7 @@ async fn a_node_that_another_fault_holds_when_it_ends_late_comes_back_behind_tha
     assert_eq!(model.out(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_is_abandoned_stays_down() {
     let (model, nemesis) = nemesis(3);
     let down = || Target::Down(vec![NodeId(3)]);

@@ -20,7 +20,7 @@ async fn inject(nemesis: &Nemesis, id: FaultId, kind: NodeFaultKind) -> Injectio
     nemesis.inject(id, &fault).await.expect("it has begun")
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_kill_takes_the_place_of_a_pause_without_resuming_the_node() {
     let (model, nemesis) = nemesis(3);
     proof(inject(&nemesis, ONE, NodeFaultKind::Pause).await);
@@ -33,7 +33,7 @@ async fn a_kill_takes_the_place_of_a_pause_without_resuming_the_node() {
     assert_eq!(healed.differences, []);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_is_down_can_lose_its_power_but_cannot_be_paused() {
     let (model, nemesis) = nemesis(3);
     proof(inject(&nemesis, ONE, NodeFaultKind::Kill).await);
@@ -52,7 +52,7 @@ async fn a_stop_that_the_node_ignores_is_indeterminate() {
     assert_eq!(nemesis.undo(ONE).await.expect("it is active").undone.done, "n2 has not exited yet");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn healing_restarts_a_killed_node_only_after_the_fault_that_held_it() {
     let (model, nemesis) = nemesis(3);
     proof(install("pause: { target: n2 }", &model, &nemesis).await);
@@ -63,7 +63,7 @@ async fn healing_restarts_a_killed_node_only_after_the_fault_that_held_it() {
     assert_eq!(healed.differences, []);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_under_two_faults_counts_once_for_the_limit() {
     let (model, nemesis) = nemesis(5);
     proof(install("pause: { target: n2 }", &model, &nemesis).await);

@@ -32,6 +32,8 @@ fn links(target: &Target) -> BTreeSet<Link> {
 const PARTITION: &str = "partition: { shape: [majority, isolate, isolate-leader, one-way, bridge, ring, clients], clients: with-majority }";
 
 proptest! {
+    #![proptest_config(testkit::proptest_config(testkit::rounds(512)))]
+
     #[test]
     fn a_link_drops_exactly_while_some_active_partition_cuts_it(
         steps in prop::collection::vec((any::<bool>(), any::<u64>()), 1..40),
@@ -84,7 +86,7 @@ proptest! {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_is_held_by_one_process_fault() {
     let model = Arc::new(Model::new(5));
     let nemesis = nemesis(&model);

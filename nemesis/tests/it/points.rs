@@ -13,7 +13,7 @@ use nemesis::target::{Effect, Target};
 use crate::faults::{ONE, choose, install, nemesis, proof, seen, target};
 use crate::model::Model;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_came_to_its_point_is_started_and_one_that_did_not_is_disarmed() {
     let (model, nemesis) = nemesis(3);
     let entry = "crash-at: { target: n2, point: mid_apply, skip: 3 }";
@@ -31,7 +31,7 @@ async fn a_node_that_came_to_its_point_is_started_and_one_that_did_not_is_disarm
     assert!(verify_baseline(model.as_ref()).is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_point_that_a_node_refuses_is_skipped() {
     let (model, nemesis) = nemesis(3);
     let refusal = cluster::control::ControlError::Refused("n2 knows no such point".to_owned());
@@ -41,7 +41,7 @@ async fn a_point_that_a_node_refuses_is_skipped() {
     assert!(nemesis.active().is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_record_behind_the_commit_index_and_a_term_are_edited_in_a_node_that_is_down() {
     let (model, nemesis) = nemesis(3);
     proof(install("corrupt-record: { target: n3, back: 5 }", &model, &nemesis).await);
@@ -57,7 +57,7 @@ async fn a_record_behind_the_commit_index_and_a_term_are_edited_in_a_node_that_i
     assert_eq!(beyond, TargetChoice::Skipped("only 20 entries are committed".to_owned()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn what_a_node_sends_is_caught_where_it_arrives_and_comes_again_at_the_end() {
     let (model, nemesis) = nemesis(3);
     let entry =
@@ -76,7 +76,7 @@ async fn what_a_node_sends_is_caught_where_it_arrives_and_comes_again_at_the_end
     assert_eq!(model.state().orders.last(), Some(&(NodeId(3), again)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn who_was_let_go_last_is_the_target_of_the_next() {
     let (model, nemesis) = nemesis(5);
     let next = |nemesis: &nemesis::nemesis::Nemesis, model: &Model| {

@@ -44,6 +44,8 @@ fn entries_in_turn_come_as_often_as_their_weights_say() {
 }
 
 proptest! {
+    #![proptest_config(testkit::proptest_config(testkit::rounds(512)))]
+
     #[test]
     fn starts_and_lengths_keep_their_bounds(seed: u64, seconds in 1_u64..300) {
         let mix = mix();
@@ -185,7 +187,7 @@ async fn play(nodes: u16, mix: &Mix, seed: u64, allowed: usize) -> (u64, u64) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn ten_thousand_schedules_never_take_out_more_than_a_minority() {
+async fn random_schedules_never_take_out_more_than_a_minority() {
     let entries = vec![
         entry("kill: { target: leader, for: 1s..9s }", 2),
         entry("kill: { for: 1s..9s }", 2),
@@ -198,14 +200,18 @@ async fn ten_thousand_schedules_never_take_out_more_than_a_minority() {
     let mix = Mix { every_ns: (SECOND, 4 * SECOND), entries };
     let mut installed = 0;
     let mut skipped = 0;
-    for seed in 0..10_000 {
+    let rounds = testkit::quick_or_full(200, 10_000);
+    for seed in testkit::seeds(rounds) {
         let nodes = [3, 4, 5, 7][seed as usize % 4];
         let (one, other) = play(nodes, &mix, seed, usize::from((nodes - 1) / 2)).await;
         installed += one;
         skipped += other;
     }
     // A limit that is never reached would hold for nothing, and one that stops everything would be no nemesis.
-    assert!(skipped > 10_000 && installed > 50_000, "installed {installed}, skipped {skipped}");
+    assert!(
+        skipped > u64::from(rounds) && installed > 5 * u64::from(rounds),
+        "installed {installed}, skipped {skipped}"
+    );
 }
 
 #[tokio::test(start_paused = true)]

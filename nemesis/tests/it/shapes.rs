@@ -35,6 +35,8 @@ fn symmetric_between_nodes(plan: &PartitionPlan, all: &[NodeId]) -> bool {
 }
 
 proptest! {
+    #![proptest_config(testkit::proptest_config(256))]
+
     #[test]
     fn a_majority_split_has_two_closed_sides(count in 3_u16..12, seed: u64) {
         let all = nodes(count);

@@ -106,8 +106,9 @@ fn no_source_outside_the_registry_lists_faults_by_name() {
     for path in sources {
         let text = fs::read_to_string(&path).unwrap();
         let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        let quoted: BTreeSet<&str> = code.split('"').collect();
         let names = registry().iter().map(|kind| kind.name);
-        let named: BTreeSet<&str> = names.filter(|name| code.contains(&format!("\"{name}\""))).collect();
+        let named: BTreeSet<&str> = names.filter(|name| quoted.contains(name)).collect();
         assert!(
             named.len() < NAMES_IN_A_LIST,
             "{} names the faults {named:?}. Add what it needs to know to `FaultTraits` instead.",

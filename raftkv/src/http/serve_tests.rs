@@ -1,5 +1,6 @@
 //! The server on real connections, with the test in the place of the node.
 
+use std::io::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -154,6 +155,14 @@ fn run_test(test: impl Future<Output = ()>) {
     runtime.block_on(async { timeout(TIMEOUT, test).await.expect("nothing happens") });
 }
 
+/// Connects and sends without yielding, so the bytes are there before the server starts its idle timer.
+fn connect_with(address: std::net::SocketAddr, bytes: &[u8]) -> TcpStream {
+    let mut stream = std::net::TcpStream::connect(address).unwrap();
+    stream.write_all(bytes).unwrap();
+    stream.set_nonblocking(true).unwrap();
+    TcpStream::from_std(stream).unwrap()
+}
+
 /// The text that arrives until the other side closes.
 async fn read_all(stream: &mut TcpStream) -> String {
     let mut bytes = Vec::new();
@@ -167,12 +176,10 @@ fn a_connection_without_a_whole_request_is_closed_and_one_that_waits_for_its_ans
         let limits = HttpTimeouts { idle: Duration::from_millis(50), body: TIMEOUT };
         let (address, mut arrivals) = server(limits).await;
         for start in ["", "GET /kv/a HTTP/1.1\r\nhost:"] {
-            let mut stream = TcpStream::connect(address).await.unwrap();
-            stream.write_all(start.as_bytes()).await.unwrap();
+            let mut stream = connect_with(address, start.as_bytes());
             assert_eq!(read_all(&mut stream).await, "");
         }
-        let mut waiting = TcpStream::connect(address).await.unwrap();
-        waiting.write_all(b"GET /kv/a HTTP/1.1\r\nhost: n\r\n\r\n").await.unwrap();
+        let mut waiting = connect_with(address, b"GET /kv/a HTTP/1.1\r\nhost: n\r\n\r\n");
         let call = next_call(&mut arrivals).await;
         // A connection that begins later is closed earlier.
         let mut idle = TcpStream::connect(address).await.unwrap();

@@ -115,10 +115,11 @@ fn a_restarted_peer_is_found_again() {
     let (a_listener, a_address) = listener();
     let (b_listener, b_address) = listener();
     let (a, _at_a) = start(1, a_listener, (2, b_address));
+    // The copy keeps other tests from taking the port.
+    let again = b_listener.try_clone().unwrap();
     let (b, at_b) = start(2, b_listener, (1, a_address));
     send_until_received(&a, 2, &at_b);
     drop(b);
-    let again = TcpListener::bind(b_address).unwrap();
     let (_b, at_b) = start(2, again, (1, a_address));
     send_until_received(&a, 2, &at_b);
 }
@@ -137,20 +138,23 @@ fn a_peer_that_has_moved_is_sent_everything_at_its_new_address() {
     let (_new, at_new) = start(2, new_listener, (1, a_address));
     a.know(2, new_address);
     send_until_received(&a, 2, &at_new);
-    let before: Vec<_> = at_old.try_iter().collect();
-    for round in 1..100 {
-        a.outbox().send(NodeId(2), heartbeat(round));
+    // Earlier heartbeats may still be on their way to either address.
+    let later = Vec::from_iter((10_000..10_100).map(heartbeat));
+    for message in &later {
+        a.outbox().send(NodeId(2), message.clone());
     }
-    send_until_received(&a, 2, &at_new);
-    assert_eq!(at_old.try_iter().count(), 0, "after {before:?} nothing goes to the old address");
+    let arriving = std::iter::repeat_with(|| at_new.recv_timeout(TIMEOUT).unwrap().1);
+    assert_eq!(Vec::from_iter(arriving.filter(|message| later.contains(message)).take(later.len())), later);
     drop(old);
+    assert!(at_old.try_iter().all(|(_, message)| !later.contains(&message)));
 }
 
 #[test]
 fn an_unknown_node_that_speaks_as_a_member_is_answered() {
-    let (new_listener, new_address) = listener();
+    let (new_listener, _) = listener();
+    let again = new_listener.try_clone().unwrap();
     let (away_listener, away_address) = listener();
-    let (_, nobody) = listener();
+    let (_silent, nobody) = listener();
     let (away, at_away) = start(2, away_listener, (1, nobody));
     // Before it was added, it began with another directory.
     let mut silent = Vec::new();
@@ -160,7 +164,6 @@ fn an_unknown_node_that_speaks_as_a_member_is_answered() {
     send_until_received(&new, 2, &at_away);
     send_until_received(&away, 4, &at_new);
     drop(new);
-    let again = TcpListener::bind(new_address).unwrap();
     let (_new, at_new) = start(4, again, (2, away_address));
     send_until_received(&away, 4, &at_new);
 }
@@ -194,7 +197,7 @@ fn is_closed_after(address: SocketAddr, bytes: &[u8]) -> Option<codec::RefusalFr
 
 #[test]
 fn a_node_of_another_release_is_told_what_this_one_speaks() {
-    let (_, nobody) = listener();
+    let (_silent, nobody) = listener();
     let (listener, address) = listener();
     let (_peers, _received) = start(2, listener, (1, nobody));
     let mut newer = Vec::new();
@@ -213,6 +216,8 @@ fn a_refusal_reaches_the_node_that_is_refused() {
         let mut bytes = Vec::new();
         codec::encode(&codec::RefusalFrame::new("it is a test"), &mut bytes);
         stream.write_all(&bytes).unwrap();
+        // Closing with the hello unread would reset the connection.
+        stream
     });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let ended = runtime.block_on(outbound::ended(address, hello(1, 2, ""), &Queue::default()));
@@ -234,19 +239,27 @@ fn strangers_and_garbage_are_cut_off_and_disturb_nobody() {
         codec::encode(&hello, &mut bytes);
         bytes
     };
-    is_closed_after(b_address, b"GET / HTTP/1.1\r\n\r\n");
-    is_closed_after(b_address, &[0; 64]);
-    is_closed_after(b_address, &hello(|hello| hello.cluster = "d".into()));
-    let began = Instant::now();
-    is_closed_after(b_address, &hello(|hello| hello.from = NodeId(7)));
-    assert!(
-        began.elapsed() >= Duration::from_millis(500),
-        "one that waits to be added would come back at once"
-    );
-    is_closed_after(b_address, &hello(|hello| hello.to = NodeId(1)));
-    is_closed_after(b_address, &hello(|hello| hello.protocol += 1));
-    is_closed_after(b_address, &hello(|hello| hello.incarnation.directory = "wiped".into()));
-    is_closed_after(b_address, &hello(|hello| hello.incarnation.start = 1));
+    let refused = [
+        b"GET / HTTP/1.1\r\n\r\n".to_vec(),
+        vec![0; 64],
+        hello(|hello| hello.cluster = "d".into()),
+        hello(|hello| hello.to = NodeId(1)),
+        hello(|hello| hello.protocol += 1),
+        hello(|hello| hello.incarnation.directory = "wiped".into()),
+        hello(|hello| hello.incarnation.start = 1),
+    ];
+    // The node pauses after each refusal, so the strangers come together.
+    std::thread::scope(|scope| {
+        for bytes in &refused {
+            scope.spawn(move || is_closed_after(b_address, bytes));
+        }
+        let began = Instant::now();
+        is_closed_after(b_address, &hello(|hello| hello.from = NodeId(7)));
+        assert!(
+            began.elapsed() >= Duration::from_millis(500),
+            "one that waits to be added would come back at once"
+        );
+    });
     let mut garbage_later = hello(|_| {});
     garbage_later.extend([0xff; 64]);
     is_closed_after(b_address, &garbage_later);
@@ -350,7 +363,7 @@ fn carries_heartbeat(mut stream: &TcpStream) -> bool {
 }
 
 #[test]
-#[ignore = "some hosts keep socket filters from ordinary users"]
+#[ignore = "slow: waits for TCP retransmissions, and needs the right to attach a socket filter"]
 fn after_a_partition_a_fresh_connection_takes_over() {
     use std::os::fd::AsFd;
     let (listener, address) = listener();

@@ -306,6 +306,8 @@ mod tests {
     }
 
     proptest::proptest! {
+        #![proptest_config(testkit::proptest_config(256))]
+
         #[test]
         fn agrees_with_counting(values in proptest::collection::vec(0_u64..8, 1..8), enough in 1_usize..8) {
             let enough = enough.min(values.len());

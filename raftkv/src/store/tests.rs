@@ -353,6 +353,8 @@ fn poison_panics_where_it_is_meant_to() {
 }
 
 proptest::proptest! {
+    #![proptest_config(testkit::proptest_config(256))]
+
     #[test]
     fn no_bytes_make_it_panic(bytes in proptest::collection::vec(proptest::prelude::any::<u8>(), 0..64)) {
         let mut store = Store::default();

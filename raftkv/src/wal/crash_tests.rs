@@ -233,13 +233,18 @@ fn play(rules: &Rules) -> (TempDir, Played) {
 }
 
 /// Every moment at which the power can fail once the node has started: between two calls, and in a write after each byte.
+/// The quick tests cut each write in only four places.
 fn moments(played: &Played, mut look: impl FnMut(&Machine, usize)) {
     let mut machine = Machine::default();
     for (position, (op, worked)) in played.calls.iter().enumerate() {
         if position >= played.durable[0].0 {
             if let Op::Write { path, offset, bytes } = op {
                 // The preallocated space of a new segment has no name yet.
-                let step = if bytes.len() > 1000 { bytes.len() } else { 1 };
+                let step = if bytes.len() > 1000 {
+                    bytes.len()
+                } else {
+                    testkit::quick_or_full(bytes.len() / 4 + 1, 1)
+                };
                 for cut in (1..bytes.len()).step_by(step) {
                     let mut torn = machine.clone();
                     let half =
@@ -282,7 +287,7 @@ fn the_log_comes_back_from_a_power_failure_at_any_moment() {
         }
     });
     println!("{looked} power failures");
-    assert!(looked > 5_000, "{looked}");
+    assert!(looked > testkit::quick_or_full(300, 5_000), "{looked}");
 }
 
 /// Entries in many segments. A snapshot covers all but the last four of them.
@@ -372,7 +377,7 @@ fn broken(changes: &str, spared: Spared) -> (usize, usize) {
 #[test]
 fn without_the_sync_of_the_directory_whole_segments_are_lost() {
     let (lost, _) = broken("fsync_dir=false", Spared::Nothing);
-    assert!(lost > 100, "{lost}");
+    assert!(lost > testkit::quick_or_full(20, 100), "{lost}");
     assert_eq!(broken("fsync_dir=true", Spared::Nothing), (0, 0));
 }
 

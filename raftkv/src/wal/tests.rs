@@ -83,7 +83,7 @@ fn one_damaged_byte_is_never_read_as_data() {
     let script = Script::write(ROOMY);
     let [.., last_start, end] = script.ends[..] else { panic!("the script has frames") };
     let dir = script.directory_with(&script.bytes);
-    for (at, flip) in (0..end).flat_map(|at| [(at, 0x01), (at, 0xff)]) {
+    for (at, flip) in (0..end).step_by(testkit::quick_or_full(7, 1)).flat_map(|at| [(at, 0x01), (at, 0xff)]) {
         let mut bytes = script.bytes.clone();
         bytes[at] ^= flip;
         fs::write(segment::path(dir.path(), 1), &bytes).unwrap();
@@ -102,7 +102,7 @@ fn one_damaged_byte_is_never_read_as_data() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: testkit::rounds(48), ..ProptestConfig::default() })]
+    #![proptest_config(testkit::proptest_config(testkit::rounds(48)))]
 
     /// All written data is read back, for any grouping and any number of segments and restarts.
     #[test]
@@ -243,7 +243,7 @@ enum Torn {
 fn a_crash_at_every_byte_leaves_the_last_whole_frame() {
     let script = Script::write(ROOMY);
     let written = *script.ends.last().unwrap();
-    for cut in 0..=written {
+    for cut in (0..written).step_by(testkit::quick_or_full(17, 1)).chain(script.ends.iter().copied()) {
         for torn in [Torn::Zeros, Torn::Garbage, Torn::Reordered] {
             let mut bytes = script.bytes.clone();
             let frame_end = script.frame_end(cut);

@@ -223,7 +223,7 @@ fn no_target_panics_over_its_corpus_and_mutations_of_it() {
         inputs.extend(seeds(target));
         inputs.sort();
         inputs.iter().for_each(|input| body(input));
-        let mut random = ChaCha8Rng::seed_from_u64(1);
+        let mut random = ChaCha8Rng::seed_from_u64(testkit::seed());
         for number in 0..testkit::rounds(MUTATIONS) {
             let mut input = inputs[random.random_range(0..inputs.len())].clone();
             mutate(&mut input, &inputs, &mut random);

@@ -160,8 +160,7 @@ fn rules() -> impl Strategy<Value = Rules> {
 }
 
 proptest! {
-    // A failing case is printed; there is no file of old ones.
-    #![proptest_config(ProptestConfig { cases: testkit::rounds(400), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(testkit::proptest_config(testkit::rounds(400)))]
 
     #[test]
     fn a_node_survives_every_message(

@@ -3,6 +3,7 @@
 //! A rule that is read nowhere is a documented switch without an effect; one that is read twice can be half
 //! off.
 
+use std::collections::HashSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -71,6 +72,17 @@ fn every_value_is_shown_by_a_script_or_a_test() {
         .filter(|path| path.is_file() && !names_only(path))
         .map(|path| fs::read_to_string(path).unwrap())
         .collect();
+    let words: Vec<HashSet<&str>> = texts
+        .iter()
+        .map(|text| {
+            text.split(|c| !matches!(c, 'a'..='z' | '0'..='9' | '_'))
+                .filter(|word| !word.is_empty())
+                .collect()
+        })
+        .collect();
+    let naming = |name: &str| -> Vec<&String> {
+        texts.iter().zip(&words).filter(|(_, words)| words.contains(name)).map(|(text, _)| text).collect()
+    };
     // Written out as `name=value`, or set by its name and a value that stands in the same file.
     let ends =
         |text: &str, at: usize| !text[at..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_');
@@ -78,14 +90,14 @@ fn every_value_is_shown_by_a_script_or_a_test() {
         let plain = format!("{name}={value}");
         let call = format!("\"{name}\", \"{value}\"");
         let interpolated = format!("{name}={{");
-        let quoted = format!("\"{value}\"");
-        texts.iter().any(|text| {
+        let literal = if value.parse::<bool>().is_ok() { value.to_owned() } else { format!("\"{value}\"") };
+        naming(name).iter().any(|text| {
             text.match_indices(&plain).any(|(at, _)| ends(text, at + plain.len()))
                 || text.contains(&call)
-                || (text.contains(&interpolated) && text.contains(&quoted))
+                || (text.contains(&interpolated) && text.contains(&literal))
         })
     };
-    let named = |name: &str| texts.iter().any(|text| text.contains(&format!("{name}=")));
+    let named = |name: &str| naming(name).iter().any(|text| text.contains(&format!("{name}=")));
     let mut missing = Vec::new();
     for rule in Rules::describe() {
         let words: Vec<&str> = rule.values.iter().copied().filter(|value| is_a_word(value)).collect();

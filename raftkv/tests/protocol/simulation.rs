@@ -1,17 +1,12 @@
 //! Simulated clusters: with the correct rules nothing breaks, with each weakened rule something does.
 //!
-//! `cargo run --release -p raftkv --example simulate` plays as many seeds as wanted; here a bounded number. The first seed
-//! is fixed, so a failure is the same everywhere; `SIM_FIRST_SEED` moves it.
+//! `cargo run --release -p raftkv --example simulate` plays as many seeds as wanted; here a bounded number.
 
 use raftkv::raft::rules::Rules;
 use raftkv::sim::{self, Demand};
 
-fn first_seed() -> u64 {
-    std::env::var("SIM_FIRST_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(1)
-}
-
 fn nothing_breaks(preset: &str, seeds: u32) {
-    let seeds = u64::from(testkit::rounds(seeds));
+    let seeds = testkit::quick_or_full(seeds / 40, seeds);
     let mut rules = Rules::preset(preset).unwrap();
     // A preset without sessions does not promise that a command which its client sent again takes effect once.
     rules.set("dedup_sessions", "replicated").unwrap();
@@ -19,7 +14,7 @@ fn nothing_breaks(preset: &str, seeds: u32) {
     let mut writes = 0;
     let mut reads = 0;
     let mut crashes = 0;
-    for seed in (first_seed()..).take(seeds as usize) {
+    for seed in testkit::seeds(seeds) {
         let report = sim::run(seed, &rules, Demand::Progress);
         elections += report.elections;
         writes += report.writes;
@@ -36,6 +31,7 @@ fn nothing_breaks(preset: &str, seeds: u32) {
     println!(
         "{preset}: {seeds} seeds, {elections} elections, {writes} writes, {reads} reads, {crashes} crashes"
     );
+    let seeds = u64::from(seeds);
     // A simulation in which nothing happens finds nothing.
     assert!(elections > seeds && writes > 10 * seeds && reads > 10 * seeds && crashes > seeds);
 }
@@ -58,21 +54,21 @@ fn what_etcd_does_is_safe() {
 #[test]
 fn a_typical_course_solution_is_safe() {
     let rules = Rules::preset("naive-6824").unwrap();
-    for seed in (first_seed()..).take(testkit::rounds(150) as usize) {
+    for seed in testkit::seeds(testkit::quick_or_full(3, 150)) {
         let report = sim::run(seed, &rules, Demand::Safety);
         assert_eq!(report.finding, None, "seed {seed}");
     }
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "slow: searches up to 3000 seeds for each weakened rule"]
 fn weakened_rules_are_found() {
     // Those that take more than a moment are in the table of `--example simulate -- --table`.
     for unsafe_rule in sim::UNSAFE_RULES {
         if sim::NEEDS_MANY_SEEDS.contains(unsafe_rule) {
             continue;
         }
-        let found = sim::hunt("paper", unsafe_rule, first_seed(), 3000);
+        let found = sim::hunt("paper", unsafe_rule, testkit::seeds(3000).start, 3000);
         let (seeds, finding) = found.unwrap_or_else(|| panic!("{unsafe_rule} was not found in 3000 seeds"));
         println!("{unsafe_rule}: found after {seeds} seeds: {finding}");
     }
@@ -81,7 +77,7 @@ fn weakened_rules_are_found() {
 #[test]
 fn a_seed_fixes_the_run() {
     let rules = Rules::default();
-    for seed in 1..20 {
+    for seed in testkit::seeds(testkit::rounds(20)) {
         let [first, second] = [(); 2].map(|()| sim::run(seed, &rules, Demand::Safety));
         let numbers = |r: &sim::SimReport| {
             (r.shape.clone(), r.steps, r.elections, r.writes, r.reads, r.crashes, r.transfers)

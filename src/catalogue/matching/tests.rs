@@ -111,7 +111,9 @@ fn entries_are_found_by_name_number_and_words() {
     for Heading { id, .. } in Heading::listed() {
         assert_eq!(find(id), QueryResult::Named(id));
     }
-    for Heading { id, .. } in Heading::listed().filter(|heading| heading.id.len() > 6).step_by(5) {
+    for Heading { id, .. } in
+        Heading::listed().filter(|heading| heading.id.len() > 6).step_by(testkit::quick_or_full(60, 5))
+    {
         // A letter too few.
         let QueryResult::Near(near) = find(&id[..id.len() - 1]) else { panic!("{id}") };
         assert!(near.iter().any(|heading| heading.id == *id), "{id}");
@@ -128,12 +130,13 @@ fn entries_are_found_by_name_number_and_words() {
 
 #[test]
 fn titles_and_questions_as_they_were_asked_find_their_entries() {
-    for heading in Heading::listed() {
+    let stride = testkit::quick_or_full(8, 1);
+    for heading in Heading::listed().step_by(stride) {
         for language in [suite::Language::Zh, suite::Language::En] {
             assert_eq!(answered(heading.question(language)), [heading.id]);
         }
     }
-    for (name, number) in Catalogue::get().unwrap().numbers() {
+    for (name, number) in Catalogue::get().unwrap().numbers().step_by(stride) {
         let shown = shown(&number.question.zh);
         assert!(
             shown.first().is_some_and(|id| number.entries.iter().any(|entry| entry == id)),

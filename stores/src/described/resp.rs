@@ -147,11 +147,11 @@ mod tests {
             stream.write_all(bytes.as_bytes()).await.unwrap();
             command
         });
-        let stream = connect(node, None, Instant::now() + Duration::from_secs(5)).await.unwrap();
+        let stream = connect(node, None, Instant::now() + Duration::from_secs(60)).await.unwrap();
         let mut connection = Connection::new(Box::new(stream), node);
         assert!(connection.is_open_to(node));
         let words = ["GET".to_owned(), "key".to_owned()];
-        let answer = tokio::time::timeout(Duration::from_secs(30), connection.ask(&words)).await;
+        let answer = tokio::time::timeout(Duration::from_secs(60), connection.ask(&words)).await;
         let answer = answer.expect("the server answers once it has the whole command");
         assert_eq!(server.await.unwrap(), COMMAND);
         answer

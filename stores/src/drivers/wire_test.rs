@@ -1,12 +1,29 @@
 //! A server that misbehaves on command, for the tests of the clients.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::system::NodeId;
+
+/// The timeout of a call. Only [`Act::Hang`] lets it expire.
+pub(crate) const OP_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The hosts of a loopback subnet that no other test uses, so that a closed port stays closed.
+pub(crate) fn own_subnet() -> impl Fn(u8) -> IpAddr {
+    static SUBNETS: AtomicU16 = AtomicU16::new(77 << 8);
+    let [high, low] = SUBNETS.fetch_add(1, Ordering::Relaxed).to_be_bytes();
+    move |host| Ipv4Addr::new(127, high, low, host).into()
+}
+
+/// Awaits a call, and fails if it ignores its timeout.
+pub(crate) async fn guarded<T>(call: impl Future<Output = T>) -> T {
+    tokio::time::timeout(OP_TIMEOUT * 2, call).await.expect("the call ends with its timeout")
+}
 
 /// The behaviour of the server on one connection.
 #[derive(Clone, Debug)]
@@ -21,7 +38,7 @@ pub(crate) enum Act {
     CloseAfterRequest,
     /// Reads the request, sends a status and half a body, then closes.
     CloseInAnswer,
-    /// Reads the request and never answers.
+    /// Reads the request, advances the clock of the runtime by [`OP_TIMEOUT`], and never answers.
     Hang,
 }
 
@@ -37,7 +54,8 @@ pub(crate) struct Servers {
 /// Starts a node per script; each request consumes one act of its node's script, the last of which repeats. A node
 /// without a script does not listen.
 pub(crate) async fn serve(scripts: &[Option<Vec<Act>>]) -> Servers {
-    let address = |n: usize| IpAddr::V4(Ipv4Addr::new(127, 0, 77, n as u8 + 1));
+    let host = own_subnet();
+    let address = |position: usize| host(position as u8 + 1);
     let requests = Arc::new(Mutex::new(Vec::new()));
     // The first to listen finds a free port; the addresses of the others are theirs alone.
     let mut port = 0;
@@ -111,7 +129,12 @@ async fn converse(
                     .ok()?;
                 return None;
             }
-            Act::Hang => std::future::pending().await,
+            Act::Hang => {
+                tokio::time::pause();
+                tokio::time::advance(OP_TIMEOUT).await;
+                tokio::time::resume();
+                return std::future::pending().await;
+            }
             Act::CloseAtOnce | Act::CloseAfterRequest => return None,
         }
     }

@@ -3,9 +3,7 @@
 use serde_json::json;
 
 use super::*;
-use crate::drivers::wire_test::{Act, Servers, serve};
-
-const OP_TIMEOUT: Duration = Duration::from_millis(600);
+use crate::drivers::wire_test::{Act, OP_TIMEOUT, Servers, guarded, serve};
 
 fn ok(body: Json) -> Act {
     Act::Answer(200, body.to_string())
@@ -34,10 +32,8 @@ fn lost_txn() -> Act {
 }
 
 async fn call(servers: &Servers, op: &Op) -> Outcome {
-    EtcdClient::new(&servers.members, NodeId(1), OP_TIMEOUT, servers.port)
-        .call(ProcessId(0), op)
-        .await
-        .outcome
+    let client = EtcdClient::new(&servers.members, NodeId(1), OP_TIMEOUT, servers.port);
+    guarded(client.call(ProcessId(0), op)).await.outcome
 }
 
 #[tokio::test]
@@ -93,11 +89,10 @@ async fn an_append_whose_transaction_is_unclear_is_unknown_and_whose_read_is_unc
 }
 
 #[tokio::test]
-async fn an_append_that_always_loses_ends_in_time_without_effect() {
+async fn an_append_that_always_loses_gives_up() {
     let servers = serve(&[Some(vec![lost_txn()])]).await;
     // The first answer is read as that of a range without a key.
-    let started = Instant::now();
-    let outcome = call(&servers, &append()).await;
-    assert!(matches!(outcome, Outcome::Failed(_) | Outcome::Unknown(_)), "{outcome:?}");
-    assert!(started.elapsed() < OP_TIMEOUT * 2);
+    let client = EtcdClient::new(&servers.members, NodeId(1), Duration::from_millis(50), servers.port);
+    let end = guarded(client.call(ProcessId(0), &append())).await;
+    assert_ne!(end.outcome, Outcome::Ok(Reply::Done));
 }

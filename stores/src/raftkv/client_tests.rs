@@ -1,9 +1,7 @@
 //! The outcomes that the client of the bundled store gives for answers and for silence.
 
 use super::*;
-use crate::drivers::wire_test::{Act, Servers, serve};
-
-const OP_TIMEOUT: Duration = Duration::from_millis(600);
+use crate::drivers::wire_test::{Act, OP_TIMEOUT, Servers, guarded, serve};
 
 fn write() -> Op {
     Op::Write { key: Key::new("r1"), value: Value::Int(7) }
@@ -35,9 +33,7 @@ async fn calls(servers: &Servers, ops: &[Op]) -> Vec<Completion> {
     let client = client(servers);
     let mut ends = Vec::new();
     for op in ops {
-        let started = Instant::now();
-        ends.push(client.call(ProcessId(4), op).await);
-        assert!(started.elapsed() < OP_TIMEOUT * 2, "{op:?} took {:?}", started.elapsed());
+        ends.push(guarded(client.call(ProcessId(4), op)).await);
     }
     ends
 }

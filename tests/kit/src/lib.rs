@@ -1,24 +1,30 @@
-//! What the tests of all crates share: their two tiers, and a runner that can skip a test while it runs.
-//!
-//! The quick tier is `cargo test --workspace`. The full tier adds the tests with `#[ignore = "slow"]` by `--include-ignored`, and
-//! the full [`rounds`] by the variable `RAFTCHECK_TEST_ALL`.
+//! What the tests of all crates share: their seed, their number of rounds, and a runner that can skip a test while it runs.
+//! `docs/testing.md` describes the commands and the variables.
 //!
 //! Invariant: a test that this host cannot run, even in part, never counts as passed. The built-in runner cannot report that, so
 //! test programs that need something of the host use [`main`] or [`trial`].
 
 use std::cell::RefCell;
+use std::ops::Range;
 use std::process::ExitCode;
 
 #[doc(hidden)]
 pub use inventory::submit;
 pub use libtest_mimic::{Arguments, Trial};
 use libtest_mimic::{Completion, Failed};
-pub use testkit_macros::test;
+use proptest::test_runner::{Config, RngSeed};
+pub use testkit_macros::{cases, test};
 
-/// The variable that asks for the full tier.
-pub const FULL_TIER: &str = "RAFTCHECK_TEST_ALL";
+/// If this variable is set, a test fails where it would be skipped for lack of a program or a device.
+pub const NO_SKIPS: &str = "RAFTCHECK_TEST_ALL";
 
-/// The quick tier does one round in this many.
+/// The variable that replaces the default seed. The program reads it too, wherever it would draw a seed.
+const SEED: &str = "RAFTCHECK_TEST_SEED";
+
+/// If this variable is set, [`rounds`] returns all rounds.
+const FULL_ROUNDS: &str = "RAFTCHECK_TEST_FULL_ROUNDS";
+
+/// By default, a test does one round in this many.
 const QUICK_DIVISOR: u32 = 20;
 
 thread_local! {
@@ -26,23 +32,47 @@ thread_local! {
     static SKIPPED: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
 }
 
-fn is_full_tier() -> bool {
-    std::env::var_os(FULL_TIER).is_some()
+fn is_set(variable: &str) -> bool {
+    std::env::var_os(variable).is_some()
 }
 
-/// The rounds of a property test, a fuzzer or a simulation: all of them in the full tier, and a twentieth in the quick one.
+/// The seed of every random choice of a test. It is 1 unless `RAFTCHECK_TEST_SEED` gives another.
+pub fn seed() -> u64 {
+    let Ok(text) = std::env::var(SEED) else { return 1 };
+    text.parse::<u32>()
+        .unwrap_or_else(|_| panic!("{SEED} must be a number below 2^32, but is {text:?}"))
+        .into()
+}
+
+/// The seeds of a test that needs one for each round. They start at 0 by default, and no two values of [`seed`] share one.
+pub fn seeds(count: u32) -> Range<u64> {
+    let first = seed().wrapping_sub(1) << 32;
+    first..first + u64::from(count)
+}
+
+/// The configuration of every `proptest!` block. It writes no regression files, because the [`seed`] reproduces a failure.
+pub fn proptest_config(cases: u32) -> Config {
+    Config { cases, rng_seed: RngSeed::Fixed(seed()), failure_persistence: None, ..Config::default() }
+}
+
+/// The rounds of a property test, a fuzzer or a simulation: all of them in `.ci/slow`, and otherwise a twentieth.
 pub fn rounds(full: u32) -> u32 {
-    if is_full_tier() { full } else { full.div_ceil(QUICK_DIVISOR) }
+    quick_or_full(full.div_ceil(QUICK_DIVISOR), full)
 }
 
-/// Says that this host cannot test something. The test is then reported as ignored. In the full tier it fails.
+/// Like [`rounds`], for a size, a stride, or a number of rounds of which a twentieth is not the right share.
+pub fn quick_or_full<T>(quick: T, full: T) -> T {
+    if is_set(FULL_ROUNDS) { full } else { quick }
+}
+
+/// Says that this host cannot test something. The test is then reported as ignored, or fails under [`NO_SKIPS`].
 #[track_caller]
 pub fn not_tested(why: impl std::fmt::Display) {
-    assert!(!is_full_tier(), "{FULL_TIER} is set, but: {why}");
+    assert!(!is_set(NO_SKIPS), "{NO_SKIPS} is set, but: {why}");
     unsupported(why);
 }
 
-/// Like [`not_tested`], for what nobody can install, such as a feature of the kernel. The test is ignored in the full tier too.
+/// Like [`not_tested`], for what nobody can install, such as a feature of the kernel. The test is always reported as ignored.
 pub fn unsupported(why: impl std::fmt::Display) {
     SKIPPED.with_borrow_mut(|skipped| {
         skipped.as_mut().expect("only the thread of a test can skip it").push(why.to_string());
@@ -92,24 +122,56 @@ pub fn run(tests: Vec<Trial>, threads: usize) -> ExitCode {
 
 const TAKE_A_VALUE: [&str; 6] = ["--skip", "--test-threads", "--color", "--format", "--logfile", "-Z"];
 
-/// A function with the attribute [`macro@test`].
+/// One row of a table of tests. A function with the attribute [`macro@cases`] returns the rows.
+pub struct Case {
+    name: String,
+    run: Box<dyn FnOnce() + Send>,
+}
+
+impl Case {
+    /// The name of the test is that of the function, followed by `::` and this name.
+    pub fn new(name: impl Into<String>, run: impl FnOnce() + Send + 'static) -> Self {
+        Self { name: name.into(), run: Box::new(run) }
+    }
+}
+
+/// A function with the attribute [`macro@test`] or [`macro@cases`].
 #[doc(hidden)]
 pub struct Test {
     pub module: &'static str,
     pub name: &'static str,
     pub is_ignored: bool,
-    pub run: fn(),
+    pub body: Body,
+}
+
+#[doc(hidden)]
+pub enum Body {
+    Test(fn()),
+    Cases(fn() -> Vec<Case>),
 }
 
 inventory::collect!(Test);
 
-/// Runs the functions of this program that have the attribute [`macro@test`].
+impl Test {
+    fn trials(&self) -> impl Iterator<Item = Trial> {
+        let path = Vec::from_iter(self.module.split("::").skip(1).chain([self.name])).join("::");
+        let trials = match self.body {
+            Body::Test(run) => vec![trial(path, run)],
+            Body::Cases(cases) => {
+                let cases = cases();
+                assert!(!cases.is_empty(), "{path} has no cases");
+                cases.into_iter().map(|case| trial(format!("{path}::{}", case.name), case.run)).collect()
+            }
+        };
+        trials.into_iter().map(|trial| trial.with_ignored_flag(self.is_ignored))
+    }
+}
+
+/// Runs the tests of this program, and passes the [`seed`] on to every process that they start. Call it first in `main`.
 pub fn main(threads: usize) -> ExitCode {
-    let of_function = |test: &Test| {
-        let path: Vec<&str> = test.module.split("::").skip(1).chain([test.name]).collect();
-        trial(path.join("::"), test.run).with_ignored_flag(test.is_ignored)
-    };
-    let mut tests: Vec<Trial> = inventory::iter::<Test>().map(of_function).collect();
+    // SAFETY: the program has not started a thread yet.
+    unsafe { std::env::set_var(SEED, seed().to_string()) };
+    let mut tests: Vec<Trial> = inventory::iter::<Test>().flat_map(Test::trials).collect();
     tests.sort_by(|one, other| one.name().cmp(other.name()));
     run(tests, threads)
 }
@@ -118,14 +180,14 @@ pub fn main(threads: usize) -> ExitCode {
 mod tests {
     use libtest_mimic::Conclusion;
 
-    use super::{Arguments, is_full_tier, not_tested, trial};
+    use super::{Arguments, NO_SKIPS, is_set, not_tested, trial};
 
     #[test]
     fn a_test_that_leaves_something_out_is_never_counted_as_passed() {
         let tests = vec![trial("whole".into(), || ()), trial("partial".into(), || not_tested("no device"))];
         let arguments = Arguments { logfile: Some("/dev/null".into()), ..Arguments::default() };
         let Conclusion { num_passed, num_ignored, num_failed, .. } = libtest_mimic::run(&arguments, tests);
-        let expected = if is_full_tier() { (1, 0, 1) } else { (1, 1, 0) };
+        let expected = if is_set(NO_SKIPS) { (1, 0, 1) } else { (1, 1, 0) };
         assert_eq!((num_passed, num_ignored, num_failed), expected);
     }
 }

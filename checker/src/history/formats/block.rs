@@ -257,7 +257,7 @@ mod tests {
     fn lines_are_read_by_their_layout_as_they_are_read_without() {
         let mut by_layout = 0;
         let mut all = 0;
-        for seed in 0..20_000 {
+        for seed in testkit::seeds(testkit::rounds(20_000)) {
             let mut random = Random::new(seed);
             // The window of a gap needs something after it.
             let mut text =

@@ -47,8 +47,8 @@ fn random_damage_never_panics() {
         "\u{e4}",
         "9999999999999999999",
     ];
-    let mut rng = rand_chacha::ChaCha8Rng::seed_from_u64(5);
-    for round in 0..40_000 {
+    let mut rng = rand_chacha::ChaCha8Rng::seed_from_u64(testkit::seed());
+    for round in 0..testkit::rounds(40_000) as usize {
         let mut text = seeds[round % seeds.len()].clone().into_bytes();
         for _ in 0..rng.random_range(1..4) {
             let from = rng.random_range(0..=text.len());

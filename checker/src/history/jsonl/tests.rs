@@ -85,6 +85,8 @@ fn parse(text: &str) -> Result<(History, Ending), JsonlError> {
 }
 
 proptest! {
+    #![proptest_config(testkit::proptest_config(testkit::rounds(512)))]
+
     #[test]
     fn what_is_written_is_read_back(history in histories()) {
         let (back, ending) = parse(&written(&history)).unwrap();

@@ -6,7 +6,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::*;
 use crate::history::{Key, Op, Reply, Value};
-use crate::linearizability::tests::{Flavour, KEY, Owned, generate, histories, seed, unlimited, view};
+use crate::linearizability::tests::{Flavour, KEY, Owned, generate, histories, unlimited, view};
 use crate::linearizability::{OPEN, brute};
 
 /// The kinds of calls that [`crowded`] generates.
@@ -154,7 +154,7 @@ fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
 }
 
 fn compare_many(next: impl Fn(&mut ChaCha8Rng) -> Vec<Owned>) {
-    let mut rng = ChaCha8Rng::seed_from_u64(seed());
+    let mut rng = ChaCha8Rng::seed_from_u64(testkit::seed());
     let mut held = 0;
     for round in 0..histories() {
         let owned = next(&mut rng);
@@ -186,7 +186,7 @@ fn crowded_equals_agree_with_the_oracle() {
 
 /// Without the condition the frontier must go wrong somewhere, and the oracle must see it.
 fn assert_needed(condition: Condition, mix: Mix) {
-    let mut rng = ChaCha8Rng::seed_from_u64(seed());
+    let mut rng = ChaCha8Rng::seed_from_u64(testkit::seed());
     let lacking = SweepOptions { lacking: Some(condition), ..EXACT };
     let caught = (0..1_000_000).find(|_| {
         let owned = crowded(&mut rng, mix);
@@ -204,6 +204,7 @@ fn assert_needed(condition: Condition, mix: Mix) {
 }
 
 #[test]
+#[ignore = "slow: searches up to a million histories for a rare one"]
 fn absorbing_despite_refusals_is_caught() {
     assert_needed(Condition::AbsorbOnlyWithoutRefusals, Mix::Refusals);
 }

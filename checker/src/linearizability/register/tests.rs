@@ -8,11 +8,11 @@ use rand_chacha::ChaCha8Rng;
 
 use super::*;
 use crate::history::Key;
-use crate::linearizability::tests::{Flavour, KEY, Owned, generate, histories, seed, unlimited, view};
+use crate::linearizability::tests::{Flavour, KEY, Owned, generate, histories, unlimited, view};
 use crate::linearizability::{OPEN, brute};
 
 fn each(flavour: Flavour, mut look: impl FnMut(&[Call<'_>], bool, &mut ChaCha8Rng, &dyn Fn() -> String)) {
-    let mut rng = ChaCha8Rng::seed_from_u64(seed());
+    let mut rng = ChaCha8Rng::seed_from_u64(testkit::seed());
     for round in 0..histories() {
         let owned = generate(&mut rng, flavour);
         let calls = view(&owned);
@@ -182,7 +182,7 @@ fn crowd(open: u32, reads: &[i64]) -> Vec<Owned> {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "slow: decides histories with thousands of concurrent calls"]
 fn thousands_of_open_calls_are_decided_by_the_frontier() {
     for open in [60, 65, 130, 300, 1_100] {
         let owned = crowd(open, &[3, 3]);

@@ -82,10 +82,11 @@ fn lines(chance: &mut ChaCha12Rng) -> String {
 
 #[test]
 fn leaders_are_compared_with_what_was_committed_as_if_whole_logs_were_looked_through() {
-    let mut chance = ChaCha12Rng::seed_from_u64(7);
+    let mut chance = ChaCha12Rng::seed_from_u64(testkit::seed());
     let mut violated = 0;
     let mut holds = 0;
-    for _ in 0..3000 {
+    let rounds = testkit::rounds(10_000);
+    for _ in 0..rounds {
         let lines = lines(&mut chance);
         let trace = trace(&lines);
         match (oracle(&trace), judge_run("leader-completeness", &History::default(), None, &trace)) {
@@ -100,5 +101,5 @@ fn leaders_are_compared_with_what_was_committed_as_if_whole_logs_were_looked_thr
             (oracle, verdict) => panic!("{oracle:?} {verdict:?}\n{lines}"),
         }
     }
-    assert!(violated > 300 && holds > 300, "{violated} {holds}");
+    assert!(violated.min(holds) > rounds / 10, "{violated} {holds}");
 }

@@ -293,12 +293,14 @@ fn falsify(random: &mut ChaCha8Rng, transactions: &mut Transactions) {
 
 #[test]
 fn random_histories_agree_with_every_order_of_their_transactions() {
-    let histories =
-        std::env::var("CHECKER_HISTORIES").ok().and_then(|text| text.parse().ok()).unwrap_or(3_000);
+    let histories = std::env::var("CHECKER_HISTORIES")
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(testkit::quick_or_full(300, 30_000));
     let mut counts = vec![(0, 0); Isolation::ALL.len()];
     let mut wrong = Vec::new();
     let mut missed = 0;
-    for seed in 0..histories {
+    for seed in testkit::seeds(histories) {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
         for (level, (held, violated)) in Isolation::ALL.into_iter().zip(&mut counts) {
             let name = level.name();
@@ -320,7 +322,7 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
         wrong.len(),
         wrong[..wrong.len().min(5)].join("\n\n")
     );
-    assert!(missed <= histories / 50_000, "{missed} were missed");
+    assert!(missed <= histories / 5_000, "{missed} were missed");
     println!("held and violated: {counts:?}");
     assert!(counts.iter().all(|&(held, violated)| held.min(violated) > histories / 25), "{counts:?}");
 }

@@ -220,8 +220,8 @@ fn of_snapshots(chance: &mut ChaCha8Rng, count: usize) -> Transactions {
 
 #[test]
 fn a_long_history_of_snapshots_is_not_serializable_and_no_more() {
-    for seed in 0..4 {
-        let all = of_snapshots(&mut ChaCha8Rng::seed_from_u64(seed), 3000);
+    for seed in testkit::seeds(testkit::rounds(4)) {
+        let all = of_snapshots(&mut ChaCha8Rng::seed_from_u64(seed), testkit::quick_or_full(1000, 3000));
         assert!(matches!(judge(&all, Consistency::SnapshotIsolation.into()), Verdict::Holds(_)), "{seed}");
         assert!(matches!(judge(&all, Consistency::Serializable.into()), Verdict::Violated(_)), "{seed}");
     }
@@ -229,11 +229,13 @@ fn a_long_history_of_snapshots_is_not_serializable_and_no_more() {
 
 #[test]
 fn random_histories_agree_with_every_order_of_their_transactions() {
-    let histories =
-        std::env::var("CHECKER_HISTORIES").ok().and_then(|text| text.parse().ok()).unwrap_or(2_000);
+    let histories = std::env::var("CHECKER_HISTORIES")
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(testkit::rounds(5_000));
     let levels = Isolation::ALL.into_iter().filter(|level| level.base() > Consistency::ReadUncommitted);
     let mut counts = [0, 0];
-    for seed in 0..histories {
+    for seed in testkit::seeds(histories) {
         let chance = &mut ChaCha8Rng::seed_from_u64(seed);
         let all = if seed % 4 == 0 { tangled(chance) } else { short(chance) };
         for level in levels.clone().filter(|level| seed % 4 != 0 || !level.name().starts_with("str")) {

@@ -127,7 +127,7 @@ fn no_cycle_is_shorter_than_the_one_that_is_shown() {
         std::env::var("CHECKER_HISTORIES").ok().and_then(|text| text.parse().ok()).unwrap_or(3_000);
     let budget = Budget { expired: &|| false, memory_bytes: usize::MAX };
     let mut lengths = [0; 6];
-    for seed in 0..histories {
+    for seed in testkit::seeds(histories) {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
         let mut found = Vec::new();
         look(&transactions, Isolation::default(), &mut BudgetWatch::new(&budget), &mut found)

@@ -130,7 +130,7 @@ mod tests {
             nodes_max: 5,
         };
         let (tuned, uniform) = (with(&SearchOptions::TUNED.rounds), with(&SearchOptions::UNIFORM.rounds));
-        for seed in 0..5 {
+        for seed in 0..testkit::rounds(5).into() {
             assert_eq!(chosen(&tuned, 15, seed).faults().len(), offer.faults.len());
             assert!(chosen(&tuned, 100, seed).share().0 > chosen(&uniform, 100, seed).share().0);
         }

@@ -15,7 +15,11 @@ use crate::keep_going_tests::finding;
 
 const FUNCTIONS: [&str; 5] = ["commit", "handle", "recover", "serve", "snapshots"];
 const LINES: [&str; 3] = ["kv.c:50", "kv.c:51", "kv.c:52"];
-const SEEDS: u64 = 20;
+
+/// The number of simulated reproductions. The thresholds below are measured on the first seeds, so these do not vary.
+fn samples() -> usize {
+    testkit::quick_or_full(5, 20)
+}
 
 /// The chance of a failure, from the classes of the faults, the places of the stalls, and the turns.
 type Bug = fn(&BTreeSet<String>, &[&str], u32) -> f64;
@@ -95,7 +99,7 @@ fn reproduced_as(anomaly: Option<Anomaly>, steps: &str, bug: Bug, runs: usize) -
             Store { bug, random: RefCell::new(ChaCha12Rng::seed_from_u64(seed)), runs_left: Cell::new(runs) };
         reproduce(suite.clone(), &cause, &forms, &store)
     };
-    (0..SEEDS).map(with_seed).collect()
+    (0..samples() as u64).map(with_seed).collect()
 }
 
 fn count(all: &[Reproduced], is_right: impl Fn(&Reproduced) -> bool) -> usize {
@@ -121,7 +125,7 @@ fn a_race_that_luck_has_shown_gets_its_place_and_loses_the_other_faults() {
             && one.needs == one.proven_needs
             && one.line.as_deref() == Some("kv.c:51")
     };
-    assert!(count(&all, is_right) >= 18, "{}", count(&all, is_right));
+    assert!(count(&all, is_right) >= samples() * 9 / 10, "{}", count(&all, is_right));
 }
 
 #[test]
@@ -133,7 +137,7 @@ fn a_race_that_came_before_the_first_stall_of_its_episode_gets_its_place() {
         let cause = one.example.as_ref().and_then(|example| example.finding.cause.as_ref());
         one.proven_needs.contains(STALL) && cause.is_some_and(|cause| cause.stalled_places.len() == 1)
     };
-    assert!(count(&all, has_place) >= 18, "{}", count(&all, has_place));
+    assert!(count(&all, has_place) >= samples() * 9 / 10, "{}", count(&all, has_place));
 }
 
 #[test]
@@ -143,7 +147,7 @@ fn a_bug_that_any_failover_shows_gets_one_id_whichever_fault_has_found_it() {
     for steps in ["wait: write, pause: { for: 1s }", "wait: write, partition: { for: 1s }", MANY] {
         assert_eq!(
             count(&reproduced(steps, failover, 1000), |one| one.proven_needs == set(&["kill"])),
-            20,
+            samples(),
             "{steps}"
         );
     }
@@ -158,14 +162,14 @@ fn a_bug_that_a_partition_always_shows_is_not_blamed_on_a_stall_that_helps_a_kil
             (false, has_kill) => f64::from(has_kill),
         };
     let all = reproduced("wait: write, partition: { for: 1s }", commits_alone, 1000);
-    assert_eq!(count(&all, |one| one.proven_needs == set(&["network"])), 20);
+    assert_eq!(count(&all, |one| one.proven_needs == set(&["network"])), samples());
 }
 
 #[test]
 fn a_stale_read_never_takes_the_place_of_a_lost_write() {
     // The runs of these stores show no anomaly at all, which is weaker still.
     let all = reproduced_as(Some(Anomaly::LostWrite), MANY, |_, _, _| 1.0, 1000);
-    assert_eq!(count(&all, |one| one.example.is_none() && one.needs.len() == 3), 20);
+    assert_eq!(count(&all, |one| one.example.is_none() && one.needs.len() == 3), samples());
 }
 
 #[test]
@@ -173,13 +177,13 @@ fn a_rare_bug_gets_more_turns_and_is_seldom_blamed_on_a_stall() {
     let rare: Bug =
         |classes, _, turns| if classes.contains("slow-disk") { 1.0 - 0.5f64.powi(turns as i32) } else { 0.0 };
     let all = reproduced(MANY, rare, 1000);
-    assert!(count(&all, |one| one.needs == set(&["slow-disk"])) >= 18);
+    assert!(count(&all, |one| one.needs == set(&["slow-disk"])) >= samples() * 9 / 10);
     assert!(
         count(&all, |one| one
             .example
             .as_ref()
             .is_some_and(|example| example.finding.suite.contains("repeat: 4")))
-            >= 15
+            >= samples() * 3 / 4
     );
     assert!(count(&all, |one| one.proven_needs.contains(STALL)) <= 1);
 }
@@ -193,6 +197,6 @@ fn nothing_is_proven_without_time_or_without_a_failure() {
                 && one.needs.len() == 3
                 && (one.vain_runs > Some(0)) == (runs > 0)
         };
-        assert_eq!(count(&reproduced(MANY, bug, runs), is_untouched), 20);
+        assert_eq!(count(&reproduced(MANY, bug, runs), is_untouched), samples());
     }
 }

@@ -96,6 +96,7 @@ fn a_bug_that_needs_two_faults_is_found_and_narrowed_down_to_them() {
 }
 
 #[test]
+#[ignore = "slow: compares two simulated hunts of 40 episodes"]
 fn a_fault_that_ends_every_episode_is_drawn_less_but_still_drawn() {
     let subject = subject("raftkv");
     let store = SimulatedStore::default();

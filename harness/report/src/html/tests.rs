@@ -229,10 +229,11 @@ fn the_page_shows_the_counterexample_without_its_script() {
 }
 
 #[test]
-fn a_million_operations_make_a_small_page() {
-    let made = Made::of(200_000, |at| Key::new(format!("key-{}", at % 5_000)), |at| Value::Int(at as i64));
-    let recording = made.recording(1_000_000, 50);
-    let (page, text) = page(&recording, &[500_000, 500_002], "reason");
+fn a_long_history_makes_a_small_page() {
+    let count = testkit::quick_or_full(100_000, 1_000_000);
+    let made = Made::of(count / 5, |at| Key::new(format!("key-{}", at % 5_000)), |at| Value::Int(at as i64));
+    let recording = made.recording(count, 50);
+    let (page, text) = page(&recording, &[count / 2, count / 2 + 2], "reason");
     assert!(text.len() < LARGEST, "{} bytes", text.len());
     parse(&text);
     let tab = &page.picture.tabs[0];
@@ -247,7 +248,7 @@ fn a_million_operations_make_a_small_page() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "slow: renders a history of several hundred megabytes"]
 fn long_values_and_many_clients_make_a_small_page() {
     let long = "v".repeat(20_000);
     let made =

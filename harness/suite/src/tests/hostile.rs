@@ -30,14 +30,14 @@ fn well_formed(problems: &Problems) {
 
 #[test]
 fn every_truncation() {
-    for end in 0..PARTITION.len() {
+    for end in (0..PARTITION.len()).step_by(testkit::quick_or_full(7, 1)) {
         survives(&PARTITION.as_bytes()[..end]);
     }
 }
 
 #[test]
 fn every_single_deletion() {
-    for at in 0..PARTITION.len() {
+    for at in (0..PARTITION.len()).step_by(testkit::quick_or_full(7, 1)) {
         let mut bytes = PARTITION.as_bytes().to_vec();
         bytes.remove(at);
         survives(&bytes);
@@ -48,7 +48,8 @@ fn every_single_deletion() {
 fn random_mutations() {
     const ALPHABET: &[u8] = b" \n\t:-,[]{}\"'#&*!|>%@`?<=.~0159asnms/\xff\xc3\xa9\x00\r";
     let mut accepted = 0;
-    for seed in 0..4000 {
+    let rounds = testkit::rounds(4000);
+    for seed in testkit::seeds(rounds) {
         let mut rng = ChaCha8Rng::seed_from_u64(seed);
         let mut bytes = PARTITION.as_bytes().to_vec();
         for _ in 0..rng.random_range(1..6) {
@@ -69,7 +70,7 @@ fn random_mutations() {
         accepted += u32::from(survives(&bytes));
     }
     // Some mutations only touch spaces or digits; if none were accepted, the test would test nothing.
-    assert!((10..3000).contains(&accepted), "{accepted} of 4000 mutations were accepted");
+    assert!((1..rounds * 3 / 4).contains(&accepted), "{accepted} of {rounds} mutations were accepted");
 }
 
 #[test]

@@ -169,7 +169,7 @@ fn a_matrix_is_valid_against_the_schema() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "slow: expands thousands of templates"]
 fn templates_cannot_make_a_suite_grow_without_end() {
     let value = "x".repeat(1000);
     let text = "${{ v }}".repeat(2000);

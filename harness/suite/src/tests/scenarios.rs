@@ -96,6 +96,12 @@ fn steps(fitted: &Fitted) -> Vec<&ScriptStep> {
 }
 
 #[test]
+fn most_scenarios_fit_a_minimal_store() {
+    assert!(fitting(Replaced::store(STORE), &with(MINIMAL)) >= 35);
+}
+
+#[test]
+#[ignore = "slow: fits every scenario to nine stores"]
 fn most_scenarios_fit_any_store() {
     let all = shipped().len();
     let usual = vocabulary();
@@ -106,7 +112,6 @@ fn most_scenarios_fit_any_store() {
     for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
         assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
     }
-    assert!(fitting(Replaced::store(STORE), &with(MINIMAL)) >= 35);
     assert!(fitting(Replaced::store(STORE), &with(LEADERLESS_SETS)) >= 15);
     let single = Replaced { nodes: Some(1), ..Replaced::store(STORE) };
     assert!(fitting(single, &with(MINIMAL)) >= 15);

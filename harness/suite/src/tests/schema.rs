@@ -48,7 +48,7 @@ pub(super) fn invalid(schema: &Value, value: &Value, path: &str) -> Option<Strin
     }
     if let Some(variants) = schema.get("anyOf").and_then(Value::as_array) {
         let failures: Vec<String> =
-            variants.iter().filter_map(|variant| invalid(variant, value, path)).collect();
+            variants.iter().map_while(|variant| invalid(variant, value, path)).collect();
         if failures.len() == variants.len() {
             return Some(failures.join("; "));
         }

@@ -166,7 +166,10 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
         let bytes = std::fs::read(&path).unwrap();
         // These two damage one node, which must be a minority.
         let needs_three = path.ends_with("replaced-disk.yaml") || path.ends_with("forgetful-disk.yaml");
-        for nodes in [2, 3, 4, 7].into_iter().filter(|nodes| *nodes > 2 || !needs_three) {
+        for nodes in testkit::quick_or_full(vec![2, 7], vec![2, 3, 4, 7])
+            .into_iter()
+            .filter(|nodes| *nodes > 2 || !needs_three)
+        {
             for store in [None, Some("my-kv.yaml"), Some("etcd-gateway")] {
                 let replaced = crate::Replaced { store, nodes: Some(nodes), ..Default::default() };
                 if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &vocabulary) {
@@ -203,15 +206,16 @@ fn a_suite_names_its_store_file() {
 fn every_store_that_comes_with_raftcheck_is_read_and_fits_the_schema() {
     use super::schema::{invalid, yaml};
     use crate::{shipped, store_schema};
+    let schema = store_schema();
     for name in shipped::names() {
         let (file, text) = shipped::files(name).next().unwrap();
         let store =
             read_store(file, text.as_bytes(), "/".as_ref()).unwrap_or_else(|problems| panic!("{problems}"));
         assert_eq!(store.name, name);
         assert!(!store.install.is_empty() && !store.about.is_empty(), "{name}");
-        assert_eq!(invalid(&store_schema(), &yaml(text), name), None);
+        assert_eq!(invalid(&schema, &yaml(text), name), None);
     }
-    assert!(invalid(&store_schema(), &yaml("name: a\nstart: b\nreddy: {}"), "store").is_some());
+    assert!(invalid(&schema, &yaml("name: a\nstart: b\nreddy: {}"), "store").is_some());
 }
 
 #[test]

@@ -41,16 +41,17 @@ fn every_suite_is_read_and_valid() {
     for path in found {
         let source = fs::read_to_string(&path).expect("a suite can be read");
         println!("{}", path.display());
-        assert_eq!(invalid(&schema, &yaml(&source), "suite"), None);
+        let tree = yaml(&source);
+        assert_eq!(invalid(&schema, &tree, "suite"), None);
         // A portable scenario need not fit the bundled node. The tests of scenarios read each one for several stores.
-        if crate::scenario::outline("suite", source.as_bytes()).is_ok() {
+        if tree.get("scenario").is_some() && crate::scenario::outline("suite", source.as_bytes()).is_ok() {
             continue;
         }
-        accept(&source);
+        let file = read_file("suite", source.as_bytes(), &[], &vocabulary())
+            .unwrap_or_else(|problems| panic!("{problems}"));
         let comments = source.lines().take_while(|line| line.starts_with("# ")).count();
         // A question says itself what the suite shows.
-        let question = read_file("suite", source.as_bytes(), &[], &vocabulary())
-            .is_ok_and(|file| file.question.is_some());
+        let question = file.question.is_some();
         assert!(
             comments == 2 || question || source.starts_with("# This suite violated"),
             "{}: a suite opens with what it shows, in two lines",

@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn each_kind_of_answer_keeps_its_screen_in_both_languages() {
         let saved: Vec<(Calibration, Answer)> =
-            serde_json::from_str(include_str!("../../../../tests/screens/answers.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../tests/command/screens/answers.json")).unwrap();
         for (name, language) in [("answers-en", Language::En), ("answers-zh", Language::Zh)] {
             let screen = |(calibration, answer): &(Calibration, Answer)| {
                 store(calibration, language) + &row(std::slice::from_ref(answer), calibration, language)
@@ -270,7 +270,7 @@ mod tests {
             let text = Vec::from_iter(saved.iter().map(screen)).join("\n");
             // The styles depend on the terminal of the test.
             let text = String::from_utf8_lossy(&stores::logs::without_colours(text.as_bytes())).into_owned();
-            let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/screens");
+            let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/command/screens");
             insta::with_settings!({ snapshot_path => folder, prepend_module_to_snapshot => false, omit_expression => true }, {
                 insta::assert_snapshot!(name, report::terminal::wrap(&text, 80));
             });

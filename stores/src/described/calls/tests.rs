@@ -8,6 +8,7 @@ use vocabulary::Key;
 use super::super::outcome::{Meanings, Pattern};
 use super::super::{ClientDescription, RequestTemplate, Transport};
 use super::*;
+use crate::drivers::wire_test::{OP_TIMEOUT, own_subnet};
 
 const DONE: Outcome = Outcome::Ok(Reply::Done);
 
@@ -55,7 +56,7 @@ async fn serve(
     steps: Vec<CallStep>,
     connections: Vec<Vec<String>>,
 ) -> (TemplateClient, JoinHandle<String>) {
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let listener = TcpListener::bind((own_subnet()(1), 0)).await.unwrap();
     let node = listener.local_addr().unwrap();
     let server = tokio::spawn(async move {
         let mut requests = String::new();
@@ -79,10 +80,7 @@ async fn serve(
     let client = ClientDescription { port: node.port(), calls, ..ClientDescription::default() };
     let store = Arc::new(Description { client, ..Description::default() });
     let members = [(NodeId(1), node.ip())];
-    (
-        TemplateClient::new((store, Arc::default()), [].into(), &members, NodeId(1), Duration::from_secs(30)),
-        server,
-    )
+    (TemplateClient::new((store, Arc::default()), [].into(), &members, NodeId(1), OP_TIMEOUT), server)
 }
 
 fn lines(replies: &[&str]) -> Vec<String> {
@@ -339,21 +337,23 @@ fn a_redirect_may_name_its_node_by_host_name() {
 
 #[tokio::test]
 async fn a_redirect_is_followed_to_a_node_of_the_cluster_and_nowhere_else() {
-    let ask = |address: &str| lines(&[&format!("-ASK 5 {address}:1")]);
-    for (address, is_followed) in [("127.0.0.3", true), ("127.0.0.9", false)] {
-        let (mut client, _first) = serve(&write(), vec![resp("SET {key} {value}")], vec![ask(address)]).await;
+    let ask = |address| lines(&[&format!("-ASK 5 {address}:1")]);
+    for (named, is_followed) in [(3, true), (9, false)] {
+        let host = own_subnet();
+        let (mut client, _first) =
+            serve(&write(), vec![resp("SET {key} {value}")], vec![ask(host(named))]).await;
         let port = client.description.client.port;
-        let third = TcpListener::bind(("127.0.0.3", port)).await.unwrap();
+        let third = TcpListener::bind((host(3), port)).await.unwrap();
         let mut store = Description::clone(&client.description);
         store.client.follow = vec!["ASK".to_owned()];
         store.client.calls[0].steps[0].meanings.failed.push(code("ASK"));
-        let members = [1, 2, 3].map(|number| (NodeId(number.into()), [127, 0, 0, number].into()));
+        let members = [client.addresses[0], (NodeId(2), host(2)), (NodeId(3), host(3))];
         client = TemplateClient::new(
             (Arc::new(store), Arc::default()),
             [].into(),
             &members,
             NodeId(1),
-            Duration::from_secs(30),
+            OP_TIMEOUT,
         );
         let first_request = async {
             let (mut stream, _) = third.accept().await.unwrap();

@@ -1,18 +1,32 @@
-//! `#[test]` for a test program that uses `testkit::main`.
+//! `#[test]` and `#[cases]` for a test program that uses `testkit::main`.
 
 use proc_macro::{TokenStream, TokenTree};
 
-/// Registers the function below it. As with the built-in attribute, an `#[ignore]` after it moves the test to the slow tier.
+/// Registers the function below it. As with the built-in attribute, an `#[ignore]` after it leaves the test out by default.
 #[proc_macro_attribute]
 pub fn test(_: TokenStream, item: TokenStream) -> TokenStream {
+    register(item, "Test")
+}
+
+/// Registers each `Case` that the function below it returns as a test of its own. An `#[ignore]` applies to all of them.
+#[proc_macro_attribute]
+pub fn cases(_: TokenStream, item: TokenStream) -> TokenStream {
+    register(item, "Cases")
+}
+
+fn register(item: TokenStream, body: &str) -> TokenStream {
     let tokens: Vec<TokenTree> = item.into_iter().collect();
-    let keyword =
-        tokens.iter().position(|token| token.to_string() == "fn").expect("#[test] stands before a function");
+    let keyword = tokens.iter().position(|token| token.to_string() == "fn").expect("a function follows");
     let name = &tokens[keyword + 1];
     let is_ignored = tokens[..keyword].iter().any(is_ignore_attribute);
     let registration = format!(
         "::testkit::submit! {{
-            ::testkit::Test {{ module: module_path!(), name: \"{name}\", is_ignored: {is_ignored}, run: {name} }}
+            ::testkit::Test {{
+                module: module_path!(),
+                name: \"{name}\",
+                is_ignored: {is_ignored},
+                body: ::testkit::Body::{body}({name}),
+            }}
         }}"
     );
     let mut output: TokenStream = registration.parse().expect("the registration is Rust");

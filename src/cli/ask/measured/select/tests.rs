@@ -69,14 +69,12 @@ fn each_title_of_the_list_finds_its_scenario() {
 }
 
 /// The rows that a text is answered with, and else its candidates.
-fn outcome(index: &BlackBoxIndex, query: &str) -> Result<Vec<Question>, Vec<&'static str>> {
+fn outcome(catalogue: &StoreCatalogue<'_>, query: &str) -> Result<Vec<Question>, Vec<&'static str>> {
+    let index = catalogue.index();
     if let Some(question) = broad(index, query) {
         return Ok(vec![question]);
     }
-    let mut subject = subject(None);
-    let QueryResult::Words(Understood { meant, candidates }) =
-        StoreCatalogue::new(index, &subject).unwrap().find(query)
-    else {
+    let QueryResult::Words(Understood { meant, candidates }) = catalogue.find(query) else {
         return Err(Vec::new());
     };
     if meant.is_empty() {
@@ -84,13 +82,15 @@ fn outcome(index: &BlackBoxIndex, query: &str) -> Result<Vec<Question>, Vec<&'st
     }
     let chosen =
         Chosen { names: meant.into_iter().map(str::to_owned).collect(), is_in_words: true, open: Vec::new() };
-    Ok(of_names(index, &chosen, Some(query), &mut subject).unwrap())
+    Ok(of_names(index, &chosen, Some(query), &mut subject(None)).unwrap())
 }
 
 /// With `--nocapture`, it prints the figures.
 #[test]
 fn the_words_of_operators_reach_the_right_rows_or_get_candidates() {
     let index = BlackBoxIndex::read().unwrap();
+    let subject = subject(None);
+    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
     let (mut right, mut open, mut wrong) = (0, 0, Vec::new());
     for line in include_str!("operators.tsv").lines().filter(|line| !line.starts_with('#')) {
         let (labels, query) = line.split_once('\t').unwrap();
@@ -100,7 +100,7 @@ fn the_words_of_operators_reach_the_right_rows_or_get_candidates() {
                 || (!question.rows.is_empty()
                     && question.rows.iter().all(|row| is_label(&row.question) || is_label(&row.id())))
         };
-        match outcome(&index, query) {
+        match outcome(&catalogue, query) {
             Ok(questions) if questions.iter().all(is_right) => right += 1,
             Ok(questions) => wrong.push(format!("{line} -> {}", questions[0].id)),
             Err(_) if is_label("?") => {}

@@ -1,0 +1,151 @@
+"""Turns the results of the hunts into Markdown."""
+
+import re
+from dataclasses import dataclass, field
+
+from known_bugs import Bug, Catalogue, Group
+
+HEAD = """| store | bug | its example came after | first found after | fixed version | report |
+|---|---|---|---|---|---|"""
+
+
+@dataclass(frozen=True)
+class Result:
+    """What the hunt of one subject gave. With a `problem`, it has no verdict."""
+
+    groups: list[Group] = field(default_factory=list)
+    episodes: int = 0
+    seconds: float = 0
+    problem: str = ""
+    warning: str = ""
+
+
+def duration(seconds: float) -> str:
+    minutes, rest = divmod(round(seconds), 60)
+    return f"{minutes} min {rest} s".removeprefix("0 min ").removesuffix(" 0 s")
+
+
+def counted(number: int, noun: str) -> str:
+    return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
+def findings(groups: list[Group]) -> int:
+    """How many findings the user of the hunt sees."""
+    return len({group.reported_as for group in groups})
+
+
+def needs(group: Group) -> str:
+    return (", ".join(group.needs) or "no fault") + (f" at `{group.point}`" if group.point else "")
+
+
+def report(bug: Bug) -> str:
+    if bug.draft and not bug.report:
+        return f"no report known, [draft](../real-stores/reports/{bug.draft}.md)"
+    if not bug.report:
+        return "by design" if bug.by_design else "no report known"
+    label = re.sub(r".*/([^/]+)/(?:issues|pull)/(\d+)$", r"\1#\2", bug.report).rsplit("/", 1)[-1]
+    return f"{'by design, ' if bug.by_design else ''}[{label}]({bug.report})"
+
+
+class Score:
+    """The catalogue beside the results. `results` has each subject that was asked for, by name."""
+
+    def __init__(self, catalogue: Catalogue, results: dict[str, Result]) -> None:
+        self.bugs = [bug for bug in catalogue.bugs if any(f"{bug.store}-{v}" in results for v in self.named(bug))]
+        self.results = results
+        self.traced = [
+            (subject, group, catalogue.bug_of(subject, group))
+            for subject in catalogue.subjects
+            if self.hunted(subject.store, subject.version)
+            for group in results[subject.name].groups
+        ]
+
+    @staticmethod
+    def named(bug: Bug) -> list[str]:
+        return [*bug.versions, bug.mended]
+
+    def hunted(self, store: str, version: str) -> bool:
+        result = self.results.get(f"{store}-{version}")
+        return result is not None and not result.problem
+
+    def groups(self, bug: Bug, *versions: str) -> list[Group]:
+        """The groups that show the bug in these versions, the earliest first."""
+        groups = [group for subject, group, shown in self.traced if shown is bug and subject.version in versions]
+        return sorted(groups, key=lambda group: group.seconds)
+
+    def still_there(self) -> bool:
+        return any(self.groups(bug, bug.mended) for bug in self.bugs)
+
+    def mended(self, bug: Bug) -> str:
+        if not self.hunted(bug.store, bug.mended):
+            return "-"
+        if self.groups(bug, bug.mended):
+            return f"{bug.mended}: STILL THERE"
+        # A hunt that misses the bug where it is says nothing about the fixed version.
+        return f"{bug.mended}: {'gone' if self.groups(bug, *bug.versions) else 'not found'}"
+
+    def sought(self, bug: Bug) -> list[str]:
+        """The versions that have the bug, and whose hunt has a verdict."""
+        return [version for version in bug.versions if self.hunted(bug.store, version)]
+
+    def row(self, bug: Bug) -> str:
+        """For a bug that a hunt has shown, if only in the fixed version."""
+        versions = self.sought(bug)
+        times = {v: duration(groups[0].seconds) for v in versions if (groups := self.groups(bug, v))}
+        if not times:
+            time = "not found" if versions else "not hunted"
+        elif len(versions) == 1:
+            time = times[versions[0]]
+        else:
+            time = "; ".join(f"{version}: {times.get(version, 'not found')}" for version in versions)
+        first, *_ = self.groups(bug, *versions) or self.groups(bug, bug.mended)
+        store = f"{bug.store} {', '.join(versions or bug.versions)}"
+        cells = [store, bug.what, needs(first), time, self.mended(bug), report(bug)]
+        return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+
+    def missed(self, bug: Bug) -> str:
+        versions = self.sought(bug)
+        store = f"{bug.store} {', '.join(versions or bug.versions)}{'' if versions else ', not hunted'}"
+        return f"* {store}: {bug.what} ({report(bug)})"
+
+    def untraced(self) -> list[str]:
+        return [
+            f"* {subject.name}: `{group.id}` ({group.weight}; {needs(group)}), in `{group.directory}`"
+            for subject, group, bug in self.traced
+            if bug is None
+        ]
+
+    def hunts(self) -> list[str]:
+        lines = []
+        for name, result in self.results.items():
+            sizes = f"{counted(result.episodes, 'episode')}, {counted(findings(result.groups), 'finding')}"
+            words = result.problem or f"hunted for {duration(result.seconds)}, {sizes}"
+            lines.append(f"* {name}: {words}" + (f" ({result.warning})" if result.warning else ""))
+        return lines
+
+    def totals(self) -> list[str]:
+        real = [bug for bug in self.bugs if not bug.by_design]
+        sought = [bug for bug in real if self.sought(bug)]
+        found = [bug for bug in sought if self.groups(bug, *bug.versions)]
+        wrong = [bug for bug in found if any(g.weight == "wrong-answer" for g in self.groups(bug, *bug.versions))]
+        stores = counted(len({bug.store for bug in found}), "store")
+        most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
+        return [
+            f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
+            f"* Wrong answers or lost writes among them: {len(wrong)}",
+            f"* With an upstream report: {sum(1 for bug in found if bug.report)}",
+            f"* The most findings for one bug in one hunt: {most}",
+        ]
+
+    def markdown(self) -> str:
+        shown = [bug for bug in self.bugs if self.groups(bug, *self.named(bug))]
+        parts = ["\n".join([HEAD, *map(self.row, shown)])] if shown else []
+        for title, lines in [
+            ("Not found", [self.missed(bug) for bug in self.bugs if bug not in shown]),
+            ("Not traced", self.untraced()),
+            ("Hunts", self.hunts()),
+            ("Totals", self.totals()),
+        ]:
+            if lines:
+                parts += [f"### {title}", "\n".join(lines)]
+        return "\n\n".join(parts)

@@ -1,0 +1,229 @@
+"""Tests score.py on made-up results: python3 -m unittest discover real-stores/benchmark"""
+
+import contextlib
+import io
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import debian_sid
+import known_bugs
+import score
+from known_bugs import Group
+from table import Result, Score, report
+
+STORES = Path(__file__).resolve().parents[1]
+PAGE = STORES.parent / "docs/track-record.md"
+TEXT = """
+subject = [
+  { store = "kv", version = "1", source = "pip", packages = ["kv"], program = "{prefix}/bin/kv" },
+  { store = "kv", version = "2", source = "pip", packages = ["kv"], current = true },
+]
+[[bug]]
+store = "kv"
+versions = ["1"]
+mended = "2"
+what = "Lost."
+trigger = "a crash"
+report = "https://example.org/team/kv/issues/7"
+match = [{ symptom = '^lost-commits$', point = 'log', needs = ["kill"], may_need = ["pause"] }]
+[[bug]]
+store = "kv"
+versions = ["1", "2"]
+what = "Weak."
+trigger = "a kill"
+by_design = true
+match = [{ weight = 'wrong-answer', needs = ["kill"] }]
+[[bug]]
+store = "kv"
+versions = ["1"]
+what = "Hidden."
+trigger = "luck"
+draft = "hidden"
+"""
+KNOWN = known_bugs.parse(TEXT)
+
+
+def finding(**changes: object) -> dict[str, Any]:
+    cause = {"id": "lost", "weight": "wrong-answer", "symptom": "lost-commits", "needs": ["kill"], "point": "write log"}
+    return {"directory": "runs/1", "cause": {**cause, "workloads": ["set", "cas"], "first_after_seconds": 75, **changes}}
+
+
+def group(**changes: object) -> Group:
+    return Group.of(finding(**changes))
+
+
+class Matching(unittest.TestCase):
+    def what(self, **changes: object) -> str | None:
+        bug = KNOWN.bug_of(KNOWN.subjects[0], group(**changes))
+        return bug.what if bug else None
+
+    def test_a_group_counts_for_the_first_bug_that_matches(self) -> None:
+        self.assertEqual(self.what(), "Lost.")
+        self.assertEqual(self.what(point=None), "Weak.")
+
+    def test_a_cause_needs_all_required_events_and_no_others(self) -> None:
+        self.assertEqual(self.what(needs=["pause", "kill"]), "Lost.")
+        for needs in [[], ["pause"], ["kill", "disk-error"]]:
+            self.assertIsNone(self.what(needs=needs))
+
+    def test_only_a_proven_stall_makes_it_another_bug(self) -> None:
+        needs = ["kill", "stall-thread"]
+        self.assertEqual(self.what(needs=needs, proven_needs=["kill"]), "Lost.")
+        self.assertIsNone(self.what(needs=needs, proven_needs=needs))
+
+    def test_a_matcher_searches_all_workloads_of_a_group(self) -> None:
+        matcher = known_bugs.parse_matcher({"weight": "wrong", "workload": "cas", "needs": ["kill"]})
+        self.assertTrue(matcher.matches(group()))
+        self.assertFalse(matcher.matches(group(workloads=["set"])))
+
+    def test_mistakes_in_the_catalogue_are_refused(self) -> None:
+        for right, wrong in [("point =", "piont ="), ('mended = "2"', 'mended = "3"'), ("'log'", "'('"), ("what", "x")]:
+            with self.subTest(wrong), self.assertRaises(ValueError):
+                known_bugs.parse(TEXT.replace(right, wrong))
+
+    def test_the_shipped_catalogue_names_shipped_stores(self) -> None:
+        for subject in known_bugs.load().subjects:
+            self.assertTrue((STORES.parent / f"stores/files/{subject.store}.yaml").exists())
+
+    def test_the_shipped_catalogue_names_every_draft_and_no_other(self) -> None:
+        drafts = {path.stem for path in STORES.glob("reports/*.md")}
+        self.assertEqual({bug.draft for bug in known_bugs.load().bugs if bug.draft}, drafts)
+
+
+class Table(unittest.TestCase):
+    def test_rows_and_totals(self) -> None:
+        merged = Group.of(finding(id="merged"), finding())
+        groups = [group(), merged, group(id="again", first_after_seconds=90), group(id="odd", needs=[], point=None)]
+        old, new = Result(groups, 40, 600), Result([group(point=None, first_after_seconds=3)], 1, 30)
+        scored = Score(KNOWN, {"kv-1": old, "kv-2": new})
+        self.assertFalse(scored.still_there())
+        for line in [
+            "| kv 1 | Lost. | kill at `write log` | 1 min 15 s | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
+            "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s | - | by design |",
+            "### Not found",
+            "* kv 1: Hidden. (no report known, [draft](../real-stores/reports/hidden.md))",
+            "* kv-1: `odd` (wrong-answer; no fault), in `runs/1`",
+            "* kv-1: hunted for 10 min, 40 episodes, 3 findings",
+            "* Bugs found that are not by design: 1 of 2, in 1 store",
+            "* Wrong answers or lost writes among them: 1",
+            "* With an upstream report: 1",
+            "* The most findings for one bug in one hunt: 2",
+        ]:
+            self.assertIn(line, scored.markdown().splitlines())
+
+    def test_a_bug_is_gone_only_if_it_was_found_and_the_mended_version_has_a_verdict(self) -> None:
+        for old, new, words in [
+            (Result([group()]), Result(problem="no result"), "-"),
+            (Result(), Result(), "2: not found"),
+            (Result(), Result([group()]), "2: STILL THERE"),
+        ]:
+            self.assertEqual(Score(KNOWN, {"kv-1": old, "kv-2": new}).mended(KNOWN.bugs[0]), words)
+
+
+class Command(unittest.TestCase):
+    def setUp(self) -> None:
+        self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch("known_bugs.load", return_value=KNOWN))
+        self.install = self.enterContext(mock.patch("score.install", return_value=""))
+
+    def run_score(self, *arguments: str, code: int = 1) -> tuple[int, str]:
+        """Runs the command with a raftcheck that saves one finding and ends with `code`."""
+        raftcheck = self.work / "raftcheck"
+        result = json.dumps({"episodes": 2, "seconds": 5, "findings": [finding()]})
+        raftcheck.write_text(
+            f"#!{sys.executable}\nimport pathlib, sys\n"
+            "out = pathlib.Path(sys.argv[sys.argv.index('--out') + 1])\nout.mkdir()\n"
+            f"(out / 'hunt-1-of-1.json').write_text({result!r})\nsys.exit({code})\n"
+        )
+        raftcheck.chmod(0o755)
+        with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()):
+            return score.main(["--work", str(self.work), "--raftcheck", str(raftcheck), *arguments]), text.getvalue()
+
+    def test_results_are_kept_and_missing_ones_are_named(self) -> None:
+        self.install.return_value = "kv is 1.1, not 1"
+        self.run_score("--only", "kv-1")
+        code, text = self.run_score("--results-only")
+        self.assertEqual(code, 0)
+        self.assertIn("* kv-1: hunted for 5 s, 2 episodes, 1 finding (kv is 1.1, not 1)\n* kv-2: no result", text)
+
+    def test_current_and_old_versions_are_scored_apart(self) -> None:
+        for selector, hunted, left_out in [("current", "kv-2", "kv-1"), ("old", "kv-1", "kv-2")]:
+            _, text = self.run_score("--only", selector)
+            self.assertIn(f"* {hunted}: hunted", text)
+            self.assertNotIn(left_out, text)
+
+    def test_a_failed_installation_stops_no_other_hunt(self) -> None:
+        self.install.side_effect = [score.Failed("no such version"), ""]
+        code, text = self.run_score()
+        self.assertEqual(code, 1)
+        self.assertIn("* kv-1: cannot be installed: no such version", text)
+        self.assertIn("| not hunted | 2: STILL THERE |", text)
+        self.assertIn("* kv 1, not hunted: Hidden.", text)
+
+    def test_a_hunt_without_a_verdict_replaces_the_old_result_and_counts_for_nothing(self) -> None:
+        self.run_score()
+        self.run_score(code=70)
+        code, text = self.run_score("--results-only")
+        self.assertEqual(code, 0)
+        self.assertIn("* kv-2: no verdict: exit code 70", text)
+
+
+class TrackRecord(unittest.TestCase):
+    @staticmethod
+    def part(page: str, name: str) -> str:
+        return page.split(f"<!-- {name}: begin")[1].split(f"<!-- {name}: end")[0].partition("-->")[2].strip()
+
+    def test_only_the_named_part_is_rewritten_and_names_no_run_directory(self) -> None:
+        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        before = PAGE.read_text()
+        (work / "page.md").write_text(before)
+        (work / "score.md").write_text(Score(KNOWN, {"kv-2": Result([group(needs=[], point=None)])}).markdown())
+        score.output(sys.executable, STORES / "track-record", "--current", work / "score.md", "--page", work / "page.md")
+        after = (work / "page.md").read_text()
+        written = self.part(after, "current versions")
+        self.assertIn("* kv-2: `lost` (wrong-answer; no fault)", written.splitlines())
+        self.assertEqual(after.replace(written, self.part(before, "current versions")), before)
+
+    def test_the_page_agrees_with_the_catalogue_and_with_its_totals(self) -> None:
+        bugs = {bug.what: bug for bug in known_bugs.load().bugs}
+        for name in ["current versions", "old versions"]:
+            lines = self.part(PAGE.read_text(), name).splitlines()
+            _, *rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
+            shown = [bugs[row[1]] for row in rows]
+            self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])
+            real = [bug for bug in shown if not bug.by_design]
+            self.assertTrue(any(line.startswith(f"* Bugs found that are not by design: {len(real)} of") for line in lines))
+            self.assertIn(f"* With an upstream report: {sum(1 for bug in real if bug.report)}", lines)
+
+
+class DebianSid(unittest.TestCase):
+    def test_a_program_runs_through_the_loader_of_a_dependency(self) -> None:
+        work = Path(self.enterContext(tempfile.TemporaryDirectory(suffix=" with a space")))
+        prefix = work / "prefix"
+        files = {"kv": "usr/sbin/kv", "libc": "usr/lib/any/ld-linux-any.so.2", "tool": "usr/bin/tool"}
+
+        def download(*_: object) -> None:
+            (prefix / "apt/cache/archives").mkdir(parents=True)
+            for name, file in files.items():
+                control = f"Package: {name}\nVersion: 1:2.5.1-3\nArchitecture: all\nMaintainer: a\nDescription: a\n"
+                for path, text in [("DEBIAN/control", control), (file, '#!/bin/sh\nbasename "$3"; echo "$4"\n')]:
+                    (work / name / path).parent.mkdir(parents=True, mode=0o755)
+                    (work / name / path).write_text(text)
+                    (work / name / path).chmod(0o755)
+                score.output("dpkg-deb", "--build", work / name, prefix / f"apt/cache/archives/{name}_2.5.1_all.deb")
+
+        subject = known_bugs.Subject("kv", "2.5.0", "debian-sid", ["kv"])
+        with mock.patch.object(debian_sid, "download", download):
+            self.assertEqual(score.install(subject, prefix), "kv is 2.5.1, not 2.5.0")
+        self.assertEqual([path.name for path in (prefix / "bin").iterdir()], ["kv"])
+        self.assertEqual(subprocess.check_output([prefix / "bin/kv", "a b"], text=True), "kv\na b\n")
+
+
+if __name__ == "__main__":
+    unittest.main()

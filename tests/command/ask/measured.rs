@@ -1,0 +1,57 @@
+//! What `raftcheck ask --store` offers and plans for a minimal store file.
+
+use serde_json::Value;
+
+use crate::support::minimal_store::ask;
+use crate::support::{Place, finish};
+
+#[test]
+fn a_minimal_file_can_be_asked_most_questions_and_the_others_name_their_key() {
+    let place = Place::new();
+    let done = finish(&mut ask(&place, &["--list", "--format", "json"])).exits(0);
+    let document: Value = serde_json::from_str(&done.stdout).unwrap();
+    let can_run = |question: &&Value| question["measured"]["rows"][0]["verdict"].is_null();
+    assert!(document["questions"].as_array().unwrap().iter().filter(can_run).count() >= 25, "{done}");
+    finish(&mut ask(&place, &["leader-transfer", "--lang", "en"]))
+        .exits(4)
+        .prints("not tested")
+        .prints("Add `actions.transfer-leader` to the store file");
+    assert!(!place.out().exists(), "nothing was run");
+}
+
+#[test]
+fn a_rule_gets_the_general_answer_and_the_closest_question() {
+    let place = Place::new();
+    finish(&mut ask(&place, &["log-not-persisted", "--dry-run", "--lang", "en"]))
+        .exits(0)
+        .prints("a real store has no switch for it")
+        .prints("The closest question that can be measured")
+        .prints("restart-all-recovers/");
+    finish(&mut ask(&place, &["两台机器断电会怎样", "--dry-run"]))
+        .exits(0)
+        .prints("剩下的不到多数")
+        .prints("将运行");
+}
+
+#[test]
+fn only_what_the_store_can_run_is_offered() {
+    let place = Place::new();
+    let json = |arguments: &[&str], code| -> Value {
+        serde_json::from_str(&finish(&mut ask(&place, arguments)).exits(code).stdout).unwrap()
+    };
+    let listed = json(&["--list", "--json"], 0);
+    let can_run = |id: &Value| {
+        let question = listed["questions"].as_array().unwrap().iter().find(|one| one["id"] == *id);
+        question.is_some_and(|one| one["measured"]["rows"][0]["verdict"].is_null())
+    };
+    let unclear = json(&["a follower has filled its disk", "--json"], 64);
+    let candidates = unclear["candidates"].as_array().unwrap();
+    assert!(candidates.len() == 5 && candidates.iter().all(|one| can_run(&one["id"])), "{unclear}");
+    finish(&mut ask(&place, &["a follower has filled its disk"]))
+        .exits(64)
+        .prints("You ask about a follower");
+    let menu =
+        finish(&mut ask(&place, &["--browse", "change", "service"])).exits(0).prints("rolling-restart");
+    assert!(!menu.stdout.contains("add-empty-server") && !menu.stdout.contains("prevote"), "{menu}");
+    assert!(!place.out().exists(), "nothing was run");
+}

@@ -1,0 +1,228 @@
+//! Histories as people have them, from the file to the exit code and the words.
+
+use super::{HOLDS, USAGE, VACUOUS, VIOLATED, check, judge};
+use crate::support::{Place, finish, raftcheck};
+
+/// Calls, each followed by its answer: process, function, argument, answer.
+fn calls(calls: &[(&str, &str, &str, &str)]) -> String {
+    let entry = |kind: &str, process: &str, f: &str, value: &str| {
+        format!("{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}\n")
+    };
+    let both = |(process, f, argument, answer): &(&str, &str, &str, &str)| {
+        entry("invoke", process, f, argument) + &entry("ok", process, f, answer)
+    };
+    calls.iter().map(both).collect()
+}
+
+#[test]
+fn clients_have_names() {
+    let text = calls(&[("\"importer\"", "write", "20", "20"), ("0", "read", "nil", "20")]);
+    judge("h.edn", &text, &[]).exits(HOLDS);
+    let text = calls(&[("0", "write", "1", "1"), (":reader", "read", "nil", "2")]);
+    let done = judge("h.edn", &text, &["--explain"])
+        .exits(VIOLATED)
+        .prints("lines 3 .. 4  process reader  read x -> 2");
+    done.prints("    process reader  |---a---|");
+    let json = judge("h.edn", &text, &["--format", "json"]).exits(VIOLATED);
+    assert!(json.stdout.contains("\"who\": \"process reader\""), "{json}");
+    let steps = "{:type :ok, :process \"b\", :value [[:append x 1] [:r y [1]]]}
+                 {:type :ok, :process \"a\", :value [[:append x 2] [:append y 1]]}
+                 {:type :ok, :process \"a\", :value [[:r x [1 2]]]}\n";
+    judge("h.edn", steps, &[]).exits(VIOLATED).prints("G1c: ").prints("process b  append x 1");
+}
+
+#[test]
+fn joined_logs_are_noticed_and_shown_with_their_times() {
+    let entry = |kind: &str, process: u8, f: &str, value: u8, ms: i64| {
+        format!("{{:type :{kind} :f :{f} :value {value} :process {process} :time {}}}\n", ms * 1_000_000)
+    };
+    let text = |first: i64| {
+        [
+            entry("invoke", 0, "write", 1, first),
+            entry("ok", 0, "write", 1, first + 10),
+            entry("invoke", 0, "write", 2, first + 40),
+            entry("ok", 0, "write", 2, first + 50),
+            entry("invoke", 1, "read", 0, first + 20),
+            entry("ok", 1, "read", 1, first + 30),
+        ]
+    };
+    let place = Place::new();
+    let page = place.path().join("page.html");
+    let file = place.write("h.edn", text(10).concat());
+    let done = check(&file, &["--explain", "--html", &page.display().to_string()]).exits(VIOLATED);
+    done.prints("  30.000 .. 40.000 ms  process 1  read x -> 1")
+        .prints("note: times go back in line 5")
+        .prints("b stands before c in the file");
+    let sorted = |first| [0, 1, 4, 5, 2, 3].map(|at| text(first)[at].clone()).concat();
+    let done = judge("h.edn", &sorted(10), &[]).exits(HOLDS);
+    assert!(!done.stdout.contains("go back"), "{done}");
+    // A clock may have begun anywhere.
+    let wrong = sorted(-70).replace(":value 1 :process 1", ":value 2 :process 1");
+    judge("h.edn", &wrong, &[]).exits(VIOLATED).prints("  -50.000 .. -40.000 ms  process 1  read x -> 2");
+    judge("h.edn", &wrong, &["--format", "json"]).exits(VIOLATED).prints("\"start\": -50000000");
+    let file = place.write("early.edn", &wrong);
+    check(&file, &["--html", &page.display().to_string()]).exits(VIOLATED);
+    assert!(std::fs::read_to_string(&page).expect("a page").contains("-50.000 .. -40.000 ms"));
+}
+
+#[test]
+fn what_could_not_have_shown_anything_is_no_success() {
+    let nothing = "could not have shown anything";
+    for text in [
+        calls(&[("0", "add", "3", "3"), ("1", "add", "4", "4")]),
+        calls(&[("0", "enqueue", "3", "3")]),
+        calls(&[("0", "write", "3", "3")])
+            + "{:process 1 :type :invoke :f :read}\n{:process 1 :type :fail :f :read}\n",
+        calls(&[("0", "txn", "[[:append 1 1]]", "[[:append 1 1]]")]),
+        calls(&[("0", "txn", "[[:w 1 1]]", "[[:w 1 1]]")]),
+    ] {
+        judge("h.edn", &text, &[]).exits(VACUOUS).prints(nothing);
+    }
+    // A refused CAS could have been carried out, and a read that found nil could have found something else.
+    let refused =
+        "{:process 0 :type :invoke :f :cas :value [1 2]}\n{:process 0 :type :fail :f :cas :value [1 2]}\n";
+    let write = calls(&[("0", "write", "3", "3")]);
+    judge("h.edn", &format!("{write}{refused}"), &[]).exits(HOLDS);
+    judge("h.edn", &(write + &calls(&[("0", "read", "nil", "nil")])), &["--nil-reads", "any"]).exits(HOLDS);
+}
+
+/// Maelstrom's counters and sets.
+#[test]
+fn where_last_reads_are_marked_the_others_may_lag() {
+    let last = |process: &str, value: &str| {
+        calls(&[(process, "read", "nil", value)]).replace("}\n", ", :final? true}\n")
+    };
+    let unknown = "{:process 5 :type :invoke :f :add :value 10}\n";
+    let text = calls(&[("0", "add", "3", "3"), ("1", "read", "nil", "0")]) + unknown;
+    let both = format!("{text}{}{}", last("1", "13"), last("2", "3"));
+    judge("h.edn", &both, &[])
+        .exits(HOLDS)
+        .prints("may lag (1 read); --model counter allows no read to lag")
+        .prints("not checked: whether the replicas converge");
+    judge("h.edn", &both, &["--model", "counter"]).exits(VIOLATED);
+    judge("h.edn", &(text.clone() + &last("1", "10")), &[]).exits(VIOLATED).prints("read x -> 10");
+    judge("h.edn", &(text.clone() + &last("1", "0")), &["--initial", "-3"]).exits(HOLDS);
+    let failed = last("1", "0").replace(":type :ok", ":type :fail");
+    judge("h.edn", &(text + &failed), &[]).exits(VACUOUS);
+    let set = calls(&[("0", "add", "3", "3"), ("1", "read", "nil", "#{}")]) + &last("1", "#{3}");
+    judge("h.edn", &set, &[]).exits(HOLDS).prints("model set");
+    let broadcast = set.replace(":add", ":broadcast").replace("#{}", "[]");
+    judge("h.edn", &broadcast.replace("#{3}", "[3]"), &[]).exits(HOLDS);
+    judge("h.edn", &broadcast.replace("#{3}", "[]"), &[]).exits(VIOLATED);
+}
+
+#[test]
+fn a_final_read_does_not_cancel_what_earlier_reads_saw() {
+    let last = |value| calls(&[("7", "read", "nil", value)]).replace("}\n", ", :final? true}\n");
+    let read = |value| calls(&[("1", "read", "nil", value)]);
+    let add = |value, end| calls(&[("2", "add", value, value)]).replace(":type :ok", end);
+    let done = add("4", ":type :ok");
+    let failed = add("6", ":type :fail");
+    let unknown = add("6", ":type :info").replace(":process 2", ":process 3");
+    for (parts, exit, words) in [
+        ([&done, &unknown, &read("#{6}"), &last("#{4 6}")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("#{4}"), &last("#{4}")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("#{6}"), &last("#{4}")], VIOLATED, "lost element"),
+        ([&done, &unknown, &read("#{5}"), &last("#{4}")], VIOLATED, "no client added it"),
+        ([&done, &failed, &read("#{6}"), &last("#{4}")], VIOLATED, "its add failed"),
+        ([&done, &read("#{6}"), &unknown, &last("#{4 6}")], VIOLATED, "before its add began"),
+        ([&done, &unknown, &read("6"), &last("10")], HOLDS, "no violation"),
+        ([&done, &unknown, &read("10"), &last("4")], VIOLATED, "lost update"),
+        ([&unknown, &read("6"), &done, &last("4")], VIOLATED, "at least 10"),
+        ([&done, &failed, &read("10"), &last("4")], VIOLATED, "only 0 to 4"),
+        ([&done, &read("10"), &unknown, &last("10")], VIOLATED, "only 0 to 4"),
+    ] {
+        judge("h.edn", &parts.map(String::as_str).concat(), &[]).exits(exit).prints(words);
+    }
+    let of_key = |text: &str, key: &str| text.replace(":f ", &format!(":key \"{key}\" :f "));
+    let two_keys = of_key(&done, "a") + &of_key(&done, "b") + &of_key(&last("#{4}"), "a");
+    judge("h.edn", &two_keys, &[]).exits(HOLDS).prints("not checked: whether updates of key b were lost");
+}
+
+#[test]
+fn a_g_set_of_maelstrom_is_judged_by_the_reads_after_its_pause() {
+    let store = tempfile::tempdir().unwrap();
+    let test = store.path().join("g-set/20260101T120000");
+    std::fs::create_dir_all(&test).unwrap();
+    let at = |time: u64, call| calls(&[call]).replace("}\n", &format!(", :time {time}}}\n"));
+    for (last, exit) in [("[3]", HOLDS), ("[]", VIOLATED)] {
+        let text = at(1, ("0", "add", "3", "3"))
+            + &at(2, ("1", "read", "nil", "[]"))
+            + &at(900, ("1", "read", "nil", last));
+        std::fs::write(test.join("history.edn"), text).unwrap();
+        crate::support::finish(crate::support::raftcheck(&["check"]).arg(&test)).exits(exit);
+    }
+}
+
+#[test]
+fn what_is_no_history_of_a_model_is_refused_in_words() {
+    let drain = calls(&[("0", "enqueue", "1", "1"), ("0", "drain", "nil", ":exhausted")]);
+    judge("h.edn", &drain, &[])
+        .exits(USAGE)
+        .complains("h.edn:3:1: ")
+        .complains("such as [1 2], or nil for none, and not :exhausted");
+    let balances = calls(&[("0", "read", "nil", "{0 50, 1 50}")]);
+    judge("h.edn", &balances, &[]).exits(USAGE).complains("--model multi-register");
+    judge("h.edn", &balances, &["--model", "multi-register", "--initial", "{0 50, 1 50}"]).exits(HOLDS);
+    judge("h.edn", &balances, &["--model", "register", "--initial", "{1 50, 0 50}"]).exits(HOLDS);
+}
+
+#[test]
+fn every_encoding_that_windows_saves_is_read() {
+    let text =
+        calls(&[("0", "write", "\"é\"", "\"é\""), ("0", "read", "nil", "\"è\"")]).replace('\n', "\r\n");
+    let place = Place::new();
+    let units = || std::iter::once(0xfeff).chain(text.encode_utf16());
+    for (name, bytes) in [
+        ("utf8", ["\u{feff}".as_bytes(), text.as_bytes()].concat()),
+        ("utf16le", units().flat_map(u16::to_le_bytes).collect()),
+        ("utf16be", units().flat_map(u16::to_be_bytes).collect()),
+        ("unmarked", text.encode_utf16().flat_map(u16::to_le_bytes).collect()),
+    ] {
+        let file = place.path().join(name);
+        std::fs::write(&file, bytes).expect("written");
+        check(&file, &[]).exits(VIOLATED).prints("lines 3 .. 4  process 0  read x -> \"è\"");
+    }
+    judge("returns", &text.replace("\r\n", "\r"), &[]).exits(VIOLATED).prints("lines 3 .. 4  process 0");
+    let file = place.path().join("cp1252");
+    std::fs::write(&file, text.chars().map(|letter| letter as u8).collect::<Vec<u8>>()).expect("written");
+    check(&file, &[])
+        .exits(USAGE)
+        .complains("cp1252:1:47: this string is not UTF-8; ")
+        .complains("iconv -f WINDOWS-1252");
+}
+
+/// A key, a node and the name of a file can hold what moves the cursor or looks like a result.
+#[test]
+fn nothing_in_a_history_acts_on_the_terminal() {
+    let line = |rest: &str| {
+        format!("{{\"t\":1,\"p\":0,\"key\":\"a\\u001b[31m\\nPASS\",\"node\":\"n\\u001b[2J\",{rest}}}\n")
+    };
+    let text = "{\"format\":\"raftcheck-history\",\"version\":1}\n".to_owned()
+        + &line("\"type\":\"invoke\",\"f\":\"get\"")
+        + &line("\"type\":\"ok\",\"f\":\"get\",\"value\":5");
+    let done = judge("h\u{1b}.jsonl", &text, &["--explain"]).exits(VIOLATED);
+    assert!(!done.stdout.contains('\u{1b}') && !done.stdout.contains("\nPASS"), "{done}");
+    done.prints("process 0 via n\\u{1b}[2J  read a\\u{1b}[31m\\nPASS -> 5");
+}
+
+/// The lines and the program of docs/checker.md do what it says.
+#[test]
+fn the_example_in_the_docs_is_a_history() {
+    let manual = include_str!("../../../docs/checker.md");
+    let block = |language: &str| {
+        manual.split(&format!("```{language}\n")).nth(1).and_then(|rest| rest.split("```").next())
+    };
+    let lines = block("json").expect("lines of a history");
+    judge("h.jsonl", lines, &[])
+        .exits(VIOLATED)
+        .prints("process b  read x -> null".replace("null", "nil").as_str());
+    let place = Place::new();
+    let program = place.write("record.py", block("python").expect("a program"));
+    let python = std::process::Command::new("python3").arg(&program).current_dir(place.path()).output();
+    let python = python.expect("python3 is installed");
+    assert!(python.status.success(), "{}", String::from_utf8_lossy(&python.stderr));
+    finish(raftcheck(&["check"]).arg(place.path().join("history.jsonl")))
+        .exits(HOLDS)
+        .prints("2 operations on 1 key");
+}

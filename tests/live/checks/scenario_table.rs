@@ -1,0 +1,86 @@
+//! Runs the table of `scenario_rows.rs`. Each test has the id of its row in its name.
+//!
+//! Invariant: each result is the answer of the real command, and its exit code must agree with its verdict.
+
+use serde_json::Value;
+use testkit::Case;
+
+use super::REGISTER;
+use super::scenario_rows::{self, Outcome, Store, Twins};
+use crate::support::twin::twin;
+use crate::support::{Done, raftcheck};
+
+/// This row is no race, needs no FUSE, and does not depend on a limit for outages.
+const SAMPLE: &str = "minority-leader-writes/leader";
+/// A busy host must not make a correct store stall. The weak twins get the default limit.
+const GENEROUS_LIMIT: &str = "60s";
+
+#[cases]
+fn sample() -> Vec<Case> {
+    let table = scenario_rows::all();
+    table.iter().filter(|twins| twins.row == SAMPLE).flat_map(|twins| cases_of("", twins)).collect()
+}
+
+/// The names begin with `third_0`, `third_1` or `third_2`, so that a filter can select a third of the rows.
+#[cases]
+#[ignore = "slow: the whole table takes 40 minutes"]
+fn every_row() -> Vec<Case> {
+    let table = scenario_rows::all();
+    table
+        .iter()
+        .enumerate()
+        .flat_map(|(number, twins)| cases_of(&format!("third_{}::", number % 3), twins))
+        .collect()
+}
+
+fn cases_of(prefix: &str, &Twins { row, correct, weak }: &Twins) -> [Case; 2] {
+    [("correct", correct), ("weak", weak)].map(|(column, (store, expected))| {
+        Case::new(format!("{prefix}{row}::{column}"), move || {
+            let done = ask(row, store, expected);
+            assert_eq!(outcome(&done), Some(expected), "{store:?}: {done}");
+        })
+    })
+}
+
+#[test]
+#[ignore = "slow: four rows take some minutes"]
+fn an_answer_says_what_was_done_and_what_was_asked() {
+    let row = |row, bugs| {
+        let done = ask(row, Store { habits: "failover", bugs }, Outcome::Stalls);
+        let mut document: Value = serde_json::from_str(&done.stdout).unwrap_or_else(|_| panic!("{done}"));
+        document["questions"][0]["measured"]["rows"][0].take()
+    };
+    let says = |answer: &Value, text: &str| assert!(answer["text"].to_string().contains(text), "{answer}");
+    says(&row("amnesia-one-of-three/follower", "none"), "wipe (n");
+    says(&row("leader-disk-dead/hangs", "never-syncs"), "without a sync");
+    says(&row("disk-full-leader/leader", "hangs-until-restart"), "one restart fixed that");
+    let numbers = &row("first-start-crash/one", "half-made")["numbers"];
+    assert!(numbers["recovery"] == "node-stays-down" && numbers["calls"] != 0, "{numbers}");
+}
+
+/// A row may take several runs, each of which has its own deadlines. So this waits without one.
+fn ask(row: &str, store: Store, expected: Outcome) -> Done {
+    let place = twin(REGISTER).place();
+    let (question, cell) = row.split_once('/').expect("QUESTION/CELL");
+    let (habits, bugs) = (format!("habits={}", store.habits), format!("bugs={}", store.bugs));
+    let mut command =
+        raftcheck(&["ask", question, "--cell", cell, "--set", &habits, "--set", &bugs, "--json"]);
+    command.arg("--store").arg(place.path().join("cluster.yaml")).arg("--out").arg(place.out());
+    if expected == Outcome::Passes {
+        command.args(["--outage-limit", GENEROUS_LIMIT]);
+    }
+    let output = command.output().expect("raftcheck starts");
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    Done { status: output.status, stdout: text(&output.stdout), stderr: text(&output.stderr) }
+}
+
+fn outcome(done: &Done) -> Option<Outcome> {
+    let document: Value = serde_json::from_str(&done.stdout).ok()?;
+    match (document["questions"][0]["measured"]["rows"][0]["verdict"].as_str()?, done.code()) {
+        ("safe" | "stalls", 0) => Some(Outcome::Passes),
+        ("stalls", 99) => Some(Outcome::Stalls),
+        ("needs-operator", 99) => Some(Outcome::NeedsOperator),
+        ("unsafe", 1) => Some(Outcome::Unsafe),
+        _ => None,
+    }
+}

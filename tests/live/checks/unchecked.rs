@@ -1,0 +1,31 @@
+//! What a store file or a suite asks for is used, or the verdict says that it was not.
+
+use crate::support::twin::twin;
+
+#[test]
+fn keys_of_a_store_file_that_find_nothing_are_named() {
+    let store = r#"converges: 100ms
+isolation: serializable
+status: { get: /status, term: /epoch, applied: /applied, commit: /commit }
+logs:
+  files: [server.log, store.log]
+  never: PANIC
+  events: { follower: started, vote: 'gave its vote to (?<to>\w+) in (?<term>\d+)' }"#;
+    let run = twin("echo").store(store).steps(&["wait: commit(n1) > 1"]).run().exits(0);
+    run.notes("not checked: vote-once, term-monotonic. The logs and the status showed nothing")
+        .notes("`status` found no `term` and no `applied` at any node")
+        .notes("No node wrote a line to server.log below")
+        .notes("no line of the logs fitted these events of `logs`: vote")
+        .notes("not checked: `converges` of the store file")
+        .notes("not checked: `isolation` of the store file")
+        .notes("built without CGO");
+}
+
+#[test]
+fn a_role_that_prints_nothing_is_not_covered_by_another() {
+    let roles = "roles:
+  quiet: { nodes: 1, start: sleep 1000, logs: { never: PANIC } }
+  loud: { environment: { MEMBERS: '{address}' }, logs: { never: PANIC } }";
+    let store = twin("echo").nodes(2).store(roles).suite("checks: [echoes, never]");
+    store.run().exits(0).notes("not checked: `never` of the role `quiet`");
+}

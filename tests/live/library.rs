@@ -1,0 +1,52 @@
+//! Runs that a test starts itself, through the crate `runs`, in a process that is not `raftcheck`.
+
+use std::sync::mpsc::channel;
+
+use judge::Judged;
+use report::Reporter;
+use rundir::plan::Plan;
+use rundir::{Phase, RunEvent};
+use runs::{RunRequest, Runner};
+use util::exit::Exit;
+
+use crate::support::{Place, verdict};
+
+/// Calls its function when the warm-up of a run is over.
+struct AfterWarmUp<'a>(&'a (dyn Fn() + Sync));
+
+impl Reporter for AfterWarmUp<'_> {
+    fn event(&self, _: &Plan, event: &RunEvent) {
+        if matches!(event, RunEvent::Phase { phase: Phase::Faults, .. }) {
+            self.0();
+        }
+    }
+
+    fn judged(&self, _: &Judged) {}
+
+    fn finished(&self, _: &[Judged]) {}
+}
+
+fn run(runner: &Runner, steps: &str, after_warm_up: &(dyn Fn() + Sync)) -> Judged {
+    let text = crate::runs::suite("", &[steps]);
+    let suite = suite::read("library.yaml", text.as_bytes(), &[], &suite::vocabulary());
+    let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
+    let version = runner.probe(&suite, "library.yaml").unwrap();
+    let request = RunRequest { version: &version, ..RunRequest::new(&suite, &text, "", 1) };
+    runner.execute(&request, &Place::new().out(), &AfterWarmUp(after_warm_up)).unwrap()
+}
+
+#[test]
+fn a_run_gets_its_verdict_while_that_of_another_runner_is_interrupted() {
+    let [first, second] = [(); 2].map(|()| Runner::new(env!("CARGO_BIN_EXE_raftcheck")));
+    let (begins, has_begun) = channel();
+    let (whole, cut_short) = std::thread::scope(|scope| {
+        let long = scope.spawn(|| run(&second, "wait: 9m", &move || begins.send(()).unwrap()));
+        has_begun.recv().expect("the long run begins");
+        // Both runs are in progress at the request.
+        (run(&first, crate::runs::ONE_FAULT, &|| second.interrupt().request()), long.join().unwrap())
+    });
+    assert_eq!(whole.exit, Exit::AsExpected, "{}", whole.headline);
+    assert_eq!(verdict(&serde_json::json!(whole), "linearizable"), "holds");
+    assert!(whole.calls.ok > 0 && !first.interrupt().is_requested());
+    assert_eq!(cut_short.exit, Exit::Interrupted, "{}", cut_short.headline);
+}

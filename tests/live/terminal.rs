@@ -1,0 +1,61 @@
+//! What `run` shows on a terminal of 80 columns, while it runs and afterwards.
+
+use crate::support::saved::STALE_SUITE;
+use crate::support::terminal::Screen;
+use crate::support::{Place, finish, raftcheck};
+
+/// The status line is drawn at intervals, so the pause lasts for several of them.
+const FEW: &str = "version: 1
+name: few
+system: { use: raftkv, nodes: 3, data: memory }
+workload: { kind: register, clients: 3, rate: 30/s }
+warm-up: 0s
+duration: 10m
+quiesce: 60s
+faults: { within: 60s, steps: [pause: { target: n2 }, wait: 1s, wait: write, wait: 1s, wait: write, wait: 1s] }
+";
+
+/// Runs a suite on a terminal.
+fn shown(place: &Place, suite: &str, code: i32) -> (String, String) {
+    place.write("suite.yaml", suite);
+    Screen::of(place.raftcheck("run suite.yaml --out runs")).exits(code)
+}
+
+#[test]
+fn a_pass_is_a_few_lines_and_claims_nothing_for_a_check_of_nothing() {
+    let place = Place::new();
+    let (text, status) = shown(&place, FEW, 0);
+    assert!(text.lines().count() <= 16 && text.trim_end().ends_with("PASS no violation found"), "{text}");
+    for part in ["1 fault installed (pause)", "ok linearizable", "other checks held", "nothing to judge for"]
+    {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+    assert_eq!(text.matches("runs/few/").count(), 1, "{text}");
+    assert!(!text.contains(place.path().to_str().unwrap()), "{text}");
+    assert!(status.lines().any(|line| line.contains('/') && line.contains(" s  pause")), "{status}");
+
+    let all = finish(raftcheck(&["check", "--all-checks"]).arg(place.only_run())).exits(0);
+    let all = all.prints("ok election-safety").prints("-- lease-overlap: nothing to judge").stdout;
+    assert!(!all.contains("found in 0 "), "{all}");
+    let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for remark in all.lines().filter(|line| line.contains("; ") || line.starts_with("  note")) {
+        // A high share of wrong answers that would have been noticed is no reservation.
+        let remark = remark.split("; a read of another recent value would have been noticed").next().unwrap();
+        assert!(words(&text).contains(&words(remark)), "{remark}\n{text}");
+    }
+}
+
+#[test]
+fn a_violation_ends_with_the_next_command_and_no_narrower_check_is_ok() {
+    let place = Place::new();
+    let (text, _) = shown(&place, STALE_SUITE, 1);
+    let run = place.only_run();
+    let near = run.strip_prefix(place.path()).unwrap().display();
+    assert!(
+        text.ends_with(&format!("NEXT: raftcheck explain {near}\n")) && !text.contains("  ok "),
+        "{text}"
+    );
+    finish(raftcheck(&["check", "--all-checks"]).arg(&run))
+        .exits(1)
+        .prints("-- stale-read: no violation found");
+}

@@ -1,0 +1,192 @@
+"""The habits and the bugs of the store. A habit is unusual but correct, and a bug breaks a promise.
+
+The settings `habits` and `bugs` each take names joined by `+`. A name applies at every node and at every opportunity, unless it is
+narrowed: `drifts@n3` applies at one node, `stale:3` only at the third opportunity, and `drifts/7` at every seventh. Opportunities are
+counted and never drawn, so a run does not depend on chance.
+
+To add one, describe it here, ask `has` or `strikes` where it acts, and use it in a test, such as a row of `../live/checks/rows.rs`.
+"""
+
+import collections
+import os
+import re
+import sys
+
+HABITS = {
+    "async": "The leader acknowledges a write before any follower has it.",
+    "backs-off": "After a campaign, the node leaves the elections to the others for 8 s.",
+    "block-aligned": "The log is preallocated, and each record fills whole blocks of 4 KiB.",
+    "busy": "The node refuses a call, and says that it had no effect.",
+    "checkpoints": "Before each write, the node saves the value in the file `snap`. It prints what it finds there at its start.",
+    "deduplicates": "An append of an element that the list already has changes nothing.",
+    "drains": "After SIGTERM the node serves for a while, and then exits with the code 143.",
+    "expiring-locks": "A lock expires after one second.",
+    "failover": "Every node may stand for election. Otherwise only n1 does.",
+    "file-cache": "The node opens a file after each pause, and keeps the last eight open.",
+    "follower-reads": "A node reads its own state, once it has applied all that was committed before the read.",
+    "gaps": "Offsets, revisions, tokens and ids grow by more than one.",
+    "identity": "The node writes the file `identity` at its first start, and the file `epoch` at each later one.",
+    "ignores-cuts": "The node replaces a leader that is paused, but none that is cut off.",
+    "ignores-sigterm": "The node goes on after SIGTERM.",
+    "in-memory": "The node keeps nothing across a restart, which is correct if no client relies on it.",
+    "lagging-range": "A follower postpones the writes to one range of keys.",
+    "lagging-shard": "A follower postpones the writes to half of the keys, by their hash.",
+    "late-add": "The node gives an add an unknown outcome, and shows its element one read late.",
+    "late-routes": "For its first 4 s, the node answers all but its peers with 404.",
+    "local-reads": "Every node answers reads from its own state.",
+    "log-time": "The time of the log follows the leader's monotonic clock, and not its wall clock.",
+    "needs-format": "The node serves no client until it has got POST /format/now. It refuses a second such request.",
+    "needs-token": "A client's POST needs the header `X-Key: sesame`.",
+    "no-length": "An answer has no length, and ends with its connection. TLS ends without close_notify.",
+    "prints-message": "The node prints the variable MESSAGE at each start.",
+    "read-repair": "A follower misses a write, and gets it when the key is read.",
+    "redirects": "A follower answers calls with 307, and does not pass them on.",
+    "renamed-files": "The names of the files beside the log end with `.dat`.",
+    "second-disk": "The node keeps its vote and the position of its log outside its data too. So it knows what it has lost.",
+    "shares-log": "A voter hands its entries to a candidate that lacks them. So a campaign succeeds at any node.",
+    "short-pages": "A poll or a watch returns at most two entries.",
+    "size-limit": "A value of more than 4 KiB is refused.",
+    "slow-after-cuts": "The node waits 3 s longer for a leader that is cut off than for one that is paused.",
+    "slow-first-start": "The first start takes 11 s.",
+    "slow-restart": "A restart takes 2 s.",
+    "slow-role": "The node takes 500 ms to say whether it leads.",
+    "snapshots": "The node replaces its log by a snapshot after every 30 entries.",
+    "ttl-in-ms": "A TTL arrives in milliseconds.",
+    "unordered": "A queue delivers its newest element first.",
+    "unsaved-votes": "Each start reports term 1 and a vote in it that is never saved, in a log file of its own.",
+    "whole-seconds": "The deadline of a lease is rounded down to a whole second.",
+    "witness": "The node votes and keeps the log, but has no data.",
+}
+
+BUGS = {
+    # The start and the files beside the log, in startup.py, side_files.py and storage.py.
+    "compares-clocks": "The node prints a forbidden line if its clock outruns the start times of threads. With `crashes`, it exits.",
+    "crashes-in-audit": "The node aborts when the audit reads a key.",
+    "crashes-in-format": "The node aborts at POST /format/now.",
+    "crashes-on-write": "The node exits with the variable MESSAGE when a client writes.",
+    "hangs-at-restart": "A restarted node never listens.",
+    "hangs-in-rewrite": "A thread hangs after it has opened a file beside the log, and before it writes to that file.",
+    "in-place": "The files beside the log are written under their final names, so a crash can leave them empty.",
+    "never-restarts": "A restarted node exits with the variable MESSAGE.",
+    "never-starts": "The node exits with the variable MESSAGE at each start.",
+    "panics-in-audit": "The node prints a forbidden line without a line feed when the audit reads a key.",
+    "starts-empty": "A node that cannot read its files starts without its data.",
+    "unsynced-version": "The node does not sync the contents of the file `version`, and raises an exception if they are lost.",
+    # The answers to clients, in machine.py.
+    "forgets": "An update is acknowledged and not applied.",
+    "garbles": "An echo loses its last character.",
+    "halves-ttl": "A lease expires after half of its TTL.",
+    "ignores-tokens": "A write with an old fencing token is accepted.",
+    "last-write-wins": "A write is dropped if the key's last write has a later wall-clock time.",
+    "never-expires": "A lease never expires.",
+    "repeats": "An update is applied twice, or an id is given out twice.",
+    "skips": "A poll or a watch leaves out its first entry.",
+    "stale": "A repeated read returns the value before the last write.",
+    "token-falls": "A lock gets a lower fencing token than the holder before.",
+    "truncates": "Only the first 500 bytes of a value are stored.",
+    # The replicas, in replica.py and raft.py.
+    "commit-stands": "A follower stops advancing its commit index.",
+    "drifts": "A follower skips an update for good.",
+    "keeps-deleted": "A follower skips a delete.",
+    "loses-first-keys": "A follower skips all writes to the first twelve keys of the audit.",
+    # Elections, quorums and members, in raft.py.
+    "blind-heartbeats": "A thread of its own sends heartbeats, even if the leader is stuck.",
+    "denies-timeouts": "A call that is not committed within 500 ms is reported as failed.",
+    "elects-anyone": "A node votes for a candidate whose log lacks entries.",
+    "half-quorum": "Half of the members are a quorum.",
+    "ignores-new-members": "A new member counts for the quorum, but gets no messages.",
+    "impatient": "A peer that has not answered within 90 ms gets no message for 8 s.",
+    "installs-nothing": "A follower takes the index of a received snapshot, and keeps its own state.",
+    "leader-reads": "The leader answers reads without asking whether it still leads.",
+    "leads-when-removed": "A removed leader takes no calls, but does not step down.",
+    "lease-reads": "The leader answers reads for a second after a round of heartbeats, by its own clock.",
+    "needs-all": "An entry is committed only when all members have it.",
+    "overlaps-changes": "A change of members does not wait for the commit of the one before.",
+    "resolves-once": "The node resolves the names of its peers only when it starts.",
+    "slow-reelection": "A node that hears of a later term does not campaign for 8 s.",
+    "stays-behind": "A restarted node accepts no entries.",
+    "sticky": "A node ignores candidates while it hears a leader, although leaders do not check their quorum.",
+    "trusts-acks": "A follower gives up if it lacks an entry that it has acknowledged.",
+    "waits-forever": "Messages to peers have no timeout.",
+    # The files, in journal.py and storage.py.
+    "fresh-without-vote": "A node without a vote file discards its log.",
+    "hangs-until-restart": "After an error of its disk, the node does nothing until it is restarted.",
+    "hangs-on-errors": "After an error of its disk, or if it cannot accept a connection, the node does nothing for 8 s.",
+    "ignores-disk-errors": "The node goes on after a failed write or sync.",
+    "never-syncs": "The node does not sync the contents of its files.",
+    "refuses-torn-tail": "The node does not start if the last record of its log is torn.",
+    "skips-damage": "The node silently drops a damaged snapshot, or its log from a damaged record on.",
+    "snapshots-in-place": "A snapshot is written under its final name.",
+    "syncs-often": "Each record is synced twelve times.",
+    # The connections, in server.py.
+    "leaks-connections": "The node never closes a connection that it has accepted.",
+    "overstates-length": "A page of a set is one byte shorter than its header says. This needs `no-length`.",
+    # The process, in node.py. The last five begin with the action `break`.
+    "botches-shutdown": "After SIGTERM the node leaves a file that keeps it from starting.",
+    "forgets-removal": "The node lists the members of its first start.",
+    "half-made": "The node does not start if it has crashed between the creation of two files.",
+    "hasty-transfer": "The target of a transfer campaigns before it has caught up.",
+    "serves-early": "A restarted node answers reads before it has applied its log.",
+    "serves-once": "A restarted node refuses all calls.",
+    "watchdog": "The node aborts when it notices that it has stood still.",
+    "floods": "The node opens 100 descriptors after each pause, until it nears its limit.",
+    "leaks": "The node opens one descriptor after each pause.",
+    "blames-disk": "The node gives up with a disk error that it has not got.",
+    "crashes": "The node aborts.",
+    "exits": "The node exits with the code 0.",
+    "refuses-writes": "The node serves only reads, even after a restart.",
+    "refuses-until-restart": "The node serves only reads until it is restarted.",
+    # The logs, the status and the assertions, in reports.py. Some also act in written_trace.py.
+    "all-lead": "The status of every node says that it leads.",
+    "asserts": "An assertion fails.",
+    "commit-falls": "The commit index falls by one.",
+    "commit-resets": "The commit index falls to the first entry.",
+    "panics": "The node prints a forbidden line.",
+    "second-leader": "Another node says that it leads the same term.",
+    "term-falls": "The term falls by one.",
+    "votes-twice": "The node votes for a second candidate.",
+    # The rules of Raft that only a trace shows, in written_trace.py.
+    "acks-before-sync": "A follower acknowledges an entry that is not durable.",
+    "appends-other-entry": "A follower logs another entry at the same index and term.",
+    "applies-other-entry": "A follower applies another entry at the same index.",
+    "commits-alone": "The leader commits an entry that nobody has acknowledged.",
+    "drops-acked-entry": "A follower removes an entry that it has acknowledged in this term.",
+    "keeps-removed-config": "A node keeps a configuration whose entry has left its log.",
+    "leader-truncates": "The leader removes an entry of its own log.",
+    "leads-without-entry": "A node that lacks a committed entry is elected.",
+    "leads-without-votes": "A candidate leads with its own vote alone.",
+    "other-state": "A follower derives another state from the same entries.",
+    "outlives-lease": "A deposed leader goes on answering reads by its lease.",
+    "removes-two": "One change removes two of three members.",
+    "skips-candidacy": "A follower becomes the leader without standing for election.",
+}
+
+NAME = os.environ["NODE"]
+FORM = re.compile(r"(?P<name>[a-z-]+)(@(?P<node>n\d+))?(:(?P<only>\d+)|/(?P<every>\d+))?")
+
+
+def chosen(setting, known):
+    for word in os.environ[setting].split("+"):
+        trait = FORM.fullmatch(word)
+        if word != "none" and not (trait and trait["name"] in known):
+            sys.exit(f"{word!r} is not among the {setting} of traits.py")
+        if word != "none" and trait["node"] in (None, NAME):
+            yield trait["name"], trait
+
+
+CHOSEN = dict([*chosen("HABITS", HABITS), *chosen("BUGS", BUGS)])
+opportunities = collections.Counter()
+
+
+def has(name):
+    assert name in HABITS or name in BUGS, name
+    return name in CHOSEN
+
+
+def strikes(name):
+    """Counts an opportunity, and says whether the habit or the bug takes it."""
+    if not has(name):
+        return False
+    opportunities[name] += 1
+    count, trait = opportunities[name], CHOSEN[name]
+    return count == int(trait["only"]) if trait["only"] else count % int(trait["every"] or 1) == 0
