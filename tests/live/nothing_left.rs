@@ -92,7 +92,7 @@ impl Phase {
 /// The processes and namespaces of a run just before the signal.
 struct Before {
     processes: BTreeSet<Process>,
-    /// They stay open, so that a new namespace of another test cannot pass for one of them.
+    /// The files of these namespaces stay open, so that a new namespace of another test cannot pass for one of them.
     namespaces: BTreeMap<u64, File>,
 }
 

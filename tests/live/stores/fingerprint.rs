@@ -31,7 +31,7 @@ client:
   write: { post: "/write/{key}", body: "{value}" }
 "#;
 const LAUNCH: &str = "top=$(dirname $0)/..\nPYTHONPATH=$top/src exec /usr/bin/python3 -S -m kv\n";
-/// It starts the store of `tests/store`. It imports `recovery` only at a restart, and at each write it loads a hook by a name that
+/// A launcher of the store of `tests/store`. It imports `recovery` only at a restart, and at each write it loads a hook by a name that
 /// no source has.
 const MAIN: &str = r#"import os
 import machine
