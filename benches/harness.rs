@@ -56,7 +56,7 @@ fn direct() {
         recovery_calls: 1,
         settle_limit: second,
         final_reads_limit: second,
-        rereading_nodes: 0,
+        rereads: false,
         final_reads: FinalReadMode::WithWrites,
         background: Background::Clients,
     };

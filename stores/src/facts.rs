@@ -42,6 +42,8 @@ pub struct StoreFacts {
     pub failover_ns: Option<u64>,
     /// How long it may take to acknowledge writes again, if that is stated.
     pub recovery: Option<Duration>,
+    /// Whether the store has a [`crate::system::System::repair`].
+    pub has_repair: bool,
     /// The isolation level that its transactions promise. `None`: the strictest.
     pub isolation: Option<String>,
     /// The workload of Maelstrom that it solves, if it is such a program.

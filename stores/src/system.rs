@@ -339,6 +339,11 @@ pub trait System: Send + Sync {
         Box::pin(async { None })
     }
 
+    /// Does what an operator has to do after all nodes were down, such as bootstrapping the cluster again. Returns the store's answer.
+    fn repair<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(async { Err(ControlError::Unsupported(format!("{} has no repair", node.id))) })
+    }
+
     /// Why [`System::observe`] gets no answer from a node that runs, and listens at these addresses.
     fn why_unready<'a>(
         &'a self,

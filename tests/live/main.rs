@@ -34,6 +34,7 @@ mod parts;
 mod points;
 mod profile;
 mod reactions;
+mod recovery;
 mod replay;
 mod runs;
 mod shrink;

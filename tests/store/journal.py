@@ -72,6 +72,7 @@ class Journal:
             self.end += len(line)
         except OSError as error:
             if has("hangs-until-restart"):
+                print("the node hangs until it is restarted", flush=True)
                 threading.Event().wait()
             elif has("hangs-on-errors"):
                 time.sleep(HANG_SECONDS)

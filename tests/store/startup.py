@@ -13,21 +13,22 @@ MESSAGE = os.environ.get("MESSAGE", "PANIC: the node has given up")
 SLOW_FIRST_START_SECONDS, SLOW_RESTART_SECONDS = 11, 2
 # This is well above the resolution of a thread's start time.
 CLOCK_TOLERANCE_SECONDS = 0.1
+IS_RESTART = os.path.exists(f"{side_files.DATA}/vote")
 least_clock_offset = float("inf")
+bootstrapped = threading.Event()
 
 
 def before_recovery() -> None:
     """Runs at each start, before the node reads its log."""
-    is_restart = os.path.exists(f"{side_files.DATA}/vote")
     if has("prints-message"):
         side_files.report(MESSAGE)
-    if has("slow-first-start") and not is_restart:
+    if has("slow-first-start") and not IS_RESTART:
         time.sleep(SLOW_FIRST_START_SECONDS)
-    if has("slow-restart") and is_restart:
+    if has("slow-restart") and IS_RESTART:
         time.sleep(SLOW_RESTART_SECONDS)
-    if has("hangs-at-restart") and is_restart:
+    if has("hangs-at-restart") and IS_RESTART:
         threading.Event().wait()
-    if has("never-starts") or (has("never-restarts") and is_restart):
+    if has("never-starts") or (has("never-restarts") and IS_RESTART):
         sys.exit(MESSAGE)
     side_files.recover()
 
@@ -39,6 +40,13 @@ def intercept(function: str, key: str, value: object) -> tuple[int, object] | No
             os.abort()
         return (200 if side_files.format_once() else 409), None
     if has("needs-format") and not side_files.read("format"):
+        return 421, None
+    if function == "bootstrap":
+        bootstrapped.set()
+        return 200, None
+    if IS_RESTART and has("needs-bootstrap") and function != "raft" and not bootstrapped.is_set():
+        return 421, None
+    if IS_RESTART and has("reads-once") and function == "read":
         return 421, None
     if has("compares-clocks") and has_clock_jumped():
         react = crash if has("crashes") else side_files.report

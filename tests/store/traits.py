@@ -35,6 +35,7 @@ HABITS = {
     "late-routes": "For its first 4 s, the node answers all but its peers with 404.",
     "local-reads": "Every node answers reads from its own state.",
     "log-time": "The time of the log follows the leader's monotonic clock, and not its wall clock.",
+    "needs-bootstrap": "A restarted node serves no client until it has got POST /bootstrap/now.",
     "needs-format": "The node serves no client until it has got POST /format/now. It refuses a second such request.",
     "needs-token": "A client's POST needs the header `X-Key: sesame`.",
     "no-length": "An answer has no length, and ends with its connection. TLS ends without close_notify.",
@@ -70,6 +71,7 @@ BUGS = {
     "never-restarts": "A restarted node exits with the variable MESSAGE.",
     "never-starts": "The node exits with the variable MESSAGE at each start.",
     "panics-in-audit": "The node prints a forbidden line without a line feed when the audit reads a key.",
+    "reads-once": "A restarted node refuses all reads.",
     "starts-empty": "A node that cannot read its files starts without its data.",
     "unsynced-version": "The node does not sync the contents of the file `version`, and raises an exception if they are lost.",
     # The answers to clients, in machine.py.

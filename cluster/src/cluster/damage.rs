@@ -1,6 +1,6 @@
-//! Which nodes have stored data that a fault has damaged.
+//! The harm that outlasts a fault: damaged data, and errors that a process may remember until its restart.
 //!
-//! Invariant: such a node may refuse to start, and may stop at any later time, because it may read the damaged part late. A power
+//! Invariant: a node with damaged data may refuse to start, and may stop at any later time, because it may read the damaged part late. A power
 //! failure is no damage: a store must cope with the loss of what it has not synced.
 
 use std::sync::atomic::Ordering;
@@ -25,6 +25,19 @@ impl Cluster {
     /// Whether a fault has corrupted, removed or replaced data that this node had stored.
     pub fn is_damaged(&self, node: NodeId) -> bool {
         self.node(node).is_ok_and(NodeHost::is_damaged)
+    }
+
+    /// Whether the latest process of this node has got an error from its disk.
+    pub fn has_met_disk_error(&self, node: NodeId) -> bool {
+        self.node(node).is_ok_and(|host| {
+            host.disk_errors() > host.disk_errors_at_start.load(Ordering::SeqCst)
+                || host.lock().as_ref().is_some_and(|process| process.has_met_error())
+        })
+    }
+
+    /// Whether the running process of this node may have been refused descriptors or memory.
+    pub fn was_limited(&self, node: NodeId) -> bool {
+        self.node(node).ok().and_then(NodeHost::running).is_some_and(|process| process.was_limited())
     }
 
     pub(super) fn note_data_edit(&self, node: &NodeHost, edit: &DataEdit) {

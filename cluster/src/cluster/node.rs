@@ -7,7 +7,7 @@ use std::io;
 use std::net::IpAddr;
 use std::ops::Range;
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, AtomicUsize};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -42,6 +42,8 @@ pub(super) struct NodeHost {
     pub(super) disk: Option<FaultyStorage>,
     /// The errors of the disk that may explain the exit of a process.
     disk_blame: Mutex<DiskBlame>,
+    /// How many errors the disk had returned before the latest start.
+    pub(super) disk_errors_at_start: AtomicU64,
     pub(super) machine: Arc<Machine>,
     pub(super) output: NodeOutput,
     /// The guard of the file of assertions of its latest start.
@@ -171,6 +173,7 @@ impl NodeHost {
             mounted,
             disk,
             disk_blame,
+            disk_errors_at_start: AtomicU64::new(0),
             machine: Arc::new(machine),
             output,
             assertions: Mutex::default(),

@@ -68,6 +68,7 @@ impl Cluster {
         node.set_assertion_guard(guard_assertions(&command, &node.home.directory));
         // The process may get an error in its very first read, before the spawn has returned.
         let errors = node.disk_errors();
+        node.disk_errors_at_start.store(errors, Ordering::SeqCst);
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {

@@ -271,6 +271,16 @@ impl NodeProcess {
         inner.errors = (inner.errors.0 + 1, None);
     }
 
+    /// Whether a call of the process has ever failed at a crash point.
+    pub(crate) fn has_met_error(&self) -> bool {
+        self.lock().errors.0 > 0
+    }
+
+    /// Whether the limits that were lifted last had restricted its descriptors or its memory.
+    pub(crate) fn was_limited(&self) -> bool {
+        self.lock().lifted.is_some_and(|(limits, _)| limits.may_crash_node())
+    }
+
     pub(crate) fn note_errors_over(&self) {
         self.lock().errors.1 = Some(Instant::now());
     }

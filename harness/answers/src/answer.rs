@@ -8,7 +8,7 @@ use suite::{Bilingual, Language};
 use util::exit::Exit;
 
 use crate::rows::Row;
-use judge::NotTested;
+use judge::{NotTested, Recovery};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -185,7 +185,7 @@ pub struct Numbers {
     /// The calls that failed, or whose outcome is unknown.
     pub unsuccessful_calls: u64,
     pub leader_changes: Option<u64>,
-    pub recovery: Option<NodeRecovery>,
+    pub recovery: Option<Recovery>,
     /// The nodes that exited by themselves, or did not serve at the end.
     pub troubled_nodes: Vec<NodeReport>,
     /// The nodes that came back by themselves, but needed seconds for that.
@@ -200,6 +200,9 @@ pub struct Numbers {
     /// The restart of all nodes, if the cluster stayed down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_restart: Option<Restart>,
+    /// Whether the cluster took writes again, and stayed down only for reads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub are_only_reads_down: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -236,19 +239,6 @@ pub struct Restart {
     /// From the healing to the restart.
     pub waited_ms: u64,
     pub has_helped: bool,
-}
-
-/// Whether the nodes came back after the fault. Starting a node that the scenario has killed is part of the fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum NodeRecovery {
-    ByItself,
-    /// A node exited or hung, and served again after a plain restart.
-    AfterRestart,
-    /// A node does not work, and the cluster is not known to be down.
-    NodeStaysDown,
-    /// The cluster acknowledges no writes.
-    ClusterStaysDown,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,9 +3,10 @@
 //! Invariant: the scenario's own wait is never shown as the length of an outage.
 
 use checker::verdict::counted;
+use judge::Recovery;
 use suite::Language;
 
-use crate::answer::{Answer, Data, NodeRecovery, Numbers, Outage, RunResult, Service, Speed, Verdict};
+use crate::answer::{Answer, Data, Numbers, Outage, RunResult, Service, Speed, Verdict};
 use crate::observation::LINEARIZABLE;
 
 /// A busy host causes shorter pauses by itself, so they are not called an outage.
@@ -35,7 +36,7 @@ impl Answer {
             parts.push(self.damage_with_condition(language));
         }
         parts.extend(self.brief_tally(language));
-        if numbers.recovery != Some(NodeRecovery::ClusterStaysDown) {
+        if !matches!(numbers.recovery, Some(Recovery::ClusterStaysDown | Recovery::AfterRepair)) {
             let service = self.known_service(numbers);
             parts.extend(outages(&service, language));
             parts.extend(partial_outage(numbers, language));
@@ -149,22 +150,21 @@ impl Answer {
 
     fn brief_recovery(&self, numbers: &Numbers, language: Language) -> Option<String> {
         Some(match numbers.recovery? {
-            NodeRecovery::ClusterStaysDown
+            Recovery::ClusterStaysDown
                 if numbers.cluster_restart.is_some_and(|restart| restart.has_helped) =>
             {
                 localized!(language, "集群需要重启", "cluster needs a restart")
             }
-            NodeRecovery::ClusterStaysDown => localized!(language, "集群不可用", "cluster stays down"),
-            NodeRecovery::NodeStaysDown if self.verdict.severity() >= Verdict::NeedsOperator.severity() => {
+            Recovery::ClusterStaysDown => localized!(language, "集群不可用", "cluster stays down"),
+            Recovery::NodeStaysDown if self.verdict.severity() >= Verdict::NeedsOperator.severity() => {
                 localized!(language, "节点不可用", "node stays down")
             }
-            NodeRecovery::AfterRestart
-                if numbers.troubled_nodes.iter().any(|node| node.restart.is_some()) =>
-            {
+            Recovery::AfterRestart if numbers.troubled_nodes.iter().any(|node| node.restart.is_some()) => {
                 localized!(language, "节点需要重启", "node needs a restart")
             }
-            NodeRecovery::AfterRestart => localized!(language, "节点退出", "node exits"),
-            NodeRecovery::ByItself | NodeRecovery::NodeStaysDown => {
+            Recovery::AfterRepair => localized!(language, "集群需要修复", "cluster needs a repair"),
+            Recovery::AfterRestart => localized!(language, "节点退出", "node exits"),
+            Recovery::ByItself | Recovery::NodeStaysDown => {
                 let slowest_ms = numbers.slow_nodes.iter().map(|node| node.after_ms).max();
                 let time = duration(
                     slowest_ms.filter(|ms| self.service.is_some_and(|service| *ms > service.limit_ms))?,

@@ -163,7 +163,7 @@ impl Examiner {
     }
 
     fn attempt(&self, row: &Row, fitted: &Fitted, control: &Control, seed: u64) -> Result<Answer, Failure> {
-        // Only what a restart does not fix needs an operator.
+        // An operator wants to know whether a restart helps.
         let restarts =
             Demands { confirmed_outage: true, restart_of_silent_nodes: true, ..Demands::default() };
         let judgement =
@@ -280,7 +280,7 @@ fn intensify(suite: &mut Suite) {
 fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
     let Judgement { judged, recorded, plan, .. } = judgement;
     let seen = Observation::of(judgement, 0);
-    let works = recorded.record.as_ref().is_some_and(|record| record.recovered_after.is_some());
+    let works = recorded.record.as_ref().is_some_and(|record| record.has_recovered());
     if seen.violations.is_empty() && (!works || seen.covered.is_err() || judged.failure().is_some()) {
         return Err(failure_of(judged));
     }

@@ -24,8 +24,8 @@ mod subject;
 mod verdict;
 
 pub use answer::{
-    Answer, Data, FailingWrites, KeyOutage, NodeRecovery, NodeReport, NodeReturn, Numbers, Outage, Restart,
-    RunResult, Service, Speed, Stall, Verdict, Violation,
+    Answer, Data, FailingWrites, KeyOutage, NodeReport, NodeReturn, Numbers, Outage, Restart, RunResult,
+    Service, Speed, Stall, Verdict, Violation,
 };
 pub use calibration::{Calibration, Control, Failover};
 pub use examiner::Examiner;

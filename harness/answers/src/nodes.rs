@@ -1,14 +1,12 @@
-//! Whether the nodes and the cluster came back after a fault, and how long that took.
-//!
-//! Invariant: the cluster is called down only if all nodes had come up, so that clients could ask them.
+//! What happened to each node after a fault, and how long its return took. The judge decides what that means.
 
 use std::collections::BTreeMap;
 
 use judge::NotTested;
-use rundir::{EndRecord, Nanos, OutageEnd, Phase, RunRecord};
+use rundir::{Intervention, Nanos, OutageEnd, RunRecord};
 
 use crate::NS_PER_MS;
-use crate::answer::{NodeRecovery, NodeReport, NodeReturn, Restart};
+use crate::answer::{NodeReport, NodeReturn, Restart};
 
 /// An ordinary start is over sooner, and is not worth a sentence.
 const SLOW_RETURN_NS: Nanos = 3_000_000_000;
@@ -17,13 +15,11 @@ const SLOW_RETURN_NS: Nanos = 3_000_000_000;
 pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
     let mut nodes: BTreeMap<String, NodeReport> = BTreeMap::new();
     let blank = |node: &String| NodeReport { node: node.clone(), ..NodeReport::default() };
-    let exits =
-        [&record.unexpected_exits, &record.excused_exits, &record.exits_after_damage, &record.refused_starts];
-    for exit in exits.into_iter().flatten() {
+    for exit in record.exits() {
         let report = nodes.entry(exit.node.clone()).or_insert_with_key(blank);
         report.has_exited = true;
         // The run has ended with this exit, or the cluster has never formed after it.
-        report.is_absent = is_first_start_failed(record);
+        report.is_absent = record.has_first_start_failed();
         report.message = report.message.take().or_else(|| exit.words.clone());
     }
     if let Some(unformed) = &record.unformed
@@ -33,7 +29,15 @@ pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
         report.is_absent = true;
         report.message.get_or_insert_with(|| unformed.why.clone());
     }
-    let probed_from = recovery_phase(record).unwrap_or(healed);
+    for intervention in &record.interventions {
+        let Intervention::Restart { at, nodes: restarted } = intervention else { continue };
+        let restart =
+            Restart { waited_ms: at.saturating_sub(healed) / NS_PER_MS, has_helped: record.has_recovered() };
+        for node in restarted {
+            nodes.entry(node.to_string()).or_insert_with_key(blank).restart = Some(restart);
+        }
+    }
+    let probed_from = record.healed_at().unwrap_or(healed);
     for silent in &record.silent {
         let report = nodes.entry(silent.node.to_string()).or_insert_with_key(blank);
         let waited_ms = (probed_from + silent.after_ns).saturating_sub(healed) / NS_PER_MS;
@@ -45,7 +49,7 @@ pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
     }
     for stuck in record.catch_up.iter().flat_map(|catch_up| &catch_up.standing) {
         let report = nodes.entry(stuck.node.to_string()).or_insert_with_key(blank);
-        report.is_absent |= report.restart.is_none();
+        report.is_absent |= record.silent.iter().all(|one| one.node != stuck.node || one.restart.is_none());
         report.message.get_or_insert_with(|| {
             format!(
                 "its commit index stays at {}, while the others have reached {}",
@@ -82,35 +86,4 @@ pub(crate) fn late_recovery(record: &RunRecord) -> Option<NotTested> {
     record.outage.filter(|outage| outage.end == OutageEnd::Waiting)?;
     let why = "the cluster came back by itself, but too late for the final reads. Raise `recovery` in the store file";
     Some(NotTested::Undecided { why: why.to_owned() })
-}
-
-pub(crate) fn recovery(record: &RunRecord, nodes: &[NodeReport]) -> Option<NodeRecovery> {
-    let has_absent_node = nodes.iter().any(|node| node.is_absent);
-    if is_first_start_failed(record) {
-        return Some(if has_absent_node {
-            NodeRecovery::NodeStaysDown
-        } else {
-            NodeRecovery::ClusterStaysDown
-        });
-    }
-    if record.end != EndRecord::Complete || late_recovery(record).is_some() {
-        return None;
-    }
-    Some(if record.recovered_after.is_none() {
-        NodeRecovery::ClusterStaysDown
-    } else if has_absent_node {
-        NodeRecovery::NodeStaysDown
-    } else if nodes.is_empty() {
-        NodeRecovery::ByItself
-    } else {
-        NodeRecovery::AfterRestart
-    })
-}
-
-fn is_first_start_failed(record: &RunRecord) -> bool {
-    record.unformed.is_some() || (record.phases.is_empty() && !record.unexpected_exits.is_empty())
-}
-
-fn recovery_phase(record: &RunRecord) -> Option<Nanos> {
-    record.phases.iter().find(|phase| phase.phase == Phase::Recovery).map(|phase| phase.at)
 }

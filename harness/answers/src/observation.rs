@@ -7,7 +7,7 @@ use std::path::Path;
 use checker::history::Recording;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
-use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Required};
+use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
 use rundir::{Nanos, Phase, RunRecord, StepAction, StepRecord, StepStatus};
 use suite::ProgressKind;
@@ -43,8 +43,8 @@ pub(crate) struct Observation {
     /// Before the fault, and during it.
     pub(crate) speeds: Option<[Speed; 2]>,
     pub(crate) unsynced: Option<UnsyncedWrites>,
-    /// A node exited, and neither a disk error, a limit nor damaged data explains that.
-    pub(crate) has_unexplained_crash: bool,
+    /// A node exited or stayed down, and neither a disk error, a limit nor damaged data explains that.
+    pub(crate) has_unexplained_failure: bool,
     /// Why the run says nothing about the fault.
     pub(crate) no_fault: Option<NotTested>,
     /// The proof that harm to the clients would have been seen, or why there is none.
@@ -82,7 +82,7 @@ impl Observation {
             reads: None,
             speeds: None,
             unsynced: None,
-            has_unexplained_crash: false,
+            has_unexplained_failure: false,
             no_fault: None,
             covered,
             fault_evidence: Vec::new(),
@@ -114,8 +114,11 @@ impl Observation {
                 .filter_map(|check| violation(check, &recorded.history, fault_from, &page))
                 .collect(),
             stale_before_fault_ms: early_ages.max().map(|age| age / NS_PER_MS),
-            has_unexplained_crash: is_violated(judgement, NODES_STAY_UP)
-                || recorded.record.as_ref().is_some_and(|record| !record.refused_starts.is_empty()),
+            has_unexplained_failure: is_violated(judgement, NODES_STAY_UP)
+                || recorded.record.as_ref().is_some_and(|record| {
+                    !record.refused_starts.is_empty()
+                        || (record.has_recovered() && is_violated(judgement, RECOVERS))
+                }),
             no_fault: no_fault(judgement, unsynced.as_ref()),
             unsynced,
             fault_evidence: fault_evidence(judgement),
@@ -302,7 +305,8 @@ fn numbers(
         let starts = judgement.judged.steps.iter().filter(|step| step.action == Some(StepAction::Start));
         numbers.slow_nodes = nodes::slow(record, starts.map(|step| step.from).fold(healed, Nanos::max));
         numbers.cluster_restart = nodes::cluster_restart(record, healed, times.span.end);
-        numbers.recovery = nodes::recovery(record, &numbers.troubled_nodes);
+        numbers.recovery = Recovery::of(record);
+        numbers.are_only_reads_down = record.read_outage.is_some();
     }
     numbers
 }

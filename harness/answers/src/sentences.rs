@@ -9,13 +9,13 @@ use suite::scenario::WorstCase;
 
 use crate::NS_PER_MS;
 use crate::answer::{
-    Answer, Data, FailingWrites, NodeRecovery, NodeReport, NodeReturn, Numbers, Outage, Restart, Service,
-    Stall, Verdict, Violation,
+    Answer, Data, FailingWrites, NodeReport, NodeReturn, Numbers, Outage, Restart, Service, Stall, Verdict,
+    Violation,
 };
 pub(crate) use crate::brief::duration;
 use crate::brief::{OUTAGE_MS_MIN, Tally, latency, rate};
 use crate::calibration::{Calibration, Failover};
-use judge::clause;
+use judge::{Recovery, clause};
 
 /// The most columns of a node's message. The page has all of it.
 const MESSAGE_COLUMNS_MAX: usize = 240;
@@ -33,7 +33,7 @@ impl Answer {
             lines.extend(partial_outages(numbers, language));
             lines.push(slowdown(&service, language));
             if matches!(self.verdict, Verdict::Stalls | Verdict::Unsafe)
-                && numbers.recovery != Some(NodeRecovery::ClusterStaysDown)
+                && numbers.recovery != Some(Recovery::ClusterStaysDown)
             {
                 lines.extend(self.stall.map(|kind| stall(kind, &service, language)));
             }
@@ -188,7 +188,7 @@ fn losses(numbers: &Numbers, language: Language) -> String {
             "副本出现了分歧：没有一个副本拥有全部已确认的写入，所以其中一些仍可能丢失。",
             "The replicas have diverged: none has all acknowledged writes, so some may still be lost."
         ),
-        None if checked == 0 && numbers.recovery == Some(NodeRecovery::ByItself) => {
+        None if checked == 0 && numbers.recovery == Some(Recovery::ByItself) => {
             localized!(language, "这次运行没有检查写入是否丢失。", "This run did not check for lost writes.")
         }
         None => {
@@ -402,19 +402,27 @@ fn recovery(numbers: &Numbers, language: Language) -> String {
         )
     };
     match (numbers.recovery, numbers.cluster_restart) {
-        (Some(NodeRecovery::ByItself), _)
-            if numbers.key_outage.is_some() || numbers.failing_writes.is_some() =>
-        {
+        (Some(Recovery::ByItself), _) if numbers.key_outage.is_some() || numbers.failing_writes.is_some() => {
             String::new()
         }
-        (Some(NodeRecovery::ByItself), _) => {
+        (Some(Recovery::ByItself), _) => {
             localized!(
                 language,
                 "之后所有节点都自行恢复了服务。",
                 "Afterwards, all nodes served without help."
             )
         }
-        (Some(NodeRecovery::ClusterStaysDown), Some(Restart { waited_ms, has_helped })) => {
+        (Some(Recovery::AfterRepair), _) => localized!(
+            language,
+            "执行了存储文件中的 `repair` 之后，集群才恢复服务。",
+            "The cluster served again only after the `repair` of its store file."
+        ),
+        (Some(Recovery::ClusterStaysDown), _) if numbers.are_only_reads_down => localized!(
+            language,
+            "故障结束后，集群再也没有应答任何读取。",
+            "The cluster answered no read after the fault had ended."
+        ),
+        (Some(Recovery::ClusterStaysDown), Some(Restart { waited_ms, has_helped })) => {
             let time = duration(waited_ms, language);
             let result = match has_helped {
                 true => localized!(language, "重启所有节点后恢复了", "A restart of all nodes fixed that"),
@@ -426,12 +434,12 @@ fn recovery(numbers: &Numbers, language: Language) -> String {
                 "The cluster acknowledged no write in the {time} after the fault had ended. {result}."
             )
         }
-        (Some(NodeRecovery::ClusterStaysDown), None) if numbers.calls > 0 => down(),
-        (Some(NodeRecovery::ClusterStaysDown), None) => {
+        (Some(Recovery::ClusterStaysDown), None) if numbers.calls > 0 => down(),
+        (Some(Recovery::ClusterStaysDown), None) => {
             localized!(language, "集群始终没有启动成功。", "The cluster never came up.")
         }
         // The lines of the nodes say the rest.
-        (Some(NodeRecovery::AfterRestart | NodeRecovery::NodeStaysDown) | None, _) => String::new(),
+        (Some(Recovery::AfterRestart | Recovery::NodeStaysDown) | None, _) => String::new(),
     }
 }
 
@@ -464,11 +472,7 @@ fn trouble(report: &NodeReport, numbers: &Numbers, language: Language) -> String
             localized!(language, "{node} 退出了，重启也没有用", "{node} exited, and a restart did not help")
         }
         None if report.is_absent => localized!(language, "{node} 没有恢复", "{node} did not come back"),
-        None if matches!(
-            numbers.recovery,
-            Some(NodeRecovery::AfterRestart | NodeRecovery::NodeStaysDown)
-        ) =>
-        {
+        None if matches!(numbers.recovery, Some(Recovery::AfterRestart | Recovery::NodeStaysDown)) => {
             localized!(
                 language,
                 "{node} 退出了，重启后才恢复",

@@ -7,11 +7,11 @@ use suite::Bilingual;
 use suite::scenario::{FaultModel, Majority, Situation};
 
 use crate::NS_PER_MS;
-use crate::answer::{Answer, Data, NodeRecovery, Service, Stall, Verdict, Violation};
+use crate::answer::{Answer, Data, Service, Stall, Verdict, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
 use crate::observation::{LINEARIZABLE, LOST_COMMITS, Observation, STALE_READ};
-use judge::{Covered, clause};
+use judge::{Covered, Recovery, clause};
 
 /// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
 const STALENESS_FACTOR: u64 = 3;
@@ -216,9 +216,9 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
 fn needs_operator(seen: &Observation, control: &Control) -> bool {
     let is_usual = !control.troubled_nodes.is_empty();
     match seen.numbers.as_ref().and_then(|numbers| numbers.recovery) {
-        Some(NodeRecovery::ClusterStaysDown) => true,
-        Some(NodeRecovery::NodeStaysDown) if !is_usual => true,
-        _ => seen.has_unexplained_crash && !is_usual,
+        Some(Recovery::ClusterStaysDown | Recovery::AfterRepair) => true,
+        Some(Recovery::NodeStaysDown) if !is_usual => true,
+        _ => seen.has_unexplained_failure && !is_usual,
     }
 }
 

@@ -11,7 +11,7 @@ use rundir::{FINAL_WRITES, Nanos, is_between_final_reads};
 use workloads::{Context, Step, Workload};
 
 use super::replicas::ReplicaAnswers;
-use super::rereads::Rereads;
+use super::rereads::{Readers, Rereads};
 use super::{DirectorCommand, FinalReadMode};
 
 /// A final read that failed is tried again after this long.
@@ -207,29 +207,35 @@ impl Clients {
         true
     }
 
-    /// Lets the clients of the first `nodes` nodes repeat the final reads that may show a loss. Returns whether there are any.
-    pub(super) fn read_at_other_nodes(
-        &mut self,
-        now: Nanos,
-        nodes: usize,
-        actions: &mut Vec<DirectorCommand>,
-    ) -> bool {
+    /// Ends the first pass of the final reads. Returns false if that is over already, or if no read is worth repeating.
+    pub(super) fn begin_rereads(&mut self) -> bool {
         let Some(reads) = &mut self.final_reads else { return false };
-        let is_first_round = !reads.rereads.have_begun();
-        let round = VecDeque::from(reads.rereads.next_round());
-        let mut readers: Vec<usize> = (0..nodes.min(self.processes.len())).collect();
-        readers.retain(|client| !reads.rereads.has_given_up(*client));
-        if round.is_empty() || readers.is_empty() || nodes < 2 {
+        let has_begun = reads.rereads.begin();
+        if has_begun {
+            reads.waiting.clear();
+        }
+        has_begun
+    }
+
+    pub(super) fn set_readers(&mut self, readers: Readers) {
+        self.add_readers(readers.clients.iter().max().map_or(0, |last| last + 1));
+        // A new connection is a new session, which does not inherit the guarantees of the old one.
+        for &client in &readers.clients {
+            self.processes[client] += self.processes.len() as u64;
+        }
+        if let Some(reads) = &mut self.final_reads {
+            reads.rereads.set_readers(readers);
+        }
+    }
+
+    /// Schedules the next round of repeated final reads. Returns whether there is one.
+    pub(super) fn reread(&mut self, now: Nanos) -> bool {
+        let Some(reads) = &mut self.final_reads else { return false };
+        let round = reads.rereads.next_round();
+        if round.is_empty() {
             return false;
         }
-        if is_first_round {
-            // A new connection is a new session, which does not inherit the guarantees of the old one.
-            for &client in &readers {
-                self.processes[client] += self.processes.len() as u64;
-                actions.push(DirectorCommand::PinToHome { client });
-            }
-        }
-        reads.own.extend(readers.into_iter().map(|client| (client, round.clone())));
+        reads.own.extend(round);
         self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((now, client))).collect();
         true
     }

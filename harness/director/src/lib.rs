@@ -18,6 +18,7 @@ pub use cues::{Cue, Cues};
 use events::moment::Moment;
 use phases::Phases;
 use player::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
+pub use rereads::Readers;
 use rundir::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
 use script::model::{Finish, Script};
 use stores::system::{NodeId, System};
@@ -53,9 +54,8 @@ pub struct DirectorSettings {
     /// The longest that the final reads may take.
     pub final_reads_limit: Nanos,
     pub final_reads: FinalReadMode,
-    /// The final reads that may show a loss are repeated by the clients of this many nodes, because the first answer may have come
-    /// from a node that lags.
-    pub rereading_nodes: usize,
+    /// Whether final reads are repeated at other nodes, because the first answer may have come from a node that lags.
+    pub rereads: bool,
     /// The clients that work during faults or steps.
     pub background: Background,
 }
@@ -117,6 +117,10 @@ pub enum DirectorEvent {
     Moment { moment: Moment, actor: NodeId, at: Nanos },
     /// Every fault has been undone.
     Healed,
+    /// The answer to [`DirectorCommand::Intervene`]. A cluster that has got help gets its time for recovery once more.
+    Intervened { has_acted: bool },
+    /// The answer to [`DirectorCommand::ChooseReaders`].
+    Readers(Readers),
     /// No call is open, and all nodes have applied the same, as far as they report it.
     Converged,
     /// An event that a scenario waits for, or may wait for.
@@ -140,10 +144,11 @@ pub enum DirectorCommand {
         process: ProcessId,
         op: Op,
     },
-    /// From now on this client asks only its own node. It would otherwise stay with whichever node has answered it last.
-    PinToHome {
-        client: usize,
-    },
+    /// The cluster has acknowledged no write in its time for recovery. Help it if it has a right to that, and then say
+    /// [`DirectorEvent::Intervened`].
+    Intervene,
+    /// Connect the clients that repeat the final reads to one node each, and then say [`DirectorEvent::Readers`].
+    ChooseReaders,
     /// Choose, record and install a planned fault. The actor of a moment may aim it.
     Inject {
         id: u64,
@@ -195,6 +200,8 @@ pub struct Director {
     is_held: bool,
     /// Whether the first fault waits for [`DirectorEvent::Preloaded`].
     awaits_preload: bool,
+    /// Whether the phase cannot end before the timeline has answered a command.
+    awaits_timeline: bool,
 }
 
 impl Director {
@@ -213,6 +220,7 @@ impl Director {
             player: None,
             is_held: false,
             awaits_preload: false,
+            awaits_timeline: false,
             cues: Cues::default(),
         }
     }
@@ -349,6 +357,14 @@ impl Director {
                 }
                 _ => self.after_healing(now, actions),
             },
+            DirectorEvent::Intervened { has_acted } => self.intervened(now, has_acted, actions),
+            DirectorEvent::Readers(readers) => {
+                self.awaits_timeline = false;
+                self.clients.set_readers(readers);
+                if self.clients.reread(now) {
+                    self.phases.restart(now);
+                }
+            }
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
             DirectorEvent::Released => {
@@ -368,7 +384,7 @@ impl Director {
 
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
-        let is_waiting = self.is_holding() || self.is_preloading(now);
+        let is_waiting = self.is_holding() || self.is_preloading(now) || self.awaits_timeline;
         let phase = if is_waiting { None } else { self.phases.next_due(&self.settings) };
         let call = if self.clients_work() { self.clients.next_due() } else { None };
         let has_faults = self.phases.phase() == Phase::Faults;
@@ -392,19 +408,35 @@ impl Director {
         }
     }
 
-    /// Ends the run, unless the replicas differ and get more time.
+    /// Ends the run, unless the replicas differ and get more time, or reads are repeated at other nodes.
     fn after_final_reads(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         let again_at = now.saturating_add(self.settings.settle_limit);
         if self.clients.final_reads_done() && self.clients.read_differences_again(again_at) {
             self.phases.restart(again_at);
-        } else if self.clients.final_reads_done()
-            && self.clients.read_at_other_nodes(now, self.settings.rereading_nodes, actions)
-        {
+        } else if self.settings.rereads && self.clients.begin_rereads() {
+            self.awaits_timeline = true;
+            actions.push(DirectorCommand::ChooseReaders);
+        } else if self.clients.final_reads_done() && self.clients.reread(now) {
             self.phases.restart(now);
         } else {
             self.enter(now, Phase::Stopping, actions);
             actions.push(DirectorCommand::Stop(RunEnd::Complete));
         }
+    }
+
+    fn intervened(&mut self, now: Nanos, has_acted: bool, actions: &mut Vec<DirectorCommand>) {
+        self.awaits_timeline = false;
+        if has_acted {
+            self.phases.restart(now);
+        } else if self.phases.phase() == Phase::Recovery {
+            self.settle(now, actions);
+        }
+    }
+
+    fn settle(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        self.enter(now, Phase::Settling, actions);
+        // The final reads should see every node.
+        actions.extend(self.cues.permanent.map(|id| DirectorCommand::Undo { id }));
     }
 
     fn after_healing(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
@@ -535,6 +567,7 @@ impl Director {
     /// Does what is due at `now`: phase changes first, then faults, then calls.
     fn advance(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         match self.phases.phase() {
+            _ if self.awaits_timeline => {}
             Phase::WarmUp if self.is_preloading(now) => {}
             Phase::WarmUp if self.phases.warm(now, &self.settings) => self.begin_faults(now, actions),
             Phase::WarmUp if self.phases.lasted(now) >= self.settings.warm_up_limit => {
@@ -549,9 +582,12 @@ impl Director {
                 if self.phases.recovered(&self.settings)
                     || self.phases.lasted(now) >= self.settings.quiesce =>
             {
-                self.enter(now, Phase::Settling, actions);
-                // The final reads should see every node.
-                actions.extend(self.cues.permanent.map(|id| DirectorCommand::Undo { id }));
+                if self.phases.has_written() {
+                    self.settle(now, actions);
+                } else {
+                    self.awaits_timeline = true;
+                    actions.push(DirectorCommand::Intervene);
+                }
             }
             Phase::Settling if !self.is_held && self.phases.lasted(now) >= self.settings.settle_limit => {
                 self.enter(now, Phase::FinalReads, actions);

@@ -82,6 +82,11 @@ impl Phases {
         self.acknowledged_writes += u64::from(!read);
     }
 
+    /// Whether a write was acknowledged in the current phase.
+    pub(super) fn has_written(&self) -> bool {
+        self.acknowledged_writes > 0
+    }
+
     /// Whether the warm-up has done its work.
     pub(super) fn warm(&self, now: Nanos, settings: &DirectorSettings) -> bool {
         self.lasted(now) >= settings.warm_up && self.answers(settings)
@@ -90,12 +95,12 @@ impl Phases {
     /// Whether the cluster has acknowledged enough for the warm-up.
     fn answers(&self, settings: &DirectorSettings) -> bool {
         let demanded = settings.warm_up_calls;
-        demanded == 0 || (self.acknowledged >= demanded && self.acknowledged_writes > 0)
+        demanded == 0 || (self.acknowledged >= demanded && self.has_written())
     }
 
     /// Whether the healed cluster has shown progress. A read alone does not show it: a deposed leader can answer one.
     pub(super) fn recovered(&self, settings: &DirectorSettings) -> bool {
-        self.acknowledged >= settings.recovery_calls && self.acknowledged_writes > 0
+        self.acknowledged >= settings.recovery_calls && self.has_written()
     }
 
     /// Whether clients make calls in this phase.

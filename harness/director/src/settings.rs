@@ -60,11 +60,7 @@ impl DirectorSettings {
                 None => in_real_time(SETTLE_LIMIT_NS),
             },
             final_reads: final_reads(suite, &store),
-            rereading_nodes: if plan.demands.is_question && !alone {
-                store.serving(suite.system.nodes).len()
-            } else {
-                0
-            },
+            rereads: store.serving(suite.system.nodes).len() > 1,
             final_reads_limit: in_real_time(match store.may_be_slow {
                 // Some stores need long until a node that was killed serves again.
                 true => FINAL_READS_LIMIT_NS.max(suite.quiesce_ns),

@@ -5,7 +5,8 @@ use rundir::{Nanos, Phase};
 use workloads::{Context, Step, Workload};
 
 use super::{
-    Cue, Cues, Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, FinalReadMode, RunEnd,
+    Cue, Cues, Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, FinalReadMode, Readers,
+    RunEnd,
 };
 
 const MS: Nanos = 1_000_000;
@@ -43,7 +44,7 @@ pub(super) fn settings() -> DirectorSettings {
         settle_limit: 100 * MS,
         final_reads_limit: 200 * MS,
         final_reads: FinalReadMode::WithWrites,
-        rereading_nodes: 0,
+        rereads: false,
         background: super::Background::Clients,
     }
 }
@@ -88,10 +89,12 @@ fn drive(
                 DirectorCommand::Enter(Phase::Settling) => {
                     open.push((now + 7 * MS, DirectorEvent::Converged))
                 }
-                DirectorCommand::Undo { .. }
-                | DirectorCommand::PinToHome { .. }
-                | DirectorCommand::Enter(_)
-                | DirectorCommand::Script(_) => {}
+                DirectorCommand::Intervene => {
+                    open.push((now, DirectorEvent::Intervened { has_acted: false }))
+                }
+                DirectorCommand::ChooseReaders => open
+                    .push((now, DirectorEvent::Readers(Readers { clients: vec![0, 1], is_sample: false }))),
+                DirectorCommand::Undo { .. } | DirectorCommand::Enter(_) | DirectorCommand::Script(_) => {}
                 DirectorCommand::Stop(_) => return log,
             }
         }
@@ -342,7 +345,7 @@ fn a_final_read_is_repeated_through_each_node_and_a_dead_node_is_given_up() {
     let of_a = Op::Read { key: Key::new("a") };
     let readers_of_a = |fails_after: usize| {
         let count = std::cell::Cell::new(0);
-        let log = drive(DirectorSettings { rereading_nodes: 2, ..settings() }, None, |_, op| {
+        let log = drive(DirectorSettings { rereads: true, ..settings() }, None, |_, op| {
             let has_failed = *op == of_a && count.replace(count.get() + 1) >= fails_after;
             if has_failed { Outcome::Failed("down".to_owned()) } else { ok(op) }
         });
@@ -359,7 +362,7 @@ fn a_final_read_is_repeated_through_each_node_and_a_dead_node_is_given_up() {
 fn final_reads_that_differ_are_repeated_in_more_rounds() {
     let of_a = Op::Read { key: Key::new("a") };
     let count = std::cell::Cell::new(0);
-    let log = drive(DirectorSettings { rereading_nodes: 2, ..settings() }, None, |_, op| {
+    let log = drive(DirectorSettings { rereads: true, ..settings() }, None, |_, op| {
         if *op == of_a {
             Outcome::Ok(Reply::Value(Value::Int(count.replace(count.get() + 1) % 2)))
         } else {
@@ -367,6 +370,5 @@ fn final_reads_that_differ_are_repeated_in_more_rounds() {
         }
     });
     assert_eq!(calls(&log).iter().filter(|call| call.3 == of_a).count(), 1 + 2 * 10);
-    let pinned = log.iter().filter(|entry| matches!(entry.action, DirectorCommand::PinToHome { .. }));
-    assert_eq!(pinned.count(), 2);
+    assert_eq!(log.iter().filter(|entry| entry.action == DirectorCommand::ChooseReaders).count(), 1);
 }

@@ -12,7 +12,7 @@ use judge::{RECOVERS, store_message};
 use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
-use super::cause::{Cause, NEVER_FORMS, WRONG_VALUE};
+use super::cause::{Cause, NEVER_FORMS, NODE_STAYS_DOWN, WRONG_VALUE};
 use super::dedup::milliseconds;
 use super::finding::Finding;
 use super::found;
@@ -249,7 +249,7 @@ fn why_unmatchable(id: &str) -> Option<&'static str> {
         Some("a `*` stands only for a whole check or a whole event")
     } else if !id.split('+').all(|part| part == ANY || is_word(part)) {
         Some("an id has only ASCII letters, digits, `-` and `+`. Copy it from the output of `hunt`")
-    } else if !has_events && [WRONG_VALUE, RECOVERS, NEVER_FORMS].contains(&id) {
+    } else if !has_events && [WRONG_VALUE, RECOVERS, NEVER_FORMS, NODE_STAYS_DOWN].contains(&id) {
         Some("it names no event. Add one, such as `+kill`, or `+no-fault`")
     } else if id.split('+').next().is_some_and(super::cause::is_value_check) {
         Some("all checks of values have the id `wrong-value`, as in `wrong-value+kill`")

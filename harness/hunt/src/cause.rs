@@ -13,7 +13,7 @@ use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
 use nemesis::traits::{self, FaultClass};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Stage};
+use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Silence, Stage};
 use serde::{Deserialize, Serialize};
 use shrink::class_of;
 use suite::FaultUse;
@@ -36,6 +36,8 @@ const STALE_CHECKS: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-wri
 pub(super) const WRONG_VALUE: &str = "wrong-value";
 /// The symptom of a cluster that does not come up after a fault in its first start.
 pub(super) const NEVER_FORMS: &str = "never-forms";
+/// The symptom of a node that does not come back, in a cluster that serves. Accepting it must not accept an outage of the cluster.
+pub(super) const NODE_STAYS_DOWN: &str = "node-stays-down";
 /// The most failures with different messages that are taken from one run.
 const MESSAGES_MAX: usize = 8;
 
@@ -141,10 +143,14 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
     run.causes(&violated_checks(judged), 0.0).unwrap_or_default()
 }
 
-/// The checks that a run violates unexpectedly, the worst first. The audit comes last, so that it changes no id that a user has accepted.
+/// The checks that a run violates unexpectedly, the worst first. The audit and a node that stays down come last, so that they
+/// change no id that a user has accepted.
 pub(super) fn violated_checks(judged: &Judged) -> Vec<&Check> {
     let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_unexpected()).collect();
-    violated.sort_by_key(|check| (check.name == judge::AUDIT, Severity::of(check, &judged.directory)));
+    violated.sort_by_key(|check| {
+        let severity = Severity::of(check, &judged.directory);
+        (check.name == RECOVERS && severity == Severity::NodeDown, check.name == judge::AUDIT, severity)
+    });
     violated
 }
 
@@ -244,6 +250,7 @@ impl Violated<'_> {
         let (symptom, is_distinctive) = match check.name.as_str() {
             name if is_value_check(name) => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
+            RECOVERS if self.record.has_recovered() => (NODE_STAYS_DOWN, false),
             name => (name, severity == Severity::BrokenRule),
         };
         let mut cause = Cause {
@@ -292,7 +299,9 @@ impl Violated<'_> {
         let mut injections: Vec<&CrashPointHitRecord> =
             spans.iter().filter_map(FaultSpan::crash_point).collect();
         let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
-        let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
+        let absent = self.record.silent_nodes(Silence::Confirmed).next().filter(|_| check.name == RECOVERS);
+        let victim =
+            first_exit.map(|exit| exit.node.clone()).or(unready).or(absent.map(|one| one.node.to_string()));
         // That is the last injection at the node that failed.
         injections.reverse();
         injections.sort_by_key(|injection| {

@@ -27,6 +27,7 @@ impl Severity {
     /// The severity of a violated check of the run in this directory.
     pub fn of(check: &Check, run: &Path) -> Self {
         match check.name.as_str() {
+            RECOVERS if has_cluster_recovered(run) => Severity::NodeDown,
             RECOVERS => Severity::ClusterDown,
             NODES_STAY_UP if has_majority_crashed(run) => Severity::ClusterDown,
             NODES_STAY_UP => Severity::NodeDown,
@@ -43,6 +44,10 @@ impl Severity {
             Severity::BrokenRule => "A rule is broken inside the store",
         }
     }
+}
+
+fn has_cluster_recovered(run: &Path) -> bool {
+    RunDir::open(run).and_then(|dir| dir.record()).is_ok_and(|record| record.has_recovered())
 }
 
 /// False if the files of the run cannot be read.

@@ -12,7 +12,7 @@ use episodes::situations::observed::Reached;
 use episodes::subject::FaultSource;
 use events::moment::Moment;
 use judge::{Check, Judged, Required};
-use rundir::{FaultOutcome, Phase, RunRecord, without_numbers};
+use rundir::{FaultOutcome, Intervention, Phase, RunRecord, without_numbers};
 use suite::Suite;
 use util::exit::Exit;
 use util::files::shown;
@@ -55,6 +55,19 @@ impl Finished<'_> {
                     summary.logged_runs.entry(line.clone()).or_insert_with(|| shown(&self.judged.directory));
                 }
                 *summary.logged.entry(line).or_default() += 1;
+            }
+        }
+        for intervention in self.record.iter().flat_map(|record| &record.interventions) {
+            let remark = match intervention {
+                Intervention::Restart { .. } => {
+                    "nodes made no progress after a disk error, and were restarted"
+                }
+                Intervention::Repair { .. } => {
+                    "the cluster stayed down after all nodes had been down, so its `repair` was run"
+                }
+            };
+            if summary.remarks.iter().all(|known| known != remark) {
+                summary.remarks.push(remark.to_owned());
             }
         }
         self.count_evidence(&mut exercised, &mut summary.scope);

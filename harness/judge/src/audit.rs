@@ -73,7 +73,7 @@ pub(super) struct JudgedAudit {
 
 pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> JudgedAudit {
     // A run that was cut off, or did not recover, says so. That explains why nothing was read.
-    let run = recorded.record.as_ref().filter(|run| recorded.is_whole() && run.recovered_after.is_some());
+    let run = recorded.record.as_ref().filter(|run| recorded.is_whole() && run.has_recovered());
     let (Some(run), Some(_)) = (run, &plan.suite.audit) else { return JudgedAudit::default() };
     let check = |verdict| Check {
         name: AUDIT.to_owned(),

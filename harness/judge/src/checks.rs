@@ -3,8 +3,9 @@
 //! Invariant: what belongs to every operation is held as briefly as possible. The traces are read, judged and dropped before the
 //! history is read. If only a part of either could be read, that part is judged, and can prove a violation but not a pass.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use checker::params::Params;
 use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
@@ -70,6 +71,27 @@ pub(super) fn judge(
         verdict: recorded.assertions.verdict(),
     });
     judged.filter_map(|(done, check)| done.or_else(|| rest(check))).chain(assertions).collect()
+}
+
+/// Whether the history of a run that is still going on shows a lost write. Its final reads begin at the event `from`. `None` if that
+/// cannot be told quickly and in little memory.
+pub fn shows_loss(suite: &Suite, dir: &RunDir, from: usize) -> Option<bool> {
+    const LOST_COMMITS: &str = "lost-commits";
+    const HISTORY_BYTES_MAX: u64 = 8 << 20;
+    const TIMEOUT: Duration = Duration::from_secs(10);
+    if !suite.checks.iter().any(|used| [LOST_COMMITS, "isolation"].contains(&used.check.as_str())) {
+        return Some(false);
+    }
+    dir.file("history.jsonl").metadata().ok().filter(|history| history.len() <= HISTORY_BYTES_MAX)?;
+    let history = super::history_of(dir);
+    let run = PackedRun { history: &history, final_reads_from: Some(from), trace: &PackedTrace::default() };
+    let begun = Instant::now();
+    let budget =
+        Budget { expired: &|| begun.elapsed() > TIMEOUT, memory_bytes: JudgeLimits::default().memory };
+    match (properties::find(LOST_COMMITS)?.judge_packed)(&run, &Params::default(), &budget) {
+        Verdict::Inconclusive(Cause::Time { .. } | Cause::Memory { .. }) => None,
+        verdict => Some(matches!(verdict, Verdict::Violated(_))),
+    }
 }
 
 fn of_trace(kind: &PropertyKind) -> bool {

@@ -69,7 +69,7 @@ impl RecordedRun {
 
     /// The position in the history at which the final reads begin.
     pub(super) fn final_reads_from(&self) -> Option<usize> {
-        let phases = &self.record.as_ref()?.phases;
+        let phases = &self.record.as_ref().filter(|record| !record.are_final_reads_cut_short)?.phases;
         phases.iter().find(|phase| phase.phase == Phase::FinalReads).map(|phase| phase.events)
     }
 

@@ -30,6 +30,7 @@ use std::sync::{Mutex, PoisonError};
 
 pub use audit::{AuditCoverage, rules as audit_rules};
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
+pub use checks::shows_loss;
 pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
@@ -41,6 +42,7 @@ use expectation::{Interrupted, RunContext};
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
 pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
 pub use limits::{JudgeLimits, MemoryCeiling};
+pub use recovery::{Recovery, is_outage_confirmed};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
 use rundir::layout::RunDir;
@@ -50,7 +52,7 @@ pub use suite::AUDIT;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 use util::exit::Exit;
 
-/// The check that a healed cluster acknowledges writes again. Part of every run.
+/// The check that a healed cluster serves writes and reads again, and that each node comes back. Part of every run.
 pub const RECOVERS: &str = "recovers";
 /// The check that no node exits by itself. Part of every run.
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
@@ -170,6 +172,9 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
     // A list of runs shows only the headline of a pass.
     headline.extend(missed_aim.filter(|_| exit == Exit::AsExpected).map(|why| format!(", but {why}")));
+    if exit == Exit::AsExpected && recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
+        headline.push_str(", after the cluster was repaired");
+    }
     let counts = recorded.history.counts().all();
     let mut judged = Judged {
         format: rundir::layout::FORMAT,
@@ -240,7 +245,7 @@ fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun)
 /// Remarks on what the run has not tested, and on what its verdict takes for granted.
 fn add_remarks_on_limits(plan: &Plan, recorded: &mut RecordedRun) {
     let suite = &plan.suite;
-    let untested = recovery::untested_nodes(plan, recorded)
+    let untested = recovery::remarks(plan, recorded)
         .into_iter()
         .chain(vacuity::untested_faults(plan, recorded))
         .chain(exercised::faults::idle_steps(plan, recorded))
@@ -362,7 +367,7 @@ fn undecided(reason: String) -> Verdict {
 
 fn expected(name: &str, suite: &Suite) -> Expected {
     match &suite.expect {
-        Expect::Violates(names) if names.iter().any(|violated| violated == name) => Expected::Violated,
+        expect if expect.violates(name) => Expected::Violated,
         // A weakened cluster may also fall over: that is not what its suite asks about.
         Expect::Violates(_) if name == RECOVERS || name == NODES_STAY_UP => Expected::Tolerated,
         // A suite that claims that the cluster stalls does not ask whether it gets going again, and a node that exits by itself

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use checker::verdict::{Coverage, Evidence, Verdict};
+use rundir::crash_message::Alarm;
 use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, RunRecord};
 use suite::Suite;
 
@@ -41,7 +42,26 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
 
 /// Remarks on the exits and deaths that are no violation.
 pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
-    [remarks_on_damaged(record), remarks_on_deaths(suite, record)].concat()
+    [
+        remarks_on_damaged(record),
+        remarks_on_deaths(suite, record),
+        Vec::from_iter(hint_at_supervisor(suite, record)),
+    ]
+    .concat()
+}
+
+/// Some stores exit on purpose, for example without a majority at their start, and rely on systemd or Kubernetes to try again.
+fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
+    let may_be_on_purpose = |exit: &&ExitRecord| {
+        exit.status.starts_with("exit status")
+            && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal)
+    };
+    let has_store_file = suite.system.facts().stated_port.is_some();
+    let exit = record.unexpected_exits.first().filter(may_be_on_purpose).filter(|_| has_store_file)?;
+    Some(format!(
+        "if {} exited on purpose and expects a supervisor, start it under `services` with `restart: always` in the store file",
+        exit.node
+    ))
 }
 
 /// Why the first graceful stop that is indeterminate does not count as installed. The usual reason is a `grace` that is too short.

@@ -1,4 +1,8 @@
 //! The checks of every run: that the healed cluster works again, and that its nodes stay up. Also the remarks on single nodes.
+//!
+//! `recovers` demands three things, in this order: a write, a read, and every node. `run`, `hunt` and `up` take its verdict, and `ask`
+//! adds the [`Recovery`], which also says what help was needed. Invariant: an outage that a busy host or damaged data explains is
+//! undecided, and so is one of reads or of a node that no longer wait has confirmed.
 
 use std::collections::BTreeSet;
 
@@ -6,9 +10,10 @@ use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
 use rundir::plan::Plan;
 use rundir::{
-    CrashPointHitRecord, EndRecord, Nanos, Outage, OutageEnd, Phase, RunRecord, Unformed,
-    is_between_final_reads,
+    CrashPointHitRecord, EndRecord, Intervention, Nanos, Outage, OutageEnd, RunRecord, Silence, SilentNode,
+    Unformed, is_between_final_reads,
 };
+use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
 use suite::{SCRIPTED, Suite};
 
@@ -22,6 +27,59 @@ const ANSWER_LENGTH_MAX: usize = 200;
 /// trip then takes as long as a short election timeout.
 const TIMER_DELAY_MAX_NS: Nanos = 25_000_000;
 
+/// How the nodes came back after the faults. Starting a node that a fault has killed is part of that fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Recovery {
+    ByItself,
+    /// A node exited or hung, and served again after a plain restart.
+    AfterRestart,
+    /// The cluster served again after the `repair` of its store file.
+    AfterRepair,
+    /// A node does not work, and the cluster is not known to be down.
+    NodeStaysDown,
+    /// The cluster acknowledges no writes, or answers no reads.
+    ClusterStaysDown,
+}
+
+impl Recovery {
+    /// `None` if the run does not show it: it was cut short, the host was too busy, or the cluster came back after the final reads.
+    pub fn of(record: &RunRecord) -> Option<Self> {
+        let has_exit = record.exits().next().is_some();
+        let is_absent = |node: &SilentNode| !node.restart.is_some_and(|restart| restart.has_helped);
+        let is_restarted = |node| record.silent.iter().any(|one| one.node == node && one.restart.is_some());
+        let mut standing = record.catch_up.iter().flat_map(|catch_up| &catch_up.standing);
+        Some(if timer_delay_ms(record).is_some() && !has_exit {
+            return None;
+        } else if record.has_first_start_failed() {
+            let names_node =
+                has_exit || record.unformed.as_ref().is_some_and(|unformed| unformed.node.is_some());
+            if names_node { Self::NodeStaysDown } else { Self::ClusterStaysDown }
+        } else if record.end != EndRecord::Complete
+            || record.outage.is_some_and(|outage| outage.end == OutageEnd::Waiting)
+        {
+            return None;
+        } else if !record.has_recovered() {
+            Self::ClusterStaysDown
+        } else if record.silent.iter().any(is_absent) || standing.any(|one| !is_restarted(one.node)) {
+            Self::NodeStaysDown
+        } else if record.repair().is_some() {
+            Self::AfterRepair
+        } else if has_exit || !record.silent.is_empty() || !record.interventions.is_empty() {
+            Self::AfterRestart
+        } else {
+            Self::ByItself
+        })
+    }
+}
+
+/// Whether the cluster or a node had an outage that a longer wait did not end.
+pub fn is_outage_confirmed(record: &RunRecord) -> bool {
+    record.unformed.is_some()
+        || record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
+        || record.silent_nodes(Silence::Confirmed).next().is_some()
+}
+
 /// The checks that every run is subject to.
 pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     let Some(record) = &recorded.record else { return Vec::new() };
@@ -32,30 +90,11 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
         verdict,
     };
     let mut checks = Vec::new();
-    let healed = record.phases.iter().find(|phase| phase.phase == Phase::Recovery).map(|phase| phase.at);
-    if let Some(healed) = healed
-        && record.end == EndRecord::Complete
-    {
-        let left = &recorded.faults.left;
-        let verdict = match record.recovered_after {
-            // Part of the cluster works, and what was asked of it was not done all the time.
-            Some(_) if !left.is_empty() => {
-                undecided(format!("after healing it still waits for {}", left.join("; ")))
-            }
-            Some(_) => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
-            None => {
-                match (&recorded.history_spent, excuse_for_outage(suite, record).or(busy_host(suite, record)))
-                {
-                    (Some(cause), _) => Verdict::Inconclusive(cause.clone()),
-                    (None, Some(excuse)) => undecided(excuse),
-                    (None, None) => not_recovered(suite, healed, &recorded.history, record.outage),
-                }
-            }
-        };
-        checks.push(check(RECOVERS, verdict));
+    if let Some(healed) = record.healed_at().filter(|_| record.end == EndRecord::Complete) {
+        checks.push(check(RECOVERS, after_healing(suite, recorded, record, healed)));
     }
     if let Some(Unformed { why, .. }) = &record.unformed {
-        let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
+        let why = excerpt(why);
         let summary = format!("the cluster never came up after a fault in its first start: {why}");
         let verdict = match busy_host(suite, record) {
             Some(excuse) => undecided(excuse),
@@ -70,14 +109,115 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     checks
 }
 
+fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: Nanos) -> Verdict {
+    if !record.has_recovered() {
+        return of_outage(suite, recorded, record, healed);
+    }
+    // Part of the cluster works, and what was asked of it was not done all the time.
+    if !recorded.faults.left.is_empty() {
+        return undecided(format!("after healing it still waits for {}", recorded.faults.left.join("; ")));
+    }
+    // The exit of a node may be reported only after the node was found to be down.
+    let has_not_crashed =
+        |one: &&SilentNode| record.unexpected_exits.iter().all(|exit| exit.node != one.node.to_string());
+    let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
+    if !absent.is_empty() {
+        return busy_host(suite, record).map_or_else(|| of_absent_nodes(&absent, healed), undecided);
+    }
+    match record.silent_nodes(Silence::Unconfirmed).next() {
+        Some(silent) => {
+            undecided(format!("the run ended while it was waiting for {} to come back", silent.node))
+        }
+        None => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
+    }
+}
+
+fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: Nanos) -> Verdict {
+    if let Some(cause) = &recorded.history_spent {
+        return Verdict::Inconclusive(cause.clone());
+    }
+    if let Some(Intervention::Repair { error: Some(error), .. }) = record.repair() {
+        return undecided(format!("{}. Check `repair` in the store file", excerpt(error)));
+    }
+    if let Some(excuse) = excuse_for_outage(suite, record).or(busy_host(suite, record)) {
+        return undecided(excuse);
+    }
+    let Some(error) = &record.read_outage else {
+        return not_recovered(suite, healed, &recorded.history, record.outage);
+    };
+    let summary = "no read was answered after everything was healed, although writes were acknowledged"
+        .to_owned()
+        + &record.outage.map(what_helped).unwrap_or_default();
+    if !is_outage_confirmed(record) {
+        return undecided(summary);
+    }
+    let what = format!("read without success: {}", excerpt(error));
+    violated(
+        summary,
+        vec![Evidence {
+            start: healed,
+            end: Some(recorded.history.end()),
+            who: "all clients".to_owned(),
+            what,
+        }],
+    )
+}
+
+fn of_absent_nodes(absent: &[&SilentNode], healed: Nanos) -> Verdict {
+    let nodes = stores::ids::list(&Vec::from_iter(absent.iter().map(|one| one.node)));
+    let waited = seconds(absent.iter().map(|one| one.after_ns).min().unwrap_or(0));
+    let mut summary = format!("{nodes} did not come back in the {waited} after everything was healed");
+    if absent.iter().any(|one| one.restart.is_none_or(|restart| restart.is_running)) {
+        summary.push_str(". If a node of your store may take this long, raise `recovery` or `quiesce`");
+    }
+    let evidence = |one: &&SilentNode| Evidence {
+        start: healed,
+        end: Some(healed.saturating_add(one.after_ns)),
+        who: one.node.to_string(),
+        what: format!("did not serve: {}", state_of(one)),
+    };
+    violated(summary, absent.iter().map(evidence).collect())
+}
+
+/// Why a node counts as silent, what a restart did, and its last error.
+fn state_of(node: &SilentNode) -> String {
+    let restart = match node.restart {
+        Some(restart) if restart.has_helped => ". A restart helped",
+        Some(_) => ". A restart did not help",
+        None => "",
+    };
+    let error = node.error.as_ref().map(|error| format!(". Its last error: {}", excerpt(error)));
+    format!("{}{restart}{}", excerpt(&node.why), error.unwrap_or_default())
+}
+
+fn excerpt(answer: &str) -> String {
+    visible(&answer[..answer.floor_char_boundary(ANSWER_LENGTH_MAX)]).into_owned()
+}
+
+/// The mean delay of the harness's timers, if it is large enough to explain an outage.
+fn timer_delay_ms(record: &RunRecord) -> Option<u64> {
+    record
+        .timer_delay_ns
+        .filter(|delay_ns| *delay_ns >= TIMER_DELAY_MAX_NS)
+        .map(|delay_ns| delay_ns / 1_000_000)
+}
+
+fn symptom(record: &RunRecord) -> &'static str {
+    match (record.recovered_after, &record.read_outage) {
+        (None, _) => "no write was acknowledged",
+        (Some(_), Some(_)) => "no read was answered",
+        (Some(_), None) => "a node did not come back",
+    }
+}
+
 /// Says so if the host was too busy to show whether the cluster works. A suite that expects the outage needs no excuse.
 fn busy_host(suite: &Suite, record: &RunRecord) -> Option<String> {
-    let delay_ns = record.timer_delay_ns.filter(|delay_ns| *delay_ns >= TIMER_DELAY_MAX_NS)?;
+    let delay_ms = timer_delay_ms(record)?;
     (expected(RECOVERS, suite) == Expected::Holds).then(|| {
         format!(
-            "no write was acknowledged, but the host was so busy that raftcheck's own timers fired {} ms late on average. Use \
+            "{}, but the host was so busy that raftcheck's own timers fired {delay_ms} ms late on average. Use \
              fewer --jobs, or a host with less load",
-            delay_ns / 1_000_000
+            symptom(record)
         )
     })
 }
@@ -93,8 +233,9 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
         return None;
     }
     Some(format!(
-        "no write was acknowledged after the healing, but a fault had damaged the data of {}. A store may stay down rather than \
+        "{} after the healing, but a fault had damaged the data of {}. A store may stay down rather than \
          serve such data",
+        symptom(record),
         stores::ids::list(&record.damaged)
     ))
 }
@@ -168,13 +309,39 @@ fn seconds(ns: Nanos) -> String {
     format!("{:.1} s", ns as f64 / 1e9)
 }
 
-/// Remarks on the nodes that a pass says nothing about.
-pub(super) fn untested_nodes(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
-    let silent = recorded.record.iter().flat_map(|record| &record.silent).map(|node| {
-        let why = visible(&node.why[..node.why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
-        format!("{} still served nothing {} after the healing: {why}", node.node, seconds(node.after_ns))
-    });
-    silent.chain(unread_nodes(plan, recorded)).collect()
+/// Remarks on the help that the cluster has got, and on the nodes that were slow or that a pass says nothing about.
+pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
+    let Some(record) = &recorded.record else { return Vec::new() };
+    let suite = &plan.suite;
+    let mut remarks = Vec::from_iter(record.interventions.iter().map(Intervention::text));
+    if record.outage.is_some() && record.recovered_after.is_none() && record.repair().is_none() {
+        let facts = suite.system.facts();
+        if facts.has_repair {
+            remarks.push(
+                "`repair` was not run, because it is only for an outage in which all nodes were down"
+                    .to_owned(),
+            );
+        } else if facts.stated_port.is_some() && record.restarts >= Some(suite.system.nodes.into()) {
+            remarks.push("if an operator has to bootstrap your store after all nodes were down, name that step under `repair` in the store file".to_owned());
+        }
+    }
+    remarks.extend(record.silent_nodes(Silence::Excused).map(|node| {
+        format!(
+            "{} still served nothing {} after the healing: {}",
+            node.node,
+            seconds(node.after_ns),
+            state_of(node)
+        )
+    }));
+    // The time for recovery passes in wall-clock time. A permanent fault or an intervention delays its start.
+    let healed = record.healed_at().filter(|_| plan.permanent.is_none() && record.interventions.is_empty());
+    remarks.extend(record.returns.iter().filter_map(|one| {
+        let absent_ns = one.absent_until.checked_sub(healed?)?;
+        (absent_ns > suite.quiesce_ns.saturating_mul(suite.system.speed.into()))
+            .then(|| format!("{} came back only {} after the healing", one.node, seconds(absent_ns)))
+    }));
+    remarks.extend(unread_nodes(plan, recorded));
+    remarks
 }
 
 /// A remark on the nodes that had no client of their own, and that no other client has used.

@@ -3,7 +3,7 @@
 //! Invariant: the same rules apply before and after the history is closed. So the verdict on a node that crashes at its restart does
 //! not depend on whether it does so before the last call.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -38,6 +38,9 @@ pub(super) struct Exits {
     expected: BTreeMap<NodeId, ExpectedExit>,
     /// How many exits were reported, for each host.
     counts: BTreeMap<NodeId, u64>,
+    last: BTreeMap<NodeId, Nanos>,
+    /// The nodes that need not come back, because a step has given them another identity or has tried to take them out.
+    pub(super) set_aside: BTreeSet<NodeId>,
     unexpected: Vec<ExitRecord>,
     excused: Vec<ExitRecord>,
     after_damage: Vec<ExitRecord>,
@@ -53,6 +56,8 @@ impl Exits {
             is_scenario,
             expected: BTreeMap::new(),
             counts: BTreeMap::new(),
+            last: BTreeMap::new(),
+            set_aside: BTreeSet::new(),
             unexpected: Vec::new(),
             excused: Vec::new(),
             after_damage: Vec::new(),
@@ -94,6 +99,7 @@ impl Exits {
 
     pub(super) fn note(&mut self, now: Nanos, exited: NodeExited) {
         *self.counts.entry(exited.node).or_default() += 1;
+        self.last.insert(exited.node, now);
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }
@@ -130,8 +136,13 @@ impl Exits {
         }
     }
 
-    pub(super) fn has_exited(&self, node: NodeId) -> bool {
-        self.counts.contains_key(&node)
+    pub(super) fn last_exit(&self, node: NodeId) -> Option<Nanos> {
+        self.last.get(&node).copied()
+    }
+
+    /// Whether the node has violated `nodes-stay-up`.
+    pub(super) fn has_crashed(&self, node: NodeId) -> bool {
+        self.unexpected.iter().any(|exit| exit.node == node.to_string())
     }
 
     pub(super) fn restarts(&self) -> u64 {

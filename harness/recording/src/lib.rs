@@ -1,7 +1,7 @@
 //! The recording process: enters the sandbox, starts the cluster, plays the plan, closes the history.
 //!
 //! Started by the crate `runs` for each run, so that its death, however it dies, ends a run and nothing else. It
-//! gives no verdict: it uses the rules of the audit only to know when it has asked enough.
+//! gives no verdict: it uses the rules of the judge only to know when it has asked enough.
 
 mod audit;
 mod clock;
@@ -14,6 +14,7 @@ mod faults;
 mod first_start;
 mod guests;
 mod inferred;
+mod interventions;
 mod leaders;
 mod loads;
 mod memory;
@@ -26,7 +27,9 @@ mod post_run_probes;
 mod prober;
 pub mod recorder;
 pub mod reporter;
+mod rereads;
 mod scripted;
+mod served;
 mod speed;
 mod timeline;
 mod timer_delay;
@@ -59,18 +62,17 @@ use guests::{GuestArgs, Guests};
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
-use post_run_probes::PostRunProbes;
 use prober::Prober;
 use recorder::HistoryFile;
 use rundir::audit::START_FILES;
 use rundir::layout::RunDir;
 use rundir::loads::Watch;
 use rundir::plan::{Packets, Plan, StartCopy};
-use rundir::{EndRecord, Lack, Outage, OutageEnd, Phase, RunEvent, RunRecord, Unformed};
+use rundir::{EndRecord, Lack, Phase, RunEvent, RunRecord, Unformed};
 use script::model::Script;
 use scripted::ScriptRunner;
 use stores::system::NodeId;
-use suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite};
+use suite::{DataPlace, FaultUse, SCRIPTED, Suite};
 use timeline::{Incoming, Timeline, TimelineState};
 use timer_delay::TimerDelay;
 use tokio::signal::unix::{SignalKind, signal};
@@ -188,10 +190,11 @@ async fn run(args: &Args, outside: u32) -> Result {
     let mut written = dir.write_record(&record);
     let mut probes = timeline.into_probes(&plan, &prober);
     let is_complete = result == Ok(RunEnd::Complete);
-    if is_complete && !args.keep_running && examine(&mut probes, &mut record).await {
+    if is_complete && !args.keep_running {
+        probes.examine(&mut record).await;
         written = dir.write_record(&record);
     }
-    let has_recovered = is_complete && record.recovered_after.is_some();
+    let has_recovered = is_complete && record.has_recovered();
     // The audit comes last, because it may replace the leader.
     let audit = match &auditor {
         Some(auditor) if has_recovered => auditor.conclude(&dir, &mut probes.wait).await,
@@ -462,6 +465,7 @@ fn timeline(
         clock,
         director,
         plan: plan.clone(),
+        dir: dir.clone(),
         facts,
         watch,
         moments: has_moments.then(BTreeMap::new),
@@ -495,43 +499,6 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
     let kind = workloads::find(&using.kind)
         .ok_or_else(|| failed(format!("no workload is called {}", using.kind)))?;
     (kind.build)(&using.settings, using.clients, plan.streams.workload).map_err(failed)
-}
-
-/// Asks the healed cluster what the plan demands. Returns whether the record has changed.
-async fn examine(probes: &mut PostRunProbes<'_>, record: &mut RunRecord) -> bool {
-    let Some(healed) = record.phases.iter().find(|phase| phase.phase == Phase::Recovery) else {
-        return false;
-    };
-    let plan = probes.plan;
-    let judges_commits = plan.suite.checks.iter().any(|used| used.check == "commit-advances");
-    if judges_commits && record.recovered_after.is_some() && plan.permanent.is_none() {
-        record.catch_up = probes.catch_up().await;
-        if record.catch_up.is_none() {
-            return false;
-        }
-    }
-    match record.recovered_after {
-        Some(_) if plan.demands.every_node => {
-            record.silent = probes.probe_nodes(healed.at, |_| true).await;
-            record.returns = probes.returns(&record.silent);
-            if plan.demands.restart_of_silent_nodes {
-                probes.restart_nodes(&mut record.silent).await;
-            }
-        }
-        Some(_) => probes.await_restarted_nodes(healed.at).await,
-        // Other suites ask for an outage.
-        None if plan.demands.confirmed_outage && plan.suite.expect == Expect::Safe => {
-            // A permanent fault has ended by now, so a recovery says nothing.
-            let is_evidence = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
-            record.outage = probes.confirm_outage().await.filter(is_evidence);
-            record.note_timer_delay(probes.timer_delay.mean_ns());
-        }
-        _ => {}
-    }
-    record.outage.is_some()
-        || record.catch_up.is_some()
-        || !record.silent.is_empty()
-        || !record.returns.is_empty()
 }
 
 /// The processor time of this process so far, without its children.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use checker::history::{Event, EventBody, Outcome, ProcessId};
+use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
 use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
 use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent};
@@ -48,7 +48,8 @@ pub(super) struct StepCall {
     number: u64,
     process: ProcessId,
     attempt: Attempt,
-    is_write: bool,
+    op: Op,
+    invoked: Nanos,
 }
 
 impl ScriptRunner {
@@ -105,6 +106,7 @@ impl Timeline {
                 for node in nodes {
                     self.exits.expect(node, excuse);
                 }
+                self.exits.set_aside.extend(set_aside(&action, &self.cluster));
                 let within = within_ns.map(|ns| Duration::from_nanos(ns) / self.clock.speed());
                 let executor = scripted.executor.for_step(within);
                 let sender = self.sender.clone();
@@ -156,13 +158,14 @@ impl Timeline {
             let body = EventBody::Invoke(call.op.clone());
             self.record(&Event { time: self.clock.now(), process: call.process, node, body })?;
         }
+        let invoked = self.clock.now();
         self.spawn(async move {
             let Invocation { number, process, op, place, attempt, .. } = call;
             let completion = match place {
                 None => client.call(process, &op).await,
                 Some(place) => client.call_as(process, &op, place).await,
             };
-            let call = StepCall { number, process, attempt, is_write: workloads::is_write(&op) };
+            let call = StepCall { number, process, attempt, op, invoked };
             Incoming::Answered { call, completion }
         });
         Ok(())
@@ -175,6 +178,8 @@ impl Timeline {
         call: StepCall,
         completion: Completion,
     ) -> Result<Option<RunEnd>> {
+        let phase = self.phase();
+        self.state.served.note(&call.op, call.invoked, &completion, phase);
         let outcome = completion.outcome;
         let ends = match call.attempt {
             Attempt::Only => true,
@@ -186,7 +191,7 @@ impl Timeline {
             let body = EventBody::Complete(outcome.clone());
             self.record(&Event { time: now, process: call.process, node, body })?;
         }
-        let has_written = call.is_write && matches!(outcome, Outcome::Ok(_));
+        let has_written = workloads::is_write(&call.op) && matches!(outcome, Outcome::Ok(_));
         let writer = if has_written { completion.node } else { None };
         let end = writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?;
         Ok(end.or(self.notify_scenario(now, ScriptEvent::Ended { number: call.number, outcome })?))
@@ -225,6 +230,27 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
         Action::Edit { nodes, .. } | Action::PowerLoss { nodes } => (ExpectedExit::Always, nodes.clone()),
         // A node that is killed, or kills itself because it was told to, needs none.
         _ => (ExpectedExit::Always, Vec::new()),
+    }
+}
+
+/// The nodes that may be right to serve nothing after this, even when all faults are healed.
+fn set_aside(action: &Action, cluster: &Cluster) -> Vec<NodeId> {
+    let of_order = |(_, order): &(NodeId, Order)| match order {
+        Order::Members(MemberChange::Replace { voters }) => {
+            cluster.nodes().into_iter().filter(|node| !voters.contains(node)).collect()
+        }
+        _ => Vec::from_iter(removed(order)),
+    };
+    match action {
+        Action::Order { orders } => orders.iter().flat_map(of_order).collect(),
+        Action::Start { nodes, how, .. } => {
+            let is_other = how.rules.is_some()
+                || how.cluster.is_some()
+                || how.members.is_some()
+                || how.program.is_some();
+            nodes.iter().copied().filter(|_| is_other).chain(how.twin.map(|twin| twin.of)).collect()
+        }
+        _ => Vec::new(),
     }
 }
 

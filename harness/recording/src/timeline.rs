@@ -18,12 +18,14 @@ use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
 use events::EventKind;
 use events::moment::Moment;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
+use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{
-    EndRecord, MomentRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord, is_between_final_reads,
+    EndRecord, Intervention, MomentRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
+    is_between_final_reads,
 };
 use stores::client::{Client, Completion};
-use stores::system::{Direct, NodeId, Outlook, ReadMode, StoreFacts, View, WriteMode};
+use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 
@@ -37,9 +39,10 @@ use super::memory::Memory;
 use super::observation::{self, Need};
 use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
-use super::post_run_probes::{self, Examples, InterruptibleWait, LateEvent, PostRunProbes};
+use super::post_run_probes::{self, InterruptibleWait, LateEvent, PostRunProbes};
 use super::prober::Prober;
 use super::scripted::{ScriptRunner, StepCall};
+use super::served::Served;
 use super::timer_delay::TimerDelay;
 use super::traffic::Traffic;
 use super::warm_up_failure::CallErrors;
@@ -83,6 +86,11 @@ pub(super) enum Incoming {
     },
     /// The audit has written its first keys.
     Preloaded,
+    Intervened(Intervention),
+    /// The first pass of the final reads has been judged. `None`: that gave no result.
+    FinalReadsJudged {
+        shows_loss: Option<bool>,
+    },
     Exited(NodeExited),
     Entered(Entered),
     Guest(GuestEvent),
@@ -96,6 +104,7 @@ pub(super) struct Timeline {
     pub(super) director: Director,
     pub(super) history: HistoryFile,
     pub(super) plan: Plan,
+    pub(super) dir: RunDir,
     pub(super) facts: StoreFacts,
     pub(super) faults: Arc<FaultExecutor>,
     pub(super) exits: Exits,
@@ -132,7 +141,10 @@ pub(super) struct TimelineState {
     asked: BTreeMap<NodeId, Instant>,
     phases: Vec<PhaseRecord>,
     leaders: LeaderWatch,
-    examples: Examples,
+    pub(super) served: Served,
+    pub(super) interventions: Vec<Intervention>,
+    /// Whether an intervention is under way, which starts the nodes that it stops.
+    pub(super) is_intervening: bool,
     recovered_after: Option<Nanos>,
     open_calls: usize,
     last_completion: Nanos,
@@ -177,6 +189,9 @@ impl Timeline {
             processor_ns: super::processor_ns(),
             damaged: self.cluster.nodes().into_iter().filter(|node| self.cluster.is_damaged(*node)).collect(),
             recovered_after: state.recovered_after,
+            interventions: state.interventions.clone(),
+            are_final_reads_cut_short: end == EndRecord::Interrupted
+                && state.phases.iter().any(|one| one.phase == Phase::FinalReads),
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
             missed_moments: self
@@ -203,9 +218,14 @@ impl Timeline {
         &self.state.warm_up_errors
     }
 
+    /// The members that steps or faults have removed from the cluster for good.
+    pub(super) fn removed_members(&self) -> Vec<NodeId> {
+        [self.director.removed_members(), self.faults.removed_for_good()].concat()
+    }
+
     /// Closes the history, and keeps what later questions to the cluster need.
     pub(super) fn into_probes<'a>(self, plan: &'a Plan, prober: &Prober) -> PostRunProbes<'a> {
-        let removed_for_good = self.faults.removed_for_good();
+        let removed = self.removed_members();
         let mut incoming = self.incoming;
         let events = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
@@ -229,10 +249,11 @@ impl Timeline {
             plan,
             cluster: self.cluster,
             prober: prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
-            examples: self.state.examples,
+            served: self.state.served,
             leaders: self.state.leaders,
             timer_delay: self.timer_delay,
-            removed: self.director.removed_members().into_iter().chain(removed_for_good).collect(),
+            removed,
+            dir: self.dir,
             absent_until: BTreeMap::new(),
             wait,
         }
@@ -345,6 +366,8 @@ impl Timeline {
                 self.notify_scenario(now, ScriptEvent::Process { node: exited.node, process })
             }
             Incoming::Preloaded => self.handle_at(now, DirectorEvent::Preloaded),
+            Incoming::Intervened(intervention) => self.intervened(now, intervention),
+            Incoming::FinalReadsJudged { shows_loss } => self.choose_readers(now, shows_loss),
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
             Incoming::Guest(event) => self.handle_guest_event(now, event),
@@ -368,15 +391,11 @@ impl Timeline {
         }
         self.state.open_calls -= 1;
         self.state.last_completion = now;
+        let (invoked, phase) = (self.state.called.get(&client).copied().unwrap_or(now), self.phase());
+        self.state.served.note(&op, invoked, &completion, phase);
         let outcome = completion.outcome;
         let node = completion.node.map(|node| node.to_string());
         self.note_recovery(now, client, &op, &outcome);
-        if matches!(outcome, Outcome::Ok(_)) {
-            let phase = self.state.phases.last().map(|last| last.phase);
-            self.state.examples.acknowledged(&op, completion.node, phase);
-        } else {
-            self.state.examples.unanswered(&op);
-        }
         let has_written = matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op);
         let writer = if has_written { completion.node } else { None };
         let body = EventBody::Complete(outcome.clone());
@@ -418,7 +437,10 @@ impl Timeline {
     fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>> {
         match action {
             DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
-            DirectorCommand::PinToHome { client } => self.pin_to_home(client)?,
+            DirectorCommand::Intervene => return self.intervene(now),
+            DirectorCommand::ChooseReaders => {
+                self.look_for_loss(self.state.phases.last().map_or(0, |reads| reads.events))?
+            }
             DirectorCommand::Inject { id, actor } => return self.inject(now, id, actor),
             DirectorCommand::Undo { id } => self.undo(id),
             DirectorCommand::Heal => self.heal(),
@@ -484,18 +506,6 @@ impl Timeline {
             let completion = connection.call(process, &op).await;
             Incoming::Completed { client, process, op, completion }
         });
-        Ok(())
-    }
-
-    fn pin_to_home(&mut self, client: usize) -> Result {
-        let direct = Direct {
-            op_timeout: self.op_timeout,
-            read_mode: ReadMode::default(),
-            write_mode: WriteMode::default(),
-        };
-        if let (Some(connection), Some(home)) = (self.clients.get_mut(client), self.homes.get(client)) {
-            *connection = self.cluster.connect_to(*home, direct).map_err(failed)?;
-        }
         Ok(())
     }
 
@@ -638,6 +648,10 @@ impl Timeline {
         }
     }
 
+    pub(super) fn has_fresh_view(&self, node: NodeId) -> bool {
+        self.state.views.get(&node).is_some_and(|(_, asked)| asked.elapsed() <= self.view_freshness())
+    }
+
     /// The greatest age at which a view still counts.
     fn view_freshness(&self) -> Duration {
         (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout))
@@ -645,9 +659,11 @@ impl Timeline {
 
     /// The leader in words, by the last views.
     pub(super) fn leader(&self) -> Option<String> {
-        let fresh = self.state.views.iter().filter(|(node, (_, asked))| {
-            self.facts.serves(**node) && asked.elapsed() <= self.view_freshness()
-        });
+        let fresh = self
+            .state
+            .views
+            .iter()
+            .filter(|(node, _)| self.facts.serves(**node) && self.has_fresh_view(**node));
         let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
         let term = self.state.views.get(&node)?.0.term;
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))
@@ -686,7 +702,7 @@ impl Timeline {
     /// are healed, the steps of a scenario decide which nodes start.
     fn bring_back(&self, exited: NodeExited) {
         let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
-        if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) {
+        if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) && !self.state.is_intervening {
             let faults = self.faults.clone();
             tokio::spawn(async move { faults.bring_back(exited.node).await });
         }

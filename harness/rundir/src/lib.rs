@@ -11,6 +11,7 @@ pub mod layout;
 pub mod loads;
 pub mod log_tail;
 pub mod plan;
+mod recovery;
 mod run_event;
 pub mod saved_cluster;
 
@@ -25,6 +26,7 @@ pub use cluster::{crash_message, timed_log};
 pub use events::Nanos;
 pub use fault_span::{CRASH_AT, FaultOutcome, FaultSpan, UndoneFault};
 use nemesis::target::Effect;
+pub use recovery::{Intervention, NodeRestart, NodeReturn, Outage, OutageEnd, Silence, SilentNode};
 pub use run_event::{CallCounts, Lack, Phase, RunEvent};
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
@@ -78,6 +80,14 @@ pub struct RunRecord {
     pub first_kill_after_sigterm: Option<Nanos>,
     /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
     pub recovered_after: Option<u64>,
+    /// The error of the last read, if the healed cluster took writes but no longer answered any read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_outage: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub interventions: Vec<Intervention>,
+    /// Whether an interruption has cut the final reads short. A node that was not asked may have the writes that they lack.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub are_final_reads_cut_short: bool,
     /// Why the scenario could not be played to its end, if so.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<StepFailure>,
@@ -108,7 +118,7 @@ pub struct RunRecord {
     /// The nodes that served nothing after the healing, although they should.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub silent: Vec<SilentNode>,
-    /// Only a run that calls each node at its end has these.
+    /// The nodes that were seen to come back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub returns: Vec<NodeReturn>,
     /// The processes that died by a signal that the harness did not send, other than the first one of a node.
@@ -218,6 +228,9 @@ impl RunRecord {
             exits_after_damage: Vec::new(),
             first_kill_after_sigterm: None,
             recovered_after: None,
+            read_outage: None,
+            interventions: Vec::new(),
+            are_final_reads_cut_short: false,
             missed: None,
             moments: BTreeMap::new(),
             missed_moments: BTreeMap::new(),
@@ -244,11 +257,6 @@ impl RunRecord {
             guests: None,
         }
     }
-
-    /// Keeps the mean delay of the harness's timers if it may explain why the cluster does not work.
-    pub fn note_timer_delay(&mut self, mean_ns: Nanos) {
-        self.timer_delay_ns = self.recovered_after.is_none().then_some(mean_ns);
-    }
 }
 
 /// A process of a node that died by a signal.
@@ -271,59 +279,6 @@ pub struct LeaderRecord {
     pub node: NodeId,
     /// When that was first seen.
     pub at: Nanos,
-}
-
-/// An outage that outlasted its run, and was examined on the same cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outage {
-    /// How long the harness waited after the final reads.
-    pub waited_ns: Nanos,
-    pub end: OutageEnd,
-}
-
-/// What ended an outage.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum OutageEnd {
-    /// Waiting longer ended it. The store, or the host, may only be slow.
-    Waiting,
-    /// Waiting did not end it, and no restart was tried.
-    NotWaiting,
-    /// A restart of all nodes from their files ended it.
-    Restart,
-    /// Neither waiting nor a restart ended it.
-    Nothing,
-}
-
-/// A node that served nothing after the healing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SilentNode {
-    pub node: NodeId,
-    /// When it was last called, from the healing on.
-    pub after_ns: Nanos,
-    /// The node's last answer, or its state.
-    pub why: String,
-    /// The error at the end of its output, before the harness stopped it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
-    /// `None` unless the plan demands a restart.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub restart: Option<NodeRestart>,
-}
-
-/// The restart of a node that served nothing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeRestart {
-    pub has_helped: bool,
-    /// Whether the new process still ran in the end.
-    pub is_running: bool,
-}
-
-/// A node that served again in the end, and the last time at which it was seen not to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeReturn {
-    pub node: NodeId,
-    pub absent_until: Nanos,
 }
 
 /// The facts at the start of a run: `started.json`.

@@ -84,9 +84,9 @@ pub enum StartCopy {
 pub struct Demands {
     /// An outage is confirmed on its own cluster: by waiting longer, and by a restart of all nodes.
     pub confirmed_outage: bool,
-    /// Each node is called at the end, and named if it serves nothing.
+    /// A node that serves nothing at the end is awaited and named even if it has an excuse. Without an excuse, it also gets a restart.
     pub every_node: bool,
-    /// A node that then serves nothing is restarted once.
+    /// A silent node is restarted once even if it has an excuse.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub restart_of_silent_nodes: bool,
     /// The run is vacuous if a kind of fault could never be installed.

@@ -215,6 +215,7 @@ impl Session<'_> {
                 tracing::warn!("the recording process wrote a line that is no event: {line}");
                 continue;
             };
+            supervisor.iter_mut().for_each(|supervisor| supervisor.note(&event));
             match &event {
                 RunEvent::HarnessFailure { message, is_setup_error } => {
                     exit.failure = Some(message.clone());
@@ -230,7 +231,6 @@ impl Session<'_> {
                         tracing::warn!("the run has no complete fingerprint: {error}");
                     }
                 }
-                RunEvent::NodeExited { .. } => supervisor.iter_mut().for_each(Supervisor::node_exited),
                 RunEvent::Progress { at, .. } => {
                     if let Some(signal) =
                         supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))

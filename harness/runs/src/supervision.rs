@@ -9,6 +9,7 @@ use judge::Check;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rundir::layout::RunDir;
+use rundir::{Phase, RunEvent};
 use suite::Suite;
 
 use crate::Runner;
@@ -58,23 +59,37 @@ pub(super) struct Supervisor<'a> {
     supervision: Supervision<'a>,
     begun: Instant,
     next_poll: Option<Instant>,
-    /// Whether a node has exited by itself.
+    /// Whether a node has exited by itself. The records show that only when the run is over.
     has_lost_a_node: bool,
+    phase: Phase,
 }
 
 impl<'a> Supervisor<'a> {
     pub(super) fn new(supervision: Supervision<'a>) -> Self {
         let begun = Instant::now();
-        Self { supervision, begun, next_poll: Some(begun + POLL_INTERVAL), has_lost_a_node: false }
+        Self {
+            supervision,
+            begun,
+            next_poll: Some(begun + POLL_INTERVAL),
+            has_lost_a_node: false,
+            phase: Phase::Starting,
+        }
     }
 
-    /// Takes note that a node has exited by itself. The records show that only when the run is over.
-    pub(super) fn node_exited(&mut self) {
-        self.has_lost_a_node = true;
+    pub(super) fn note(&mut self, event: &RunEvent) {
+        match event {
+            RunEvent::NodeExited { .. } => self.has_lost_a_node = true,
+            RunEvent::Phase { phase, .. } => self.phase = *phase,
+            _ => {}
+        }
     }
 
     /// The signal for a run that has reached the time `at`, if it has proved enough.
     pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
+        // Only complete final reads tell a lost write from a stale read.
+        if self.phase == Phase::FinalReads {
+            return None;
+        }
         self.next_poll.filter(|next| *next <= Instant::now())?;
         let mut checks = judge::checks_so_far(suite, dir);
         checks.retain(self.supervision.is_sought);

@@ -63,6 +63,8 @@ pub(crate) fn read(
     part.membership =
         fields.take("membership").and_then(|entry| operator::membership(&entry.value, &known, out));
     part.actions = operator::actions(fields, part, &known, &shared.refusals, out);
+    part.repair =
+        fields.take("repair").and_then(|entry| operator::repair(entry, part, &known, &shared.refusals, out));
     let port = part.client.port;
     requests_of(part).for_each(|request| shared.complete(request, port));
 }
@@ -74,7 +76,7 @@ pub(crate) fn requests_of(part: &mut Description) -> impl Iterator<Item = &mut R
         .flatten()
         .map(|probe| &mut probe.request);
     let status = part.status.iter_mut().map(|question| &mut question.request);
-    let actions = part.actions.iter_mut().flat_map(|action| {
+    let actions = part.actions.iter_mut().chain(&mut part.repair).flat_map(|action| {
         let steps = action.steps.iter_mut().chain(&mut action.undo).map(|step| &mut step.request);
         steps.chain(action.done.iter_mut().map(|probe| &mut probe.request))
     });

@@ -1,4 +1,4 @@
-//! `status:`, `membership:` and `actions:` of a store file.
+//! `status:`, `membership:`, `actions:` and `repair:` of a store file.
 
 use stores::action::Asked;
 use stores::described::{
@@ -17,6 +17,8 @@ use super::values::{choice, entries, text, time};
 
 /// How long an action may take if its file does not say.
 const WITHIN_NS: u64 = 5_000_000_000;
+/// How long `repair` may take if its file does not say.
+const REPAIR_WITHIN_NS: u64 = 60_000_000_000;
 
 /// One request with its fields, or a list of them.
 pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<StatusQuestion> {
@@ -112,17 +114,6 @@ pub(crate) fn actions(
         if part.leader.is_none() && (needs_leader || action.target != "any") {
             refuse(format!("`{name}` needs to know who leads"), "add `leader:` to the file");
         }
-        let calls_program = action
-            .steps
-            .iter()
-            .chain(&action.undo)
-            .any(|step| matches!(step.request.how, Transport::Call(_)));
-        if calls_program && part.client.program.is_empty() {
-            refuse(
-                format!("`{name}` has a `call`, and the client has no `program`"),
-                "write a request, or `run` a command",
-            );
-        }
         let has_join =
             !part.join_start.is_empty() || part.services.iter().any(|service| !service.join_start.is_empty());
         if kind == Some(KnownAction::Remove)
@@ -135,9 +126,43 @@ pub(crate) fn actions(
                 help,
             );
         }
+        refuse_call_without_program(entry, &action, part, out);
         actions.push(action);
     }
     actions
+}
+
+/// `repair` is written like an action, but is no fault: it has no target, and is never undone.
+pub(crate) fn repair(
+    entry: &MapEntry,
+    part: &Description,
+    known: &KnownNames,
+    refusals: &[Row],
+    out: &mut Diagnostics,
+) -> Option<Action> {
+    for other in ["at", "target", "undo"].into_iter().filter_map(|key| entry.value.entry(key)) {
+        out.push(
+            Diagnostic::new(other.key_place.clone(), format!("`repair` takes no `{}`", other.key)).help(
+                "it goes to the first node that clients call. A command under `run` can choose another one",
+            ),
+        );
+    }
+    let mut repair = action(entry, known, refusals, out)?;
+    if entry.value.entry("within").is_none() {
+        repair.within_ns = REPAIR_WITHIN_NS;
+    }
+    refuse_call_without_program(entry, &repair, part, out);
+    Some(repair)
+}
+
+fn refuse_call_without_program(entry: &MapEntry, action: &Action, part: &Description, out: &mut Diagnostics) {
+    let mut steps = action.steps.iter().chain(&action.undo);
+    if steps.any(|step| matches!(step.request.how, Transport::Call(_))) && part.client.program.is_empty() {
+        let message = format!("`{}` has a `call`, and the client has no `program`", entry.key);
+        out.push(
+            Diagnostic::new(entry.key_place.clone(), message).help("write a request, or `run` a command"),
+        );
+    }
 }
 
 /// Warns of an action of the user's own whose name resembles a known one that the file lacks.

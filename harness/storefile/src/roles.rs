@@ -17,8 +17,8 @@ pub const NODES_MAX: u64 = 32;
 /// The keys about a node that every role inherits, and those that only the roles of the clients inherit.
 pub(crate) const FOR_ALL: [&str; 8] =
     ["members", "lists", "start", "services", "image", "files", "environment", "user"];
-pub(crate) const FOR_CALLED: [&str; 8] =
-    ["ready", "leader", "prepare", "status", "membership", "logs", "actions", "storage"];
+pub(crate) const FOR_CALLED: [&str; 9] =
+    ["ready", "leader", "prepare", "status", "membership", "logs", "actions", "repair", "storage"];
 /// Maps whose entries add up.
 pub(crate) const MERGED: [&str; 4] = ["lists", "files", "environment", "actions"];
 

@@ -60,7 +60,7 @@ pub(crate) fn of_store() -> Vec<Key> {
             "How long a new cluster may take to start. A node that a step restarts gets as long, and at least 20 s.",
         ),
         key("start-interval", text(), "The time between the first starts of two nodes."),
-        key("recovery", text(), "How long the store may take to accept writes after faults."),
+        key("recovery", text(), "How long the cluster, and each node, may take to serve again after faults."),
         key(
             "failover",
             text(),
@@ -161,7 +161,16 @@ pub(crate) fn of_node() -> Vec<Key> {
             object([request(), of_membership()].concat()),
             "A request whose answer lists the members.",
         ),
-        key("actions", map(either(action, steps())), "What an operator can ask of the store, by name."),
+        key(
+            "actions",
+            map(either(action.clone(), steps())),
+            "What an operator can ask of the store, by name.",
+        ),
+        key(
+            "repair",
+            either(action, steps()),
+            "What an operator does if the cluster stays down after all nodes were down. It is written like an action.",
+        ),
         key(
             "storage",
             object(of_storage()),

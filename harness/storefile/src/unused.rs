@@ -183,6 +183,12 @@ fn of_roles(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
         if Some(index) != prepared {
             let help = "a cluster is prepared once, at the first node that clients call. Move it to that role, where `run` can reach any node";
             warn(role.value.entry("prepare"), "in this role", help, out);
+            warn(
+                role.value.entry("repair"),
+                "in this role",
+                &help.replace("prepared once,", "repaired"),
+                out,
+            );
         }
     }
 }

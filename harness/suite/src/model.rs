@@ -315,6 +315,11 @@ pub enum Expect {
 }
 
 impl Expect {
+    /// Whether the suite expects a violation of this check.
+    pub fn violates(&self, check: &str) -> bool {
+        matches!(self, Expect::Violates(names) if names.iter().any(|name| name == check))
+    }
+
     /// The expectation in words: "safe", "violates linearizable or lost-commits".
     pub fn words(&self) -> String {
         match self {

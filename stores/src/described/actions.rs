@@ -108,6 +108,13 @@ impl Described {
         self.perform(action, node.id, call.target, node, call.is_undo).await
     }
 
+    pub(super) async fn repair_at(&self, node: &NodeSpec) -> Result<String, ControlError> {
+        let repair = self.description.of(node.id).repair.as_ref();
+        let repair =
+            repair.ok_or_else(|| ControlError::Unsupported(format!("{} has no `repair`", node.id)))?;
+        self.perform(repair, node.id, node.id, node, false).await
+    }
+
     /// Notes that a change is about to be ordered, or that it may have taken effect.
     fn note_change(&self, node: &NodeSpec, change: &MemberChange, may_have_effect: bool) {
         let first = self.first_members(node).map(|(member, _)| member).collect();

@@ -161,6 +161,7 @@ impl Description {
             catch_up_ns: stated(self.catch_up_ns),
             failover_ns: stated(self.failover_ns),
             recovery: stated(self.recovery_ns).map(Duration::from_nanos),
+            has_repair: self.front().repair.is_some(),
             isolation: self.isolation.clone(),
             exercise: self.maelstrom,
             node_names: if self.maelstrom.is_some() { self.first_node.note() } else { None },

@@ -137,6 +137,9 @@ pub struct Description {
     pub status: Vec<StatusQuestion>,
     pub membership: Option<MembershipQuestion>,
     pub actions: Vec<Action>,
+    /// What an operator does if the cluster stays down after all of its nodes were down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub repair: Option<Action>,
     /// The kinds of events that the nodes write to `{trace}`.
     pub trace: Vec<String>,
     /// Whether anything needs the certificates of the run.

@@ -364,6 +364,10 @@ impl System for Described {
         Box::pin(async move { self.obey(node, &order).await })
     }
 
+    fn repair<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(self.repair_at(node))
+    }
+
     fn act<'a>(
         &'a self,
         node: &'a NodeSpec,

@@ -58,13 +58,6 @@ fn with_restarted_follower() -> Twin {
 }
 
 #[test]
-fn a_node_that_serves_nothing_after_its_restart_is_named() {
-    let done = with_restarted_follower().bugs("serves-once").suite("quiesce: 6s").run().done.exits(0);
-    assert!(!done.stdout.contains("n2 still"), "{done}");
-    done.prints("1 restart").prints("n3 still served nothing");
-}
-
-#[test]
 fn a_follower_is_not_named_if_no_follower_serves() {
     let store =
         with_restarted_follower().clients(2).habits("redirects").replace("failed: [", "failed: [307, ");

@@ -6,7 +6,8 @@
 use super::known;
 use super::outages::{Growth, KnownOutages};
 use super::{Cell, Column, RowHeading};
-use crate::{Answer, NS_PER_MS, NodeRecovery, Stall, Verdict};
+use crate::{Answer, NS_PER_MS, Stall, Verdict};
+use judge::Recovery;
 
 /// How often a row is asked before a worsening without a proof counts.
 pub(super) const ATTEMPTS: usize = 3;
@@ -116,10 +117,7 @@ pub(super) fn have_one_limit(one: &Answer, other: &Answer) -> bool {
 /// Whether the store has begun to complain, or its cluster now stays down.
 fn has_new_trouble(before: &Answer, now: &Answer) -> bool {
     let stays_down = |answer: &Answer| {
-        answer
-            .numbers
-            .as_ref()
-            .is_some_and(|numbers| numbers.recovery == Some(NodeRecovery::ClusterStaysDown))
+        answer.numbers.as_ref().is_some_and(|numbers| numbers.recovery == Some(Recovery::ClusterStaysDown))
     };
     !known::shows_more_than_stale_reads(now)
         && (!known::new_complaints(before, now).is_empty() || (stays_down(now) && !stays_down(before)))

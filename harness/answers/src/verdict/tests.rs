@@ -36,7 +36,7 @@ impl Case {
             checked_writes: 90,
             lost_writes: Some(0),
             stale_reads: Some(0),
-            recovery: Some(NodeRecovery::ByItself),
+            recovery: Some(Recovery::ByItself),
             ..Numbers::default()
         };
         let situation = Situation {
@@ -258,20 +258,19 @@ fn outside_the_fault_model_only_harm_to_clients_is_unsafe() {
 #[test]
 fn an_operator_is_needed_unless_a_restart_fixes_an_explained_exit() {
     let recovering = |recovery| Case::new().with(|case| case.numbers.recovery = Some(recovery));
-    assert_eq!(recovering(NodeRecovery::AfterRestart).verdict(), Verdict::Safe);
-    let crashed = recovering(NodeRecovery::AfterRestart).with(|case| case.seen.has_unexplained_crash = true);
+    assert_eq!(recovering(Recovery::AfterRestart).verdict(), Verdict::Safe);
+    let crashed = recovering(Recovery::AfterRestart).with(|case| case.seen.has_unexplained_failure = true);
     assert_eq!(crashed.verdict(), Verdict::NeedsOperator);
-    assert_eq!(recovering(NodeRecovery::NodeStaysDown).verdict(), Verdict::NeedsOperator);
+    assert_eq!(recovering(Recovery::NodeStaysDown).verdict(), Verdict::NeedsOperator);
     let silent = NodeReport { node: "n3".to_owned(), is_absent: true, ..NodeReport::default() };
-    let always =
-        recovering(NodeRecovery::NodeStaysDown).with(|case| case.control.troubled_nodes.push(silent));
+    let always = recovering(Recovery::NodeStaysDown).with(|case| case.control.troubled_nodes.push(silent));
     assert_eq!(always.verdict(), Verdict::Safe, "that node serves nothing without a fault either");
 }
 
 #[test]
 fn a_cluster_that_stays_down_has_unknown_losses() {
     let down = Case::new().with(|case| {
-        case.numbers.recovery = Some(NodeRecovery::ClusterStaysDown);
+        case.numbers.recovery = Some(Recovery::ClusterStaysDown);
         case.numbers.lost_writes = None;
         case.seen.covered = Err(NotTested::Undecided { why: "no final reads".to_owned() });
     });

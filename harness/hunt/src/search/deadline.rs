@@ -6,6 +6,7 @@
 use std::time::{Duration, Instant};
 
 use judge::Judged;
+use rundir::Silence;
 use suite::Suite;
 use util::files::shown;
 use util::shell;
@@ -89,6 +90,14 @@ pub(super) fn is_recovery_overdue(suite: &Suite, true_time: Duration) -> bool {
     let of_episode = Duration::from_nanos(suite.quiesce_ns);
     let allowed = suite.system.facts().recovery.map_or(of_episode, |stated| stated.min(of_episode));
     true_time * suite.system.speed >= allowed
+}
+
+/// Whether the run ended while it gave more time to reads, or to a node, that had not come back.
+pub(super) fn was_confirming_outage(judged: &Judged) -> bool {
+    episodes::run_files::record(judged).is_some_and(|record| {
+        (record.read_outage.is_some() && record.outage.is_none())
+            || record.silent_nodes(Silence::Unconfirmed).next().is_some()
+    })
 }
 
 /// Keeps an episode whose cluster had not recovered, or had recovered too late, when the time was over.

@@ -10,7 +10,7 @@ use episodes::subject::FaultSource;
 use judge::{Check, Judged, RECOVERS, Required};
 use rundir::audit::START_FILES;
 use rundir::plan::Plan;
-use rundir::{Lack, OutageEnd, RunRecord};
+use rundir::{Lack, RunRecord};
 use runs::failover::Sample;
 use suite::Suite;
 use util::exit::{Exit, Failure};
@@ -56,7 +56,7 @@ impl Searching<'_> {
         let run = record.as_ref().map(|record| Violated { subject, plan, judged, record });
         let violated = if run.is_some() { violated_checks(judged) } else { Vec::new() };
         let doubt = match violated[..] {
-            [only] if only.name == RECOVERS && !record.as_ref().is_some_and(is_lasting) => {
+            [only] if only.name == RECOVERS && !record.as_ref().is_some_and(judge::is_outage_confirmed) => {
                 self.doubt_about_stall(plan, text)?
             }
             _ => None,
@@ -238,9 +238,4 @@ fn without_blind_hits(record: &RunRecord, judged: &Judged) -> RunRecord {
 /// Whether nobody has seen the outage end. The deadline has then cut short the wait that would have confirmed it.
 fn has_never_recovered(record: &RunRecord) -> bool {
     record.recovered_after.is_none() && record.outage.is_none()
-}
-
-/// Whether the run had an outage that waiting did not end. A busy host does not explain that.
-pub(super) fn is_lasting(record: &RunRecord) -> bool {
-    record.unformed.is_some() || record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
 }

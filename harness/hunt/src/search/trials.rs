@@ -21,7 +21,6 @@ use suite::Suite;
 use util::exit::Exit;
 
 use super::Searching;
-use super::outcome::is_lasting;
 use crate::cause::{Cause, Violated, is_read_check};
 use crate::finding::Finding;
 use crate::found;
@@ -131,7 +130,8 @@ impl<'a, 's> Runs<'a, 's> {
         let occurrences =
             Violated { subject: search.subject, plan, judged, record: &record }.occurrences(0.0);
         // A busy host can delay a recovery, too.
-        let is_solid = |one: &Finding| one.main_check() != Some(RECOVERS) || is_lasting(&record);
+        let is_solid =
+            |one: &Finding| one.main_check() != Some(RECOVERS) || judge::is_outage_confirmed(&record);
         let mut finding = occurrences
             .into_iter()
             .filter(is_solid)

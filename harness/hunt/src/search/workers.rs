@@ -162,8 +162,10 @@ impl Searching<'_> {
         let has_violation =
             || episodes::run_files::record(&judged).is_some() && !violated_checks(&judged).is_empty();
         let is_cut_off = self.is_past_deadline() && !self.is_decided() && !has_violation();
-        if let Some(outage) = healing.outage().filter(|_| is_cut_off) {
-            let is_overdue = deadline::is_recovery_overdue(&plan.suite, outage);
+        let is_overdue = healing.outage().map(|outage| deadline::is_recovery_overdue(&plan.suite, outage));
+        if is_cut_off
+            && let Some(is_overdue) = is_overdue.or(deadline::was_confirming_outage(&judged).then_some(true))
+        {
             deadline::add_unfinished_recovery(&mut self.state().summary, &judged, is_overdue);
             return Ok(());
         }

@@ -126,6 +126,14 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("the runs of {} at 1x: {}", "以 1x 重跑 {}：{}"),
     ("the failure rate of {}: {}", "测量 {} 的失败率：{}"),
     ("the retest of {}: {}", "重测 {}：{}"),
+    (
+        "nodes made no progress after a disk error, and were restarted",
+        "有节点在磁盘错误后停止工作，已将其重启",
+    ),
+    (
+        "the cluster stayed down after all nodes had been down, so its `repair` was run",
+        "所有节点都停止过之后集群没有恢复，因此执行了 `repair`",
+    ),
     ("the recovery of an episode: {}", "等待某一轮的集群恢复：{}"),
     (
         "--for was too short to measure the failover time of the store, so the hunt assumed {}",

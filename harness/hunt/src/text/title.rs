@@ -9,16 +9,17 @@ use report::terminal::shorten;
 use suite::Language;
 
 use super::stored_phrases::translated;
-use crate::cause::{Anomaly, Cause, NEVER_FORMS, Trigger, WRONG_VALUE};
+use crate::cause::{Anomaly, Cause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, WRONG_VALUE};
 use crate::finding::Finding;
 
 /// The columns for the store's own message.
 const QUOTE_COLUMNS: usize = 100;
 
 /// What the violation of a check means. Any other check is called by its name.
-const VIOLATIONS: [(&str, &str, &str); 31] = [
+const VIOLATIONS: [(&str, &str, &str); 32] = [
     (WRONG_VALUE, "客户端得到了错误的应答", "A client got a wrong answer"),
     (RECOVERS, "集群没有恢复", "The cluster did not recover"),
+    (NODE_STAYS_DOWN, "节点没有恢复", "A node did not come back"),
     (NEVER_FORMS, "集群始终没有启动成功", "The cluster never came up"),
     ("commit-advances", "节点停止了提交", "A node stopped committing"),
     (

@@ -8,14 +8,16 @@ use std::time::{Duration, Instant};
 
 use cluster::cluster::Life;
 use cluster::control::{ClusterControl, ProcessState};
-use rundir::{CatchUp, StandingNode};
+use rundir::{CatchUp, Intervention, RunRecord, StandingNode};
 use stores::system::{NodeId, StoreFacts};
 
 use super::PostRunProbes;
+use crate::interventions::{STOP_GRACE, restart};
+use crate::served::CallKind;
 
 /// The least time that a node gets. Leaders and TCP both wait for many seconds before they try a silent peer again.
 const TIMEOUT_MIN: Duration = Duration::from_secs(30);
-const VIEW_TIMEOUT: Duration = Duration::from_secs(1);
+const VIEW_TIMEOUT: Duration = Duration::from_secs(3);
 const ROUND_PAUSE: Duration = Duration::from_millis(100);
 /// The group must have advanced in this many rounds.
 const ADVANCES_MIN: u32 = 20;
@@ -24,8 +26,27 @@ const ADVANCES_MIN: u32 = 20;
 type Round = BTreeMap<NodeId, (u64, Option<Life>, u64)>;
 
 impl PostRunProbes<'_> {
+    /// Notes the nodes that stand still in the record. One that has got a disk error gets a restart first.
+    pub(super) async fn examine_commits(&mut self, record: &mut RunRecord) {
+        record.catch_up = self.catch_up().await;
+        let standing = record.catch_up.iter().flat_map(|catch_up| &catch_up.standing).map(|one| one.node);
+        let nodes = Vec::from_iter(standing.filter(|node| self.cluster.has_met_disk_error(*node)));
+        if nodes.is_empty() {
+            return;
+        }
+        record.catch_up = None;
+        let at = self.wait.clock.now();
+        if let Some(Ok(())) =
+            self.wait.with("restarting after a disk error", restart(&self.cluster, &nodes, STOP_GRACE)).await
+        {
+            self.await_nodes(&nodes, at, self.plan.suite.quiesce()).await;
+            record.interventions.push(Intervention::Restart { at, nodes });
+            record.catch_up = self.catch_up().await;
+        }
+    }
+
     /// `None` if the user ends the run first.
-    pub(crate) async fn catch_up(&mut self) -> Option<CatchUp> {
+    async fn catch_up(&mut self) -> Option<CatchUp> {
         let facts = self.cluster.system().facts();
         let begun = (Instant::now(), self.wait.clock.now());
         let timeout = TIMEOUT_MIN.max(self.plan.suite.quiesce() / self.wait.clock.speed());
@@ -44,7 +65,7 @@ impl PostRunProbes<'_> {
                 stores::ids::list(&Vec::from_iter(behind.keys().copied()))
             );
             let next = async {
-                if let Some(write) = &self.examples.write {
+                if let Some(write) = self.served.example(None, CallKind::Write) {
                     writer.call(write).await;
                 }
                 tokio::time::sleep(ROUND_PAUSE).await;

@@ -5,6 +5,7 @@
 
 mod catch_up;
 mod node_liveness;
+mod node_probe;
 mod outage;
 
 use std::collections::BTreeMap;
@@ -12,72 +13,35 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use checker::history::{Op, padding};
 use cluster::cluster::{Cluster, NodeExited};
+use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{CallCounts, Nanos, Phase, RunEvent, RunRecord};
+use rundir::{CallCounts, Nanos, RunEvent, RunRecord};
 use stores::system::NodeId;
+use suite::Expect;
 
 use super::clock::RunClock;
 use super::exits::Exits;
 use super::leaders::LeaderWatch;
 use super::output::{self, PROGRESS_EVERY};
 use super::prober::Prober;
+use super::served::Served;
 use super::timer_delay::TimerDelay;
 use super::watch::NodeWatch;
 use crate::error::Result;
 
 /// The least timeout of a call.
 pub(super) const OP_TIMEOUT_MIN: Duration = Duration::from_secs(2);
-
-/// Calls that the store has acknowledged, and should acknowledge again.
-#[derive(Default)]
-pub(super) struct Examples {
-    write: Option<Op>,
-    read: Option<Op>,
-    /// The last write without a condition that was not acknowledged. Other keys may lie in shards that are in order.
-    stuck: Option<Op>,
-    /// One call of each node that served before the first fault. A node may hold only some of the keys.
-    before_faults: BTreeMap<NodeId, Op>,
-}
-
-impl Examples {
-    /// Takes note of a call that a node has acknowledged in this phase.
-    pub(super) fn acknowledged(&mut self, op: &Op, node: Option<NodeId>, phase: Option<Phase>) {
-        // A revision may be compacted by the time of the repetition, and a healthy store may refuse a large value.
-        if op.name() == "watch" || padding::has_unusual_size(op) {
-            return;
-        }
-        let is_write = workloads::is_write(op);
-        if let (Some(node), Some(Phase::WarmUp)) = (node, phase)
-            && (!is_write || !self.before_faults.contains_key(&node))
-        {
-            self.before_faults.insert(node, op.clone());
-        }
-        if is_write { &mut self.write } else { &mut self.read }.get_or_insert_with(|| op.clone());
-    }
-
-    /// Takes note of a call that was not acknowledged.
-    pub(super) fn unanswered(&mut self, op: &Op) {
-        if matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. })
-            && !padding::has_unusual_size(op)
-        {
-            self.stuck = Some(op.clone());
-        }
-    }
-
-    /// A write that succeeds once the outage is over. `None` if the store has never acknowledged one.
-    fn stuck_write(&self) -> Option<&Op> {
-        self.write.as_ref().map(|write| self.stuck.as_ref().unwrap_or(write))
-    }
-}
+/// The shortest further wait that confirms an outage. A busy host can stall a healthy cluster for some seconds.
+const CONFIRMATION_MIN: Duration = Duration::from_secs(10);
 
 /// A cluster whose run is over, and what is known of it.
 pub(super) struct PostRunProbes<'a> {
     pub(super) plan: &'a Plan,
     pub(super) cluster: Arc<Cluster>,
     pub(super) prober: Prober,
-    pub(super) examples: Examples,
+    pub(super) served: Served,
+    pub(super) dir: RunDir,
     pub(super) leaders: LeaderWatch,
     pub(super) timer_delay: TimerDelay,
     /// The members that steps have removed from the cluster.
@@ -85,6 +49,41 @@ pub(super) struct PostRunProbes<'a> {
     /// When each node has last failed to serve a call of the probes.
     pub(super) absent_until: BTreeMap<NodeId, Nanos>,
     pub(super) wait: InterruptibleWait,
+}
+
+impl PostRunProbes<'_> {
+    /// Asks the healed cluster what the judge needs for `recovers` and `commit-advances`.
+    pub(super) async fn examine(&mut self, record: &mut RunRecord) {
+        let Some(healed) = record.healed_at() else { return };
+        self.examine_outage(healed, record).await;
+        if !record.has_recovered() {
+            return;
+        }
+        let judges_commits = self.plan.suite.checks.iter().any(|used| used.check == "commit-advances");
+        if judges_commits && self.plan.permanent.is_none() {
+            self.examine_commits(record).await;
+        }
+        self.examine_nodes(healed, record).await;
+    }
+
+    /// Whether reads and single nodes have to come back too. A suite that expects other harm does not ask that.
+    fn demands_full_recovery(&self) -> bool {
+        let expect = &self.plan.suite.expect;
+        *expect == Expect::Safe || expect.violates(judge::RECOVERS)
+    }
+
+    /// The further time that a cluster or a node gets after its time for recovery.
+    fn confirmation_time(&self) -> Duration {
+        self.plan.suite.quiesce().max(CONFIRMATION_MIN)
+    }
+
+    /// Saves what is known before a long wait, during which the deadline of a hunt may kill this process.
+    fn save(&self, record: &mut RunRecord) {
+        record.note_timer_delay(self.timer_delay.mean_ns());
+        if let Err(error) = self.dir.write_record(record) {
+            tracing::warn!("the state of the recovery could not be saved: {error}");
+        }
+    }
 }
 
 /// Waits for something. Meanwhile it keeps the user informed and in control, and notes exits and `never` lines.
@@ -157,26 +156,5 @@ impl InterruptibleWait {
             record.log_lines = watch.log_lines;
         }
         Ok(())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use checker::history::{Key, Value};
-
-    use super::*;
-
-    #[test]
-    fn an_outage_is_confirmed_at_a_key_that_has_it() {
-        let write = |key| Op::Write { key: Key::new(key), value: Value::Int(1) };
-        let mut examples = Examples::default();
-        examples.unanswered(&write("early"));
-        assert_eq!(examples.stuck_write(), None);
-        examples.acknowledged(&write("a"), None, None);
-        examples.unanswered(&write("b"));
-        let large = padding::Padded { number: 1, bytes: 1 << 20 }.value();
-        examples.unanswered(&Op::Write { key: Key::new("large"), value: large });
-        examples.unanswered(&Op::Delete { key: Key::new("c") });
-        assert_eq!(examples.stuck_write(), Some(&write("b")));
     }
 }

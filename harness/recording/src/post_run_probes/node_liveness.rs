@@ -1,123 +1,209 @@
-//! Calls each node of a healed cluster directly, and finds those that serve nothing. That also gives a slow node the time to crash.
+//! Waits until each node of a healed cluster serves, and confirms the outage of one that does not. That also gives a slow node the
+//! time to crash.
 //!
-//! Invariant: a node that refuses calls is named only if the run shows that such a node should serve. In many stores only the
-//! leader does. A node that is down is always named, and so is one that neither answers nor says that it is ready.
+//! Invariant: a node is blamed only after its time for recovery and a further wait, and only if no fault or step excuses it.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use checker::history::{Op, Outcome};
-use cluster::cluster::Cluster;
-use cluster::control::{ClusterControl, NodeSignal, ProcessState};
+use cluster::control::{ClusterControl, ProcessState};
+use nemesis::target::Target;
 use rundir::crash_message::Alarm;
-use rundir::{Nanos, NodeRestart, NodeReturn, SilentNode};
-use stores::facts::Speaker;
-use stores::system::{NodeId, ReadMode};
-use tokio::task::JoinSet;
+use rundir::{Nanos, NodeRestart, NodeReturn, RunRecord, Silence, SilentNode};
+use stores::described::Keeps;
+use stores::system::NodeId;
 
 use super::PostRunProbes;
-use crate::prober::{Caller, RETRY_AFTER};
+use super::node_probe::{Absence, NodeProbe};
+use crate::interventions::{STOP_GRACE, restart};
 
 /// The shortest time that a node gets, even if its time for recovery is over.
 const TIMEOUT_MIN: Duration = Duration::from_secs(2);
-/// How long a node may take to say that it is ready.
-const READY_LIMIT: Duration = Duration::from_secs(2);
-
-/// Why a node has not served a call.
-enum Absence {
-    Down,
-    NotReady,
-    Refuses(String),
-}
+const ROUND_PAUSE: Duration = Duration::from_millis(100);
 
 impl PostRunProbes<'_> {
-    /// Waits until each node that was restarted serves or has crashed. A run that names no silent nodes waits for no others.
-    pub(crate) async fn await_restarted_nodes(&mut self, healed: Nanos) {
-        let mut restarted = self.cluster.nodes();
-        restarted.retain(|&node| {
-            self.wait.exits.has_exited(node)
+    /// Notes in the record which nodes have come back, and which have not.
+    pub(super) async fn examine_nodes(&mut self, healed: Nanos, record: &mut RunRecord) {
+        let demands = self.plan.demands;
+        let mut nodes = self.cluster.nodes();
+        nodes.retain(|&node| {
+            let may_yet_crash = self.wait.exits.last_exit(node).is_some()
                 && !self.cluster.is_outside(node)
-                && !self.cluster.is_damaged(node)
+                && !self.cluster.is_damaged(node);
+            !self.removed.contains(&node)
+                && (demands.every_node || may_yet_crash || self.must_return(node, record))
         });
-        if !restarted.is_empty() {
-            self.probe_nodes(healed, |node| restarted.contains(&node)).await;
-        }
-    }
-
-    /// The awaited nodes that serve nothing when their time for recovery is over. It began at `healed`.
-    pub(crate) async fn probe_nodes(
-        &mut self,
-        healed: Nanos,
-        is_awaited: impl Fn(NodeId) -> bool,
-    ) -> Vec<SilentNode> {
-        let recovered = self.wait.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
-        let deadline = recovered.max(Some(Instant::now() + TIMEOUT_MIN));
-        let mut nodes = self.plan.suite.system.facts().serving(self.plan.suite.system.nodes);
-        nodes.retain(|node| !self.removed.contains(node));
-        let mut pending: BTreeMap<NodeId, Caller> =
-            nodes.iter().filter_map(|&node| Some((node, self.caller_of(node)?))).collect();
-        let mut serving: BTreeSet<NodeId> =
-            nodes.into_iter().filter(|node| !pending.contains_key(node)).collect();
-        loop {
-            let names: Vec<String> = pending.keys().map(ToString::to_string).collect();
-            let what = format!("waiting until {} can serve", names.join(", "));
-            serving.extend(pending.keys());
-            let asked_at = self.wait.clock.now();
-            let asking = self.ask(pending);
-            let Some(mut absent) = self.wait.with(&what, asking).await else { return Vec::new() };
-            serving.retain(|node| !absent.contains_key(node));
-            absent.retain(|node, (_, why)| {
-                is_awaited(*node)
-                    && (!matches!(why, Absence::Refuses(_)) || self.should_serve(*node, &serving))
+        for (node, absence) in
+            self.await_nodes(&nodes, healed, self.time_left(healed, self.plan.suite.quiesce())).await
+        {
+            let is_due = !matches!(absence, Absence::NeverServed(_)) && self.must_return(node, record);
+            record.silent.push(SilentNode {
+                node,
+                after_ns: self.wait.clock.now().saturating_sub(healed),
+                why: absence.text(),
+                error: self.last_error(node),
+                restart: None,
+                silence: if is_due { Silence::Unconfirmed } else { Silence::Excused },
             });
-            self.absent_until.extend(absent.keys().map(|node| (*node, asked_at)));
-            let is_final = absent.values().all(|(_, why)| matches!(why, Absence::Down));
-            if is_final || Some(Instant::now()) >= deadline {
-                let after_ns = self.wait.clock.now().saturating_sub(healed);
-                let silent = |(node, (_, why)): (NodeId, (Caller, Absence))| SilentNode {
-                    node,
-                    after_ns,
-                    why: why.text(),
-                    error: self.last_error(node),
-                    restart: None,
-                };
-                return absent.into_iter().map(silent).collect();
-            }
-            pending = absent.into_iter().map(|(node, (caller, _))| (node, caller)).collect();
-            tokio::time::sleep(RETRY_AFTER).await;
         }
+        if record.silent_nodes(Silence::Unconfirmed).next().is_some() {
+            self.confirm_silence(healed, record).await;
+        }
+        record.returns = self.returns(&record.silent);
+        let is_restarted = |one: &&mut SilentNode| {
+            one.restart.is_none()
+                && (demands.restart_of_silent_nodes
+                    || (demands.every_node && one.silence == Silence::Confirmed))
+        };
+        self.restart_nodes(record.silent.iter_mut().filter(is_restarted).collect()).await;
     }
 
-    /// Restarts the nodes that serve nothing, and gives them their time for recovery once more.
-    pub(crate) async fn restart_nodes(&mut self, silent: &mut [SilentNode]) {
-        let begun = self.wait.clock.now();
-        let mut restarted = BTreeSet::new();
-        for node in silent.iter().map(|one| one.node) {
-            // The node may be down already.
-            let _ = self.cluster.signal(node, NodeSignal::Kill).await;
-            match ClusterControl::start(&*self.cluster, node).await {
-                Ok(()) => drop(restarted.insert(node)),
-                Err(error) => tracing::warn!("{node} could not be restarted: {error}"),
-            }
+    /// What is left of a timeout that began at `since`.
+    fn time_left(&self, since: Nanos, timeout: Duration) -> Duration {
+        timeout.saturating_sub(self.wait.clock.instant(since).map_or(Duration::ZERO, |since| since.elapsed()))
+    }
+
+    /// Whether the store is to blame if this node does not serve, and no other check says so already.
+    fn must_return(&self, node: NodeId, record: &RunRecord) -> bool {
+        let exits = &self.wait.exits;
+        let system = &self.plan.suite.system;
+        // A healthy node may refuse to follow a majority that has lost its data.
+        let lacks_data = record.damaged.contains(&node)
+            || 2 * record.damaged.len() >= usize::from(system.nodes)
+            || (system.facts().keeps == Keeps::Nothing && exits.last_exit(node).is_some());
+        let is_taken_out =
+            self.cluster.is_outside(node) || exits.set_aside.contains(&node) || self.may_be_retired(node);
+        let is_standing =
+            record.catch_up.iter().flat_map(|catch_up| &catch_up.standing).any(|one| one.node == node);
+        self.demands_full_recovery()
+            && !(lacks_data || is_taken_out || is_standing || exits.has_crashed(node))
+    }
+
+    /// Whether a step has aimed an action of the store file at this node that has no `undo`, such as a decommission.
+    fn may_be_retired(&self, node: NodeId) -> bool {
+        let is_lasting = |target: &Target| matches!(target, Target::Acted(acted) if !acted.has_undo && acted.targets.contains(&node));
+        self.plan.suite.script.is_some()
+            && self
+                .dir
+                .ledger_entries()
+                .is_ok_and(|ledger| ledger.iter().any(|entry| is_lasting(&entry.target)))
+    }
+
+    /// Gives the nodes that have to serve the restart that they may need, and then more time.
+    async fn confirm_silence(&mut self, healed: Nanos, record: &mut RunRecord) {
+        // `nodes-stay-up` judges the exit of a node that is down. What matters here is whether it can start.
+        let may_need_restart = |one: &&mut SilentNode| {
+            one.silence == Silence::Unconfirmed
+                && (self.cluster.has_met_disk_error(one.node)
+                    || self.cluster.was_limited(one.node)
+                    || self.is_down(one.node))
+        };
+        self.restart_nodes(record.silent.iter_mut().filter(may_need_restart).collect()).await;
+        self.save(record);
+
+        let nodes = Vec::from_iter(record.silent_nodes(Silence::Unconfirmed).map(|one| one.node));
+        let mut absent = self.await_nodes(&nodes, healed, self.confirmation_time()).await;
+        // A restart may take as long as the first start.
+        let startup = self.time_left(healed, self.cluster.system().startup().unwrap_or(crate::READY_TIMEOUT));
+        let is_starting = |(node, why): (&NodeId, &Absence)| {
+            *why == Absence::NotReady && self.wait.exits.last_exit(*node).is_some()
+        };
+        if !startup.is_zero() && absent.iter().any(is_starting) {
+            absent = self.await_nodes(&Vec::from_iter(absent.into_keys()), healed, startup).await;
         }
-        if restarted.is_empty() {
-            return;
-        }
-        let still_silent = self.probe_nodes(begun, |node| restarted.contains(&node)).await;
         if self.wait.is_interrupted {
             return;
         }
-        for one in silent.iter_mut().filter(|one| restarted.contains(&one.node)) {
-            let again = still_silent.iter().find(|again| again.node == one.node);
-            let is_running = self.cluster.process(one.node) != ProcessState::Down;
-            one.restart = Some(NodeRestart { has_helped: again.is_none(), is_running });
-            one.error = again.and_then(|again| again.error.clone()).or(one.error.take());
+        record.silent.retain_mut(|one| {
+            if one.silence != Silence::Unconfirmed {
+                return true;
+            }
+            let Some(absence) = absent.remove(&one.node) else {
+                one.silence = Silence::Excused;
+                one.restart.iter_mut().for_each(|restart| restart.has_helped = true);
+                return one.restart.is_some();
+            };
+            one.silence =
+                if self.wait.exits.has_crashed(one.node) { Silence::Excused } else { Silence::Confirmed };
+            one.after_ns = self.wait.clock.now().saturating_sub(healed);
+            one.why = absence.text();
+            true
+        });
+        self.save(record);
+    }
+
+    /// Those of these nodes that do not serve within the timeout, or until the user ends the run. The calls of the history count from
+    /// `since` on.
+    pub(super) async fn await_nodes(
+        &mut self,
+        nodes: &[NodeId],
+        since: Nanos,
+        timeout: Duration,
+    ) -> BTreeMap<NodeId, Absence> {
+        let deadline = Instant::now() + timeout.max(TIMEOUT_MIN);
+        let mut probe = NodeProbe {
+            cluster: &self.cluster,
+            facts: self.plan.suite.system.facts(),
+            prober: &self.prober,
+            served: &self.served,
+            leaders: &self.leaders,
+            since,
+            calls_every_node: self.plan.demands.every_node,
+            callers: BTreeMap::new(),
+            balance: BTreeMap::new(),
+        };
+        let clock = self.wait.clock;
+        let mut absent = BTreeMap::new();
+        let rounds = async {
+            let mut pending = nodes.to_vec();
+            loop {
+                for node in pending {
+                    let asked_at = clock.now();
+                    if let Some(absence) = probe.absence(node).await {
+                        absent.insert(node, absence);
+                        self.absent_until.insert(node, asked_at);
+                    } else {
+                        absent.remove(&node);
+                    }
+                }
+                if absent.values().all(|why| *why == Absence::Down) || Instant::now() >= deadline {
+                    break;
+                }
+                pending = absent.keys().copied().collect();
+                tokio::time::sleep(ROUND_PAUSE).await;
+            }
+        };
+        self.wait.with(&format!("waiting until {} can serve", stores::ids::list(nodes)), rounds).await;
+        absent
+    }
+
+    /// Restarts these nodes, and gives them their time for recovery once more. One that is not yet blamed is excused if that helps.
+    async fn restart_nodes(&mut self, silent: Vec<&mut SilentNode>) {
+        let nodes = Vec::from_iter(silent.iter().map(|one| one.node));
+        let begun = self.wait.clock.now();
+        let restarted = self
+            .wait
+            .with("restarting the nodes that do not serve", restart(&self.cluster, &nodes, STOP_GRACE))
+            .await;
+        if let Some(Err(error)) = restarted {
+            tracing::warn!("{} could not be restarted: {error}", stores::ids::list(&nodes));
+            silent.into_iter().for_each(excuse);
+            return;
+        }
+        let absent = self.await_nodes(&nodes, begun, self.plan.suite.quiesce()).await;
+        for one in silent.into_iter().filter(|_| !self.wait.is_interrupted) {
+            let has_helped = !absent.contains_key(&one.node);
+            one.restart = Some(NodeRestart { has_helped, is_running: !self.is_down(one.node) });
+            if has_helped {
+                excuse(one);
+            } else {
+                one.error = self.last_error(one.node).or(one.error.take());
+            }
         }
     }
 
     /// The nodes that were seen to start or to serve nothing, and are not `silent`.
-    pub(crate) fn returns(&self, silent: &[SilentNode]) -> Vec<NodeReturn> {
+    fn returns(&self, silent: &[SilentNode]) -> Vec<NodeReturn> {
         let of_node = |node| {
             let starting = self.cluster.starting_until(node).map(|until| self.wait.clock.at(until));
             Some(NodeReturn { node, absent_until: starting.max(self.absent_until.get(&node).copied())? })
@@ -129,76 +215,16 @@ impl PostRunProbes<'_> {
 
     /// Any last line of a node that has exited may explain that. One that still runs must speak of an error.
     fn last_error(&self, node: NodeId) -> Option<String> {
-        let is_down = self.cluster.process(node) == ProcessState::Down;
-        self.cluster.exit_message(node).filter(|line| is_down || Alarm::of(line) >= Alarm::Error)
+        self.cluster.exit_message(node).filter(|line| self.is_down(node) || Alarm::of(line) >= Alarm::Error)
     }
 
-    /// Whether the run shows that this node should serve: two others do, or it did so beside another one without ever leading.
-    fn should_serve(&self, node: NodeId, serving: &BTreeSet<NodeId>) -> bool {
-        let before = &self.examples.before_faults;
-        let follows = |node: &NodeId| !self.leaders.has_led(*node);
-        (serving.len() > 1 && serving.iter().any(follows))
-            || (before.len() > 1 && before.contains_key(&node) && follows(&node))
-    }
-
-    /// Calls these nodes side by side. Returns those that have not served.
-    fn ask(
-        &self,
-        callers: BTreeMap<NodeId, Caller>,
-    ) -> impl Future<Output = BTreeMap<NodeId, (Caller, Absence)>> + use<> {
-        let mut calls = JoinSet::new();
-        let examples = &self.examples;
-        let must_be_ready = self.plan.demands.is_question;
-        for (node, mut caller) in callers {
-            let op = examples.before_faults.get(&node).or(examples.read.as_ref()).or(examples.write.as_ref());
-            let (cluster, op) = (Arc::clone(&self.cluster), op.cloned());
-            calls.spawn(async move {
-                let why = absence(&cluster, node, &mut caller, &op?, must_be_ready).await?;
-                Some((node, (caller, why)))
-            });
-        }
-        async move { calls.join_all().await.into_iter().flatten().collect() }
-    }
-
-    /// A client that asks this node. A client program gets all nodes, because it may need them, and this one as its home.
-    fn caller_of(&self, node: NodeId) -> Option<Caller> {
-        match self.plan.suite.system.facts().speaker {
-            Speaker::Program => Some(self.prober.through(node)),
-            _ => self.prober.at(node, ReadMode::ByRules),
-        }
+    fn is_down(&self, node: NodeId) -> bool {
+        self.cluster.process(node) == ProcessState::Down
     }
 }
 
-/// Calls one node. `None` if it serves. A node whose own replica is broken may still pass calls on, which `must_be_ready` reveals.
-async fn absence(
-    cluster: &Cluster,
-    node: NodeId,
-    caller: &mut Caller,
-    op: &Op,
-    must_be_ready: bool,
-) -> Option<Absence> {
-    if cluster.process(node) == ProcessState::Down {
-        return Some(Absence::Down);
-    }
-    let completion = caller.call(op).await;
-    let why = match (completion.outcome, completion.node) {
-        // A client program may turn to another node by itself.
-        (Outcome::Ok(_), Some(other)) if other != node => format!("its client turns to {other}"),
-        (Outcome::Ok(_), _) if must_be_ready => {
-            return cluster.observe(node, READY_LIMIT).await.is_none().then_some(Absence::NotReady);
-        }
-        (Outcome::Ok(_), _) => return None,
-        (Outcome::Failed(why) | Outcome::Unknown(why), _) => why,
-    };
-    Some(cluster.observe(node, READY_LIMIT).await.map_or(Absence::NotReady, |_| Absence::Refuses(why)))
-}
-
-impl Absence {
-    fn text(self) -> String {
-        match self {
-            Absence::Down => "it is down".to_owned(),
-            Absence::NotReady => "it does not say that it is ready".to_owned(),
-            Absence::Refuses(why) => why,
-        }
+fn excuse(node: &mut SilentNode) {
+    if node.silence == Silence::Unconfirmed {
+        node.silence = Silence::Excused;
     }
 }

@@ -6,65 +6,75 @@ use std::time::{Duration, Instant};
 
 use checker::history::Op;
 use cluster::cluster::Cluster;
-use cluster::control::{ClusterControl, NodeSignal, ProcessState};
-use rundir::{Nanos, Outage, OutageEnd};
+use cluster::control::ClusterControl;
+use rundir::{Nanos, Outage, OutageEnd, RunRecord};
 use stores::described::Keeps;
+use suite::Expect;
 use tokio::task::JoinSet;
 
 use super::PostRunProbes;
+use crate::interventions::restart;
 use crate::prober::Prober;
-
-/// The shortest further wait. A busy host can stall a healthy cluster for some seconds.
-const WAIT_MIN: Duration = Duration::from_secs(10);
+use crate::served::CallKind;
 
 impl PostRunProbes<'_> {
-    /// What ends the outage. `None` if the store has never acknowledged a write, or if the user ends the first wait.
-    pub(crate) async fn confirm_outage(&mut self) -> Option<Outage> {
-        let suite = &self.plan.suite;
-        let write = self.examples.stuck_write()?;
-        let limit = suite.quiesce().max(WAIT_MIN);
-        let begun = Instant::now();
-        let waiting = is_written(&self.cluster, &self.prober, write, limit);
-        let has_helped = self.wait.with("no write succeeds: waiting longer", waiting).await?;
-        let waited_ns = self.wait.clock.span(begun.elapsed());
-        let outage = |end| Some(Outage { waited_ns, end });
-        if has_helped {
-            return outage(OutageEnd::Waiting);
-        }
-        if suite.system.facts().keeps == Keeps::Nothing {
-            return outage(OutageEnd::NotWaiting);
-        }
-        let restarting = async {
-            restart(&self.cluster).await?;
-            Some(is_written(&self.cluster, &self.prober, write, limit).await)
+    /// Notes an outage of writes or of reads in the record, with what has ended it.
+    pub(super) async fn examine_outage(&mut self, healed: Nanos, record: &mut RunRecord) {
+        // Other suites ask for an outage.
+        let wants_cause = self.plan.demands.confirmed_outage && self.plan.suite.expect == Expect::Safe;
+        let op = if record.recovered_after.is_none() {
+            self.served.stuck_write().filter(|_| wants_cause)
+        } else {
+            // A node may refuse reads after a disk error until it is restarted, which is too late for the final reads.
+            let has_excuse =
+                self.cluster.nodes().into_iter().any(|node| self.cluster.has_met_disk_error(node));
+            record.read_outage =
+                self.served.read_outage(healed).filter(|_| self.demands_full_recovery() && !has_excuse);
+            record.read_outage.as_ref().and(self.served.example(None, CallKind::Read))
         };
-        outage(match self.wait.with("no write succeeds: restarting all nodes", restarting).await.flatten() {
-            Some(true) => OutageEnd::Restart,
-            Some(false) => OutageEnd::Nothing,
-            None => OutageEnd::NotWaiting,
-        })
+        let Some(op) = op.cloned() else { return };
+        let calls = if record.read_outage.is_some() { "read" } else { "write" };
+        self.save(record);
+
+        let (begun, limit) = (Instant::now(), self.confirmation_time());
+        let waiting = is_served(&self.cluster, &self.prober, &op, limit);
+        let Some(has_helped) = self.wait.with(&format!("no {calls} succeeds: waiting longer"), waiting).await
+        else {
+            return;
+        };
+        let waited_ns = self.wait.clock.span(begun.elapsed());
+        let end = if has_helped { OutageEnd::Waiting } else { OutageEnd::NotWaiting };
+        // A permanent fault has ended by now, so a recovery says nothing.
+        record.outage = (!has_helped || self.plan.permanent.is_none()).then_some(Outage { waited_ns, end });
+        self.save(record);
+        if has_helped || !wants_cause || self.plan.suite.system.facts().keeps == Keeps::Nothing {
+            return;
+        }
+
+        let restarting = async {
+            let restarted = restart(&self.cluster, &self.cluster.nodes(), Duration::ZERO).await;
+            restarted
+                .inspect_err(|error| {
+                    tracing::warn!("the nodes could not be restarted after the outage: {error}")
+                })
+                .ok()?;
+            Some(is_served(&self.cluster, &self.prober, &op, limit).await)
+        };
+        if let Some(Some(has_helped)) =
+            self.wait.with(&format!("no {calls} succeeds: restarting all nodes"), restarting).await
+        {
+            let end = if has_helped { OutageEnd::Restart } else { OutageEnd::Nothing };
+            record.outage = Some(Outage { waited_ns, end });
+        }
     }
 }
 
-/// Whether a client of any node gets this write acknowledged within `limit`.
-async fn is_written(cluster: &Cluster, prober: &Prober, write: &Op, limit: Duration) -> bool {
-    let mut writers = JoinSet::new();
+/// Whether a client of any node gets this call acknowledged within `limit`.
+async fn is_served(cluster: &Cluster, prober: &Prober, op: &Op, limit: Duration) -> bool {
+    let mut callers = JoinSet::new();
     for node in cluster.nodes() {
-        let (mut writer, write) = (prober.through(node), write.clone());
-        writers.spawn(async move { writer.repeat(&write, Nanos::MAX).await });
+        let (mut caller, op) = (prober.through(node), op.clone());
+        callers.spawn(async move { caller.repeat(&op, Nanos::MAX).await });
     }
-    matches!(tokio::time::timeout(limit, writers.join_next()).await, Ok(Some(Ok(Some(_)))))
-}
-
-/// Kills all nodes, and then starts them again. `None` if the harness could not.
-async fn restart(cluster: &Cluster) -> Option<()> {
-    let warn = |error| tracing::warn!("the nodes could not be restarted after the outage: {error}");
-    for node in cluster.nodes().into_iter().filter(|node| cluster.process(*node) != ProcessState::Down) {
-        cluster.signal(node, NodeSignal::Kill).await.map_err(warn).ok()?;
-    }
-    for node in cluster.nodes() {
-        ClusterControl::start(cluster, node).await.map_err(warn).ok()?;
-        tokio::time::sleep(cluster.system().start_interval()).await;
-    }
-    Some(())
+    matches!(tokio::time::timeout(limit, callers.join_next()).await, Ok(Some(Ok(Some(_)))))
 }

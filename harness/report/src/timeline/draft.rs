@@ -50,7 +50,9 @@ pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_rate: Option<(u64, u64)>)
 
 fn promise(check: &str) -> &str {
     match check {
-        judge::RECOVERS => "once the faults are over, the cluster acknowledges writes again",
+        judge::RECOVERS => {
+            "once the faults are over, every node comes back, and the cluster serves reads and writes"
+        }
         judge::NODES_STAY_UP => "a node starts after a crash, and keeps running unless a fault kills it",
         _ => checker::properties::find(check).map_or("the suite names this check", |kind| kind.summary),
     }

@@ -158,9 +158,12 @@ impl RunTimeline {
                 outage.anchors.extend(logs.lines.last().map(|last| last.at.max(around)));
                 outage.proof.clear();
             }
-            let (last_write, rows) = outage_rows(&recorded.history, outage.end());
-            outage.anchors.extend(last_write);
-            facts.extend(rows.into_iter().chain(last_states(outage.end())));
+            if recorded.record.as_ref().is_some_and(|record| record.recovered_after.is_none()) {
+                let (last_write, rows) = outage_rows(&recorded.history, outage.end());
+                outage.anchors.extend(last_write);
+                facts.extend(rows);
+            }
+            facts.extend(last_states(outage.end()));
         }
         let mut retry_loops = Vec::new();
         if let Some(stuck) = violation.as_ref().filter(|violation| violation.check == COMMIT_ADVANCES) {

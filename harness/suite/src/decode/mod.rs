@@ -127,9 +127,11 @@ fn suite(
     let (warm_up, quiesce) = default_times(scripted, &system);
     let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
     let (duration, faults) = duration_and_faults(root, &mut fields, &system, vocabulary, out);
-    let quiesce = read_quiesce(&mut fields, quiesce, workload.op_timeout.as_ref(), out);
-    exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     let script = steps.value.as_ref().and_then(Option::as_ref);
+    let of_workload = workload.op_timeout.as_ref().map(|timeout| timeout.ns);
+    let quiesce =
+        read_quiesce(&mut fields, quiesce, of_workload.or(script.map(|script| script.op_timeout_ns)), out);
+    exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     script.into_iter().for_each(|script| workload.come_after(script));
     let finish = script.map_or(Finish::Heal, |script| script.finish);
     let checks = checks::read(&mut fields, scripted, finish, &system, workload.entry, vocabulary, out);
@@ -269,14 +271,13 @@ fn like_a_directory(text: &str) -> String {
 fn read_quiesce(
     fields: &mut Fields<'_>,
     usual: &str,
-    op_timeout: Option<&Timed>,
+    op_timeout_ns: Option<u64>,
     out: &mut Diagnostics,
 ) -> Option<Timed> {
-    let default_ns = known(usual).max(op_timeout.map_or(0, |timeout| timeout.ns));
+    let default_ns = known(usual).max(op_timeout_ns.unwrap_or(0));
     time(fields, "quiesce", Some(&units::duration_text(default_ns)), out)
 }
 
-/// The rule for a name that is also used as a directory name.
 /// A duration of the suite; it must be above 0 if it has no default.
 fn time(
     fields: &mut Fields<'_>,

@@ -1,0 +1,155 @@
+//! Asks one node of a healed cluster whether it serves.
+//!
+//! A node that is down, or does not say that it is ready, is absent. A refusal alone shows nothing, because in many stores only the
+//! leader serves, only the owner of a shard does, or a witness never does. Invariant: a refusal counts only while other nodes
+//! acknowledge the very same call, in a way that shows that more than a leader serves it.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use checker::history::{Op, Outcome};
+use cluster::cluster::Cluster;
+use cluster::control::{ClusterControl, ProcessState};
+use rundir::Nanos;
+use stores::facts::{Speaker, StoreFacts};
+use stores::system::{NodeId, ReadMode};
+
+use crate::leaders::LeaderWatch;
+use crate::prober::{Caller, Prober};
+use crate::served::{CallKind, Served};
+
+/// How long a node may take to say that it is ready.
+const READY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How a node fails to serve.
+#[derive(PartialEq)]
+pub(super) enum Absence {
+    Down,
+    NotReady,
+    /// The node refuses a call that it has served before.
+    Refuses(String),
+    /// The node refuses a call, but has never served one, so it may not be meant to.
+    NeverServed(String),
+}
+
+pub(super) struct NodeProbe<'a> {
+    pub(super) cluster: &'a Cluster,
+    pub(super) facts: StoreFacts,
+    pub(super) prober: &'a Prober,
+    pub(super) served: &'a Served,
+    pub(super) leaders: &'a LeaderWatch,
+    /// A call of the history from this time on makes a call of the probe unnecessary.
+    pub(super) since: Nanos,
+    /// Whether the nodes that have never served a call are called too.
+    pub(super) calls_every_node: bool,
+    pub(super) callers: BTreeMap<NodeId, Caller>,
+    /// For each refusal: the rounds in which the other nodes served the call, less those in which they did not. So neither one timeout
+    /// nor one change of the leader decides.
+    pub(super) balance: BTreeMap<(NodeId, CallKind), i64>,
+}
+
+impl<'a> NodeProbe<'a> {
+    /// `None` if the node serves, as far as it has to.
+    pub(super) async fn absence(&mut self, node: NodeId) -> Option<Absence> {
+        if self.cluster.process(node) == ProcessState::Down {
+            return Some(Absence::Down);
+        }
+        // A node whose own replica is broken may still pass calls on, so this is asked in any case.
+        if self.cluster.observe(node, READY_TIMEOUT).await.is_none() {
+            // An idle cluster may elect its leader, or bring a node up to date, only when it is used.
+            for kind in [CallKind::Read, CallKind::Write] {
+                if let Some(op) = self.served.example(None, kind) {
+                    self.serving_peers(node, op).await;
+                }
+            }
+            return Some(Absence::NotReady);
+        }
+        for op in self.calls_for(node) {
+            if let Err(why) = self.call(node, op).await
+                && self.should_serve(node, op).await
+            {
+                let kind = CallKind::of(op);
+                let calls = if kind == CallKind::Read { "reads" } else { "writes" };
+                let why = format!("it fails {calls} that other nodes serve ({why})");
+                let has_served = self.served.example(node, kind).is_some();
+                return Some(if has_served { Absence::Refuses(why) } else { Absence::NeverServed(why) });
+            }
+        }
+        None
+    }
+
+    /// The calls that the node has yet to serve.
+    fn calls_for(&self, node: NodeId) -> Vec<&'a Op> {
+        let served = self.served;
+        let [read, write] = [CallKind::Read, CallKind::Write].map(|kind| served.example(node, kind));
+        if read.is_none() && write.is_none() {
+            let any = served.example(None, CallKind::Read).or(served.example(None, CallKind::Write));
+            return Vec::from_iter(any.filter(|_| self.calls_every_node && self.facts.serves(node)));
+        }
+        // A write changes the store, so a former leader gets none unless followers seem to take writes.
+        let writers = self
+            .peers(node)
+            .into_iter()
+            .filter(|peer| served.since(self.since, *peer, CallKind::Write))
+            .count();
+        let takes_writes = writers > 1 || served.nodes_with_same_key(node, CallKind::Write) > 1;
+        let calls = read.into_iter().chain(write.filter(|_| read.is_none() || takes_writes));
+        calls.filter(|op| !served.since(self.since, node, CallKind::of(op))).collect()
+    }
+
+    /// Two other nodes have to serve the call. One is enough if the node served beside others before the faults, and not in turn.
+    async fn should_serve(&mut self, node: NodeId, op: &Op) -> bool {
+        let kind = CallKind::of(op);
+        let is_follower = !self.leaders.seen.is_empty() && !self.leaders.has_led(node);
+        let served_beside_others =
+            self.served.nodes_with_same_key(node, kind) >= if is_follower { 2 } else { 3 };
+        let is_shown = self.serving_peers(node, op).await >= if served_beside_others { 1 } else { 2 };
+        let balance = self.balance.entry((node, kind)).or_default();
+        *balance += if is_shown { 1 } else { -1 };
+        *balance > 0
+    }
+
+    fn peers(&self, node: NodeId) -> Vec<NodeId> {
+        self.cluster.nodes().into_iter().filter(|peer| *peer != node && self.facts.serves(*peer)).collect()
+    }
+
+    /// How many other nodes acknowledge this call.
+    async fn serving_peers(&mut self, node: NodeId, op: &Op) -> usize {
+        let mut count = 0;
+        for peer in self.peers(node) {
+            count += usize::from(self.call(peer, op).await.is_ok());
+        }
+        count
+    }
+
+    async fn call(&mut self, node: NodeId, op: &Op) -> Result<(), String> {
+        let caller = self.callers.entry(node).or_insert_with(|| {
+            // A client program gets all nodes, because it may need them, and this one as its home.
+            let is_direct = self.facts.speaker != Speaker::Program;
+            let direct = is_direct.then(|| self.prober.at(node, ReadMode::ByRules)).flatten();
+            direct.unwrap_or_else(|| self.prober.through(node))
+        });
+        let completion = caller.call(op).await;
+        match (completion.outcome, completion.node) {
+            (Outcome::Ok(_), Some(other)) if other != node => {
+                // The client would stay with the other node for good, so a node that is under suspicion gets a new one.
+                if self.balance.contains_key(&(node, CallKind::of(op))) {
+                    self.callers.remove(&node);
+                }
+                Err(format!("its client turns to {other}"))
+            }
+            (Outcome::Ok(_), _) => Ok(()),
+            (Outcome::Failed(why) | Outcome::Unknown(why), _) => Err(why),
+        }
+    }
+}
+
+impl Absence {
+    pub(super) fn text(self) -> String {
+        match self {
+            Absence::Down => "it is down".to_owned(),
+            Absence::NotReady => "it does not say that it is ready".to_owned(),
+            Absence::Refuses(why) | Absence::NeverServed(why) => why,
+        }
+    }
+}

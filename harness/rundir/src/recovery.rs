@@ -1,0 +1,140 @@
+//! The parts of `run.json` that say whether the cluster and its nodes came back after the healing, and what help they got.
+
+use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
+
+use crate::{ExitRecord, Nanos, Phase, RunRecord};
+
+/// An outage that outlasted its run, and was examined on the same cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outage {
+    /// How long the harness waited after the final reads.
+    pub waited_ns: Nanos,
+    pub end: OutageEnd,
+}
+
+/// What ended an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OutageEnd {
+    /// Waiting longer ended it. The store, or the host, may only be slow.
+    Waiting,
+    /// Waiting did not end it, and no restart was tried.
+    NotWaiting,
+    /// A restart of all nodes from their files ended it.
+    Restart,
+    /// Neither waiting nor a restart ended it.
+    Nothing,
+}
+
+/// A node that served nothing after the healing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SilentNode {
+    pub node: NodeId,
+    /// When it was last called, from the healing on.
+    pub after_ns: Nanos,
+    /// The node's last answer, or its state.
+    pub why: String,
+    /// The error at the end of its output, before the harness stopped it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    /// `None` if no restart was tried.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restart: Option<NodeRestart>,
+    #[serde(default)]
+    pub silence: Silence,
+}
+
+/// The restart of a node that served nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeRestart {
+    pub has_helped: bool,
+    /// Whether the new process still ran in the end.
+    pub is_running: bool,
+}
+
+/// A node that served again in the end, and the last time at which it was seen not to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeReturn {
+    pub node: NodeId,
+    pub absent_until: Nanos,
+}
+
+/// Whether the silence of a node counts against the store.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Silence {
+    /// The node may be right not to serve, for example because its data is damaged. The nodes of older runs all have this value.
+    #[default]
+    Excused,
+    /// The node has to serve, but the run ended before it had got all of its time.
+    Unconfirmed,
+    /// The node has to serve, and a longer wait did not bring it back.
+    Confirmed,
+}
+
+/// Something that raftcheck did in the place of an operator, after the healing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "kind")]
+pub enum Intervention {
+    /// These nodes had got a disk error, and were restarted.
+    Restart { at: Nanos, nodes: Vec<NodeId> },
+    /// The `repair` of the store file was run.
+    Repair { at: Nanos, error: Option<String> },
+}
+
+impl Intervention {
+    /// One sentence for people.
+    pub fn text(&self) -> String {
+        const REPAIR: &str = "the cluster stayed down after all nodes had been down, so raftcheck ran the `repair` of the store file";
+        match self {
+            Self::Restart { nodes, .. } => {
+                format!(
+                    "{} made no progress after a disk error, and got one restart",
+                    stores::ids::list(nodes)
+                )
+            }
+            Self::Repair { error: None, .. } => REPAIR.to_owned(),
+            Self::Repair { error: Some(error), .. } => {
+                format!("{REPAIR}, but {}", checker::history::visible(error))
+            }
+        }
+    }
+}
+
+impl RunRecord {
+    /// When all faults were undone.
+    pub fn healed_at(&self) -> Option<Nanos> {
+        self.phases.iter().find(|phase| phase.phase == Phase::Recovery).map(|phase| phase.at)
+    }
+
+    /// Whether the healed cluster has served writes and reads. Single nodes may still be down.
+    pub fn has_recovered(&self) -> bool {
+        self.recovered_after.is_some() && self.read_outage.is_none()
+    }
+
+    /// Whether the run ended in its first start, because the cluster did not form or a node exited.
+    pub fn has_first_start_failed(&self) -> bool {
+        self.unformed.is_some() || (self.phases.is_empty() && !self.unexpected_exits.is_empty())
+    }
+
+    /// All exits that the harness did not ask for, with or without an excuse.
+    pub fn exits(&self) -> impl Iterator<Item = &ExitRecord> {
+        [&self.unexpected_exits, &self.excused_exits, &self.exits_after_damage, &self.refused_starts]
+            .into_iter()
+            .flatten()
+    }
+
+    pub fn repair(&self) -> Option<&Intervention> {
+        self.interventions.iter().find(|one| matches!(one, Intervention::Repair { .. }))
+    }
+
+    pub fn silent_nodes(&self, silence: Silence) -> impl Iterator<Item = &SilentNode> {
+        self.silent.iter().filter(move |node| node.silence == silence)
+    }
+
+    /// Keeps the mean delay of the harness's timers if it may explain why the cluster or a node does not work.
+    pub fn note_timer_delay(&mut self, mean_ns: Nanos) {
+        self.timer_delay_ns = (!self.has_recovered() || !self.silent.is_empty()).then_some(mean_ns);
+    }
+}

@@ -1,0 +1,123 @@
+//! After the healing, every node has to come back and the cluster has to serve. A write is lost only if no node shows it.
+
+use crate::support::twin::{Finished, LEADER, Twin, twin, writes};
+use crate::support::{self, verdict};
+
+const REPAIR: &str = "repair: { post: /bootstrap/now }";
+const READ: &str = "get: { key: k }";
+
+/// A broken store uses up its time for recovery, so that time is short.
+fn store() -> Twin {
+    twin("register, keys: 1, mix: { read: 1, write: 1 }").rate(20).store(LEADER).suite("quiesce: 5s")
+}
+
+/// n3 answers a read and is killed. The healing starts it again.
+fn restarted_follower(store: Twin) -> Finished {
+    store.nodes(3).steps(&[&writes(5), "get: { key: k, at: n3 }", "kill: n3"]).run()
+}
+
+/// No call is in flight when the last step has restarted the only node.
+fn restarted_cluster(store: Twin) -> Finished {
+    store.steps(&[&writes(5), READ, "kill: n1", "start: n1"]).run()
+}
+
+#[test]
+fn a_node_that_refuses_calls_after_its_restart_has_not_come_back() {
+    let Finished { place, done, .. } = restarted_follower(store().bugs("serves-once")).exits(1);
+    done.prints("violated: recovers").prints("n3 did not come back").prints("A restart did not help");
+    support::check(&place.only_run()).exits(1);
+}
+
+#[test]
+fn a_node_that_hangs_in_its_start_has_not_come_back() {
+    let store = store().bugs("hangs-at-restart").replace("startup: 60s", "startup: 15s");
+    restarted_follower(store)
+        .done
+        .exits(1)
+        .prints("n3 did not come back")
+        .prints("does not say that it is ready");
+}
+
+#[test]
+fn a_node_that_starts_slowly_gets_only_a_note() {
+    restarted_follower(store().before_start("test -e $DATA/vote && sleep 9"))
+        .exits(0)
+        .notes("n3 came back only");
+}
+
+#[test]
+fn a_node_that_has_never_served_need_not_serve() {
+    let store = store().nodes(3).habits("busy@n3");
+    store.steps(&[&writes(5), READ, "kill: n3"]).run().exits(0).notes("n3 still served nothing");
+}
+
+#[test]
+fn a_node_with_damaged_data_may_stay_down() {
+    let steps = [&*writes(5), "kill: n3", "wipe: n3"];
+    let store =
+        store().nodes(3).before_start("test -e $DATA/../../../$NODE && exit 1; touch $DATA/../../../$NODE");
+    store.steps(&steps).run().exits(0).notes("n3 still served nothing");
+}
+
+#[test]
+fn a_cluster_that_answers_no_read_has_not_recovered() {
+    restarted_cluster(store().bugs("reads-once")).done.exits(1).prints("no read was answered");
+}
+
+fn failed_sync(node: &str) -> Twin {
+    let fault =
+        format!("{{ fault: {{ disk-error: {{ target: {node}, on: sync, limit: none }} }}, label: failing }}");
+    let hangs = format!(r#"wait: 'event({node}, log, has = "hangs until")'"#);
+    store().bugs("hangs-until-restart").steps(&[&writes(5), &fault, &hangs, "heal: failing"])
+}
+
+#[test]
+fn a_leader_gets_one_restart_after_a_disk_error_and_its_data_is_then_read() {
+    let run =
+        failed_sync("n1").op_timeout("2s").run().exits(0).notes("n1 made no progress after a disk error");
+    assert_eq!(verdict(&run.judged, "lost-commits"), "holds");
+}
+
+#[test]
+fn a_follower_gets_one_restart_after_a_disk_error() {
+    failed_sync("n3").nodes(3).run().exits(0).notes("A restart helped");
+}
+
+#[test]
+fn the_repair_follows_a_complete_outage_and_the_data_is_then_read() {
+    let run =
+        restarted_cluster(store().habits("needs-bootstrap").store(REPAIR)).exits(0).notes("ran the `repair`");
+    assert_eq!(verdict(&run.judged, "lost-commits"), "holds");
+}
+
+#[test]
+fn the_repair_does_not_excuse_an_outage_after_one_kill() {
+    // The clients of the other nodes are sent to n1, which alone may lead.
+    let store = store().nodes(3).habits("needs-bootstrap+redirects").replace("failed: [", "failed: [307, ");
+    restarted_cluster(store.store(REPAIR)).exits(1).notes("`repair` was not run");
+}
+
+#[test]
+fn a_repair_that_fails_is_no_verdict() {
+    let store = store().habits("needs-bootstrap").store("repair: { run: 'false' }");
+    restarted_cluster(store).done.exits(2).prints("Check `repair` in the store file");
+}
+
+#[test]
+fn a_write_that_another_node_shows_is_not_lost() {
+    // The only client reads at n1, which falls behind for good.
+    let steps = [&*writes(5), "campaign: n2", "wait: leader() = n2", "put: { key: k, value: 1, at: n2 }"];
+    let store = store().nodes(3).clients(1).action(support::twin::CAMPAIGN);
+    let run = store.habits("local-reads+shares-log").bugs("drifts@n1").steps(&steps).run().exits(1);
+    assert_eq!(
+        [verdict(&run.judged, "linearizable"), verdict(&run.judged, "lost-commits")],
+        ["violated", "holds"]
+    );
+}
+
+#[test]
+fn an_exit_without_a_signal_points_to_the_supervisor() {
+    let steps = ["wait: write", "break: n3", "wait: exited(n3)"];
+    let run = store().nodes(3).bugs("exits").steps(&steps).run().exits(1).notes("`restart: always`");
+    assert_eq!(verdict(&run.judged, "recovers"), "holds");
+}
