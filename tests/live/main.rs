@@ -21,6 +21,7 @@ mod findings;
 mod first_steps;
 mod hosts;
 mod hunt;
+mod lazy;
 mod library;
 mod machine;
 mod maintenance;

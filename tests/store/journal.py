@@ -63,6 +63,8 @@ class Journal:
             os.truncate(self.file, self.end + PREALLOCATED)
 
     def append(self, record):
+        if has("in-memory"):
+            return
         line = encode(record)
         try:
             written = 0

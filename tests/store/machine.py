@@ -44,6 +44,8 @@ class Machine:
     # Registers
 
     def read(self, key, _):
+        if strikes("constant-reads"):
+            return OK, 7
         if key not in self.values:
             return MISSING, None
         if key in self.seen and key in self.previous and strikes("stale"):

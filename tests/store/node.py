@@ -33,7 +33,7 @@ def check_folder():
 check_folder()
 WAS_BROKEN = os.path.exists(f"{DATA}/broken")
 startup.before_recovery()
-RAFT = raft.Raft(ADDRESS, os.environ["MEMBERS"].split(","), DATA)
+RAFT = raft.Raft(ADDRESS, os.environ["MEMBERS"].split(","), startup.storage_folder())
 cached_files = collections.deque()
 hidden_elements = []
 
@@ -41,6 +41,8 @@ hidden_elements = []
 def call(function, key, value):
     """The status and the answer of a client's call."""
     if strikes("busy") or (has("serves-once") and RAFT.is_restarted):
+        return BUSY
+    if function in READS and strikes("refuses-reads"):
         return BUSY
     may_refuse = has("refuses-writes") or (has("refuses-until-restart") and not WAS_BROKEN)
     if function not in READS and may_refuse and os.path.exists(f"{DATA}/broken"):

@@ -29,6 +29,8 @@ class Raft:
     """All methods expect the caller to hold `changed`, except for those of the threads."""
 
     def __init__(self, address, members, folder):
+        if has("never-replicates"):
+            members = [address]
         self.address, self.first_members, self.members = address, members, members
         self.changed = threading.Condition()
         self.disk = Storage(folder)

@@ -4,6 +4,7 @@ import os
 import sys
 import threading
 import time
+import zlib
 
 import side_files
 from traits import has
@@ -13,9 +14,24 @@ MESSAGE = os.environ.get("MESSAGE", "PANIC: the node has given up")
 SLOW_FIRST_START_SECONDS, SLOW_RESTART_SECONDS = 11, 2
 # This is well above the resolution of a thread's start time.
 CLOCK_TOLERANCE_SECONDS = 0.1
-IS_RESTART = os.path.exists(f"{side_files.DATA}/vote")
 least_clock_offset = float("inf")
 bootstrapped = threading.Event()
+
+
+def storage_folder() -> str:
+    """The folder of the node's vote, entries and snapshots. Its other files are always in its data directory."""
+    if has("in-working-directory"):
+        folder = "db"
+    elif has("in-other-folder"):
+        # No two nodes or runs have the same data directory, so they do not share this folder either.
+        folder = f"{os.environ['OTHER_FOLDER']}/{zlib.crc32(side_files.DATA.encode()):08x}"
+    else:
+        return side_files.DATA
+    os.makedirs(folder, exist_ok=True)
+    return folder
+
+
+IS_RESTART = os.path.exists(f"{storage_folder()}/vote")
 
 
 def before_recovery() -> None:
