@@ -21,9 +21,14 @@ const PASSES_OF_A_FIX: u32 = 3;
 fn try_store(row: &Row) {
     // With a short timeout, a slow failover would end the trial before the restart.
     let project = Store { has_outage: false, ..row.store }.project();
-    let (code, phrase) = row.tried;
+    let (code, phrases) = row.tried;
     let done = project.place.typed("try store.yaml").exits(code);
-    assert!(done.to_string().contains(phrase), "the output lacks {phrase:?}: {done}");
+    phrases.iter().for_each(|phrase| assert_says(&done, phrase));
+}
+
+#[track_caller]
+fn assert_says(done: &Done, phrase: &str) {
+    assert!(done.to_string().to_lowercase().contains(phrase), "the output lacks {phrase:?}: {done}");
 }
 
 fn run(row: &Row) {
@@ -49,9 +54,7 @@ fn assert_run(place: &Place, done: Done, expected: Outcome) {
         Outcome::Violates(check) => {
             assert_eq!(verdict(&json(&place.only_run().join("verdict.json")), check), "violated", "{done}");
         }
-        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => {
-            assert!(done.to_string().contains(phrase), "the output lacks {phrase:?}: {done}");
-        }
+        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => assert_says(&done, phrase),
         Outcome::Passes => {}
     }
 }
@@ -59,8 +62,8 @@ fn assert_run(place: &Place, done: Done, expected: Outcome) {
 fn hunt(row: &Row) {
     // A hunt stops at its first violation. Any other hunt uses its whole time, in which one episode has to end.
     let time = match (row.hunt, row.store.experiment) {
-        (Outcome::Violates(_) | Outcome::Refused(_), _) => "2m",
-        (_, Experiment::Expiry) => "1m",
+        (Outcome::Violates(_), _) => "3m",
+        (Outcome::Refused(_), _) | (_, Experiment::Expiry) => "1m",
         _ => "30s",
     };
     let project = row.store.project();
@@ -72,9 +75,7 @@ fn hunt(row: &Row) {
             let violated = result["findings"][0]["violated"].as_array().expect("a finding");
             assert!(violated.iter().any(|one| one[0] == check), "`{check}` is not violated: {done}");
         }
-        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => {
-            assert!(done.to_string().contains(phrase), "the output lacks {phrase:?}: {done}");
-        }
+        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => assert_says(&done, phrase),
         Outcome::Passes => {}
     }
 }

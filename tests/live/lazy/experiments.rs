@@ -3,8 +3,8 @@
 use crate::support::twin::{Twin, twin};
 use crate::support::{Place, lacks_fuse};
 
-/// The name of a folder that no disk fault reaches.
-pub(super) const OTHER_FOLDER: &str = "unreached";
+/// The name of a folder that no disk fault reaches. No message has this text, except in a path.
+pub(super) const OTHER_FOLDER: &str = "other-volume";
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Experiment {

@@ -52,8 +52,8 @@ pub(super) enum Gate {
 pub(super) struct Row {
     pub(super) name: &'static str,
     pub(super) store: Store,
-    /// The exit code of `try`, and a phrase of its output.
-    pub(super) tried: (i32, &'static str),
+    /// The exit code of `try`, and phrases of its output in lower case.
+    pub(super) tried: (i32, &'static [&'static str]),
     pub(super) run: Outcome,
     pub(super) hunt: Outcome,
     pub(super) ask: Answer,
@@ -76,7 +76,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "in-memory",
         store: Store { habits: "in-memory", ..NODE },
         // `try` does not restart a single node, so it claims only that the calls work.
-        tried: (0, "succeeded"),
+        tried: (0, &["succeeded"]),
         // The writes from before the power failure are gone. That is a violation, although the disk had nothing to lose.
         run: Violates("lost-commits"),
         hunt: Violates("lost-commits"),
@@ -88,7 +88,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "unsynced-in-working-directory",
         store: Store { habits: "in-working-directory", bugs: "never-syncs", ..NODE },
         // The store file is right, and `try` cuts no power.
-        tried: (0, "succeeded"),
+        tried: (0, &["succeeded"]),
         // A power failure reaches the working directory, and drops the unsynced writes.
         run: Violates("lost-commits"),
         hunt: Violates("lost-commits"),
@@ -100,7 +100,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "unsynced-out-of-reach",
         store: Store { habits: "in-other-folder", bugs: "never-syncs", ..NODE },
         // The store file works for all other faults, so `try` only warns, with the path.
-        tried: (0, OTHER_FOLDER),
+        tried: (0, &[OTHER_FOLDER, "disk fault"]),
         // The power failure reaches only the node's text log. No write is lost, and that proves nothing.
         run: Vacuous(OTHER_FOLDER),
         hunt: Vacuous(OTHER_FOLDER),
@@ -112,14 +112,14 @@ pub(super) const ALL: [Row; 12] = [
         name: "refuses-reads",
         store: Store { bugs: "refuses-reads", has_outage: true, ..NODE },
         // No node answers a function of the store file.
-        tried: (1, "429"),
+        tried: (1, &["429"]),
         // The healed cluster has to serve reads, and a violation wins over a vacuous run.
         run: Violates("recovers"),
         hunt: Violates("recovers"),
         up: Violates("recovers"),
         gate: Gate::Fails,
-        // A history without a read cannot be judged, and that verdict comes before `needs-operator`.
-        ask: Verdict("not-tested"),
+        // The control run has no read and cannot be judged, so the question gets no answer.
+        ask: Exit(2),
     },
     Row {
         name: "refuses-writes",
@@ -130,12 +130,13 @@ pub(super) const ALL: [Row; 12] = [
             ..NODE
         },
         // No update succeeds.
-        tried: (1, "429"),
+        tried: (1, &["429"]),
         // The warm-up needs a write, so the store does not come up although no fault was injected.
         run: Refused("429"),
         hunt: Refused("429"),
-        ask: Exit(64),
         gate: Gate::Refused,
+        // The control run misses the step that waits for a write, so the question gets no answer.
+        ask: Exit(2),
         // A session has no warm-up, and the healed cluster has to serve writes.
         up: Violates("recovers"),
     },
@@ -143,7 +144,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "constant-reads",
         store: Store { bugs: "constant-reads", ..NODE },
         // A read returns a value that nobody has written to its key, even without a fault.
-        tried: (1, "read"),
+        tried: (1, &["-> 7"]),
         run: Violates("linearizable"),
         hunt: Violates("linearizable"),
         ask: Exit(1),
@@ -154,7 +155,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "never-replicates",
         store: Store { bugs: "never-replicates", ..CLUSTER },
         // One node does not return what another has acknowledged, even without a fault.
-        tried: (1, "n2"),
+        tried: (1, &["n2"]),
         run: Violates("linearizable"),
         hunt: Violates("linearizable"),
         ask: Exit(1),
@@ -165,7 +166,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "never-restarts",
         store: Store { bugs: "hangs-at-restart@n1", has_outage: true, ..CLUSTER },
         // The other two nodes serve, and no process exits. But every node has to come back.
-        tried: (1, "started again"),
+        tried: (1, &["started again"]),
         run: Violates("recovers"),
         hunt: Violates("recovers"),
         ask: Verdict("needs-operator"),
@@ -176,7 +177,7 @@ pub(super) const ALL: [Row; 12] = [
         name: "ignores-ttl",
         store: Store { bugs: "never-expires", ..LEASES },
         // A lease that nobody renews is still there after twice its TTL.
-        tried: (1, "must expire"),
+        tried: (1, &["must expire"]),
         run: Violates("lease-expiry"),
         hunt: Violates("lease-expiry"),
         gate: Gate::Fails,
@@ -193,6 +194,14 @@ pub(super) const ALL: [Row; 12] = [
 ];
 
 const fn correct(name: &'static str, store: Store) -> Row {
-    let tried = (0, "succeeded");
-    Row { name, store, tried, run: Passes, hunt: Passes, ask: Exit(0), up: Passes, gate: Gate::Fixed }
+    Row {
+        name,
+        store,
+        tried: (0, &["succeeded"]),
+        run: Passes,
+        hunt: Passes,
+        ask: Exit(0),
+        up: Passes,
+        gate: Gate::Fixed,
+    }
 }
