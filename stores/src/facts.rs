@@ -63,6 +63,8 @@ pub struct StoreFacts {
     pub limits: CallLimits,
     /// Whether a node with an empty data directory gets another command. After a crash in that one, nobody knows which is right.
     pub has_first_command: bool,
+    /// Whether the user has said how a new cluster is prepared.
+    pub has_prepare: bool,
     /// Whether `prepare` is a single request. After a crash, the store must then either serve or accept that request again.
     pub prepare_is_one_request: bool,
     /// Whether other rules are all that [`crate::system::Capabilities::starts`] allows.

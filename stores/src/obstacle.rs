@@ -18,12 +18,16 @@ pub(crate) const NO_ANSWER_IN_TIME: &str = "no answer in time";
 pub(crate) const NO_CONNECTION_IN_TIME: &str = "no connection in time";
 pub(crate) const NOT_STARTED: &str = "cannot be started";
 const NOT_ANSWERED: &str = "did not answer";
+const NO_FIRST_ANSWER: &str = "never gave a first answer";
 pub(crate) const ENDED: &str = "exited";
 pub(crate) const BEFORE_FIRST_ANSWER: &str = "before its first answer";
 pub(crate) const SAY_WHERE_THE_VALUE_IS: &str = "say with `value";
 pub(crate) const ANSWER_HAS_NO: &str = "the answer has no";
 pub(crate) const ANSWER_TO: &str = "the answer to `";
 pub(crate) const IS_NO_REPLY: &str = "is no reply";
+/// The hint for a client program that has not answered since its start.
+pub const SLOW_PROGRAM_HINT: &str = "if the program needs longer to start, raise `start` under `limits` of `client`: \
+                                     `limits: { start: 1m }`. Otherwise check that it flushes each answer, and keeps to `timeout_ms`";
 /// The most characters of an answer in a message.
 const EXCERPT: usize = 300;
 
@@ -135,6 +139,11 @@ pub(crate) fn program_timeout() -> String {
     format!("{CLIENT_PROGRAM} {NOT_ANSWERED} in time")
 }
 
+/// The error of a first call that the client program did not answer, although it had this much more time to start.
+pub(crate) fn program_start_timeout(start_limit: Duration) -> String {
+    format!("{CLIENT_PROGRAM} {NO_FIRST_ANSWER} in time, with {start_limit:?} for its start")
+}
+
 /// Whether an error says that the time of a call was over. A client program may say that in its own words.
 pub fn is_timeout(words: &str) -> bool {
     words.contains(" in time")
@@ -220,6 +229,8 @@ pub fn of_program(words: &str) -> Option<(Outlook, String)> {
         || ["connection", "refused", "timeout", "timed out"].iter().any(|sign| lower.contains(sign));
     let (outlook, hint) = if what.starts_with(NOT_STARTED) {
         (Outlook::Lasting, "correct `program:`. A script needs `chmod +x` and a first line with `#!`")
+    } else if what.starts_with(NO_FIRST_ANSWER) {
+        (Outlook::MayPass, SLOW_PROGRAM_HINT)
     } else if what.starts_with(NOT_ANSWERED) {
         (
             Outlook::MayPass,
@@ -247,7 +258,7 @@ mod tests {
     #[test]
     fn our_own_timeouts_are_known_as_such() {
         assert!(is_timeout(NO_ANSWER_IN_TIME) && is_timeout(NO_CONNECTION_IN_TIME));
-        assert!(is_timeout(&program_timeout()));
+        assert!(is_timeout(&program_timeout()) && is_timeout(&program_start_timeout(Duration::ZERO)));
         assert!(!is_timeout("503: no leader"));
     }
 

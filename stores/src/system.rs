@@ -354,6 +354,12 @@ pub trait System: Send + Sync {
         Box::pin(async { None })
     }
 
+    /// Whether a node answers the question for its readiness with an error that does not come from a slow start.
+    fn rejects_ready<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, bool> {
+        let _ = node;
+        Box::pin(async { false })
+    }
+
     /// Why [`System::prepare`] has not succeeded so far.
     fn why_unprepared(&self) -> Option<Obstacle> {
         None

@@ -18,6 +18,7 @@ mod events;
 mod evidence;
 mod failover;
 mod findings;
+mod first_cluster;
 mod first_steps;
 mod hosts;
 mod hunt;

@@ -10,6 +10,7 @@ import time
 import journal
 import raft
 import reports
+import side_files
 import startup
 from machine import OK, READS
 from server import NO_ROUTE, Request, Server
@@ -121,6 +122,8 @@ def answer_peer(kind, request):
 
 
 def describe(kind):
+    if kind == "ready" and has("unready-until-format") and not side_files.read("format"):
+        return 501, None
     if kind == "role" and has("slow-role"):
         time.sleep(0.5)
     with RAFT.changed:

@@ -56,6 +56,7 @@ HABITS = {
     "snapshots": "The node replaces its log by a snapshot after every 30 entries.",
     "ttl-in-ms": "A TTL arrives in milliseconds.",
     "unordered": "A queue delivers its newest element first.",
+    "unready-until-format": "The node answers GET /ready with 501 until it has got POST /format/now.",
     "unsaved-votes": "Each start reports term 1 and a vote in it that is never saved, in a log file of its own.",
     "whole-seconds": "The deadline of a lease is rounded down to a whole second.",
     "witness": "The node votes and keeps the log, but has no data.",

@@ -2,6 +2,7 @@
 //!
 //! Invariant: without a watcher, the wait ends only with the exit of a node or at the deadline. With one, it also ends at an
 //! obstacle that has lasted for its grace period, unless the store says that it starts slowly or one of its nodes is ready.
+//! An early `prepare` can harm a store that is still starting, so it precedes `ready` only when waiting for `ready` has failed.
 
 use std::process::ExitStatus;
 use std::sync::Arc;
@@ -13,12 +14,14 @@ use super::node::NodeHost;
 use super::starting::{READY_INTERVAL, first_answer};
 use super::{Cluster, StartError};
 use crate::process_state::Answered;
-use crate::system::{NodeId, NodeSpec, Obstacle};
+use crate::system::{NodeId, NodeSpec, Obstacle, Outlook};
 
 /// How long a start may take before a watcher is told why.
 const QUIET: Duration = Duration::from_secs(2);
 /// Between two searches for the reason.
 const EXPLAIN_INTERVAL: Duration = Duration::from_secs(1);
+/// After this many rejections of `ready` in a row, one each [`EXPLAIN_INTERVAL`], the nodes are taken to wait for `prepare`.
+const REJECTIONS: u32 = 4;
 
 /// A callback that reports why a start takes long, once for each hint.
 pub type StartWatcher<'a> = &'a (dyn Fn(&Obstacle) + Sync);
@@ -71,9 +74,22 @@ impl Cluster {
         watcher: Option<StartWatcher<'_>>,
     ) -> Result<(), StartError> {
         let ready = async {
-            self.all_ready(deadline, timeout, Delay::new(watcher)).await?;
+            let has_prepare = prepares && self.system.facts().has_prepare;
+            let needs_prepare_first = tokio::select! {
+                biased;
+                ready = self.all_ready(deadline, timeout, Delay::new(watcher)) => match ready {
+                    Ok(()) => false,
+                    Err(error) if !has_prepare => return Err(error),
+                    Err(_) if self.called().any(|node| !self.listens(node.id).is_empty()) => true,
+                    Err(error) => return Err(with_remark(error, PREPARE_WAITS)),
+                },
+                () = self.ready_is_rejected(timeout, watcher), if has_prepare => true,
+            };
+            if needs_prepare_first {
+                self.prepare_before_ready(timeout, watcher).await?;
+            }
             self.initial().iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
-            if prepares {
+            if prepares && !needs_prepare_first {
                 self.prepared(self.extended_by_hits(deadline, timeout), Delay::new(watcher)).await
             } else {
                 Ok(())
@@ -83,6 +99,63 @@ impl Cluster {
             biased;
             (node, status) = self.first_exit() => Err(StartError::Exited(node, status, self.after_exit(node, status))),
             ready = ready => ready,
+        }
+    }
+
+    /// The first members that clients call.
+    fn called(&self) -> impl Iterator<Item = NodeSpec> {
+        let facts = self.system.facts();
+        self.initial().iter().map(|node| node.spec(&self.nodes)).filter(move |node| facts.serves(node.id))
+    }
+
+    /// Returns when all nodes that clients call keep rejecting `ready`. Meanwhile it tells the watcher what `prepare` waits for.
+    async fn ready_is_rejected(&self, timeout: Duration, mut watcher: Option<StartWatcher<'_>>) {
+        let nodes: Vec<NodeSpec> = self.called().collect();
+        let begun = Instant::now();
+        let mut rejections = 0;
+        while rejections < REJECTIONS {
+            tokio::time::sleep(EXPLAIN_INTERVAL).await;
+            if let Some(watcher) = watcher.take_if(|_| begun.elapsed() > QUIET) {
+                let hint = format!("it is sent anyway within {timeout:?}. {EARLIER_READY}");
+                watcher(&Obstacle::new(PREPARE_WAITS, (Outlook::Doubtful, hint)));
+            }
+            rejections += 1;
+            for node in &nodes {
+                if !self.system.rejects_ready(node).await {
+                    rejections = 0;
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Prepares a cluster whose nodes are not ready, and waits for them with a new timeout.
+    async fn prepare_before_ready(
+        &self,
+        timeout: Duration,
+        watcher: Option<StartWatcher<'_>>,
+    ) -> Result<(), StartError> {
+        const SENT: &str = "`ready` does not succeed, so `prepare` is sent first";
+        tracing::info!("{SENT}. {EARLIER_READY}");
+        if let Some(watcher) = watcher {
+            watcher(&Obstacle::new(SENT, (Outlook::MayPass, EARLIER_READY)));
+        }
+        let deadline = Instant::now() + timeout;
+        let hits = self.crash_point_hits().len();
+        let (prepared, ready) = tokio::join!(
+            self.prepared(deadline, Delay::new(watcher)),
+            self.all_ready(deadline, timeout, Delay::new(None)),
+        );
+        match (prepared, ready) {
+            (Ok(()), Err(silent)) => {
+                Err(with_remark(silent, "`prepare` has succeeded, so the node does not wait for that"))
+            }
+            // After a crash during `prepare`, its failure is the cause of the silence.
+            (Err(why), Err(silent)) if self.crash_point_hits().len() == hits => Err(with_remark(
+                silent,
+                &format!("`prepare` was sent without waiting for `ready`, but {why}"),
+            )),
+            (prepared, _) => prepared,
         }
     }
 
@@ -197,6 +270,20 @@ impl Cluster {
         }
     }
 }
+
+/// Adds a line to the error about a node that is not ready.
+fn with_remark(error: StartError, remark: &str) -> StartError {
+    match error {
+        StartError::Silent(node, waited, why) => {
+            StartError::Silent(node, waited, format!("  {remark}\n{why}"))
+        }
+        other => other,
+    }
+}
+
+const PREPARE_WAITS: &str = "`prepare` was not sent, because it waits for `ready` at all nodes";
+const EARLIER_READY: &str =
+    "If `ready` needs `prepare`, each start is faster with a `ready` that succeeds without it";
 
 /// The way out for a store that was given up too early.
 const SLOW_START: &str =

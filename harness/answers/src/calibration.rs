@@ -113,7 +113,8 @@ pub(crate) fn find_failover(
         Err(NoFailover::NoLeader) => {
             let store = &suite.system.system;
             let why = format!(
-                "no node of {store} ever reported that it leads. Check `leader:` with `raftcheck try`"
+                "no node of {store} ever reported that it leads. Check `leader:` with `raftcheck try`\n  (the run is in {})",
+                util::files::shown(&run.judged.directory)
             );
             Err(Failure::new(Exit::Vacuous, why))
         }

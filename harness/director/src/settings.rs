@@ -48,6 +48,7 @@ impl DirectorSettings {
             warm_up_calls: if suite.script.is_some() && (alone || !plan.has_steps()) { 0 } else { calls },
             warm_up_limit: suite
                 .warm_up_ns
+                .saturating_add(in_real_time(store.limits.start_ns.unwrap_or(0)))
                 .saturating_add(in_real_time(WARM_UP_LIMIT_NS.saturating_add(after_injections))),
             // Steps end by themselves.
             duration: if suite.script.is_some() { u64::MAX / 4 } else { suite.duration_ns },

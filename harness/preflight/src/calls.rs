@@ -19,6 +19,9 @@ use super::report::{self, took};
 /// How long a call that has only had errors is tried at other nodes.
 const ERROR_LIMIT: Duration = Duration::from_secs(1);
 
+/// A client, with the node that it asks first.
+pub(super) type NodeClient = (NodeId, Arc<dyn Client>);
+
 /// How an answer fits what must be true.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fit {
@@ -71,7 +74,7 @@ pub(super) struct Evidence {
 /// The clients of a trial.
 pub(super) struct Clients {
     /// One for each node, as in a run: it is at home there, and goes on to other nodes after a refusal.
-    pub(super) all: Vec<(NodeId, Arc<dyn Client>)>,
+    pub(super) all: Vec<NodeClient>,
     pub(super) functions: &'static [&'static str],
     /// How long an update may take until some node shows it.
     pub(super) lag: Duration,
@@ -80,16 +83,16 @@ pub(super) struct Clients {
 }
 
 impl Clients {
-    pub(super) fn new(
-        all: Vec<(NodeId, Arc<dyn Client>)>,
-        functions: &'static [&'static str],
-        lag: Duration,
-    ) -> Self {
+    pub(super) fn new(all: Vec<NodeClient>, functions: &'static [&'static str], lag: Duration) -> Self {
         Self { all, functions, lag, sums: RefCell::new(0..=0) }
     }
 
+    pub(super) fn possible_sums(&self) -> RangeInclusive<i64> {
+        self.sums.borrow().clone()
+    }
+
     /// Makes one call. All calls of a trial come through here.
-    pub(super) async fn call(&self, (node, client): &(NodeId, Arc<dyn Client>), op: &Op) -> Completion {
+    pub(super) async fn call(&self, (node, client): &NodeClient, op: &Op) -> Completion {
         let completion = client.call(ProcessId(node.0.into()), op).await;
         if op.name() == "increment" {
             let surely = i64::from(matches!(completion.outcome, Outcome::Ok(_)));
@@ -106,7 +109,7 @@ pub(super) struct Round<'a> {
     pub(super) number: i64,
     pub(super) clients: &'a Clients,
     /// The client that is asked first.
-    pub(super) first: &'a (NodeId, Arc<dyn Client>),
+    pub(super) first: &'a NodeClient,
     pub(super) evidence: &'a mut Vec<Evidence>,
     /// Takes a line for each call.
     pub(super) show: &'a dyn Fn(&str),
@@ -125,10 +128,6 @@ struct Attempt {
 impl Round<'_> {
     pub(super) fn can(&self, function: &str) -> bool {
         self.clients.functions.contains(&function)
-    }
-
-    pub(super) fn possible_sums(&self) -> RangeInclusive<i64> {
-        self.clients.sums.borrow().clone()
     }
 
     /// Makes a call that must succeed.
@@ -156,7 +155,10 @@ impl Round<'_> {
         }
         let begun = Instant::now();
         let first = self.attempt(self.first, &op, judge).await;
-        let line = format!("{} {}, {}", report::call(&op), report::meant(&first.outcome), took(begun));
+        let mut line = format!("{} {}, {}", report::call(&op), report::meant(&first.outcome), took(begun));
+        if first.node != self.first.0 {
+            line += &format!("; answered by {}", first.node);
+        }
         if !self.is_sure {
             (self.show)(&line);
             return None;
@@ -170,12 +172,7 @@ impl Round<'_> {
         self.conclude(at, &op, last)
     }
 
-    async fn attempt(
-        &self,
-        client: &(NodeId, Arc<dyn Client>),
-        op: &Op,
-        judge: &dyn Fn(&Reply) -> Fit,
-    ) -> Attempt {
+    async fn attempt(&self, client: &NodeClient, op: &Op, judge: &dyn Fn(&Reply) -> Fit) -> Attempt {
         let Completion { outcome, node } = self.clients.call(client, op).await;
         let fit = if let Outcome::Ok(reply) = &outcome { Some(judge(reply)) } else { None };
         Attempt { node: node.unwrap_or(client.0), outcome, fit }

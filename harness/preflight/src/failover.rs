@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Op, Outcome, Reply};
 use cluster::control::{ClusterControl, NodeSignal};
+use stores::client::Completion;
 use stores::described::Keeps;
 use stores::obstacle::excerpt;
 use stores::system::NodeId;
@@ -19,9 +20,14 @@ const RECOVERY: Duration = Duration::from_secs(60);
 
 impl Trial {
     /// Kills a node, waits until writes succeed again, and starts it again. `Err` says what did not happen.
-    pub(super) async fn failover(&self, killed: NodeId) -> Result<(), String> {
+    /// `oldest` is the first update of the trial.
+    pub(super) async fn failover(&self, killed: NodeId, oldest: Op) -> Result<(), String> {
         let others: Vec<NodeId> = self.nodes().filter(|node| *node != killed).collect();
         if others.is_empty() {
+            say(
+                "kill",
+                "left out: clients call only one node, so neither a failover nor a restart was tried",
+            );
             return Ok(());
         }
         self.cluster.signal(killed, NodeSignal::Kill).await.map_err(|error| error.to_string())?;
@@ -33,7 +39,8 @@ impl Trial {
                 let hint = if others.len() == 1 {
                     "one node of two is no majority, so try it with `--nodes 3`"
                 } else {
-                    "if the store needs longer, raise `recovery:`. If it has no failover, you can still run suites on it"
+                    "check how the nodes learn of each other. If the store needs longer, raise `recovery:`. If it has no failover, \
+                     you can still run suites on it"
                 };
                 format!(
                     "{killed} was killed, and no write succeeded within {}. The usual error was: {}\n  to fix it: {hint}",
@@ -43,12 +50,42 @@ impl Trial {
             })
         })?;
         say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
+        self.read_at_survivors(oldest, &others).await;
         if self.facts.keeps == Keeps::Nothing {
             say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
             return Ok(());
         }
         self.restart(killed).await?;
-        self.reads_back(update).await
+        let read = self.reads_back(update).await;
+        self.cluster.describe_exit(killed).map_or(read, |ended| Err(format!("after its restart, {ended}")))
+    }
+
+    /// Says whether a write has outlived the kill. If only the leader answers reads, nothing else shows that the store replicates.
+    /// A loss is no mistake in the store file, because the replication may be asynchronous.
+    async fn read_at_survivors(&self, update: Op, survivors: &[NodeId]) {
+        let (Op::Write { key, value }, true) = (update, self.clients.functions.contains(&"read")) else {
+            return;
+        };
+        let read = Op::Read { key };
+        let mut lacking = None;
+        for client in self.at_nodes.iter().filter(|(node, _)| survivors.contains(node)) {
+            let Completion { outcome, node } = self.clients.call(client, &read).await;
+            let node = node.unwrap_or(client.0);
+            match outcome {
+                Outcome::Ok(Reply::Value(seen)) if seen == value => {
+                    return say("shared", &format!("{node} returns a write from before the kill"));
+                }
+                Outcome::Ok(_) => lacking = Some(node),
+                _ => {}
+            }
+        }
+        if let Some(node) = lacking {
+            let hint = "unless the store replicates asynchronously, check how the nodes learn of each other";
+            say(
+                "warning",
+                &format!("{node} does not return a write that was acknowledged before the kill:\n{hint}"),
+            );
+        }
     }
 
     /// Waits for a new leader of the shard of a killed one. A write could succeed at another shard.
@@ -78,7 +115,9 @@ impl Trial {
         let limit =
             [self.system.startup(), self.facts.recovery].into_iter().flatten().fold(RECOVERY, Duration::max);
         self.cluster.start(node).await.map_err(|error| error.to_string())?;
-        while self.cluster.observe(node, ANSWER_LIMIT).await.is_none() {
+        let spec = self.cluster.spec(node).ok_or_else(|| format!("there is no node {node}"))?;
+        // An ordinary observation may reuse the answer that a command gave before the kill.
+        while self.system.observe_fresh(&spec, ANSWER_LIMIT).await.is_none() {
             if let Some(ended) = self.cluster.describe_exit(node) {
                 return Err(format!(
                     "{node} was killed and started again on its files, but then {ended}\n  If a later start needs another \
@@ -110,9 +149,13 @@ impl Trial {
         let mut best = None;
         while begun.elapsed() < limit {
             for client in &self.clients.all {
-                let outcome = self.clients.call(client, &read).await.outcome;
+                let Completion { outcome, node } = self.clients.call(client, &read).await;
                 if outcome == Outcome::Ok(Reply::Value(value.clone())) {
-                    say("read", &format!("the last acknowledged write is there: {value}"));
+                    let node = node.unwrap_or(client.0);
+                    say(
+                        "read",
+                        &format!("the last acknowledged write is there: {value}, answered by {node}"),
+                    );
                     return Ok(());
                 }
                 if !matches!(best, Some(Outcome::Ok(_))) {

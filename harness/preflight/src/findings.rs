@@ -9,6 +9,7 @@ use stores::facts::Speaker;
 use stores::obstacle::{self, Outlook, excerpt, is_redirect};
 
 use super::calls::{Evidence, Fit};
+use super::{script, sharing};
 
 /// The mistakes, each with a hint. `lag` is how long an earlier state was waited out.
 pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec<String> {
@@ -22,8 +23,14 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
                 ),
                 _ => String::new(),
             };
+            // Only the counter gets updates at several nodes.
+            let unshared = if *fit == Fit::Behind && line.contains(script::COUNTER) {
+                format!("\n  If each node counts only its own increments, {}.", sharing::HINT)
+            } else {
+                String::new()
+            };
             return Some(format!(
-                "{rule}, but: {line}\n  to fix it: {}{late}",
+                "{rule}, but: {line}\n  to fix it: {}{unshared}{late}",
                 hint_for_answer(evidence, speaker)
             ));
         }

@@ -16,6 +16,7 @@ mod pace;
 mod replicas;
 mod report;
 mod script;
+mod sharing;
 mod storage;
 mod store;
 #[cfg(test)]
@@ -142,9 +143,12 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     let rest_of_startup = trial.system.startup().map(|time| time.saturating_sub(begun.elapsed()));
     let limit =
         [rest_of_startup, trial.facts.recovery].into_iter().flatten().fold(ELECTION_LIMIT, Duration::max);
-    if let Err(errors) = trial.first_update(&nodes, 100, Duration::from_secs(limit.as_secs())).await {
-        return vec![format!("no update succeeded: {}", errors.explain(&trial.cluster))];
-    }
+    // The client programs of the nodes start one after the other.
+    let limit = limit + Duration::from_nanos(trial.facts.limits.start_ns.unwrap_or(0)) * nodes.len() as u32;
+    let oldest = match trial.first_update(&nodes, 100, Duration::from_secs(limit.as_secs())).await {
+        Ok(update) => update,
+        Err(errors) => return vec![format!("no update succeeded: {}", errors.explain(&trial.cluster))],
+    };
     say("serves", &format!("the first update succeeded after {}", took(begun)));
     let leader = trial.leader().await;
     trial.places();
@@ -156,6 +160,10 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     }
     let mut mistakes = findings::mistakes(&evidence, trial.facts.speaker, trial.clients.lag);
     if mistakes.is_empty() {
+        // Several leaders and replicas that differ are only consequences of that.
+        if let Err(unshared) = trial.sharing().await {
+            return vec![unshared];
+        }
         mistakes.extend(trial.replicas().await.err());
     }
     mistakes.extend(trial.status().await);
@@ -164,7 +172,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
         Ok(leader) if mistakes.is_empty() => {
             let killed = leader.or(nodes.first().copied()).unwrap_or(NodeId(1));
             let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
-            mistakes.extend(trial.failover(killed).await.err().or_else(|| trial.ended(&others)));
+            mistakes.extend(trial.failover(killed, oldest).await.err().or_else(|| trial.ended(&others)));
             if mistakes.is_empty() {
                 mistakes.extend(trial.actions().await);
                 mistakes.extend(trial.storage());

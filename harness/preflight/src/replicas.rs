@@ -1,16 +1,17 @@
-//! Tries `local-read` and `digest`. With a wrong one, the audit would read no replica, or take equal replicas for different ones.
+//! Tries the replicas: that they share their data, and `local-read` and `digest`. With a wrong one of these two, the audit would read no
+//! replica, or take equal replicas for different ones.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Outcome, Reply, Value};
-use stores::client::Client;
 use stores::described::{DIGEST, LOCAL_READ};
-use stores::system::{Direct, NodeId};
+use stores::system::Direct;
 
+use super::calls::NodeClient;
 use super::pace::back_off;
 use super::report::{meant, say};
+use super::sharing::Sharing;
 use super::store::Trial;
 
 const KEY: &str = "try-replica";
@@ -21,10 +22,30 @@ const WITH_LEADER: &str = "the audit expects a replica to apply the writes of a 
     If yours gets missed writes later, as by anti-entropy, state that time as `catch-up`";
 const WITHOUT_LEADER: &str = "without `leader` or `catch-up`, a replica may lack the writes that it missed
     in a fault. To have those audited, state the time for their repair as `catch-up`";
-
-type NodeClient = (NodeId, Arc<dyn Client>);
+/// How much longer than its usual lag a replica of a new cluster may need to join, and to get its first copy of the data.
+const FIRST_SYNC: Duration = Duration::from_secs(10);
 
 impl Trial {
+    /// Checks that the nodes of each shard have the same data. `Err` is the mistake.
+    pub(super) async fn sharing(&self) -> Result<(), String> {
+        // A Maelstrom program may meet a weak isolation level without any replication.
+        let is_weak = self.facts.isolation.as_ref().is_some_and(|level| !level.ends_with("serializable"));
+        if self.facts.exercise.is_some() && is_weak {
+            return Ok(());
+        }
+        let mut shards: BTreeMap<Option<String>, Vec<&NodeClient>> = BTreeMap::new();
+        for client in &self.at_nodes {
+            // The status names the shard, which may have changed since the start.
+            self.cluster.observe(client.0, CALL_LIMIT).await;
+            shards.entry(self.system.shard(client.0)).or_default().push(client);
+        }
+        for nodes in shards.into_values() {
+            let sharing = Sharing { clients: &self.clients, nodes, limit: self.replica_lag() + FIRST_SYNC };
+            sharing.check(&self.groups).await?.iter().for_each(|sentence| say("shared", sentence));
+        }
+        Ok(())
+    }
+
     /// `Err` is the mistake.
     pub(super) async fn replicas(&self) -> Result<(), String> {
         let has = |function: &str| self.clients.functions.contains(&function);

@@ -29,7 +29,7 @@ pub(super) enum Group {
 }
 
 /// Some stores have only one counter.
-const COUNTER: &str = "try-counter";
+pub(super) const COUNTER: &str = "try-counter";
 
 fn key(name: &str, round: i64) -> Key {
     Key::new(format!("try-{name}-{round}"))
@@ -49,6 +49,14 @@ fn items(value: &Value) -> &[Value] {
         Value::Nil => &[],
         Value::List(items) => items,
         single => std::slice::from_ref(single),
+    }
+}
+
+/// Whether an answer contains the value of the first call of a round.
+pub(super) fn has_first_value(answer: &Value, round: i64) -> bool {
+    match answer {
+        Value::List(items) => items.iter().any(|item| has_first_value(item, round)),
+        single => *single == number(round, 0),
     }
 }
 
@@ -103,6 +111,31 @@ impl Group {
             Group::Echo => other("echo", key("echo", round), Value::Text("hello".into())),
             Group::Ids => other("generate", key("ids", round), Value::Nil),
         }
+    }
+
+    /// The call whose answer depends on [`Self::first`], which got this `reply`. `None` if the `functions` have no such call.
+    pub(super) fn follow_up(self, round: i64, reply: &Reply, functions: &[&str]) -> Option<Op> {
+        let key = self.first(round).key().clone();
+        let op = match (self, reply) {
+            (Group::Register | Group::List | Group::Counter | Group::Lease, _) => Op::Read { key },
+            (Group::Set, _) => Op::Members { key },
+            (Group::Queue, _) => other("dequeue", key, Value::Nil),
+            (Group::Log, _) => other("poll", key, Value::Int(0)),
+            (Group::ListTransactions | Group::RegisterTransactions, _) => {
+                transaction(round, &[("r", Value::Nil)])
+            }
+            (Group::Watch, Reply::Value(revision)) => other("watch", key, revision.clone()),
+            // Without `release`, nothing has shown that the tokens of this store grow.
+            (Group::Lock, _) if functions.contains(&"release") => other("acquire", key, number(round, 1)),
+            (Group::Ids, _) => self.first(round),
+            (Group::Watch | Group::Lock | Group::Echo, _) => return None,
+        };
+        functions.contains(&op.name()).then_some(op)
+    }
+
+    /// Whether a replica may answer [`Self::follow_up`] from an earlier state.
+    pub(super) fn may_lag(self) -> bool {
+        !matches!(self, Group::Lock | Group::Ids)
     }
 
     /// Makes all calls of the group.
@@ -238,7 +271,7 @@ pub(super) async fn large_set(round: &mut Round<'_>) {
 
 async fn counter(round: &mut Round<'_>, increment: Op) {
     round.update(increment).await;
-    let sums = round.possible_sums();
+    let sums = round.clients.possible_sums();
     let counts = value(|seen| match seen {
         Value::Int(sum) if sums.contains(sum) => Fit::Right,
         Value::Int(sum) if (0..*sums.start()).contains(sum) => Fit::Behind,

@@ -6,13 +6,12 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome};
 use cluster::cluster::Cluster;
 use recording::warm_up_failure::{self, CallErrors};
-use stores::client::Client;
 use stores::described::maelstrom::Exercise;
 use stores::facts::{Speaker, StoreFacts};
 use stores::obstacle::{excerpt, is_redirect};
 use stores::system::{Direct, NodeId, Obstacle, Outlook, System};
 
-use super::calls::{Clients, Evidence, Round};
+use super::calls::{Clients, Evidence, NodeClient, Round};
 use super::leases;
 use super::pace::back_off;
 use super::report::say;
@@ -43,7 +42,7 @@ pub(super) struct Trial {
     pub(super) facts: StoreFacts,
     pub(super) clients: Clients,
     /// A client for each node that asks this node alone. A client program always knows all nodes, and only begins there.
-    pub(super) at_nodes: Vec<(NodeId, Arc<dyn Client>)>,
+    pub(super) at_nodes: Vec<NodeClient>,
     pub(super) groups: Vec<Group>,
 }
 
@@ -60,7 +59,7 @@ impl Trial {
             .filter(|(node, _)| facts.serves(*node))
             .map(|(node, _)| (*node, cluster.connect(*node, op_timeout)))
             .collect();
-        let alone = |(node, usual): &(NodeId, Arc<dyn Client>)| {
+        let alone = |(node, usual): &NodeClient| {
             let direct = Direct { op_timeout, read_mode: Default::default(), write_mode: Default::default() };
             let alone = (facts.speaker == Speaker::Requests).then(|| cluster.connect_to(*node, direct));
             (*node, alone.and_then(Result::ok).unwrap_or_else(|| Arc::clone(usual)))
@@ -237,9 +236,8 @@ impl Trial {
             let evidence = &mut evidence;
             let mut round =
                 Round { number: LEASE_EXPIRY, clients, first, evidence, show: &|_| (), is_sure: true };
-            if let Some(seen) = leases::expiry(&mut round, self.facts.limits).await {
-                say("leases", &seen);
-            }
+            let seen = leases::expiry(&mut round, self.facts.limits).await;
+            say("leases", seen.as_deref().unwrap_or("not confirmed: that a lease expires on time"));
         }
         evidence
     }
@@ -251,7 +249,7 @@ impl Trial {
     async fn round(
         &self,
         number: i64,
-        first: &(NodeId, Arc<dyn Client>),
+        first: &NodeClient,
         evidence: &mut Vec<Evidence>,
         show: &dyn Fn(&str),
     ) {

@@ -12,6 +12,7 @@ use stores::system::{BoxFuture, NodeId};
 use super::calls::{Clients, Round};
 use super::findings;
 use super::script::Group;
+use super::sharing::Sharing;
 
 const FUNCTIONS: &[&str] = &[
     "read",
@@ -222,4 +223,64 @@ async fn an_answer_without_a_row_gets_its_row_and_not_that_of_a_redirect() {
         "{mistakes}"
     );
     assert_eq!(mistakes.matches("to fix it").count(), 2, "{mistakes}");
+}
+
+/// The check of shared data on nodes that use the stores with these numbers.
+async fn shared(stores: &[usize], group: Group, twist: Twist) -> Result<String, String> {
+    let data: [Arc<Mutex<Data>>; 3] = Default::default();
+    let node = |(id, store): (u16, &usize)| {
+        (NodeId(id), Arc::new(Node(id, Arc::clone(&data[*store]), twist)) as Arc<dyn Client>)
+    };
+    let clients = Clients::new((1..).zip(stores).map(node).collect(), FUNCTIONS, Duration::ZERO);
+    let sharing = Sharing { clients: &clients, nodes: clients.all.iter().collect(), limit: Duration::ZERO };
+    sharing.check(&[group]).await.map(|sentences| sentences.join("\n"))
+}
+
+#[tokio::test]
+async fn every_split_of_the_nodes_is_found_by_every_workload() {
+    use Group::*;
+    for group in [Register, List, Set, Queue, Log, ListTransactions, Lock, Ids] {
+        assert_eq!(shared(&[0, 0, 0], group, |_, _, _| None).await.err(), None);
+        for stores in [[0, 1, 2], [1, 0, 0], [0, 1, 0], [0, 0, 1]] {
+            assert!(shared(&stores, group, |_, _, _| None).await.is_err(), "{group:?} {stores:?}");
+        }
+    }
+    let read_only: Twist = |node, op, _| (node != 1 && !op.is_read()).then(|| error(op, "READONLY"));
+    for group in [Register, Counter] {
+        let mistake = shared(&[0, 0, 1], group, read_only).await.unwrap_err();
+        assert!(mistake.starts_with("n3 does not return what n1 acknowledged"), "{mistake}");
+    }
+    let two_leaders: Twist = |node, op, _| (node % 2 == 0).then(|| error(op, "421"));
+    assert!(shared(&[0, 0, 1, 1], Register, two_leaders).await.is_err());
+    let empty_followers: Twist = |node, op, _| (node != 1 && op.is_read()).then(|| answer(Value::Nil));
+    assert!(shared(&[0, 0, 0], Register, empty_followers).await.is_err());
+}
+
+#[tokio::test]
+async fn nodes_that_lag_or_refuse_and_a_witness_are_not_taken_for_unconnected_ones() {
+    let lags_by_one_read: Twist = |_, op, data| {
+        let reads = Key::new(format!("reads of {}", op.key()));
+        (op.is_read() && data.count(&reads) == Reply::Value(Value::Int(1))).then(|| answer(Value::Nil))
+    };
+    let correct: [(Twist, &str); 3] = [
+        (lags_by_one_read, "a read at n1 n2 n3"),
+        (|node, op, _| (node != 2).then(|| error(op, "421")), "not checked at n1 n2 n3"),
+        (|node, op, _| (node == 3 && op.is_read()).then(|| answer(Value::Nil)), "no read at n3"),
+    ];
+    for (twist, expected) in correct {
+        let sentences = shared(&[0, 0, 0], Group::Register, twist).await.unwrap();
+        assert!(sentences.contains(expected), "{sentences}");
+    }
+}
+
+#[tokio::test]
+async fn a_line_names_the_node_that_answered_in_the_place_of_another() {
+    let at_leader: Arc<dyn Client> = Arc::new(Node(1, Arc::default(), |_, _, _| None));
+    let all = [1, 2].map(|home| (NodeId(home), Arc::clone(&at_leader)));
+    let clients = &Clients::new(all.into(), FUNCTIONS, Duration::ZERO);
+    for first in &clients.all {
+        let show = &|line: &str| assert_eq!(line.ends_with("; answered by n1"), first.0 == NodeId(2));
+        let evidence = &mut Vec::new();
+        Group::Echo.play(&mut Round { number: 1, clients, first, evidence, show, is_sure: true }).await;
+    }
 }

@@ -86,6 +86,12 @@ impl CallErrors {
         if let Some(ended) = cluster.members().iter().find_map(|(node, _)| cluster.describe_exit(*node)) {
             return ended;
         }
+        if self.calls == 0 && cluster.system().facts().speaker == Speaker::Program {
+            return format!(
+                "the client program never gave a first answer\n  to fix it: {}",
+                obstacle::SLOW_PROGRAM_HINT
+            );
+        }
         let kinds = self.ranked();
         let Some(first) = kinds.first() else {
             return format!(

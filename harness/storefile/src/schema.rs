@@ -144,7 +144,7 @@ pub(crate) fn of_node() -> Vec<Key> {
         key(
             "prepare",
             either(words(&["client"]), probe()),
-            "A request that makes a new cluster usable. It is repeated until it succeeds. `client` asks your client program.",
+            "A request that makes a new cluster usable. It is sent when all nodes are `ready`, or when waiting for that has failed, and is repeated until it succeeds. `client` asks your client program.",
         ),
         key(
             "logs",

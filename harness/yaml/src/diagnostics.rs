@@ -11,7 +11,7 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use serde::Serialize;
 
-use super::characters;
+use super::{characters, placeholders};
 
 /// The text in which a place lies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -161,7 +161,10 @@ impl Diagnostics {
 
     /// Ends the reading of a suite that cannot be run: what was found, with the texts to show it in.
     pub fn into_problems(mut self, file: &str, source: String, sets: &[String]) -> Problems {
-        self.found.iter_mut().for_each(|found| characters::explain(found, &source));
+        for found in &mut self.found {
+            placeholders::explain(found, &source);
+            characters::explain(found, &source);
+        }
         Problems::new(Severity::Error, self.found, file, source, sets)
     }
 

@@ -8,6 +8,7 @@ mod comments;
 pub mod diagnostics;
 pub mod encoding;
 pub mod fields;
+mod placeholders;
 pub mod scalars;
 pub mod tree;
 pub mod words;

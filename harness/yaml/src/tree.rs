@@ -11,7 +11,7 @@ use std::ops::Range;
 use granit_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput};
 
 use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
-use super::{characters, comments};
+use super::{characters, comments, placeholders};
 
 /// The most nodes of one tree, aliases expanded.
 const NODES_MAX: usize = 20_000;
@@ -135,7 +135,9 @@ impl<'s> Builder<'s, '_> {
 
     fn syntax(&self, error: &ScanError) -> Stop {
         let at = error.marker().byte_offset().unwrap_or(self.source.len());
-        if let Some(culprit) = characters::culprit(self.source, self.visible(at).range.start, ends_at) {
+        let start = self.visible(at).range.start;
+        let character = characters::culprit(self.source, start, ends_at);
+        if let Some(culprit) = character.or_else(|| placeholders::culprit(self.source, start, ends_at)) {
             return Box::new(culprit);
         }
         let diagnostic = Diagnostic::new(self.visible(at), "this is not YAML").label(error.info());

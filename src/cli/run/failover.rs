@@ -161,14 +161,24 @@ fn measure(args: &Args, job: &Job<'_>, is_first: bool, violated: &mut Vec<Judged
     if let Some(file) = found.reused_from.filter(|_| is_first) {
         terminal::note(&format!("note: {}", failover::reuse_sentence(&file, Language::En)));
     }
-    let why = match found.kept.as_ref().map(|run| (run.failover_ns, &run.judged)) {
+    let mut why = match found.kept.as_ref().map(|run| (run.failover_ns, &run.judged)) {
         _ if crate::interrupt::interrupted() => "the measurement was interrupted".to_owned(),
         Some((Err(NoFailover::NoLeader), _)) => "no node said that it leads".to_owned(),
-        Some((Err(NoFailover::NoRun), judged)) => judged.headline.clone(),
+        Some((Err(NoFailover::NoRun), judged)) => {
+            let cause = judged.harness_failure.as_ref().unwrap_or(&judged.headline);
+            format!("the failover time could not be measured: {}", cause.trim_end())
+        }
         _ => format!("no other node took over within {} (`recovery`)", duration_text(request.timeout_ns)),
     };
     match found.kept {
         Some(run) if run.is_violated() => violated.push(run.judged),
+        Some(run)
+            if found.failover.ns().is_none()
+                && run.judged.unavailable.is_none()
+                && !crate::interrupt::interrupted() =>
+        {
+            why += &format!("\n  {}", run.keep_logs());
+        }
         Some(run) => run.discard(),
         None => {}
     }

@@ -174,6 +174,7 @@ impl Description {
             starts_by_rules_only: true,
             addressing: self.addressing(),
             storage: self.front().storage.clone(),
+            has_prepare: self.front().prepare.is_some(),
             prepare_is_one_request: self.parts().filter_map(|part| part.prepare.as_ref()).all(|probe| {
                 matches!(probe.request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))
             }),

@@ -376,6 +376,10 @@ impl System for Described {
         Box::pin(self.act_at(node, call))
     }
 
+    fn rejects_ready<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, bool> {
+        Box::pin(self.watcher.rejects_ready(self.subject(node)))
+    }
+
     fn why_unprepared(&self) -> Option<Obstacle> {
         self.watcher.why_unprepared()
     }

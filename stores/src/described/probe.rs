@@ -172,6 +172,16 @@ impl Watcher {
         Some(obstacle)
     }
 
+    /// Whether the node answers `ready` with an error that waiting does not end, such as the status 501.
+    pub(super) async fn rejects_ready(&self, subject: Subject<'_>) -> bool {
+        let Some(probe) = &subject.store.ready else { return false };
+        let heard = self.ask(&subject, &probe.request, Instant::now() + EXPLAIN_LIMIT).await;
+        let answer = heard.and_then(Result::ok).filter(|answer| !answer.good);
+        answer.is_some_and(|answer| {
+            subject.question("ready", probe).obstacle(&Ok(answer)).outlook == Outlook::Lasting
+        })
+    }
+
     /// The obstacle, if the node says that it is ready at another port than the one that is asked. A store with `startup` is
     /// known to open its ports late, and is not asked.
     async fn ready_elsewhere(

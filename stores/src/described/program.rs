@@ -20,7 +20,9 @@ use super::fill::PlaceholderValues;
 use crate::client::{Client, Completion, unclear};
 use crate::drivers::values::node_named;
 use crate::ids::{BoxFuture, NodeId};
-use crate::obstacle::{BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_STARTED, excerpt, program_timeout};
+use crate::obstacle::{
+    BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_STARTED, excerpt, program_start_timeout, program_timeout,
+};
 use crate::printed::Printed;
 
 /// How much longer than the timeout of a call its answer is waited for: the program keeps the timeout, too, and its "unknown"
@@ -133,7 +135,8 @@ impl Running {
                 "{CLIENT_PROGRAM} printed a line without being asked: log to standard error"
             ));
         }
-        let (grace, when) = if self.greeting.is_some() {
+        let is_first = self.greeting.is_some();
+        let (grace, when) = if is_first {
             (self.start_limit, format!(" {BEFORE_FIRST_ANSWER}"))
         } else {
             (GRACE, String::new())
@@ -150,6 +153,7 @@ impl Running {
             Ok(Ok(_)) => serde_json::from_str(&answer)
                 .map_err(|_| format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer))),
             Ok(Err(error)) => Err(format!("{CLIENT_PROGRAM} cannot be reached: {error}")),
+            Err(_) if is_first => Err(program_start_timeout(grace)),
             Err(_) => Err(program_timeout()),
         }
     }

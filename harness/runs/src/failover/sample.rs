@@ -12,7 +12,7 @@ use events::moment::{ACTOR, Moment};
 use judge::{Check, Judged};
 use report::{Reporter, terminal};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, Phase, RunEvent};
+use rundir::{FaultOutcome, Phase, RunEvent, layout};
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN};
 use util::exit::{Exit, Failure};
 
@@ -84,6 +84,18 @@ impl Sample {
 
     pub fn is_finished(&self) -> bool {
         self.judged.harness_failure.is_none() && self.judged.exit != Exit::Interrupted
+    }
+
+    /// Keeps the logs of a sample without a time, and returns the sentence that names their folder. Without its plan and its verdict,
+    /// the folder is no run, so it cannot fail a summary.
+    pub fn keep_logs(&self) -> String {
+        let folder = &self.judged.directory;
+        for file in
+            [folder.join(layout::PLAN), folder.join("verdict.json"), folder.with_file_name(layout::LATEST)]
+        {
+            let _ = std::fs::remove_file(file);
+        }
+        format!("the logs of the measurement are in {}", util::files::shown(folder))
     }
 
     /// Removes the directory of the run, and the folder of its suite if that is empty then.
