@@ -22,6 +22,7 @@ pub const FOLDER: &str = "raftcheck-found";
 /// The field of a header that records the state of its finding, and the states that a later hunt must know of.
 const STATE: &str = "state";
 const SINCE: &str = "since";
+const FIXED_IN: &str = "fixed-in";
 const RECORDED_STATES: [FindingState; 2] = [FindingState::Fixed, FindingState::BackAgain];
 
 /// A suite that has failed before.
@@ -161,6 +162,8 @@ pub struct Header {
     pub(super) state: Option<FindingState>,
     /// When it got that state. Older releases did not record this.
     pub(super) since: Option<Timestamp>,
+    /// The fingerprint of the store whose passes have shown the fix. Older releases did not record this.
+    pub(super) fixed_in: Option<String>,
     /// What the failing run had tested. Older releases recorded only the `check` that it violated.
     pub(super) required: Option<Required>,
     pub(super) check: Option<String>,
@@ -187,6 +190,7 @@ impl Header {
                 Some(FailureRate { failed: failed.parse().ok()?, runs: runs.parse().ok()? })
             }),
             since: field(SINCE).and_then(|text| text.parse().ok()),
+            fixed_in: field(FIXED_IN),
             required: field("requires").and_then(|text| serde_json::from_str(&text).ok()),
             proven_needs: field("needs").and_then(|text| serde_json::from_str(&text).ok()),
             check: text.lines().map_while(|line| line.strip_prefix("# ")).find_map(violated_check),
@@ -207,11 +211,6 @@ impl Header {
         let rate = FailureRate { failed: rate.failed.into(), runs: (rate.runs - rate.undecided).into() };
         let rate = Some(rate).filter(|rate| rate.runs > 0);
         Self { store: Some(store), rate, required: Some(required), source, ..Self::read(file) }
-    }
-
-    /// Whether an earlier hunt has called the finding fixed.
-    pub fn is_fixed(&self) -> bool {
-        self.state == Some(FindingState::Fixed)
     }
 
     pub fn lines(&self) -> Vec<String> {
@@ -241,17 +240,28 @@ fn violated_check(line: &str) -> Option<String> {
     (is_check || checker::properties::find(name).is_some()).then(|| name.to_owned())
 }
 
-/// Records in a kept suite that its finding is fixed, or back again. So a hunt in another checkout can tell a regression.
-pub(super) fn record_state(kept: &KeptSuite, state: FindingState, since: Timestamp) -> io::Result<()> {
+/// Records in a kept suite that its finding is fixed in this store, or back again. So a hunt in another checkout can tell a regression.
+pub(super) fn record_state(
+    kept: &KeptSuite,
+    state: FindingState,
+    store: &str,
+    since: Timestamp,
+) -> io::Result<()> {
     let path = Path::new(&kept.file);
-    if !RECORDED_STATES.contains(&state) || Header::read(path).state == Some(state) {
+    let fixed_in = (state == FindingState::Fixed).then_some(store);
+    let header = Header::read(path);
+    if !RECORDED_STATES.contains(&state)
+        || (header.state, header.fixed_in.as_deref()) == (Some(state), fixed_in)
+    {
         return Ok(());
     }
     let text = fs::read_to_string(path).map_err(|error| named(path, error))?;
-    let fields = [STATE, SINCE].map(|name| format!("# {name}: "));
+    let fields = [STATE, SINCE, FIXED_IN].map(|name| format!("# {name}: "));
     let lines = text.trim_start_matches('\u{feff}').split_inclusive('\n');
     let rest: String = lines.filter(|line| !fields.iter().any(|field| line.starts_with(field))).collect();
-    files::replace(path, format!("{}{}\n{}{since}\n{rest}", fields[0], state.words(), fields[1]).as_bytes())
+    let mut new = vec![format!("{STATE}: {}", state.words()), format!("{SINCE}: {since}")];
+    new.extend(fixed_in.map(|store| format!("{FIXED_IN}: {store}")));
+    files::replace(path, (comment(&new) + &rest).as_bytes())
 }
 
 /// Writes a suite below these lines of comment. `text` makes the suite from the word after `use:`.

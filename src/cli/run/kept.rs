@@ -2,11 +2,10 @@
 
 use std::path::Path;
 
-use checker::history::visible;
 use episodes::run_pool::RunPool;
 use hunt::found::KeptSuite;
 use hunt::lifecycle::gate::{self, FurtherRuns, Retested};
-use hunt::lifecycle::{FindingState, Review, Source, review};
+use hunt::lifecycle::{Review, Source, review};
 use hunt::text::known_findings;
 use judge::Judged;
 use report::{OutputFormat, Reporter, terminal};
@@ -65,21 +64,9 @@ pub(super) fn retest(
             reporter.judged(&run);
             judged.push(run);
         }
-        warn_of_outdated_state(&kept, &its);
         reviews.extend(its);
     }
     reviews
-}
-
-/// `run` never changes a kept suite, so another checkout would go on trusting the fix that has just failed.
-fn warn_of_outdated_state(kept: &KeptSuite, reviews: &[Review]) {
-    if kept.header.is_fixed() && reviews.iter().any(|review| review.state() == FindingState::BackAgain) {
-        terminal::note(&format!(
-            "warning: {} still says `# state: fixed`. Remove that line with your new fix, or a fresh checkout will call the \
-             finding fixed after a single pass",
-            visible(&kept.file)
-        ));
-    }
 }
 
 /// A suite that the options have changed says nothing about its finding.

@@ -39,16 +39,19 @@ fn the_passes_of_several_commands_add_up_on_one_store() {
 }
 
 #[test]
-fn a_regression_says_how_to_make_a_fresh_checkout_demand_a_new_proof() {
+fn a_fresh_checkout_trusts_a_fix_only_on_the_build_that_has_shown_it() {
     let project = project(PANICKING);
     let kept = kept_suite(RARE, PAUSE, "never");
     project.write(KEPT, &format!("# state: fixed\n{kept}"));
-    let regression = project.typed(&format!("run {KEPT}")).exits(1).prints("back again: mine");
-    regression.complains("still says `# state: fixed`. Remove that line");
+    project.typed(&format!("run {KEPT}")).exits(1).prints("back again: mine");
 
     project.release(CORRECT);
-    project.write(KEPT, &kept);
-    project.typed(&format!("run {KEPT} --out fresh")).exits(0).prints("It takes 37 passing runs");
+    let other = project.typed("run s.yaml --out fresh").exits(0).prints("not reproduced: mine");
+    other.prints("has passed 1 run on this build");
+    let environment = crate::support::json(&project.file("fresh/mine/latest/env.json"));
+    let build = environment["fingerprint"].as_str().unwrap();
+    project.write(KEPT, &format!("# state: fixed\n# fixed-in: {build}\n{kept}"));
+    project.typed(&format!("run {KEPT} --out same")).exits(0).prints("fixed: mine");
 }
 
 #[test]

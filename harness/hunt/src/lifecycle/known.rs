@@ -139,7 +139,11 @@ impl Known {
         };
         let first = Timestamp::default();
         let declared = self.header.state.map(|state| {
-            observation(None, self.header.since.unwrap_or(first.next()), Observed::Declared { state })
+            observation(
+                self.header.fixed_in.clone(),
+                self.header.since.unwrap_or(first.next()),
+                Observed::Declared { state },
+            )
         });
         let found = self
             .reference

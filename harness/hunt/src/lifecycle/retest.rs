@@ -130,6 +130,8 @@ impl Retests {
             // This includes the runs that left no observation, such as those that were cancelled.
             let is_futile = ended.saturating_sub(passes) >= WITHOUT_EVIDENCE_MAX + 2 * passes;
             let needed = match review.store {
+                // To prove each old fix again on each build would make a gate slower with every bug.
+                StoreChange::Changed if review.fixed_elsewhere => 1,
                 StoreChange::Changed => review.passes_needed.max(1),
                 // No pass can show a fix here, but enough runs show a bug that is still there.
                 StoreChange::Unchanged | StoreChange::Unknown => rate::passes_needed(review.before),

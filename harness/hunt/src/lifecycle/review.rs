@@ -86,6 +86,9 @@ pub struct Review {
     /// The ids under which the newest command reports it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub found_as: BTreeSet<String>,
+    /// Whether the finding was fixed, but not on this build as far as the record shows.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub fixed_elsewhere: bool,
     /// When it last became fixed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_fix: Option<Timestamp>,

@@ -6,7 +6,7 @@
 //! * A store counts as changed only if the finding has never failed on it. Otherwise the finding may just be rare.
 //! * The passes of all commands on one changed store add up. One pass makes the finding gone, so that it fails no summary any more.
 //!   It is fixed once luck hardly explains the passes.
-//! * A finding that was fixed stays so on later stores, unless their runs could not have shown it.
+//! * "Fixed" belongs to the stores whose passes have earned it. On any other store the finding stays gone, and needs all passes again.
 //! * Passes at substitutes for a crash point count only if no run has met the point itself, and each substitute has had its turn.
 
 use std::collections::BTreeSet;
@@ -82,12 +82,14 @@ fn review(all: &[&Observation], suite: Option<&str>) -> Option<Review> {
         }
         let next = life.review(command, suite);
         if next.state() == FindingState::Fixed {
-            life.fix(command[0].command);
+            life.fix(command[0].command, next.tested.clone());
         }
-        // A command that did not run the suite keeps what the command before it has found out.
+        // A command that did not run the suite keeps what the command before it has found out, except a fix of another store.
+        let may_keep = |last: &Review| life.fixed_in.is_empty() || last.tested == next.tested;
         let is_idle =
             command.iter().all(|one| one.result == Observed::NotRun) && next.store == StoreChange::Changed;
-        review = review.filter(|last| is_idle && last.outcome == Outcome::Gone).or(Some(next));
+        review =
+            review.filter(|last| is_idle && may_keep(last) && last.outcome == Outcome::Gone).or(Some(next));
     }
     review.map(|review| Review { last_fix: life.last_fix, ..review })
 }
@@ -96,7 +98,8 @@ fn review(all: &[&Observation], suite: Option<&str>) -> Option<Review> {
 #[derive(Default)]
 struct Life<'o> {
     seen: Vec<&'o Observation>,
-    is_fixed: bool,
+    /// The stores on which the finding was fixed since its last failure. The suites of older releases do not name theirs.
+    fixed_in: Vec<Option<String>>,
     has_regressed: bool,
     last_fix: Option<Timestamp>,
 }
@@ -106,7 +109,7 @@ impl<'o> Life<'o> {
         self.seen.extend(command);
         let has_failed = command.iter().any(|one| one.shows_bug());
         if has_failed {
-            self.has_regressed |= std::mem::take(&mut self.is_fixed);
+            self.has_regressed |= !std::mem::take(&mut self.fixed_in).is_empty();
         }
         for one in command {
             let declared = match &one.result {
@@ -115,17 +118,18 @@ impl<'o> Life<'o> {
                 _ => continue,
             };
             match declared {
-                FindingState::Fixed if !has_failed => self.fix(one.command),
-                FindingState::BackAgain => (self.is_fixed, self.has_regressed) = (false, true),
+                FindingState::Fixed if !has_failed => self.fix(one.command, one.store.clone()),
+                FindingState::BackAgain => (self.fixed_in, self.has_regressed) = (Vec::new(), true),
                 _ => {}
             }
         }
     }
 
-    fn fix(&mut self, time: Timestamp) {
-        if !self.is_fixed {
-            (self.is_fixed, self.has_regressed, self.last_fix) = (true, false, Some(time));
+    fn fix(&mut self, time: Timestamp, store: Option<String>) {
+        if self.fixed_in.is_empty() {
+            (self.has_regressed, self.last_fix) = (false, Some(time));
         }
+        self.fixed_in.push(store);
     }
 
     fn failures(&self) -> impl DoubleEndedIterator<Item = &'o Observation> {
@@ -157,10 +161,12 @@ impl<'o> Life<'o> {
         let failed =
             command.iter().filter(|one| matches!(one.result, Observed::Failed { .. })).count() as u64;
         let runs = SuiteRuns { failed, ..count_runs(&here) };
-        let passes_needed = if self.is_fixed { 0 } else { rate::passes_needed(finding.rate) };
+        let was_fixed = !self.fixed_in.is_empty();
+        let was_fixed_here = self.fixed_in.iter().any(|fixed| is_same_store(fixed.as_deref(), store));
+        let passes_needed = if was_fixed_here { 0 } else { rate::passes_needed(finding.rate) };
         let outcome = match change {
             _ if has_failed => Outcome::CameBack,
-            StoreChange::Changed if failed == 0 && (self.is_fixed || runs.passed > 0) => Outcome::Gone,
+            StoreChange::Changed if failed == 0 && (was_fixed || runs.passed > 0) => Outcome::Gone,
             _ => Outcome::NotSeen,
         };
         let is_proven = runs.passed >= passes_needed && (runs.passed > 0 || runs.without_evidence == 0);
@@ -184,6 +190,7 @@ impl<'o> Life<'o> {
             suite: finding.suite.clone(),
             before: finding.rate,
             passes_needed,
+            fixed_elsewhere: was_fixed && outcome == Outcome::Gone && runs.passed < passes_needed,
             tested: newest.store.clone(),
             rerun: finding.rerun.clone(),
             ..Review::default()

@@ -120,9 +120,11 @@ fn the_state_follows_from_the_observations() {
         ("a substitute that had no turn", "a:R b:u111", NotReproduced, NotSeen),
         ("a point that was only missed", "a:R b:u121m", NotReproduced, NotSeen),
         ("a point that is only rare", "a:R b:u121p", NotReproduced, Gone),
-        ("one pass on a later store", "a:R b:ppp c:p", Fixed, Gone),
+        ("one pass on a later store", "a:R b:ppp c:p", NotReproduced, Gone),
+        ("a later store earns it too", "a:R b:ppp c:p c:pp", Fixed, Gone),
+        ("the store of the fix keeps it", "a:R b:ppp c:p b:-", Fixed, Gone),
         ("a later store that the suite cannot test", "a:R b:ppp c:??", NotReproduced, Gone),
-        ("a command that does not run the suite", "a:R b:ppp c:-", Fixed, Gone),
+        ("a command that does not run the suite", "a:R b:ppp c:-", NotReproduced, Gone),
         ("it keeps a weaker result too", "a:R b:p c:-", NotReproduced, Gone),
         ("and closes nothing", "a:R b:-", NotReproduced, NotSeen),
         ("a regression", "a:R b:ppp c:fC", BackAgain, CameBack),
@@ -130,7 +132,9 @@ fn the_state_follows_from_the_observations() {
         ("and needs a new proof", "a:R b:ppp c:fC d:p", NotReproduced, Gone),
         ("a revert", "a:R b:ppp a:pppppp", NotReproduced, NotSeen),
         ("a replay fails after a revert", "a:R b:ppp a:S", BackAgain, CameBack),
-        ("the header says fixed", "a:R _:F c:p", Fixed, Gone),
+        ("the header says fixed", "a:R b:F b:p", Fixed, Gone),
+        ("of another store", "a:R b:F c:p", NotReproduced, Gone),
+        ("of an unknown store", "a:R _:F c:p", NotReproduced, Gone),
         ("and it fails", "a:R _:F c:fC", BackAgain, CameBack),
         ("the header says back again", "a:R b:ppp _:B d:p", NotReproduced, Gone),
         ("accepted", "a:R a:fC!", Accepted, CameBack),
@@ -330,7 +334,8 @@ fn a_kept_suite_records_its_state_and_keeps_everything_else() {
     let text = found::comment(&kept.header.lines()) + "version: 1\n";
     std::fs::write(&kept.file, &text).unwrap();
     for state in [FindingState::Fixed, FindingState::BackAgain] {
-        found::record_state(&kept, state, at(0)).unwrap();
+        found::record_state(&kept, state, "good", at(0)).unwrap();
+        kept.header.fixed_in = (state == FindingState::Fixed).then(|| "good".to_owned());
         (kept.header.state, kept.header.since) = (Some(state), Some(at(0)));
         assert_eq!(Header::read(kept.file.as_ref()), kept.header);
     }

@@ -160,7 +160,8 @@ impl Search<'_> {
         for kept in self.kept {
             let reviews = summary.earlier.iter().filter(|review| review.suite.as_ref() == Some(&kept.file));
             if let Some(state) = reviews.map(Review::state).min()
-                && let Err(error) = found::record_state(kept, state, self.retests.started)
+                && let Err(error) =
+                    found::record_state(kept, state, self.retests.store(), self.retests.started)
             {
                 summary
                     .remarks

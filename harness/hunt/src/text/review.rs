@@ -65,6 +65,11 @@ impl Review {
                 "Its suite failed in another way in {failed} of {runs}, which may hide it."
             ),
             _ if passed == 0 && without_evidence > 0 => return None,
+            _ if self.fixed_elsewhere => localized!(
+                language,
+                "它的套件在这个构建上通过了 {runs}。此前的修复结论只适用于当时验证过的构建。",
+                "Its suite has passed {runs} on this build. An earlier fix counts only for the build that it was shown on."
+            ),
             (Outcome::Gone, _) if passed == 0 => shown.to_owned(),
             _ if passed == 0 => {
                 localized!(
