@@ -85,7 +85,9 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() -> Vec<Case> {
             let place = Place::new();
             // No Raft is safe against all these faults, so the run ends before the damaged node starts again.
             let damage = format!("{WRITTEN}  - {{ fault: {{ {fault} }}, label: damage }}\nfinish: as-is\n");
-            place.run(&steps::suite("", "", &damage).replace("lost-commits, ", ""), &[]).exits(0);
+            place
+                .run(&steps::suite("", "", &damage).replace("linearizable, lost-commits, ", ""), &[])
+                .exits(0);
             let proofs = proofs(&place.only_run());
             assert!(proofs[0].contains(proof), "{proofs:?}");
         })

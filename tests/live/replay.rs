@@ -99,3 +99,18 @@ fn a_moved_run_runs_from_its_resolved_suite_and_its_draft_names_no_local_folder(
     second.write("run/resolved.yaml", resolved.replace("clients: 1", "clients: 3"));
     second.typed("run run/resolved.yaml").exits(64).complains("edit suite.yaml");
 }
+
+#[test]
+fn a_replay_prefers_the_working_directory_and_says_what_has_changed() {
+    let [original, copy] = [(); 2].map(|()| Project::new(PANICKING, &suite(KILL)));
+    original.typed("run s.yaml").exits(1);
+    copy_run(&original.latest_run(), &copy.file("run"));
+    original.edit("node.py", "import journal", "os.environ['MESSAGE'] = 'all is well'\nimport journal");
+    let folder = copy.place.path().file_name().unwrap().to_string_lossy();
+    let same = copy.typed("replay run").exits(1).complains(&folder);
+    assert!(!same.stderr.contains("has changed"), "{same}");
+
+    original.release(CORRECT);
+    let fixed = original.typed(&format!("replay {RUN}")).exits(0);
+    fixed.complains("the store has changed").complains("the store file has changed");
+}

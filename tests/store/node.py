@@ -14,7 +14,7 @@ import side_files
 import startup
 from machine import OK, READS
 from server import NO_ROUTE, Request, Server
-from traits import has, strikes
+from traits import has, opportunities, strikes
 from wire import Link
 
 ADDRESS, DATA = os.environ["ADDRESS"], os.environ["DATA"]
@@ -51,6 +51,8 @@ def call(function, key, value):
         return BUSY
     if has("redirects") and RAFT.role != "leader":
         return REDIRECT
+    if function == "read" and strikes("rare-reads") and opportunities["rare-reads"] % 16:
+        return BUSY
     if has("size-limit") and isinstance(value, str) and len(value) > 4096:
         return TOO_LARGE
     is_early = has("serves-early") and RAFT.is_restarted and not RAFT.commit

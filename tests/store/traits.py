@@ -134,6 +134,7 @@ BUGS = {
     "half-made": "The node does not start if it has crashed between the creation of two files.",
     "hasty-transfer": "The target of a transfer campaigns before it has caught up.",
     "refuses-reads": "The node refuses a read, and says that it had no effect.",
+    "rare-reads": "The node refuses 15 of 16 reads.",
     "serves-early": "A restarted node answers reads before it has applied its log.",
     "serves-once": "A restarted node refuses all calls.",
     "watchdog": "The node aborts when it notices that it has stood still.",

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use judge::Leak;
+use judge::{CallSuccess, FailingCalls, Leak};
 use serde::{Deserialize, Serialize};
 
 /// A pass needs this many drawn episodes, because each has only one or two fault patterns.
@@ -28,6 +28,9 @@ pub struct ExercisedTotals {
     pub vacuous: BTreeMap<String, u64>,
     /// Answered calls.
     pub calls: u64,
+    /// How many calls of each function have succeeded, in the episodes without a violation.
+    #[serde(skip_serializing_if = "CallSuccess::is_empty")]
+    pub call_success: CallSuccess,
     /// `None` if the store does not report its leader.
     pub leader_changes: Option<u64>,
     pub restarts: u64,
@@ -62,6 +65,7 @@ pub struct Needs {
 pub enum Shortfall<'a> {
     /// No episode with a fault came to its end.
     NoFault,
+    FailingCalls(FailingCalls<'a>),
     /// Too many episodes tested nothing, most often for this reason.
     VacuousEpisodes {
         vacuous: u64,
@@ -113,6 +117,7 @@ impl ExercisedTotals {
     pub fn add(&mut self, other: ExercisedTotals) {
         self.counting = self.counting.saturating_add(other.counting);
         self.calls = self.calls.saturating_add(other.calls);
+        self.call_success.add(other.call_success);
         self.restarts = self.restarts.saturating_add(other.restarts);
         self.leader_changes =
             self.leader_changes.into_iter().chain(other.leader_changes).reduce(u64::saturating_add);
@@ -129,6 +134,10 @@ impl ExercisedTotals {
 
     /// Each reason why this is too little for a pass. `injected` counts the installed faults by kind.
     pub fn shortfalls(&self, injected: &BTreeMap<String, u64>) -> Vec<Shortfall<'_>> {
+        // The other reasons would follow from this one, and their hints would mislead.
+        if let Some(calls) = self.call_success.failing() {
+            return vec![Shortfall::FailingCalls(calls)];
+        }
         let mut reasons = Vec::from_iter(self.shortfall_of_episodes());
         if self.calls < self.needs.calls {
             reasons.push(Shortfall::FewCalls { answered: self.calls, needed: self.needs.calls });

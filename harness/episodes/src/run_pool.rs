@@ -56,23 +56,29 @@ impl Rate {
     }
 
     pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
-        Self::requiring(check, &Required::check(check), runs)
+        Self::requiring(|name| name == check, &Required::check(check), runs)
     }
 
-    /// A run without the violation is undecided unless it has tested all that is `required`.
+    /// The runs that have shown the violation, or have passed although they could have shown it.
+    pub fn conclusive(&self) -> u32 {
+        self.runs - self.undecided - self.failed_otherwise
+    }
+
+    /// Counts the runs that violate a check whose name `is_sought`. A run without a violation is undecided unless it has tested all
+    /// that is `required`.
     pub fn requiring<'j>(
-        check: &str,
+        is_sought: impl Fn(&str) -> bool,
         required: &Required,
         runs: impl IntoIterator<Item = &'j Judged>,
     ) -> Self {
         let mut rate = Self::default();
         for judged in runs {
             rate.runs += 1;
-            if judged.checks.iter().any(|one| one.name == check && one.is_violated()) {
+            if judged.checks.iter().any(|one| is_sought(&one.name) && one.is_violated()) {
                 rate.failed += 1;
             } else if judged.checks.iter().any(Check::is_unexpected) {
                 rate.failed_otherwise += 1;
-            } else if judged.exercised.covers(required).is_err() {
+            } else if !judged.has_passed(required) {
                 rate.undecided += 1;
             }
         }

@@ -298,6 +298,8 @@ impl Summary {
     }
 
     pub(super) fn exit_of_episodes(&self) -> Exit {
+        // Failing calls also leave episodes without a verdict, and are then the better explanation.
+        let do_calls_fail = matches!(self.shortfalls()[..], [Shortfall::FailingCalls(_), ..]);
         if !self.findings.is_empty() {
             Exit::Differs
         } else if self.unfinished {
@@ -306,7 +308,7 @@ impl Summary {
             Exit::Interrupted
         } else if !self.missing.is_empty()
             || self.has_unconfirmed_outage
-            || sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN
+            || (sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN && !do_calls_fail)
         {
             Exit::Inconclusive
         } else if !self.shortfalls().is_empty() {

@@ -11,7 +11,7 @@ use episodes::scope::Scope;
 use episodes::situations::observed::Reached;
 use episodes::subject::FaultSource;
 use events::moment::Moment;
-use judge::{Check, Judged, Required};
+use judge::{CallSuccess, Check, Judged, Required};
 use rundir::{FaultOutcome, Intervention, Phase, RunRecord, without_numbers};
 use suite::Suite;
 use util::exit::Exit;
@@ -85,7 +85,13 @@ impl Finished<'_> {
     }
 
     fn exercised(&self) -> ExercisedTotals {
+        let is_violated = self.judged.checks.iter().any(Check::is_violated);
         ExercisedTotals {
+            call_success: if is_violated {
+                CallSuccess::default()
+            } else {
+                self.judged.exercised.call_success.clone()
+            },
             calls: self.judged.calls.ok,
             leader_changes: self.judged.exercised.leader_changes,
             restarts: self.judged.exercised.restarts.unwrap_or(0),

@@ -102,6 +102,11 @@ fn a_hunt_that_tested_too_little_says_why_and_does_not_pass() {
             .ends_with("; 5 leader changes, 0 restarts\nPASS  no violation found\n")
     );
     assert_eq!(clean(1).exit(), Exit::AsExpected);
+    let reads = r#"{ "read": { "all": { "ok": 3, "calls": 100 }, "calm": { "ok": 1, "calls": 30 } } }"#;
+    falls_short(
+        &|exercised| exercised.call_success = serde_json::from_str(reads).unwrap(),
+        "97 of 100 `read` calls",
+    );
     falls_short(&|exercised| exercised.counting = 2, "2 episodes tested the store, and a pass needs 3");
     falls_short(&|exercised| exercised.calls = 320, "The store answered 320 calls");
     falls_short(&|exercised| exercised.leader_changes = Some(0), "The leader never changed");

@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use checker::verdict::counted;
 use episodes::run_pool::{self, Rate, RunPool};
-use judge::{Check, Judged, RECOVERS};
+use judge::{Check, Expected, RECOVERS, Required};
 use nemesis::traits::FaultClass;
 use rundir::Phase;
-use rundir::plan::Plan;
+use rundir::plan::{Demands, Plan};
 use serde::{Deserialize, Serialize};
 use shrink::replay::Recorded;
 use suite::Suite;
-use util::exit::{Exit, Failure};
+use util::exit::Failure;
 
 use super::cause::is_value_check;
 use super::finding::Finding;
@@ -33,7 +33,7 @@ const MARGIN_NS: u64 = 2_000_000_000;
 pub struct TrueSpeed {
     /// The speed of the finding.
     pub found_at: u32,
-    /// The runs at 1x that have a verdict.
+    /// The runs at 1x that have shown the violation, or could have.
     pub runs: u32,
     /// The runs at 1x that violated a check.
     pub failed: u32,
@@ -94,11 +94,24 @@ impl<'a> SpeedCheck<'a> {
         Ok(if always_fails { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) })
     }
 
+    fn violation(&self) -> Option<&Check> {
+        self.recorded.judged.checks.iter().find(|check| check.name == self.check)
+    }
+
+    /// What a run of this suite must test before its pass speaks against the finding.
+    fn required(&self, suite: &Suite) -> Required {
+        let Some(check) = self.violation() else { return Required::check(self.check) };
+        let Recorded { judged, dir, .. } = &self.recorded;
+        let until = self.recorded.time_of(check).unwrap_or(u64::MAX);
+        Required::of_violations(&[check], judged, &dir.fault_spans(), until).fitted_to(suite)
+    }
+
     /// How long the faults must go on to last until well after the time of the violation.
     fn duration_ns(&self) -> u64 {
         let whole_ns = self.recorded.plan.suite.duration_ns;
-        let check = self.recorded.judged.checks.iter().find(|check| check.name == self.check);
-        let Some(violation) = check.and_then(|check| self.recorded.time_of(check)) else { return whole_ns };
+        let Some(violation) = self.violation().and_then(|check| self.recorded.time_of(check)) else {
+            return whole_ns;
+        };
         // An outage shows only after the faults, and assertions have no times.
         if [RECOVERS, "assertions"].contains(&self.check) {
             return whole_ns;
@@ -112,6 +125,9 @@ impl<'a> SpeedCheck<'a> {
         // Claims are about the whole length of a suite.
         if plan.has_steps() && plan.suite.expect.claims().is_empty() {
             plan.suite.duration_ns = self.duration_ns();
+            // A part of a run cannot gather the evidence that was demanded of the whole.
+            plan.suite.thresholds.clear();
+            plan.demands = Demands { every_fault: false, leader_change: false, ..plan.demands };
         }
         plan
     }
@@ -127,10 +143,9 @@ impl<'a> SpeedCheck<'a> {
         let found_at = plan.suite.system.speed;
         plan.change_speed(1);
         let rate = self.count(&plan, runs, &|rate| rate.failed + rate.failed_otherwise > 0)?;
-        Ok(TrueSpeed { found_at, runs: rate.runs, failed: rate.failed })
+        Ok(TrueSpeed { found_at, runs: rate.conclusive(), failed: rate.failed })
     }
 
-    /// Counts the runs that show the violation or pass.
     fn count(
         &self,
         plan: &Plan,
@@ -141,16 +156,16 @@ impl<'a> SpeedCheck<'a> {
         let deadline = self.deadline;
         let is_late = || Instant::now() >= deadline;
         let runs = self.pool.repeat_until(&plans, &self.recorded.text, self.check, enough, &is_late)?;
-        // A lost write may show as a stale read this time.
-        let is_alike = |check: &Check| {
-            check.name == self.check || (is_value_check(&check.name) && is_value_check(self.check))
+        let is_tolerated = |name: &str| {
+            runs.iter()
+                .flat_map(|run| &run.checks)
+                .any(|check| check.name == name && check.expected != Expected::Holds)
         };
-        let has_failed =
-            |run: &&Judged| run.checks.iter().any(|check| check.is_unexpected() && is_alike(check));
-        let has_passed =
-            |run: &&Judged| matches!(run.exit, Exit::AsExpected | Exit::Thresholds | Exit::Vacuous);
-        let failed = runs.iter().filter(has_failed).count() as u32;
-        Ok(Rate { failed, runs: failed + runs.iter().filter(has_passed).count() as u32, ..Rate::default() })
+        // A lost write may show as a stale read this time.
+        let is_alike = |name: &str| {
+            name == self.check || (is_value_check(name) && is_value_check(self.check) && !is_tolerated(name))
+        };
+        Ok(Rate::requiring(is_alike, &self.required(&plan.suite), &runs))
     }
 }
 

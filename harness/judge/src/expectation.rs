@@ -37,6 +37,8 @@ pub(super) struct RunContext<'a> {
     pub(super) unread: Option<&'a str>,
     /// The run has not exercised what it is meant to, for this reason.
     pub(super) vacuous: Option<&'a str>,
+    /// The run is vacuous, and too few of its calls have succeeded. That also explains a check that could not be decided.
+    pub(super) do_calls_fail: bool,
 }
 
 /// The result of a run and the sentence that says why.
@@ -88,7 +90,7 @@ pub(super) fn result(
         return (Exit::Differs, format!("did not reproduce: no violation of {}", wanted.join(" or ")));
     }
     let open = undecided(Expected::Holds);
-    if !open.is_empty() {
+    if !open.is_empty() && !context.do_calls_fail {
         return (Exit::Inconclusive, format!("could not be decided: {}", open.join(", ")));
     }
     // Nobody knows what was measured in the part that was not read.
@@ -158,6 +160,7 @@ mod tests {
     fn a_violation_is_never_hidden_by_a_failure_of_the_harness() {
         let checks = [check("a", Expected::Holds, violated()), check("b", Expected::Holds, undecided())];
         let context = RunContext {
+            do_calls_fail: false,
             harness: Some("disk full"),
             is_setup_error: false,
             interrupted: Some(Interrupted::AtOnce),

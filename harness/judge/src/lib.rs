@@ -35,7 +35,8 @@ pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exercised::{
-    ClientAnswers, Covered, Exercised, Item, NotTested, Omission, Required, Skipped, clause,
+    CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
+    Skipped, clause,
 };
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
@@ -143,7 +144,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     recorded.remarks.extend(exercised.add_unchecked(unchecked));
     let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)
         .or_else(|| guests::vacuity(suite, &recorded))
-        .or_else(|| unchecked::vacuity(suite, &recorded, &checks));
+        .or_else(|| unchecked::vacuity(&plan, dir, &recorded, &checks, &exercised));
     add_remarks_on_limits(&plan, &mut recorded);
     implied::mark(&mut checks, suite);
     // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix either.
@@ -168,6 +169,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         missed: missed.as_deref(),
         unread: unread.as_deref(),
         vacuous: vacuous.as_deref(),
+        do_calls_fail: vacuous.is_some() && exercised.call_success.failing().is_some(),
     };
     let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
     // A list of runs shows only the headline of a pass.
@@ -202,8 +204,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         reproduce: if plan.has_command() { plan.reproduce() } else { rundir::layout::reproduce(dir.path()) },
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
-    let room = limits.memory.saturating_sub(recorded.history.bytes());
-    Ok(Judgement { judged, recorded, plan, room })
+    Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
 }
 
 /// The checks of the suite, of the audit, of its claims, and those of every run. The audit's check is among them.

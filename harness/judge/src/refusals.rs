@@ -18,14 +18,14 @@ pub(super) fn remarks(history: &Recording) -> Vec<String> {
     of_updates(history).into_iter().chain(of_reads(history)).collect()
 }
 
-/// `None` unless most reads failed, and the last one too.
+/// `None` unless most reads failed.
 fn of_reads(history: &Recording) -> Option<String> {
     let mut reads = 0;
     let mut failed = 0;
     let mut last = None;
     for call in history.operations().filter(|call| !workloads::is_write(call.op)) {
         match call.outcome {
-            Some(Outcome::Ok(_)) => last = None,
+            Some(Outcome::Ok(_)) => {}
             Some(Outcome::Failed(why)) => {
                 failed += 1;
                 last = Some(why);
@@ -35,8 +35,12 @@ fn of_reads(history: &Recording) -> Option<String> {
         reads += 1;
     }
     let why = last?;
-    (2 * failed > reads)
-        .then(|| format!("{failed} of {reads} reads failed, the last one with: {}", excerpt(why)))
+    (2 * failed > reads).then(|| {
+        format!(
+            "{failed} of {reads} reads failed, counting the final reads; the last error was: {}",
+            excerpt(why)
+        )
+    })
 }
 
 /// `None` if no update failed.

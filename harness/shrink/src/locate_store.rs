@@ -1,7 +1,7 @@
 //! Finds the store of a recorded run on this machine.
 //!
-//! Invariant: the store's own folder wins over the copy in the run directory, so a replay tests a program that has been fixed since.
-//! The user gets a note about each choice other than the recorded one.
+//! Invariant: the working directory wins over the recorded folder, and both win over the copy in the run directory. So a replay tests
+//! the program that the user works on. A note names the folder, unless the store is a shipped one.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -27,7 +27,7 @@ impl Recorded {
         let system = &mut self.plan.suite.system;
         let mut notes = match given {
             Some(_) => Vec::new(),
-            None => Vec::from_iter(find_folder(system, &bundled)?),
+            None => find_folder(system, &bundled)?.into_iter().chain(edited_file(system, &bundled)).collect(),
         };
         notes.extend(forget_missing_paths(system, sets));
         if given.is_some() || !sets.is_empty() {
@@ -59,14 +59,18 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
         move_to(store, &same.folder);
         return Ok(None);
     }
-    if has_store(&recorded, &name) {
-        return Ok(None);
-    }
     let name = visible(&name);
-    if let Some(folder) = below_here(&recorded).find(|folder| has_store(folder, &store.name)) {
-        move_to(store, &folder);
-        rebase_paths(system, &recorded, &folder);
-        return Ok(Some(format!("the store {name} has moved. This uses {}", shell::path(&folder))));
+    let is_here = std::env::current_dir().is_ok_and(|here| recorded.starts_with(here));
+    let first = (is_here || shipped.is_some()).then(|| recorded.clone());
+    let mut folders = first.into_iter().chain(below_here(&recorded)).chain([recorded.clone()]);
+    if let Some(folder) = folders.find(|folder| has_store(folder, &store.name)) {
+        let mut note = format!("this uses the store {name} in {}", shell::path(&folder));
+        if folder != recorded {
+            move_to(store, &folder);
+            rebase_paths(system, &recorded, &folder);
+            note += &format!(", and the recorded run used {}", shell::path(&recorded));
+        }
+        return Ok(Some(note));
     }
     if has_store(bundled, &store.name) {
         make_programs_executable(bundled);
@@ -85,6 +89,14 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
     };
     *store = shipped;
     Ok(Some(format!("another release has recorded this run. This uses the {name} of this release")))
+}
+
+/// The plan has the store file as it was read, so a fix in that file would go untested without this note.
+fn edited_file(system: &SystemUse, bundled: &Path) -> Option<String> {
+    let file = Some(PathBuf::from(Store::of(system).word)).filter(|file| file.is_absolute())?;
+    (fs::read(&file).ok()? != fs::read(bundled.join(file.file_name()?)).ok()?).then(|| {
+        format!("the store file has changed, and this uses it as it was recorded. To use the new one, add --store {}", shell::near(&file))
+    })
 }
 
 /// Whether the store came with some release of raftcheck, which writes it to `CACHE/raftcheck/NAME-HASH`.

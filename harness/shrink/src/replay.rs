@@ -52,8 +52,17 @@ impl Recorded {
 
     /// The version of the store in the recorded run.
     pub fn version(&self) -> Option<String> {
+        self.environment("system")
+    }
+
+    /// The fingerprint of the store in the recorded run. Older releases recorded none.
+    pub fn fingerprint(&self) -> Option<String> {
+        self.environment("fingerprint")
+    }
+
+    fn environment(&self, key: &str) -> Option<String> {
         let environment: serde_json::Value = self.dir.read_json("env.json").ok()?;
-        Some(environment["system"].as_str()?.to_owned())
+        Some(environment[key].as_str()?.to_owned())
     }
 
     /// The plan with the targets of the ledger. A fault that is aimed by a role or by an actor chooses anew, because another node

@@ -279,7 +279,7 @@ impl Sought {
     }
 
     fn rate(&self, judged: &Judged, record: Option<&RunRecord>) -> Rate {
-        let rate = Rate::requiring(&self.check, &self.required, [judged]);
+        let rate = Rate::requiring(|name| name == self.check, &self.required, [judged]);
         let one_run = Rate { runs: 1, ..Rate::default() };
         let has_message = |message: &String| crash_messages(judged, record).contains(message);
         match rate {

@@ -11,6 +11,7 @@ use crate::episodes::store::Store;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::Source;
 use crate::report::terminal::note;
+use crate::runs::StoreMatch;
 use crate::shrink::locate_store::BUNDLED;
 use crate::shrink::replay::Recorded;
 use crate::{shell, suite};
@@ -73,6 +74,17 @@ pub(super) fn pool(recorded: &Recorded, common: &Common) -> Result<RunPool, Fail
         ));
     }
     Ok(pool)
+}
+
+/// Prints a note if the new runs had another build than the recorded one. Before a run, the fingerprint would cost a start of the cluster.
+pub(super) fn note_changed_store(recorded: &Recorded, pool: &RunPool) {
+    let Some(before) = recorded.fingerprint().filter(|_| !pool.is_interrupted()) else { return };
+    if StoreMatch::of(&before, &pool.runner.fingerprint(&recorded.plan.suite.system)) == StoreMatch::Different
+    {
+        note(
+            "note: the store has changed since the recorded run, so this result is about another build or other settings",
+        );
+    }
 }
 
 /// Saves a result in the run directory, if that can be written to.

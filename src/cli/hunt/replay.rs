@@ -70,6 +70,7 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let whole: Vec<Judged> =
         replays.iter().filter(|replay| !replay.was_cut_short).map(|replay| replay.judged.clone()).collect();
     reporter.finished(&whole);
+    recorded::note_changed_store(&recorded, &pool);
 
     let recurrences: Vec<Recurrence<'_>> = violations(&recorded.judged)
         .into_iter()
@@ -140,7 +141,7 @@ impl<'a> Recurrence<'a> {
                 None => counted.push(replay),
             }
         }
-        let mut rate = Rate::requiring(&check.name, &required, counted);
+        let mut rate = Rate::requiring(|name| name == check.name, &required, counted);
         let omitted: u32 = omissions.values().sum();
         rate.runs += omitted;
         rate.undecided += omitted;

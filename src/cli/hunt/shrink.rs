@@ -62,8 +62,10 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let run = crate::cli::finding::run_of(&args.run, &args.common.out)?;
     let (start, recorded) = (Instant::now(), args.store.read(&run)?);
     let task = Task::new(start, args.store.source(&recorded), recorded, &args.options)?;
-    let Report { text, json } =
-        task.carry_out(&recorded::pool(&task.recorded, &args.common)?, &args.common)?;
+    let pool = recorded::pool(&task.recorded, &args.common)?;
+    let report = task.carry_out(&pool, &args.common);
+    recorded::note_changed_store(&task.recorded, &pool);
+    let Report { text, json } = report?;
     args.common.print(&text, &json);
     Ok(if interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected })
 }

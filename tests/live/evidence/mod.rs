@@ -1,5 +1,7 @@
 //! A pass needs evidence: runs on a small store with planted weaknesses that a careless run would not meet.
 
+mod calls;
+
 use crate::support::twin::{Finished, LEADER, REFUSED_WRITE, Twin, twin};
 use crate::support::{self, Live, verdict};
 

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use episodes::episode::Episode;
 use episodes::run_pool::{self, RunPool};
 use episodes::subject::Subject;
-use judge::{Check, Judged};
+use judge::{Check, Judged, Required};
 use report::Silent;
 use rundir::layout::RunDir;
 use runs::Supervision;
@@ -93,7 +93,7 @@ pub fn retest(
     let (reviews, _) = retests.conclude(&[], None);
     let is_useful = (kept.header.store.is_some()
         || reviews.iter().any(|review| review.store != StoreChange::Unknown))
-        && done.iter().any(|judged| matches!(judged.exit, Exit::AsExpected | Exit::Thresholds));
+        && done.iter().any(|judged| judged.has_passed(&Required::all_verdicts(judged)));
     let mut failure = None;
     if further == FurtherRuns::Allowed && is_useful && retests.passes_wanted(kept) < PASSES_MAX {
         failure =

@@ -79,12 +79,11 @@ impl Searching<'_> {
             Purpose::Retest { file, aim } => state.retests.observe(Some(file), aim, &plan.suite, judged),
             _ if subject.faults == FaultSource::AsWritten => {
                 state.retests.observe(None, &Aim::Own, &plan.suite, judged);
-                state.own_runs +=
-                    u64::from(!violated.is_empty() || judged.exercised.covers(&Required::verdict()).is_ok());
+                state.own_runs += u64::from(!violated.is_empty() || judged.has_passed(&Required::verdict()));
             }
             _ => {}
         }
-        if judged.exit == Exit::AsExpected {
+        if judged.has_passed(&Required::all_verdicts(judged)) {
             state.passed_classes.push(judged.exercised.classes.keys().cloned().collect());
         }
         if violated.is_empty() {

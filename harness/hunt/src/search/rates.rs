@@ -2,8 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use episodes::run_pool::{self, RunPool};
-use judge::Check;
+use episodes::run_pool::{self, Rate, RunPool};
 use util::exit::Failure;
 
 use super::Searching;
@@ -35,7 +34,7 @@ impl Searching<'_> {
             plans.push(plan);
         }
         let check = finding.violated.first().map_or("", |(check, _)| check);
-        let is_its = |name: &String| finding.violated.iter().any(|(own, _)| own == name);
+        let is_its = |name: &str| finding.violated.iter().any(|(own, _)| own == name);
         let is_late = || Instant::now() >= deadline + FINISH_MAX || self.is_past_deadline();
         let mut rate = FailureRate::default();
         for batch in plans.chunks(pool.jobs.clamp(1, FAILURES_ENOUGH as usize)) {
@@ -46,14 +45,9 @@ impl Searching<'_> {
             if runs.len() < batch.len() {
                 break;
             }
-            for run in runs {
-                let has_failed = run.checks.iter().any(|one| one.is_unexpected() && is_its(&one.name));
-                rate.failed += u64::from(has_failed);
-                // Only such passes will count toward a fix, so only they belong in the rate.
-                let has_passed =
-                    !run.checks.iter().any(Check::is_unexpected) && run.exercised.covers(&required).is_ok();
-                rate.runs += u64::from(has_failed || has_passed);
-            }
+            let counted = Rate::requiring(is_its, &required, &runs);
+            rate.failed += u64::from(counted.failed);
+            rate.runs += u64::from(counted.conclusive());
         }
         Ok(rate)
     }

@@ -76,7 +76,7 @@ impl Searching<'_> {
         suite.workload.rate = suite.workload.rate.map(|rate| rate * f64::from(speed));
         suite.faults.take_if(|_| finding.needs_no_fault());
         let Some(stalled) = plain::with_stalls(subject, &suite, &banned) else { return false };
-        let runs = Runs::of(self, finding.seed, cause, end);
+        let runs = Runs::of(self, finding, cause, end);
         let outcomes = runs.run(&vec![stalled; RACE_RUNS], Until::OneFailsTwice);
         outcomes.iter().any(|outcome| matches!(outcome, Outcome::Failed(_)))
     }
@@ -132,7 +132,7 @@ impl Searching<'_> {
             until_violation: until_violation(&finding, &suite),
             new_functions: own.iter().flat_map(|one| &one.new_functions).cloned().collect(),
         };
-        let runs = Runs::of(self, finding.seed, cause, end);
+        let runs = Runs::of(self, &finding, cause, end);
         let reproduced = reproduce(suite, cause, &forms, &runs);
         if let Some(example) = &reproduced.example {
             self.count_faults_of(&example.finding);

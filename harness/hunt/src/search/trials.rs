@@ -10,7 +10,7 @@ use episodes::episode::Episode;
 use episodes::load::Load;
 use episodes::run_files;
 use episodes::run_pool::{self, RunPool};
-use judge::{Check, Judged, RECOVERS};
+use judge::{Check, Judged, RECOVERS, Required};
 use nemesis::traits::FaultClass;
 use report::Silent;
 use rundir::plan::Plan;
@@ -18,7 +18,6 @@ use rundir::{Phase, RunRecord};
 use runs::Supervision;
 use shrink::replay;
 use suite::Suite;
-use util::exit::Exit;
 
 use super::Searching;
 use crate::cause::{Cause, Violated, is_read_check};
@@ -36,6 +35,8 @@ const SEED_DISTANCE: u64 = 100;
 pub(super) struct Runs<'a, 's> {
     searching: &'a Searching<'s>,
     cause: &'a Cause,
+    /// What a run without the finding must have judged. Otherwise it does not show that a missing fault was needed.
+    required: Required,
     end: Instant,
     seed: AtomicU64,
 }
@@ -92,8 +93,20 @@ impl Trials for Runs<'_, '_> {
 }
 
 impl<'a, 's> Runs<'a, 's> {
-    pub(super) fn of(searching: &'a Searching<'s>, seed: u64, cause: &'a Cause, end: Instant) -> Self {
-        Self { searching, cause, end, seed: AtomicU64::new(seed.wrapping_add(SEED_DISTANCE)) }
+    pub(super) fn of(
+        searching: &'a Searching<'s>,
+        finding: &Finding,
+        cause: &'a Cause,
+        end: Instant,
+    ) -> Self {
+        let required = finding.required.as_ref().map(Required::of_checks_alone).unwrap_or_default();
+        Self {
+            searching,
+            cause,
+            required,
+            end,
+            seed: AtomicU64::new(finding.seed.wrapping_add(SEED_DISTANCE)),
+        }
     }
 
     /// `None` if the run says nothing about the finding.
@@ -102,6 +115,8 @@ impl<'a, 's> Runs<'a, 's> {
         let Episode { suite, text } = Episode::of(suite, search.subject).ok()?;
         let mut plan = run_pool::plan(suite, self.seed.fetch_add(1, Ordering::SeqCst)).ok()?;
         plan.demands.may_lack_audit = true;
+        // A fault that has no effect without another one shows that the other one is needed.
+        plan.suite.thresholds.retain(|bound| bound.measure != "faults_installed");
         // Only the final reads tell a lost write from a stale read.
         let needs_final_reads = self.cause.has_lost_data();
         let is_sought =
@@ -115,9 +130,7 @@ impl<'a, 's> Runs<'a, 's> {
             self.searching.writer().add_run(&example.finding.directory);
             return Some(Outcome::Failed(Box::new(example)));
         }
-        // A fault that has no effect without another one shows that the other one is needed, so a vacuous run counts.
-        let has_passed =
-            !is_cancelled() && matches!(judged.exit, Exit::AsExpected | Exit::Thresholds | Exit::Vacuous);
+        let has_passed = !is_cancelled() && judged.has_passed(&self.required.clone().fitted_to(&plan.suite));
         let record = run_files::record(&judged).filter(|_| has_passed);
         run_pool::discard(&judged);
         Some(Outcome::Passed { exposure_ns: exposure_ns(&record?, None) })

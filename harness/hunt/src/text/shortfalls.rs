@@ -25,6 +25,15 @@ fn line(shortfall: Shortfall<'_>, language: Language) -> String {
             "没有一轮带故障的测试运行到结束。{more_time}",
             "No episode with a fault came to its end. {more_time}"
         ),
+        Shortfall::FailingCalls(calls) => {
+            let calls = calls.text(language);
+            localized!(
+                language,
+                "{calls}。请用 `raftcheck try` 检查这个调用。如果存储过载，请在存储文件的 `client.limits` 中设置较低的 `rate`。",
+                "{calls}. Check that call with `raftcheck try`. If the store is overloaded, state a lower `rate` under \
+                 `client.limits` in its file."
+            )
+        }
         Shortfall::VacuousEpisodes { vacuous, all, why } => {
             let all = count(all, Noun::Episodes, language);
             localized!(

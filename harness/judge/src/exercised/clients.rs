@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use checker::history::formats::Specification;
 use checker::history::padding::Padded;
-use checker::history::{Key, Op, Operation, Reply};
+use checker::history::{Key, Op, Operation, Recording, Reply};
 use nemesis::traits::{self, FaultClass};
 use rundir::{FaultSpan, Nanos, is_between_final_reads};
 use serde::{Deserialize, Serialize};
@@ -34,6 +34,9 @@ pub struct ClientAnswers {
     pub reads_across_crashes: u64,
     /// The size of the largest padded value whose write was acknowledged.
     pub value_bytes_max: u64,
+    /// The size of the largest padded value that the store did not acknowledge, while it did acknowledge ordinary writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refused_bytes_max: Option<u64>,
 }
 
 impl ClientAnswers {
@@ -66,12 +69,32 @@ impl ClientAnswers {
         }
         Self {
             reads_across_crashes: reads_across_crashes(recorded),
+            refused_bytes_max: refused_bytes_max(&recorded.history),
             nodes: nodes.into_iter().map(str::to_owned).collect(),
             keys: keys.len() as u64,
             successes: successes.into_iter().map(|(name, count)| (name.to_owned(), count)).collect(),
             ..answers
         }
     }
+}
+
+/// A large write counts as refused only between two ordinary writes that succeed. Otherwise the store may just have been down.
+fn refused_bytes_max(history: &Recording) -> Option<u64> {
+    let (mut largest, mut unconfirmed, mut is_serving) = (None, None, false);
+    for call in history.operations() {
+        let Op::Write { value, .. } = call.op else { continue };
+        match Padded::of(value) {
+            Some(padded) if is_serving && call.reply().is_none() => {
+                unconfirmed = unconfirmed.max(Some(padded.bytes));
+            }
+            Some(_) => {}
+            None => {
+                is_serving = call.reply().is_some();
+                largest = largest.max(unconfirmed.take().filter(|_| is_serving));
+            }
+        }
+    }
+    largest
 }
 
 fn reads_across_crashes(recorded: &RecordedRun) -> u64 {
@@ -115,4 +138,17 @@ pub(super) fn is_crash(fault: &str) -> bool {
 /// Whether the answer to a call could have contradicted another answer. The checks ignore the answer to an increment.
 pub(super) fn is_observation(call: &Operation<'_>) -> bool {
     call.op.name() != "increment" && Specification::observes(call)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::exercised::success::tests::history;
+
+    #[test]
+    fn a_store_that_takes_no_ordinary_write_has_not_refused_a_size() {
+        let refused =
+            ["WlW", "WLW", "wlw", "WlwW", "WwlW", "Wl"].map(|calls| refused_bytes_max(&history(calls).0));
+        assert_eq!(refused, [Some(9000), None, None, None, None, None]);
+    }
 }

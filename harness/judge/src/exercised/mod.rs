@@ -7,6 +7,7 @@ pub(crate) mod faults;
 mod not_tested;
 mod omission;
 mod required;
+mod success;
 pub(crate) mod unchecked;
 pub(crate) mod vacuity;
 
@@ -21,6 +22,8 @@ pub use required::{Covered, Required};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos, without_numbers};
 use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
+pub use success::{CallSuccess, FailingCalls};
 
 use super::audit::AuditCoverage;
 use super::evidence::RecordedRun;
@@ -66,6 +69,12 @@ pub struct Exercised {
     pub checks: BTreeMap<String, bool>,
     /// The answers that the checks of the history have judged, with their nodes and keys. [`Self::audit`] has those of the audit.
     pub clients: ClientAnswers,
+    /// How many calls of each function have succeeded.
+    #[serde(skip_serializing_if = "CallSuccess::is_empty")]
+    pub call_success: CallSuccess,
+    /// The nodes whose stored data a fault has damaged.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub damaged: Vec<NodeId>,
     /// All that the suite or the store file asks for, and this run has not tested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub omissions: Vec<Omission>,
@@ -119,6 +128,8 @@ impl Exercised {
             moments: recorded.record.iter().flat_map(|record| record.moments.keys().cloned()).collect(),
             checks: required::judged_checks(&plan.suite, checks).collect(),
             clients: ClientAnswers::of(recorded),
+            call_success: CallSuccess::from_run(&plan.suite, recorded),
+            damaged: recorded.record.as_ref().map(|record| record.damaged.clone()).unwrap_or_default(),
             omissions: aim.into_iter().chain(faults::without_effect(plan, recorded)).collect(),
             unreached,
             ..Self::default()

@@ -7,10 +7,11 @@ use std::collections::BTreeSet;
 use checker::history::visible;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Verdict, counted};
-use rundir::audit::Gap;
+use rundir::audit::{Gap, ReadMethod};
 use rundir::{FaultSpan, Nanos};
 use serde::{Deserialize, Serialize};
-use suite::{AUDIT, FaultPlan, FaultStep, FaultUse, Suite};
+use stores::described::{DIGEST, LOCAL_READ};
+use suite::{AUDIT, FaultPlan, FaultStep, FaultUse, Language, Suite};
 
 use super::{Exercised, Item, Omission, clients, faults};
 use crate::audit::AuditCoverage;
@@ -61,6 +62,9 @@ pub struct Required {
     replicas: usize,
     #[serde(skip_serializing_if = "is_default")]
     silent_replicas: usize,
+    /// The audit must have compared digests, which cover more than the keys that it reads.
+    #[serde(skip_serializing_if = "is_default")]
+    digests: bool,
 }
 
 /// The proof that a run has tested what a claim requires. It is stored as those requirements.
@@ -95,10 +99,23 @@ fn is_silent(gap: Gap) -> bool {
     !matches!(gap, Gap::LeaderUnknown | Gap::NeverLed | Gap::Sharded | Gap::NotCalled | Gap::AfterViolation)
 }
 
+fn has_compared_digests(audit: &AuditCoverage) -> bool {
+    audit.audited.values().any(|method| *method == ReadMethod::Digest)
+}
+
+fn has_call(suite: &Suite, function: &str) -> bool {
+    suite.system.described.iter().flat_map(|store| &store.client.calls).any(|call| call.op == function)
+}
+
 impl Required {
     /// For the claim that the run has a verdict.
     pub fn verdict() -> Self {
         Self::default()
+    }
+
+    /// For the claim that each check of this run has a verdict.
+    pub fn all_verdicts(judged: &Judged) -> Self {
+        Self { decided: judged.checks.iter().map(|check| check.name.clone()).collect(), ..Self::default() }
     }
 
     /// For an episode of a hunt. One of its faults is often skipped, so only the sums of all episodes can require each kind.
@@ -142,6 +159,7 @@ impl Required {
             observation: clients.observations > 0,
             calls: frequent.map(|(function, _)| function.clone()).collect(),
             value_bytes: clients.value_bytes_max / VALUE_BYTES_DIVISOR,
+            digests: audit.is_some_and(has_compared_digests),
             replicas: audit.map_or(0, |audit| audit.audited.len()),
             silent_replicas: audit
                 .map_or(0, |audit| audit.unaudited.values().filter(may_stay_silent).count()),
@@ -206,6 +224,9 @@ impl Required {
         if !suite.workload.settings.0.contains_key("value-size") {
             self.value_bytes = 0;
         }
+        // Older releases did not count the replicas whose digests differed. An audit with local reads asks for no digest.
+        self.digests |= self.checks.contains(AUDIT) && self.replicas < 2 && has_call(suite, DIGEST);
+        self.digests &= !has_call(suite, LOCAL_READ);
         self
     }
 
@@ -224,8 +245,15 @@ impl Required {
 
     /// Only what the checks must have judged. That is for a run with other faults than those of the violation.
     pub fn of_checks_alone(&self) -> Self {
-        let Self { checks, observation, replicas, silent_replicas, .. } = self.clone();
-        Self { checks, observation, replicas, silent_replicas, ..Self::default() }
+        let Self { checks, observation, replicas, silent_replicas, digests, .. } = self.clone();
+        Self { checks, observation, replicas, silent_replicas, digests, ..Self::default() }
+    }
+}
+
+impl Judged {
+    /// Whether the run counts as a pass: it has no unexpected violation, and has tested all that is `required`.
+    pub fn has_passed(&self, required: &Required) -> bool {
+        !self.checks.iter().any(Check::is_unexpected) && self.exercised.covers(required).is_ok()
     }
 }
 
@@ -283,20 +311,37 @@ impl Exercised {
     }
 
     fn lacking_replica(&self, required: &Required, audit: &AuditCoverage) -> Option<Omission> {
-        let mut silent = audit.unaudited.iter().filter(|(_, gap)| is_silent(**gap));
+        // To refuse a start on damaged files is a fix for serving their contents.
+        let (refusing, others): (Vec<_>, Vec<_>) =
+            audit.unaudited.iter().partition(|(node, gap)| **gap == Gap::Down && self.damaged.contains(node));
+        let mut silent = others.iter().copied().filter(|(_, gap)| is_silent(**gap));
         if let Some((node, _)) = silent.nth(required.silent_replicas) {
             return self.omission_of(&Item::Replica(*node)).or_else(|| {
                 Some(Omission::unjudged(Item::Replica(*node), format!("the audit has left out {node}")))
             });
         }
-        (audit.audited.len() < required.replicas).then(|| {
+        let comparable = others.iter().filter(|(_, gap)| !matches!(gap, Gap::Sharded | Gap::NotCalled));
+        let has_several = audit.audited.len() + comparable.count() > 1;
+        let why = if required.digests && has_several && !has_compared_digests(audit) {
+            format!(
+                "no replicas were compared, because `client.{DIGEST}` failed or gave no equal digests; check it with `raftcheck try`"
+            )
+        } else if audit.audited.len() + refusing.len() < required.replicas {
             let judged = counted(audit.audited.len() as u64, "replicas");
-            let why = format!("the audit judged {judged}, and {} in the failing run", required.replicas);
-            Omission::unjudged(Item::PartOfCheck(AUDIT.to_owned()), why)
-        })
+            format!("the audit judged {judged}, and {} in the failing run", required.replicas)
+        } else {
+            return None;
+        };
+        Some(Omission::unjudged(Item::PartOfCheck(AUDIT.to_owned()), why))
     }
 
     fn lacking_answer(&self, required: &Required) -> Option<Omission> {
+        if let Some(calls) = self.call_success.failing() {
+            return Some(Omission::unjudged(
+                Item::Calls(Some(calls.function.to_owned())),
+                calls.text(Language::En),
+            ));
+        }
         let clients = &self.clients;
         let function = required.calls.iter().find(|function| !clients.successes.contains_key(*function));
         let why = if required.update && clients.updates_before_healing == 0 {
@@ -307,8 +352,8 @@ impl Exercised {
             "no read was answered after the first fault".to_owned()
         } else if required.read_across_crash && clients.reads_across_crashes == 0 {
             "no read was answered for a key that was last written before a crash".to_owned()
-        } else if clients.value_bytes_max < required.value_bytes {
-            format!("no value of {} bytes or more was acknowledged", required.value_bytes)
+        } else if clients.value_bytes_max.max(clients.refused_bytes_max.unwrap_or(0)) < required.value_bytes {
+            format!("no value of {} bytes or more was sent while the store took writes", required.value_bytes)
         } else {
             return None;
         };

@@ -1,6 +1,7 @@
 //! What a suite or a store file asks for, and a run has not checked.
 //!
-//! Invariant: a pass names what it does not cover. If no check of the clients' calls had anything to judge, it is no pass.
+//! Invariant: a pass names what it does not cover. It is no pass if a check that the user has named had nothing to judge, if no
+//! check of the clients' calls had, or if too few calls of one function have succeeded.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,20 +12,19 @@ use checker::verdict::{Coverage, Verdict};
 use rundir::is_between_final_reads;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
+use stores::obstacle::excerpt;
 use stores::system::{NodeId, StoreFacts};
-use suite::{CheckUse, Expect, Suite};
+use suite::{CheckUse, Expect, Language, Suite};
 use util::exit::Exit;
 
 use super::clients::is_observation;
-use super::{Item, NotTested, Omission};
+use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
 use crate::{CONVERGES, Resource, leases, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
 const CALLS_MIN: u64 = 10;
-/// The most characters of an answer in a remark.
-const ANSWER_LENGTH_MAX: usize = 120;
 
 pub(crate) fn omissions(
     plan: &Plan,
@@ -215,7 +215,7 @@ fn functions_without_success(suite: &Suite, recorded: &RecordedRun) -> Vec<Omiss
     }
     functions.retain(|_, calls| calls.count >= CALLS_MIN && !calls.has_succeeded);
     let remark = |(name, FunctionCalls { count, last_error, .. }): (&str, FunctionCalls<'_>)| {
-        let error = visible(&last_error[..last_error.floor_char_boundary(ANSWER_LENGTH_MAX)]);
+        let error = excerpt(last_error);
         let why = format!(
             "not checked: `{}`. None of its {count} calls succeeded; the last error was: {error}",
             visible(name)
@@ -225,8 +225,46 @@ fn functions_without_success(suite: &Suite, recorded: &RecordedRun) -> Vec<Omiss
     functions.into_iter().map(remark).collect()
 }
 
-/// Why the checks of the clients' calls say too little for a pass, if they do.
-pub(crate) fn vacuity(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
+/// Why the calls and the checks say too little for a pass, if they do.
+pub(crate) fn vacuity(
+    plan: &Plan,
+    dir: &RunDir,
+    recorded: &RecordedRun,
+    checks: &[Check],
+    exercised: &Exercised,
+) -> Option<String> {
+    // The cells of a question share one list of checks, and some are meant to make the calls fail.
+    let is_question =
+        || std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]));
+    let failing = exercised.call_success.failing().map(|calls| calls.text(Language::En));
+    failing
+        .or_else(|| idle_named_check(plan, recorded, checks))
+        .filter(|_| !is_question())
+        .or_else(|| idle_history_checks(&plan.suite, recorded, checks))
+}
+
+/// Why a check holds only because it had nothing to judge, if it does.
+fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
+    let Verdict::Holds(Coverage { examined, unit, .. }) = &check.verdict else { return None };
+    if *examined == 0 {
+        // Details of the count follow a semicolon.
+        return Some(format!("`{}` had no {}", check.name, unit.split(';').next().unwrap_or_default()));
+    }
+    (check.name == "linearizable" && !recorded.history.operations().any(|call| is_observation(&call)))
+        .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
+}
+
+/// A hunt has chosen the checks of a kept suite, and the state of its finding says what they have missed.
+fn idle_named_check(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
+    let is_named = |check: &&Check| {
+        !plan.demands.is_kept_suite && find(&plan.suite, &check.name).is_some_and(|used| used.named)
+    };
+    let why = checks.iter().filter(is_named).find_map(|check| why_idle(check, recorded))?;
+    Some(format!("{why}. Give that check something to judge, or do not name it"))
+}
+
+/// The reasons, if all checks of the clients' calls had nothing to judge.
+fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
     // Steps, claims and the command of a guest are tests of their own.
     let has_guests = recorded.record.as_ref()?.guests.is_some();
     if suite.script.is_some() || suite.expect != Expect::Safe || has_guests {
@@ -234,20 +272,8 @@ pub(crate) fn vacuity(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) -
     }
     let is_of_history =
         |check: &&Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
-    let of_history: Vec<&Check> = checks.iter().filter(is_of_history).collect();
-    let mut reasons = Vec::new();
-    for check in of_history {
-        let Verdict::Holds(Coverage { examined, unit, .. }) = &check.verdict else { return None };
-        if *examined == 0 {
-            reasons.push(format!("`{}` had no {unit}", check.name));
-        } else if check.name == "linearizable"
-            && !recorded.history.operations().any(|call| is_observation(&call))
-        {
-            reasons.push("no read was answered, so `linearizable` had nothing to compare".to_owned());
-        } else {
-            return None;
-        }
-    }
+    let reasons: Vec<String> =
+        checks.iter().filter(is_of_history).map(|check| why_idle(check, recorded)).collect::<Option<_>>()?;
     (!reasons.is_empty()).then(|| reasons.join("; "))
 }
 
@@ -289,14 +315,26 @@ mod tests {
         let suite = suite();
         let checks = [held("linearizable", 20), held("stale-read", 0)];
         let refusing = recorded(&Outcome::Failed("404".to_owned()));
-        assert!(vacuity(&suite, &refusing, &checks).unwrap().contains("no read was answered"));
+        assert!(idle_history_checks(&suite, &refusing, &checks).unwrap().contains("no read was answered"));
         assert_eq!(
             functions_without_success(&suite, &refusing)[0].to_string(),
             "not checked: `read`. None of its 10 calls succeeded; the last error was: 404"
         );
         let answering = recorded(&Outcome::Ok(Reply::Value(Value::Nil)));
-        assert_eq!(vacuity(&suite, &answering, &checks), None);
+        assert_eq!(idle_history_checks(&suite, &answering, &checks), None);
         assert!(functions_without_success(&suite, &answering).is_empty());
+    }
+
+    #[test]
+    fn each_check_that_the_user_has_named_must_have_had_something_to_judge() {
+        let mut plan = Plan::draw(suite(), "", &[], 1).unwrap();
+        let run = recorded(&Outcome::Ok(Reply::Value(Value::Nil)));
+        let checks = [held("linearizable", 20), held("stale-read", 0)];
+        assert_eq!(idle_named_check(&plan, &run, &checks), None);
+        plan.suite.checks.iter_mut().for_each(|used| used.named = true);
+        assert!(idle_named_check(&plan, &run, &checks).unwrap().starts_with("`stale-read` had no calls"));
+        plan.demands.is_kept_suite = true;
+        assert_eq!(idle_named_check(&plan, &run, &checks), None);
     }
 
     #[test]
@@ -304,8 +342,11 @@ mod tests {
         let suite = suite();
         let run = recorded(&Outcome::Ok(Reply::Done));
         let idle = [held("mutual-exclusion", 0), held("election-safety", 3)];
-        assert_eq!(vacuity(&suite, &run, &idle).as_deref(), Some("`mutual-exclusion` had no calls"));
+        assert_eq!(
+            idle_history_checks(&suite, &run, &idle).as_deref(),
+            Some("`mutual-exclusion` had no calls")
+        );
         // A suite that a hunt keeps may have only the check of a rare event.
-        assert_eq!(vacuity(&suite, &run, &[held("lease-overlap", 0)]), None);
+        assert_eq!(idle_history_checks(&suite, &run, &[held("lease-overlap", 0)]), None);
     }
 }

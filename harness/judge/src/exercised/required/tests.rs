@@ -1,7 +1,6 @@
 //! Each way in which a passing run can fall short of the run that failed.
 
 use checker::verdict::Counterexample;
-use rundir::audit::ReadMethod;
 use rundir::{CrashEffect, CrashPointHitRecord, FaultOutcome, Side, Stage};
 use stores::system::NodeId;
 
@@ -148,4 +147,42 @@ fn a_suite_without_its_failing_run_requires_all_its_faults_and_every_replica() {
     assert!(thorough().covers(&required).is_ok());
     let without_pause = Exercised { struck: [("crash-at".to_owned(), 1)].into(), ..thorough() };
     assert_eq!(without_pause.covers(&required).unwrap_err().item, Item::Fault("pause".to_owned()));
+}
+
+#[test]
+fn a_fix_may_refuse_a_large_value_or_a_start_on_damaged_files() {
+    let (required, mut run) = (Required { value_bytes: 9000, ..required() }, thorough());
+    assert!(run.covers(&required).is_err());
+    run.clients.refused_bytes_max = Some(9000);
+    assert!(run.covers(&required).is_ok());
+
+    let audit = run.audit.as_mut().unwrap();
+    audit.audited.remove(&NodeId(2));
+    audit.unaudited.insert(NodeId(2), Gap::Down);
+    assert!(run.covers(&required).is_err());
+    run.damaged.push(NodeId(2));
+    assert!(run.covers(&required).is_ok());
+}
+
+#[test]
+fn an_older_finding_of_the_audit_needs_digests_if_its_store_has_them() {
+    let required = |call: &str| {
+        let text = format!(
+            "name: kv\nstart: kv {{address}} {{data}}\nclient:\n  port: 8000\n  read: {{ get: '/{{key}}', missing: 404 }}\n  \
+             write: {{ put: '/{{key}}', body: '{{value}}' }}\n  {call}\n"
+        );
+        let mut suite = whole_suite();
+        suite.system.described =
+            Some(Box::new(suite::read_store("kv.yaml", text.as_bytes(), "/".as_ref()).unwrap()));
+        Required::check(AUDIT).fitted_to(&suite)
+    };
+    let run = |audit| Exercised { audit: Some(audit), ..thorough() };
+    let unaudited = [1, 2].map(|node| (NodeId(node), Gap::LeaderUnknown)).into();
+    let uncompared = run(AuditCoverage { unaudited, ..AuditCoverage::default() });
+    let audited = [1, 2].map(|node| (NodeId(node), ReadMethod::Digest)).into();
+    let compared = run(AuditCoverage { audited, ..AuditCoverage::default() });
+    let with_digest = required("digest: { get: /digest }");
+    assert!(uncompared.covers(&with_digest).unwrap_err().to_string().contains("`client.digest` failed"));
+    assert!(compared.covers(&with_digest).is_ok());
+    assert!(uncompared.covers(&required("")).is_ok(), "the failing run could not compare replicas either");
 }
