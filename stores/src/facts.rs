@@ -25,6 +25,8 @@ pub struct StoreFacts {
     pub stated_port: Option<u16>,
     /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
     pub leader_question: Option<LeaderQuestion>,
+    /// Whether a command, and not a request, tells that some node is ready.
+    pub is_ready_a_command: bool,
     pub keeps: Keeps,
     /// Whether nobody knows how fast it answers and recovers. The harness then uses longer timeouts.
     pub may_be_slow: bool,

@@ -253,7 +253,7 @@ fn add_remarks_on_limits(plan: &Plan, recorded: &mut RecordedRun) {
         .chain(exercised::faults::unreached_places(plan, recorded));
     recorded.remarks.extend(untested);
     if suite.system.facts().has_stated_refusals {
-        recorded.remarks.extend(refusals::remarks(&recorded.history));
+        recorded.remarks.extend(refusals::remarks(&recorded.history, recorded.final_reads_from()));
     }
     if suite.system.speed > 1 {
         let speed = suite.system.speed;

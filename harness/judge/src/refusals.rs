@@ -14,33 +14,24 @@ const KINDS_MAX: usize = 4;
 const LENGTH_MAX: usize = 40;
 
 /// The sentences for the report.
-pub(super) fn remarks(history: &Recording) -> Vec<String> {
-    of_updates(history).into_iter().chain(of_reads(history)).collect()
+pub(super) fn remarks(history: &Recording, final_reads_from: Option<usize>) -> Vec<String> {
+    of_updates(history).into_iter().chain(of_reads(history, final_reads_from)).collect()
 }
 
-/// `None` unless most reads failed.
-fn of_reads(history: &Recording) -> Option<String> {
-    let mut reads = 0;
-    let mut failed = 0;
-    let mut last = None;
-    for call in history.operations().filter(|call| !workloads::is_write(call.op)) {
-        match call.outcome {
-            Some(Outcome::Ok(_)) => {}
-            Some(Outcome::Failed(why)) => {
-                failed += 1;
-                last = Some(why);
-            }
-            _ => continue,
+/// `None` unless most reads failed. The final reads count only if no read was ever answered, because followers may refuse them.
+fn of_reads(history: &Recording, final_reads_from: Option<usize>) -> Option<String> {
+    let reads = || history.operations().filter(|call| !workloads::is_write(call.op));
+    let end = final_reads_from.filter(|_| reads().any(|call| call.reply().is_some())).unwrap_or(usize::MAX);
+    let (mut count, mut failed, mut last) = (0, 0, None);
+    for call in reads().take_while(|call| call.invoked.index < end) {
+        count += 1;
+        if let Some(Outcome::Failed(why)) = call.outcome {
+            failed += 1;
+            last = Some(why);
         }
-        reads += 1;
     }
-    let why = last?;
-    (2 * failed > reads).then(|| {
-        format!(
-            "{failed} of {reads} reads failed, counting the final reads; the last error was: {}",
-            excerpt(why)
-        )
-    })
+    let why = last.filter(|_| 2 * failed > count)?;
+    Some(format!("{failed} of {count} reads failed, the last one with: {}", excerpt(why)))
 }
 
 /// `None` if no update failed.

@@ -152,6 +152,10 @@ impl Description {
                 is_command: matches!(probe.request.how, Transport::Run(_)),
                 term: probe.term.clone(),
             }),
+            is_ready_a_command: self
+                .parts()
+                .flat_map(|part| &part.ready)
+                .any(|probe| matches!(probe.request.how, Transport::Run(_))),
             keeps: self.keeps,
             may_be_slow: true,
             has_stated_refusals: true,

@@ -147,6 +147,11 @@ impl PostRunProbes<'_> {
             prober: &self.prober,
             served: &self.served,
             leaders: &self.leaders,
+            restarted: nodes
+                .iter()
+                .copied()
+                .filter(|node| self.wait.exits.last_exit(*node).is_some())
+                .collect(),
             since,
             calls_every_node: self.plan.demands.every_node,
             callers: BTreeMap::new(),

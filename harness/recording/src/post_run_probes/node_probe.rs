@@ -38,6 +38,7 @@ pub(super) struct NodeProbe<'a> {
     pub(super) prober: &'a Prober,
     pub(super) served: &'a Served,
     pub(super) leaders: &'a LeaderWatch,
+    pub(super) restarted: Vec<NodeId>,
     /// A call of the history from this time on makes a call of the probe unnecessary.
     pub(super) since: Nanos,
     /// Whether the nodes that have never served a call are called too.
@@ -55,7 +56,7 @@ impl<'a> NodeProbe<'a> {
             return Some(Absence::Down);
         }
         // A node whose own replica is broken may still pass calls on, so this is asked in any case.
-        if self.cluster.observe(node, READY_TIMEOUT).await.is_none() {
+        if !self.is_ready(node).await {
             // An idle cluster may elect its leader, or bring a node up to date, only when it is used.
             for kind in [CallKind::Read, CallKind::Write] {
                 if let Some(op) = self.served.example(None, kind) {
@@ -76,6 +77,16 @@ impl<'a> NodeProbe<'a> {
             }
         }
         None
+    }
+
+    /// An ordinary observation may reuse the answer that a `ready` command gave before a restart, or may not wait for a slow one.
+    async fn is_ready(&self, node: NodeId) -> bool {
+        let seems_ready = self.cluster.observe(node, READY_TIMEOUT).await.is_some();
+        let is_sure = !self.facts.is_ready_a_command || (seems_ready && !self.restarted.contains(&node));
+        match self.cluster.spec(node).filter(|_| !is_sure) {
+            Some(spec) => self.cluster.system().observe_fresh(&spec, READY_TIMEOUT).await.is_some(),
+            None => seems_ready,
+        }
     }
 
     /// The calls that the node has yet to serve.
