@@ -136,6 +136,11 @@ impl Recording {
         &mut self.ops
     }
 
+    /// The request of the operation at this position. Only reads and deletes share theirs.
+    pub(super) fn op_mut(&mut self, at: usize) -> &mut Op {
+        &mut self.ops[self.rows[at].op as usize]
+    }
+
     /// How operations ended: one entry, or one for many that ended in the same way.
     pub(super) fn outcomes_mut(&mut self) -> &mut [Outcome] {
         &mut self.outcomes

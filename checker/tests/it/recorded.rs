@@ -204,3 +204,64 @@ fn registers_of_texts_keep_their_exact_rule() {
     let verdict = judge(empty, Format::PorcupineKv, Specification::Register, NilReads::Exact);
     assert!(holds(&verdict), "{verdict:?}");
 }
+
+/// Sequential calls, each written as `function argument -> completion`. A call without an arrow has an unknown outcome.
+fn calls(text: &str) -> String {
+    let entries = text.split("; ").enumerate().map(|(process, call)| {
+        let (function, rest) = call.split_once(' ').unwrap();
+        let entry =
+            |kind, value| format!("{{:type :{kind} :f :{function} :value {value} :process {process}}}\n");
+        match rest.split_once(" -> ") {
+            Some((argument, completion)) => entry("invoke", argument) + &entry("ok", completion),
+            None => entry("invoke", rest) + &entry("info", rest),
+        }
+    });
+    entries.collect()
+}
+
+/// Whether the calls hold under the detected model. `None` if no model fits.
+fn detected_verdict(text: &str) -> Option<bool> {
+    let text = calls(text);
+    let recorded = formats::read(Format::JepsenEdn, text.as_bytes(), &Reading::default()).unwrap();
+    let specification = Specification::detect(&recorded).ok()?;
+    Some(holds(&judge(&text, Format::JepsenEdn, specification, NilReads::Exact)))
+}
+
+#[test]
+fn the_reads_decide_whether_a_completion_has_the_stored_value() {
+    for (text, is_right) in [
+        ("write :a -> {:v :a :n 3}; read nil -> {:v :a :n 3}", true),
+        ("write :a -> {:v :a :n 3}; read nil -> {:v :a :n 3}; write :b; read nil -> {:v :b :n 4}", true),
+        ("write :a -> {:v :a :n 3}; write :b; read nil -> {:v :b :n 4}", true),
+        ("write :a -> {:v :a :n 3}; write :a -> {:v :a :n 4}; read nil -> {:v :a :n 3}", false),
+        ("write 1 -> 11; cas [11 2] -> [11 12]; read nil -> 12; write 3 -> 13; read nil -> 13", true),
+        ("write nil -> 7; read nil -> nil", false),
+        ("SET 1 -> 7; GET nil -> 7", true),
+        ("add nil -> 7; read nil -> #{7}", true),
+        ("append 1 -> 7; read nil -> [7]", true),
+        ("enqueue nil -> 7; dequeue nil -> 7", true),
+        ("write 1 -> true; read nil -> 1", true),
+        ("write 1 -> nil; write 2 -> 1; read nil -> 1", false),
+        ("add 2 -> 2; add 3 -> 5; read nil -> 5", true),
+        ("append 5 -> 1; append 1 -> 2; read nil -> [5 1]", true),
+    ] {
+        assert_eq!(detected_verdict(text), Some(is_right), "{text}");
+    }
+}
+
+#[test]
+fn a_history_is_refused_if_none_of_its_reads_fits_the_model() {
+    for text in [
+        "inc 2 -> {2 1}; read nil -> {2 1, 3 0}",
+        "inc 2 -> 2; read nil -> [0 0 1]",
+        "add 2 -> 2; read nil -> {2 1}",
+        "add 2 -> 2; read nil -> []; read nil -> [{:id 2}]",
+        "append 2 -> 2; read nil -> {:k [2]}",
+        "write 2 -> 2; read nil -> #{2}",
+        "write 2 -> 2; delete nil -> nil; read nil -> {:k 2}",
+        "enqueue 2 -> 2; dequeue nil -> {:body 2}",
+    ] {
+        assert_eq!(detected_verdict(text), None, "{text}");
+    }
+    assert_eq!(detected_verdict("inc 2 -> 2; read nil -> 2; read nil -> {2 1}"), Some(false));
+}

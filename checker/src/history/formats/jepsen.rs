@@ -10,10 +10,11 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::brief::{Brief, BriefCall};
+use super::completions::Completions;
 use super::edn::Edn;
 use super::entry::{Field, HistoryEntry, Sink, TextPosition};
 use super::times::{CallSide, Times};
-use super::{CasFailure, Clock, Function, Keys, NilReads, Reading, Recorded};
+use super::{CasFailure, Clock, Function, Keys, NilReads, Reading, Recorded, shapes};
 use crate::history::processes::Processes;
 use crate::history::recording::Idle;
 use crate::history::{Key, Op, Outcome, ProcessId, Recorder, Reply, Value, names};
@@ -46,6 +47,7 @@ pub(super) struct Builder<'r> {
     times: Times,
     processes: Processes,
     recorder: Recorder,
+    completions: Completions,
     functions: Vec<Function>,
     /// For each [`BriefCall`]: whether it is known to be among these functions.
     noted_calls: [bool; BriefCall::ALL.len()],
@@ -121,6 +123,7 @@ impl<'r> Builder<'r> {
             times: Times::new(clock),
             processes: Processes::default(),
             recorder: Recorder::default(),
+            completions: Completions::default(),
             functions: Vec::new(),
             noted_calls: Default::default(),
             lines: Vec::new(),
@@ -136,6 +139,7 @@ impl<'r> Builder<'r> {
         self.finals.sort_unstable();
         self.finals.dedup();
         let mut recording = self.recorder.finish();
+        self.completions.apply(&mut recording);
         self.keys.rename(recording.ops_mut());
         let (clock, times_back) = self.times.finish(recording.times_mut());
         Recorded {
@@ -186,6 +190,9 @@ impl Sink for Builder<'_> {
                     _ => Asked::Other,
                 };
                 let outcome = self.outcome(kind, process, asked, entry)?;
+                if kind == "ok" {
+                    self.note_completion(process, entry);
+                }
                 self.note_final(process, entry);
                 let done = self.recorder.complete(time, process, node, outcome);
                 done.map_err(|malformed| malformed.problem.to_string())
@@ -203,7 +210,7 @@ impl Sink for Builder<'_> {
     }
 
     fn held(&self) -> usize {
-        self.recorder.held()
+        self.recorder.held() + self.completions.bytes
     }
 }
 
@@ -233,6 +240,20 @@ impl Builder<'_> {
         made.map_err(|malformed| malformed.problem.to_string())?;
         self.note_final(process, entry);
         Ok(())
+    }
+
+    /// Keeps the value in the completion of an update.
+    fn note_completion(&mut self, process: ProcessId, entry: &HistoryEntry<'_>) {
+        let value = match (self.reading.keys, entry.get(Field::Value)) {
+            (Keys::Independent, Some(Edn::List(pair))) if pair.len() == 2 => &pair[1],
+            (Keys::One | Keys::Unsaid, Some(value)) => value,
+            _ => return,
+        };
+        let Some(call) = self.recorder.busy(process) else { return };
+        let op = self.recorder.asked(call);
+        if shapes::written(op).is_some() {
+            self.completions.note(call.operation(), op, value.value());
+        }
     }
 
     /// Notes that the open call of a process is a last look, if its entry says so.

@@ -8,6 +8,7 @@
 
 mod block;
 pub(crate) mod brief;
+mod completions;
 mod detect;
 pub(crate) mod edn;
 pub(crate) mod entry;
@@ -24,6 +25,7 @@ mod porcupine;
 mod pump;
 mod reader;
 mod settle;
+mod shapes;
 mod specification;
 pub(crate) mod stream;
 #[cfg(test)]

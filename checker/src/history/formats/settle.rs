@@ -6,7 +6,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{NilReads, Recorded, Specification, jepsen, usual};
+use super::{NilReads, Recorded, Specification, jepsen, shapes, usual};
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
 
 /// Something that the model has no words for.
@@ -57,12 +57,15 @@ pub(super) fn settle(
             }
             Ok(())
         }
-        S::Counter => by_event(recorded, &|events| {
-            respell(events, &counter, &|op, reply| match op {
-                Op::Read { .. } => Ok(Outcome::Ok(reply)),
-                _ => done(op, reply),
+        S::Counter => {
+            shapes::check(specification, recorded)?;
+            by_event(recorded, &|events| {
+                respell(events, &counter, &|op, reply| match op {
+                    Op::Read { .. } => Ok(Outcome::Ok(reply)),
+                    _ => done(op, reply),
+                })
             })
-        }),
+        }
         S::FifoQueue | S::UnorderedQueue => by_event(recorded, &|events| {
             expand_drains(events)?;
             find_empty(events, nil_reads);
@@ -334,11 +337,7 @@ fn fence(reply: Reply) -> Result<Outcome, String> {
 
 /// The items of a list or a set.
 fn items(value: &Value) -> Option<Vec<Value>> {
-    match value {
-        Value::List(items) => Some(items.clone()),
-        Value::Set(items) => Some(items.to_vec()),
-        _ => None,
-    }
+    shapes::elements(value).map(<[Value]>::to_vec)
 }
 
 /// The entries of a map, or of a list of pairs.

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use super::{Function, NilReads, Recorded};
-use super::{jepsen, maps, settle, usual};
+use super::{jepsen, maps, settle, shapes, usual};
 use crate::history::{Key, Op, Operation, Outcome, Reply, Value};
 
 /// The model of each key. The models themselves are in [`crate::model`].
@@ -140,7 +140,7 @@ impl Specification {
     /// The narrowest one that knows all functions, and of several such the weakest that the values allow.
     pub fn detect(recorded: &Recorded) -> Result<Specification, UnknownFunction> {
         let functions = &recorded.functions;
-        match Self::ALL.into_iter().find(|spec| spec.knows(functions)) {
+        let found = match Self::ALL.into_iter().find(|spec| spec.knows(functions)) {
             Some(Specification::Set) if adds_up(recorded) => Ok(Specification::Counter),
             Some(Specification::Register | Specification::CasRegister) if has_steps(recorded) => {
                 Ok(Specification::MultiRegister)
@@ -150,7 +150,9 @@ impl Specification {
             }
             Some(found) => Ok(found),
             None => Err(Self::first_unknown(functions)),
-        }
+        }?;
+        shapes::check(found, recorded).map_err(|unmodelled| located(unmodelled, functions))?;
+        Ok(found)
     }
 
     /// Why no model knows these functions.
@@ -221,12 +223,8 @@ impl Specification {
     /// Spells a history in the words that the specification is decided in: a `read` of a set is one of its members, an
     /// empty list is what an absent one reads as, `inc` is an add of 1, the process that acquires is the owner.
     pub fn settle(self, recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), UnknownFunction> {
-        settle::settle(self, recorded, nil_reads).map_err(|unmodelled| {
-            let first = recorded.functions.iter().find(|function| function.name == unmodelled.function);
-            let function =
-                first.cloned().unwrap_or(Function { name: unmodelled.function, line: 1, column: 1 });
-            UnknownFunction { function, against: unmodelled.why }
-        })
+        settle::settle(self, recorded, nil_reads)
+            .map_err(|unmodelled| located(unmodelled, &recorded.functions))
     }
 
     /// Whether there is only one thing, or hardly another, that a key can be at first.
@@ -268,6 +266,13 @@ impl Specification {
             _ => Op::Write { key, value: initial.clone() },
         }
     }
+}
+
+/// Adds the place at which the function was first called.
+fn located(unmodelled: settle::Unmodelled, functions: &[Function]) -> UnknownFunction {
+    let first = functions.iter().find(|function| function.name == unmodelled.function);
+    let function = first.cloned().unwrap_or(Function { name: unmodelled.function, line: 1, column: 1 });
+    UnknownFunction { function, against: unmodelled.why }
 }
 
 /// The models that know all of these functions.

@@ -6,7 +6,7 @@
 use super::Builder;
 use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
 use crate::history::formats::entry::TextPosition;
-use crate::history::formats::{CasFailure, Keys, NilReads};
+use crate::history::formats::{CasFailure, Keys, NilReads, shapes};
 use crate::history::{Op, Outcome, ProcessId, Reply, Value};
 
 impl Builder<'_> {
@@ -83,7 +83,8 @@ impl Builder<'_> {
                 }
                 Outcome::Ok(Reply::Value(seen))
             }
-            (BriefKind::Ok, _) => Outcome::Ok(Reply::Done),
+            (BriefKind::Ok, _) if value.repeats(asked) => Outcome::Ok(Reply::Done),
+            (BriefKind::Ok, _) => return None,
             (BriefKind::Fail, Op::Cas { .. }) if self.reading.cas_failure == CasFailure::Mismatch => {
                 Outcome::Ok(Reply::Mismatch(None))
             }
@@ -100,6 +101,16 @@ enum BriefValue {
 }
 
 impl BriefValue {
+    /// Whether a completion with this value adds nothing to its call.
+    #[inline]
+    fn repeats(&self, call: &Op) -> bool {
+        match (self, call) {
+            (Self::One(value), _) => *value == Value::Nil || shapes::written(call) == Some(value),
+            (Self::Two(first, second), Op::Cas { expected, new, .. }) => (first, second) == (expected, new),
+            (Self::Two(..), _) => false,
+        }
+    }
+
     /// Nothing if it is no value, or a strange one.
     #[inline]
     fn of(value: &[Atom]) -> Option<BriefValue> {
