@@ -25,6 +25,9 @@ class Machine:
         """The status and the answer of a call."""
         self.now = now
         if self.deadlines.get(key, math.inf) <= now and not has("never-expires"):
+            if has("revives") and function == "read":
+                del self.deadlines[key]
+                return MISSING, None
             self.values.pop(key, None)
         if function in ("write", "append", "add", "enqueue", "grant-lease") and strikes("forgets"):
             return OK, None

@@ -13,6 +13,7 @@ import reports
 import side_files
 import startup
 from machine import OK, READS
+from replica import UNANSWERED_KEYS
 from server import NO_ROUTE, Request, Server
 from traits import has, opportunities, strikes
 from wire import Link
@@ -62,6 +63,10 @@ def call(function, key, value):
     if function == "read" and has("follower-reads"):
         return read_after_barrier(key)
     status, answer = ask_leader(function, key, value)
+    if function == "write" and has("unanswered-writes") and key in UNANSWERED_KEYS:
+        return raft.UNKNOWN
+    if function == "delete" and has("unanswered-deletes"):
+        return raft.UNKNOWN
     if function == "add" and strikes("late-add"):
         hidden_elements.append(value)
         return raft.UNKNOWN
@@ -128,6 +133,8 @@ def describe(kind):
         return 501, None
     if kind == "role" and has("slow-role"):
         time.sleep(0.5)
+    if kind == "members" and has("slow-members"):
+        time.sleep(1.5)
     with RAFT.changed:
         if kind == "ready":
             return (OK, None) if RAFT.disk.log else BUSY
@@ -135,6 +142,8 @@ def describe(kind):
             return OK, reports.leads(RAFT.role)
         if kind == "role":
             return OK, {"leads": reports.leads(RAFT.role), "term": RAFT.disk.term}
+        if kind == "members" and has("forgets-member"):
+            return OK, {"members": RAFT.members[:-1]}
         if kind == "members":
             return OK, {"members": RAFT.members_at(0 if has("forgets-removal") else RAFT.commit)}
         if kind == "status":

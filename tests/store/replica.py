@@ -7,12 +7,14 @@ from machine import MISSING, READS, Machine
 from traits import has, strikes
 
 FIRST_KEYS = {f"audit-{number}" for number in range(12)}
+UNANSWERED_KEYS = {"audit-3", "audit-13", "audit-23"}
 
 
 class Replica:
     def __init__(self):
         self.machine = Machine()
         self.postponed = {}
+        self.to_skip: set[str] = set(UNANSWERED_KEYS) if has("skips-unanswered") else set()
 
     def apply(self, call, is_leader):
         """The status and the answer of a call of the log."""
@@ -24,6 +26,9 @@ class Replica:
             return None
         if not is_leader and function not in READS and self.skips(function, key):
             return None
+        if not is_leader and function == "write" and key in self.to_skip:
+            self.to_skip.remove(key)
+            return None
         for earlier in self.postponed.pop(key, []):
             self.machine.execute(*earlier)
         return self.machine.execute(*call)
@@ -33,6 +38,8 @@ class Replica:
         if has("lagging-range") and "audit-1" <= key < "audit-3":
             return True
         if has("lagging-shard") and zlib.crc32(key.encode()) % 2 == 0:
+            return True
+        if has("unanswered-writes-lag") and function == "write" and key in UNANSWERED_KEYS:
             return True
         return function not in READS and strikes("read-repair")
 

@@ -13,13 +13,18 @@
 //! only after a calm period: no fault, no new leader, no unknown outcome, and a steady flow of acknowledged grants. Each renewal of
 //! unknown outcome may arrive at any later time, and so makes the period longer.
 //!
+//! *Return.* A key that a read has found expired stays gone. `returns` tells that from a stale read.
+//!
 //! A TTL is a promise by the clocks of the nodes. By default, nothing is judged once a fault has moved one of them.
+
+mod returns;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
+use self::returns::Returns;
 use super::by_key::{answer, is_set, precedes, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Operation, Reply, Value};
@@ -64,6 +69,10 @@ pub struct Disturbances {
     pub periods: Vec<Range<u64>>,
     /// The start of the first fault that moved a clock. Its effect on deadlines may outlast the fault.
     pub first_clock_fault: Option<u64>,
+    /// The name of each new leader, by the time at which it was first seen.
+    pub leaders: BTreeMap<u64, String>,
+    /// Whether the store is only eventually consistent.
+    pub allows_stale_reads: bool,
 }
 
 /// The verdict, and a sentence for each promise that the run could not test.
@@ -96,6 +105,7 @@ pub fn judge_leases(
     let judged_until = if is_set(params, "clock-faults", "judge") { u64::MAX } else { clocks_right_until };
     let calm = calm_periods(run, disturbances);
     let mut tally = Tally::default();
+    let mut returns = Returns::new(run, disturbances);
     for calls in LeaseCalls::all(run) {
         let calls = match calls {
             Ok(calls) => calls,
@@ -114,8 +124,9 @@ pub fn judge_leases(
             return decided(violated);
         }
         tally.add(&calls, judged_until, resolution_ns);
+        returns.add(&calls, resolution_ns);
     }
-    if let Some(violated) = tally.expiry_between_ticks(resolution_ns) {
+    if let Some(violated) = tally.expiry_between_ticks(resolution_ns).or_else(|| returns.violation()) {
         return decided(violated);
     }
     if !tally.too_short.is_empty() {
@@ -127,7 +138,7 @@ pub fn judge_leases(
         );
         return decided(Verdict::Inconclusive(Cause::Evidence { reason }));
     }
-    let mut unchecked = Vec::new();
+    let mut unchecked = Vec::from_iter(returns.doubt());
     if judged_until < u64::MAX {
         unchecked.push(
             "not checked: leases from the first clock fault on, because a TTL relies on the clocks. To judge them anyway, give \

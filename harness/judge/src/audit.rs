@@ -1,8 +1,10 @@
-//! The check `audit`: every replica has the keys that were written once, and none of those that were deleted.
+//! The check `audit`: every replica has the keys that were written once, and none of those that were deleted. The replicas of
+//! one log also agree on the keys whose outcome is unknown, and on their members.
 //!
 //! Invariant: a replica counts as audited only if its own state has answered for every key of the sample. All others are named.
 
 mod members;
+mod missing_members;
 pub mod rules;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,15 +13,17 @@ use checker::history::{Op, Operation, Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict, counted};
 use rundir::Nanos;
 use rundir::audit::{
-    AuditRecord, Change, DigestRound, Found, Gap, KeyRead, ReadMethod, Reading, key_name, second_value_of,
-    value_of,
+    AuditRecord, Change, DigestRound, Dispute, Found, Gap, KeyRead, ReadMethod, Reading, key_name,
+    second_value_of, value_of,
 };
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
 use stores::system::NodeId;
 use suite::AUDIT;
 
+pub(super) use self::members::exits_of_new_member;
 use self::rules::{Answers, LastingError, Proof};
 use super::evidence::RecordedRun;
 use super::judged::Check;
@@ -52,6 +56,9 @@ pub struct AuditCoverage {
     /// How many replicas have listed their members after one was removed for good. It is 0 if their lists decide nothing.
     #[serde(skip_serializing_if = "is_zero")]
     pub member_lists: u64,
+    /// The keys whose write or delete has an unknown outcome, and that were compared between replicas.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub unknown_keys: u64,
     /// The times of the hits of crash points at which a loss of the newest write would not have been seen.
     pub blind_hits: Vec<Nanos>,
 }
@@ -95,7 +102,9 @@ pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> Judged
         Some(removal) => members::doubt(removal),
         None => members::unproven_removal(plan, recorded),
     };
-    unchecked.extend(doubt.map(|why| Omission::unjudged(Item::Check(MEMBERSHIP.to_owned()), why)));
+    unchecked.extend(unchecked_parts(&record));
+    let doubts = doubt.into_iter().chain(missing_members::doubt(&record.members));
+    unchecked.extend(doubts.map(|why| Omission::unjudged(Item::Check(MEMBERSHIP.to_owned()), why)));
     let check = match verdict(&record) {
         Ok(verdict) => Some(check(verdict)),
         Err(why) if plan.demands.may_lack_audit || plan.demands.is_kept_suite => {
@@ -116,7 +125,12 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     if let Some(round) = rules::lasting_digest_difference(record) {
         return Ok(different_digests(record, round));
     }
-    if let Some(wrong) = record.removal.as_ref().and_then(members::violation) {
+    if let Some(wrong) = record
+        .removal
+        .as_ref()
+        .and_then(members::violation)
+        .or_else(|| missing_members::violation(&record.members))
+    {
         return Ok(wrong);
     }
     if rules::do_most_replicas_lag(record) {
@@ -143,12 +157,22 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
     let (name, value) = (key_name(last.key), value_of(last.key));
     let who = reading.replica.map_or_else(|| "a replica".to_owned(), |replica| replica.node.to_string());
     let when = if known.is_inherited() { " in an earlier run" } else { "" };
-    let wrong = match &last.found {
-        Found::Nothing => format!("{who} has lost the key {name}, whose write was acknowledged{when}"),
-        Found::ItsValue | Found::SecondValue => {
+    let dispute = record.unknown_outcomes.disputes.get(&last.key);
+    let wrong = match (&last.found, dispute) {
+        (_, Some(Dispute { reference, read, .. })) => format!(
+            "{who} has {} in the key {name}, and {reference} has {}. The last call for that key has an unknown outcome, but the \
+             replicas of one log must agree on it",
+            answer(last),
+            answer(read)
+        ),
+        (Found::Nothing, None) => {
+            let lacks = if is_lost_everywhere(record, last.key) { "has lost" } else { "lacks" };
+            format!("{who} {lacks} the key {name}, whose write was acknowledged{when}")
+        }
+        (Found::ItsValue | Found::SecondValue, None) => {
             format!("{who} still has the key {name}, whose delete was acknowledged{when}")
         }
-        Found::Other(other) => {
+        (Found::Other(other), None) => {
             format!("{who} has {} in the key {name}, which nobody wrote there", visible(other))
         }
     };
@@ -157,38 +181,59 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         reading.reads.iter().filter(|read| read.end <= reading.first_pass_end).map(|read| read.key).collect();
     let is_local = reading.replica.is_some_and(|replica| replica.method == ReadMethod::LocalRead);
     let may_be_repaired = is_local && matches!(proof, Proof::Neighbours(_) | Proof::Rewrite(_));
+    let (subject, differed) =
+        if dispute.is_some() { (who.as_str(), "differed") } else { ("It", "was wrong") };
     let summary = format!(
-        "{wrong}. It was read{how} after the healing, and was wrong for {} of {}. {}{}",
+        "{wrong}. {subject} was read{how} after the healing, and {differed} for {} of {}. {}{}",
         Answers::of(record, reading).unconfirmed(),
         counted(read.len() as u64, "keys"),
         why_no_lag(proof),
         if may_be_repaired { REPAIR_HINT } else { "" },
     );
-    let by = known.node.map(|node| format!(", acknowledged by {node}")).unwrap_or_default();
-    let what = match known.change {
-        Change::Write => format!("write {name} = {value}{by}{when}"),
-        Change::Delete => format!("delete {name}{by}{when}"),
+    let outcome = match dispute {
+        Some(_) => ", outcome unknown".to_owned(),
+        None => known.node.map(|node| format!(", acknowledged by {node}")).unwrap_or_default(),
+    };
+    let what = match dispute.map_or(known.change, |dispute| dispute.change) {
+        Change::Write => format!("write {name} = {value}{outcome}{when}"),
+        Change::Delete => format!("delete {name}{outcome}{when}"),
     };
     let change = Evidence { start: known.start, end: Some(known.end), who: "the audit".to_owned(), what };
-    let of_read = |read: &KeyRead| {
-        let found = match &read.found {
-            Found::Nothing => "nil".to_owned(),
-            Found::ItsValue => value.to_string(),
-            Found::SecondValue => second_value_of(read.key).to_string(),
-            Found::Other(other) => visible(other).into_owned(),
-        };
-        Evidence {
-            start: read.start,
-            end: Some(read.end),
-            who: who.clone(),
-            what: format!("read {name} -> {found}"),
-        }
+    let of_read = |read: &KeyRead| Evidence {
+        start: read.start,
+        end: Some(read.end),
+        who: who.clone(),
+        what: format!("read {name} -> {}", answer(read)),
     };
     let mut evidence = vec![change, of_read(first), of_read(last)];
+    evidence.extend(
+        dispute.map(|dispute| Evidence { who: dispute.reference.to_string(), ..of_read(&dispute.read) }),
+    );
     if let Proof::Rewrite(shown) = proof {
         evidence.push(of_read(shown));
     }
+    evidence.sort_by_key(|line| line.start);
     violated(summary, evidence)
+}
+
+fn answer(read: &KeyRead) -> String {
+    match &read.found {
+        Found::Nothing => "nil".to_owned(),
+        Found::ItsValue => value_of(read.key).to_string(),
+        Found::SecondValue => second_value_of(read.key).to_string(),
+        Found::Other(other) => visible(other).into_owned(),
+    }
+}
+
+/// Whether every node that clients call has answered for a key, and no read has shown it.
+fn is_lost_everywhere(record: &AuditRecord, key: u64) -> bool {
+    let asked = record.readings.iter().filter(|reading| reading.reads.iter().any(|read| read.key == key));
+    let asked: BTreeSet<NodeId> = asked.filter_map(|reading| Some(reading.replica?.node)).collect();
+    let uncalled = record.gaps.values().filter(|gap| **gap == Gap::NotCalled).count();
+    let mut reads =
+        record.readings.iter().flat_map(|reading| reading.reads.iter().chain(&reading.ordinary_reads));
+    asked.len() + uncalled >= usize::from(record.nodes)
+        && !reads.any(|read| read.key == key && record.is_right(read))
 }
 
 fn why_no_lag(proof: Proof<'_>) -> String {
@@ -241,6 +286,9 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
             unaudited.extend(round.digests.keys().map(|node| (*node, Gap::NoAnswer)));
         }
     }
+    let different =
+        rules::lasting_digest_difference(record).into_iter().flat_map(|round| round.digests.keys());
+    audited.extend(different.map(|node| (*node, ReadMethod::Digest)));
     let replicas = record.readings.iter().filter_map(|reading| reading.replica);
     audited.extend(replicas.map(|replica| (replica.node, replica.method)));
     audited.retain(|node, _| !unaudited.contains_key(node));
@@ -266,6 +314,7 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
             .as_ref()
             .filter(|removal| members::doubt(removal).is_none())
             .map_or(0, |removal| removal.lists.len() as u64),
+        unknown_keys: record.unknown_outcomes.compared,
         blind_hits: hits.iter().copied().filter(|hit| hides_loss(history, newest_read(*hit), *hit)).collect(),
     }
 }
@@ -295,6 +344,21 @@ fn remarks(coverage: &AuditCoverage) -> Vec<Omission> {
             )
         })
         .collect()
+}
+
+fn unchecked_parts(record: &AuditRecord) -> impl Iterator<Item = Omission> {
+    let digests = record.digest_failure.as_ref();
+    let digests =
+        digests.map(|why| format!("not checked: the digests of the replicas, because {}", visible(why)));
+    let undecided = Vec::from_iter(record.unknown_outcomes.undecided.iter().copied());
+    let unknown = (!undecided.is_empty() && !rules::has_violation(record)).then(|| {
+        format!(
+            "not checked: whether the replicas agree on the writes and deletes of unknown outcome. The answers of {} are \
+             missing, or differ in a way that a lag may explain",
+            list(&undecided)
+        )
+    });
+    digests.into_iter().chain(unknown).map(|why| Omission::unjudged(Item::PartOfCheck(AUDIT.to_owned()), why))
 }
 
 #[cfg(test)]

@@ -134,7 +134,9 @@ fn property(
                 Some(within_ns) if kind.name == CONVERGES => {
                     properties::converges_within(&run, within_ns, &budget)
                 }
-                _ if kind.name == leases::LEASE_EXPIRY => leases::judge(check, recorded, &budget).verdict,
+                _ if kind.name == leases::LEASE_EXPIRY => {
+                    leases::judge(suite, check, recorded, &budget).verdict
+                }
                 _ => (kind.judge_packed)(&run, &check.settings, &budget),
             };
             match verdict {

@@ -11,22 +11,28 @@ use super::limits::JudgeLimits;
 
 pub(super) const LEASE_EXPIRY: &str = "lease-expiry";
 
-pub(super) fn judge(check: &CheckUse, recorded: &RecordedRun, budget: &Budget<'_>) -> LeaseJudgement {
+pub(super) fn judge(
+    suite: &Suite,
+    check: &CheckUse,
+    recorded: &RecordedRun,
+    budget: &Budget<'_>,
+) -> LeaseJudgement {
     let trace = PackedTrace::default();
     let run = PackedRun { history: &recorded.history, final_reads_from: None, trace: &trace };
-    properties::judge_leases(&run, &check.settings, &disturbances(recorded), budget)
+    properties::judge_leases(&run, &check.settings, &disturbances(suite, recorded), budget)
 }
 
 /// The promises about leases that the run could not test.
 pub(super) fn unchecked(suite: &Suite, recorded: &RecordedRun) -> Vec<String> {
     let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let checks = suite.checks.iter().filter(|used| used.check == LEASE_EXPIRY);
-    checks.flat_map(|check| judge(check, recorded, &budget).unchecked).collect()
+    checks.flat_map(|check| judge(suite, check, recorded, &budget).unchecked).collect()
 }
 
-fn disturbances(recorded: &RecordedRun) -> Disturbances {
+fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Disturbances {
     let faults = || recorded.faults.spans.iter().filter(|span| span.was_injected());
     let mut disturbances = Disturbances::default();
+    disturbances.allows_stale_reads = suite.system.facts().converges_ns.is_some();
     disturbances.first_clock_fault =
         faults().filter(|span| span.kind == "clock").map(|span| span.start).min();
     disturbances.periods.extend(faults().map(|span| span.start..span.end().unwrap_or(u64::MAX)));
@@ -36,6 +42,9 @@ fn disturbances(recorded: &RecordedRun) -> Disturbances {
         return disturbances;
     };
     disturbances.periods.extend(record.leaders.iter().flatten().map(|leader| leader.at..leader.at));
+    disturbances
+        .leaders
+        .extend(record.leaders.iter().flatten().map(|leader| (leader.at, leader.node.to_string())));
     // Steps also crash nodes and cut links, and those have no spans. What they leave in force lasts until the healing.
     if !recorded.steps.is_empty() {
         let healed = record.phases.iter().find(|phase| phase.phase == Phase::Recovery);

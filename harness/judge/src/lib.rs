@@ -234,6 +234,7 @@ fn all_checks(
 fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun) -> Vec<String> {
     recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
     recorded.remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
+    recorded.remarks.extend(audit::exits_of_new_member(&recorded.faults.spans));
     recorded.leaks = leaks::check(suite, recorded);
     recorded.remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
     let troubles = reported::troubles(suite, dir);

@@ -44,7 +44,6 @@ pub(super) struct Answer {
     pub(super) start: Nanos,
     pub(super) end: Nanos,
     pub(super) reply: Reply,
-    pub(super) node: Option<NodeId>,
 }
 
 impl Prober {
@@ -97,9 +96,7 @@ impl Caller {
         let Completion { outcome, node } = self.call(op).await;
         let is_of_other = self.only.zip(node).is_some_and(|(asked, answered)| asked != answered);
         match outcome {
-            Outcome::Ok(reply) if !is_of_other => {
-                Some(Answer { start, end: self.prober.clock.now(), reply, node })
-            }
+            Outcome::Ok(reply) if !is_of_other => Some(Answer { start, end: self.prober.clock.now(), reply }),
             _ => {
                 tokio::time::sleep(RETRY_AFTER).await;
                 None

@@ -1,8 +1,8 @@
 //! `audit.json`: keys that were written or deleted once, and what each replica has answered for them after the healing.
 //!
-//! Invariant: a key whose write or delete was not acknowledged is not in the record, so no unknown outcome is ever judged.
+//! Invariant: a key whose write or delete was not acknowledged is in the record only if two replicas disagree on it for good.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
@@ -52,6 +52,44 @@ pub struct AuditRecord {
     /// `None` unless a member was removed for good, and a later write has shown that the removal is committed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removal: Option<Removal>,
+    #[serde(default)]
+    pub members: Members,
+    #[serde(default)]
+    pub unknown_outcomes: UnknownOutcomes,
+    /// Why no digests were compared, although the store file has `digest`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub digest_failure: Option<String>,
+}
+
+/// The comparison of the keys whose write or delete has an unknown outcome.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnknownOutcomes {
+    /// The number of those keys for which at least two replicas have answered.
+    pub compared: u64,
+    /// The keys on which two replicas disagree. [`AuditRecord::keys`] has them in the state that the reference shows.
+    pub disputes: BTreeMap<u64, Dispute>,
+    /// The replicas that have not answered for all of those keys, or whose different answers may be due to a lag.
+    pub undecided: BTreeSet<NodeId>,
+}
+
+/// A call of unknown outcome, and the last answer of the replica with which another one is compared.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Dispute {
+    pub change: Change,
+    pub reference: NodeId,
+    pub read: KeyRead,
+}
+
+/// The members as the leader and the replicas that have all audited keys list them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Members {
+    /// The running nodes that no fault has removed, or whose return a leader has confirmed.
+    pub expected: Vec<NodeId>,
+    /// How long a difference must last to be wrong.
+    pub patience_ns: Nanos,
+    pub lists: BTreeMap<NodeId, MemberList>,
+    /// The replicas that gave no list after a change of the members, although another node did.
+    pub silent: Vec<NodeId>,
 }
 
 /// A committed removal of a member, and whether the replicas that have all audited keys still know of it.
@@ -70,6 +108,8 @@ pub struct Removal {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemberList {
     pub voters: Vec<NodeId>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub learners: Vec<NodeId>,
     pub is_leader: bool,
     /// When the node first gave this answer in this role, and when it was last asked.
     pub since: Nanos,
@@ -191,6 +231,7 @@ pub enum Gap {
     Lags,
     AwaitsRepair,
     AfterViolation,
+    NoDigest,
 }
 
 impl ReadMethod {
@@ -215,6 +256,7 @@ impl Gap {
             Self::NotCalled => "clients do not call its role",
             Self::Down => "it was down, or no member",
             Self::NoAnswer => "it did not answer all reads",
+            Self::NoDigest => "`client.digest` failed",
             Self::Lags => {
                 "it did not catch up in time; `catch-up` in the store file would make that a violation"
             }
@@ -280,6 +322,7 @@ impl AuditRecord {
             faults.extend(self.earlier_faults.clone());
         }
         let reads = self.readings.iter().flat_map(|reading| &reading.reads);
+        let reads = reads.filter(|read| !self.unknown_outcomes.disputes.contains_key(&read.key));
         let right = reads.filter(|read| self.is_right(read) && !self.is_rewritten(read.key));
         Self {
             earlier_runs: self.earlier_runs,

@@ -2,7 +2,8 @@
 //! new node.
 //!
 //! Invariant: a node loses its data only after a leader has listed the members without it. A removal that may still be on its way is
-//! completed before the member is added again. The exit of a process that leaves or joins is no fault of the store.
+//! completed before the member is added again. The exit of a process that leaves or joins is no violation: a correct
+//! node may give up if it asks a peer that has not heard of its return. But the exits after that return are counted for a note.
 
 use std::time::Duration;
 
@@ -26,6 +27,21 @@ const RETRY_LIMIT: Duration = Duration::from_secs(10);
 /// How long a removal waits for a leader before it is skipped. One that is busy may miss a request for its view.
 const LEADER_LIMIT: Duration = Duration::from_secs(2);
 const INTERVAL: Duration = Duration::from_millis(100);
+/// The beginning of the last sentence in the report of a join, if the new member has exited.
+const EXITS: &str = "After it had been added as a member, ";
+
+/// The sentence about the exits of a new member, if the report of a fault has one.
+pub fn exits_of_new_member(report: &str) -> Option<&str> {
+    report.rfind(EXITS).map(|start| &report[start..])
+}
+
+fn with_exits(report: String, node: NodeId, exits: u32) -> String {
+    match exits {
+        0 => report,
+        1 => format!("{report}. {EXITS}{node} exited once"),
+        _ => format!("{report}. {EXITS}{node} exited {exits} times"),
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -194,6 +210,8 @@ impl Rejoined {
         let node = self.node;
         let mut last = "no leader lists the members".to_owned();
         control.set_outside(node, true);
+        // A process from before the addition may still obey its removal, so its exit is not counted.
+        let (mut is_added, mut was_started_as_member, mut exits) = (false, false, 0);
         loop {
             let mut may_start = !self.how.is_empty;
             if let Some((leader, members)) = self.leader(control).await {
@@ -203,10 +221,8 @@ impl Rejoined {
                     && control.look(node, VIEW_TIMEOUT).await.is_some();
                 if answers && (is_voter || (is_learner && part == MemberRole::Learner)) {
                     control.set_outside(node, false);
-                    return Ok(format!(
-                        "{node} is a {}, says {leader}",
-                        if is_voter { "voter" } else { "learner" }
-                    ));
+                    let role = if is_voter { "voter" } else { "learner" };
+                    return Ok(with_exits(format!("{node} is a {role}, says {leader}"), node, exits));
                 }
                 let first = if self.how.has_learners { MemberRole::Learner } else { MemberRole::Voter };
                 let change = if is_voter || is_learner {
@@ -215,18 +231,20 @@ impl Rejoined {
                     Some(MemberChange::Add { node, part: first })
                 };
                 may_start = true;
-                (last, may_start) = match change {
-                    Some(change) => order(leader, change, control)
-                        .await
-                        .map_or_else(|why| (why, true), |answer| (answer, may_start)),
-                    None => (format!("{node} is listed, and does not answer"), may_start),
+                let answer = match change {
+                    Some(change) => order(leader, change, control).await,
+                    None => Ok(format!("{node} is listed, and does not answer")),
                 };
+                is_added = is_voter || is_learner || answer.is_ok();
+                last = answer.unwrap_or_else(|why| why);
             }
             if may_start && control.process(node) == ProcessState::Down {
+                exits += u32::from(was_started_as_member);
+                was_started_as_member = is_added;
                 control.start(node).await.map_err(|error| format!("{node}: {error}"))?;
             }
             if Instant::now() >= deadline {
-                return Err(format!("{node} has not become a member; {last}"));
+                return Err(with_exits(format!("{node} has not become a member; {last}"), node, exits));
             }
             sleep(INTERVAL).await;
         }
@@ -239,4 +257,19 @@ async fn order(leader: NodeId, change: MemberChange, control: &dyn ClusterContro
         .await
         .map(|answer| format!("{leader}: {answer}"))
         .map_err(|error| format!("{leader}: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_exits_of_a_new_member_are_found_in_its_report() {
+        let report = |exits| with_exits("n2 is a voter, says n1".to_owned(), NodeId(2), exits);
+        assert_eq!(exits_of_new_member(&report(0)), None);
+        assert_eq!(
+            exits_of_new_member(&report(3)),
+            Some("After it had been added as a member, n2 exited 3 times")
+        );
+    }
 }

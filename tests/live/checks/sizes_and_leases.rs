@@ -55,3 +55,10 @@ fn try_allows_whole_seconds_and_names_a_lease_that_ends_early() {
     store("2s").habits("whole-seconds").tried().exits(0);
     store("12s").bugs("halves-ttl").tried().exits(1).prints("a lease must not expire before its TTL");
 }
+
+#[test]
+fn the_workload_finds_an_expired_key_that_is_back() {
+    let store = twin("lease, ttl: 2s, renewed: 0").rate(40).steps(&[&writes(10), "wait: 2s", &writes(20)]);
+    store.clone().run().exits(0);
+    store.bugs("revives").run().exits(1).done.prints("came back after it had expired");
+}

@@ -73,7 +73,7 @@ fn a_follower_that_drops_half_of_the_writes_is_found_by_a_rewrite() {
 #[test]
 fn a_follower_that_drops_all_writes_is_found_if_it_must_converge_or_can_lead() {
     let store = with_local_reads().bugs("drifts@n3");
-    assert_violated(&judged(store.clone().store("converges: 1s"), GENEROUS, 1), "n3 has lost the key");
+    assert_violated(&judged(store.clone().store("converges: 1s"), GENEROUS, 1), "n3 lacks the key");
     assert_violated(&judged(with_campaigns(store), "8s", 1), "read as the leader");
 }
 
@@ -109,12 +109,51 @@ fn try_makes_local_reads_and_asks_for_digests() {
 #[test]
 fn a_lost_key_is_found_by_local_reads() {
     let store = with_local_reads().bugs("loses-first-keys@n3");
-    assert_violated(&judged(store, GENEROUS, 1), "n3 has lost the key audit-");
+    assert_violated(&judged(store, GENEROUS, 1), "n3 lacks the key audit-");
 }
 
 #[test]
 fn a_lost_key_is_found_by_digests() {
     let store = store(&["delete"]).store(DIGEST);
-    assert_violated(&judged(store.clone().bugs("loses-first-keys@n3"), GENEROUS, 1), "different digests");
+    let different = judged(store.clone().bugs("loses-first-keys@n3"), GENEROUS, 1);
+    assert_violated(&different, "different digests");
+    assert_eq!(different["exercised"]["audit"]["audited"]["3"], "digest");
     assert_eq!(judged(store, GENEROUS, 0)["exercised"]["audit"]["audited"]["3"], "digest");
+}
+
+#[test]
+fn a_digest_that_fails_is_named() {
+    let store = store(&[])
+        .store("  digest: { get: /nowhere }")
+        .suite("duration: 100ms\naudit: { pauses: 0, within: 60s }");
+    let run = store.run().notes("`client.digest` failed at n1").exits(0);
+    assert_eq!(run.judged["exercised"]["audit"]["unaudited"]["1"], "no-digest");
+}
+
+#[test]
+fn replicas_must_agree_on_a_write_of_unknown_outcome() {
+    let store = with_local_reads().store(LEADER).habits("unanswered-writes").bugs("skips-unanswered@n3");
+    assert_violated(&judged(store, GENEROUS, 1), "n3 has nil in the key audit-");
+}
+
+#[test]
+fn leaders_must_agree_on_a_delete_of_unknown_outcome() {
+    let store = store(&["delete"]).store(LEADER).action(CAMPAIGN).habits("shares-log+unanswered-deletes");
+    assert_violated(&judged(store.bugs("keeps-deleted@n3"), GENEROUS, 1), "must agree on it");
+}
+
+#[test]
+fn a_write_of_unknown_outcome_may_await_a_read_repair_or_stay_partial_without_a_leader() {
+    let repaired = with_local_reads().store(LEADER).habits("unanswered-writes+unanswered-writes-lag");
+    let repaired = judged(repaired, GENEROUS, 0);
+    assert!(repaired["exercised"]["audit"]["unknown_keys"].as_u64() > Some(0), "{repaired}");
+    judged(with_local_reads().habits("unanswered-writes").bugs("skips-unanswered"), GENEROUS, 0);
+}
+
+#[test]
+fn a_follower_that_lacks_a_member_is_found_although_it_answers_slowly() {
+    let store = with_local_reads().store(LEADER).store("membership: { get: /members, value: /members }");
+    let store = store.habits("slow-members@n2");
+    judged(store.clone(), GENEROUS, 0);
+    assert_violated(&judged(store.bugs("forgets-member@n2"), GENEROUS, 1), "n2 does not list n3");
 }

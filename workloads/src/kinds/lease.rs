@@ -6,9 +6,10 @@
 //!
 //! Each lease has a new key, and only the client that was granted it renews it, as in an application. If renewals came through all
 //! nodes, they would also reach a deposed leader and hide its mistakes. A client gives a lease up after some TTLs, and reads its key
-//! until that is gone. Deliberately absent: revoking a lease, and several keys under one lease.
+//! until that is gone. The newest expired keys are read again now and then, and after the healing, because a restart or a failover may
+//! bring them back. Deliberately absent: revoking a lease, and several keys under one lease.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use vocabulary::lease::{self, GRANT, Lease, RENEW};
 use vocabulary::params::{Param, Params, Setting, SettingType};
@@ -55,6 +56,11 @@ const WORDS: [&str; 2] = [GRANT, "read"];
 const RENEWALS_PER_TTL: u32 = 5;
 /// A client keeps a lease for one to this many TTLs.
 const HELD_TTLS_MAX: u32 = 10;
+/// One in this many reads is of an expired key.
+const REREAD_EVERY: u32 = 5;
+/// How many of its expired keys a client keeps reading, and how many of those get a final read.
+const EXPIRED_MAX: usize = 8;
+const FINAL_READS: usize = 2;
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
     let ttl_seconds = lease::whole_seconds(settings::duration(params, "ttl")?)?;
@@ -66,6 +72,7 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         ttl_seconds,
         renewed_max: settings::count(params, RENEWED)? as usize,
         granted: vec![Vec::new(); clients],
+        expired: vec![VecDeque::new(); clients],
         open: BTreeMap::new(),
     }))
 }
@@ -77,6 +84,8 @@ struct Leases {
     renewed_max: usize,
     /// For each client, the leases that it has not seen expire.
     granted: Vec<Vec<Granted>>,
+    /// For each client, the last leases that its reads have found gone, the newest first.
+    expired: Vec<VecDeque<Lease>>,
     /// The client and the time of each open call.
     open: BTreeMap<ProcessId, Context>,
 }
@@ -109,8 +118,13 @@ impl Leases {
     fn grant_or_read(&mut self, cx: &Context) -> Op {
         let draw = self.draws.next(cx.client);
         let granted = &mut self.granted[cx.client];
-        if WORDS[draw.function] != GRANT && !granted.is_empty() {
-            return granted[draw.pick as usize % granted.len()].lease.read();
+        let expired = &self.expired[cx.client];
+        let (is_read, pick) = (WORDS[draw.function] != GRANT, (draw.pick / REREAD_EVERY) as usize);
+        if is_read && draw.pick.is_multiple_of(REREAD_EVERY) && !expired.is_empty() {
+            return expired[pick % expired.len()].read();
+        }
+        if is_read && !granted.is_empty() {
+            return granted[pick % granted.len()].lease.read();
         }
         let value = self.values.fresh(cx.client);
         let lease = Lease { key: Key::new(format!("lease-{value}")), value, ttl_seconds: self.ttl_seconds };
@@ -142,12 +156,16 @@ impl Workload for Leases {
             Outcome::Ok(reply) => *reply == lease::expired(),
         };
         if is_over {
-            all.swap_remove(at);
+            let lease = all.swap_remove(at).lease;
+            if op.is_read() {
+                self.expired[cx.client].push_front(lease);
+                self.expired[cx.client].truncate(EXPIRED_MAX);
+            }
         }
     }
 
     fn final_reads(&mut self) -> Vec<Op> {
-        Vec::new()
+        self.expired.iter().flat_map(|leases| leases.iter().take(FINAL_READS)).map(Lease::read).collect()
     }
 }
 

@@ -39,9 +39,15 @@ fn traffic(time: Range<u64>) -> Vec<Call> {
 }
 
 fn judged_with(calls: &[Call], params: &Params, disturbances: &Disturbances) -> LeaseJudgement {
+    judged_at(&[], calls, params, disturbances)
+}
+
+/// `nodes` has the node of each call.
+fn judged_at(nodes: &[&str], calls: &[Call], params: &Params, disturbances: &Disturbances) -> LeaseJudgement {
     let mut events = Vec::new();
     for (process, (time, op, outcome)) in (0..).zip(calls) {
-        let event = |ms: u64, body| Event { time: ms * MS, process: ProcessId(process), node: None, body };
+        let node = || nodes.get(process as usize).map(|node| (*node).to_owned());
+        let event = |ms: u64, body| Event { time: ms * MS, process: ProcessId(process), node: node(), body };
         events.push(event(time.start, EventBody::Invoke(op.clone())));
         events.push(event(time.end, EventBody::Complete(outcome.clone())));
     }
@@ -186,9 +192,58 @@ fn whatever_may_have_restarted_the_ttl_excuses_a_lease_that_lingers() {
         assert!(judged.unchecked[0].contains("whether a lease that nobody renews expires"));
     }
     let election = 3200 * MS..3200 * MS;
-    let new_leader = Disturbances { periods: vec![election], first_clock_fault: None };
-    let moved_clock = Disturbances { periods: Vec::new(), first_clock_fault: Some(100 * MS) };
+    let new_leader = Disturbances { periods: vec![election], ..Disturbances::default() };
+    let moved_clock = Disturbances { first_clock_fault: Some(100 * MS), ..Disturbances::default() };
     for disturbances in [new_leader, moved_clock] {
         assert_eq!(violation_with(&lingering(traffic(0..10_000)), &Params::default(), &disturbances), None);
     }
+}
+
+/// A lease that is gone after 3 s, and back after 5 s.
+fn returning(others: Vec<Call>) -> Vec<Call> {
+    [vec![grant(0..10), read(3000..3010, Value::Nil), read(5000..5010, Value::Int(1))], others].concat()
+}
+
+#[test]
+fn an_expired_key_stays_gone_unless_a_renewal_a_clock_or_a_stale_read_explains_it() {
+    assert!(violation(&returning(vec![renewal(500..510, done())])).unwrap().contains("lease-1 came back"));
+    for calls in [
+        returning(vec![renewal(500..510, unknown())]),
+        returning(vec![renewal(500..3005, done())]),
+        returning(vec![renewal(4000..4010, done())]),
+        returning(vec![read(20..30, Value::Nil)]),
+        vec![
+            (0..10, lease(1).grant(), unknown()),
+            read(3000..3010, Value::Nil),
+            read(5000..5010, Value::Int(1)),
+        ],
+        vec![grant(0..10), read(3000..3010, Value::Nil), read(3005..3020, Value::Int(1))],
+        vec![
+            grant(0..10),
+            renewal(3000..3010, Outcome::Ok(lease::expired())),
+            read(3100..3110, Value::Int(1)),
+        ],
+    ] {
+        assert_eq!(violation(&calls), None, "{calls:?}");
+    }
+    for disturbances in [
+        Disturbances { first_clock_fault: Some(4000 * MS), ..Disturbances::default() },
+        Disturbances { allows_stale_reads: true, ..Disturbances::default() },
+    ] {
+        assert_eq!(violation_with(&returning(Vec::new()), &Params::default(), &disturbances), None);
+    }
+}
+
+#[test]
+fn a_key_is_back_only_if_the_nodes_of_both_reads_have_caught_up() {
+    let is_violated = |nodes: [&str; 4], leader: &str| {
+        let disturbances =
+            Disturbances { leaders: [(0, leader.to_owned())].into(), ..Disturbances::default() };
+        let judged = judged_at(&nodes, &returning(traffic(4000..4001)), &Params::default(), &disturbances);
+        let is_violated = matches!(judged.verdict, Verdict::Violated(_));
+        assert!(is_violated || judged.unchecked[0].contains("may have been stale"));
+        is_violated
+    };
+    assert!(!is_violated(["n1", "n1", "n2", "n1"], "n1") && !is_violated(["n1", "n2", "n1", "n1"], "n1"));
+    assert!(is_violated(["n1", "n1", "n2", "n2"], "n1") && is_violated(["n1", "n1", "n2", "n1"], "n2"));
 }

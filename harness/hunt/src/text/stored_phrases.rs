@@ -92,6 +92,7 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("it holds only a shard of the keys", "副本只保存一部分键"),
     ("clients do not call its role", "客户端不访问这种角色"),
     ("it was down, or no member", "副本已宕机，或不是集群成员"),
+    ("`client.digest` failed", "`client.digest` 请求失败"),
     ("it did not answer all reads", "副本没有应答全部读请求"),
     ("the audit ended at its first violation", "核对在发现第一个违例后就结束了"),
     // Remedies.

@@ -1,10 +1,11 @@
-//! Whether a replica has forgotten the removal of a member.
+//! Whether a replica has forgotten the removal of a member, and whether a member has exited after its return.
 //!
 //! Invariant: a follower is judged only if another follower lists the members rightly. In some stores only the leader knows them.
 
 use checker::verdict::{Evidence, Verdict};
 use rundir::audit::{MemberList, Removal};
 use rundir::plan::Plan;
+use rundir::{FaultOutcome, FaultSpan};
 use stores::ids::list;
 use stores::system::NodeId;
 
@@ -67,15 +68,37 @@ pub(super) fn violation(removal: &Removal) -> Option<Verdict> {
         who: "the harness".to_owned(),
         what: format!("remove-member {removed}, confirmed by the leader"),
     };
-    let answer = |who: NodeId, members: &MemberList| Evidence {
+    let right = removal.lists.iter().find(|(_, other)| !other.voters.contains(&removed));
+    let evidence = [change].into_iter().chain(right.map(|(who, other)| answer(*who, other)));
+    Some(violated(summary, evidence.chain([answer(node, wrong)]).collect()))
+}
+
+pub(super) fn answer(who: NodeId, members: &MemberList) -> Evidence {
+    Evidence {
         start: members.until,
         end: Some(members.until),
         who: who.to_string(),
         what: format!("membership -> {}", list(&members.voters)),
-    };
-    let right = removal.lists.iter().find(|(_, other)| !other.voters.contains(&removed));
-    let evidence = [change].into_iter().chain(right.map(|(who, other)| answer(*who, other)));
-    Some(violated(summary, evidence.chain([answer(node, wrong)]).collect()))
+    }
+}
+
+/// The note for the first member that a fault had to start more than once after adding it.
+pub(crate) fn exits_of_new_member(spans: &[FaultSpan]) -> Option<String> {
+    let reports = spans.iter().flat_map(|span| {
+        let injection = match &span.outcome {
+            FaultOutcome::Installed { proof: report, .. } | FaultOutcome::Indeterminate { why: report } => {
+                Some(report)
+            }
+            _ => None,
+        };
+        [injection, span.undo_failure.as_ref(), span.undone.as_ref().map(|undone| &undone.how)]
+    });
+    let exits =
+        reports.flatten().find_map(|report| nemesis::target::rejoined::exits_of_new_member(report))?;
+    Some(format!(
+        "{exits}, and raftcheck started it again. A node may give up while it joins, so that is no violation. Check its log: \
+         a node that obeys an old removal stays down without a supervisor"
+    ))
 }
 
 #[cfg(test)]
@@ -88,7 +111,10 @@ mod tests {
     fn removal(lists: &[(bool, bool, Nanos)]) -> Removal {
         let of = |(node, &(is_leader, has_removed, lasted)): (u16, &(bool, bool, Nanos))| {
             let voters = (1..=if has_removed { 4 } else { 3 }).map(NodeId).collect();
-            (NodeId(node), MemberList { voters, is_leader, since: 50, until: 50 + lasted })
+            (
+                NodeId(node),
+                MemberList { voters, learners: Vec::new(), is_leader, since: 50, until: 50 + lasted },
+            )
         };
         Removal {
             node: NodeId(4),

@@ -19,6 +19,7 @@ use rundir::audit::{
 };
 
 pub use super::members::{suspect_lists, wrong_member_list};
+pub use super::missing_members::{lasting_missing_member, missing_members};
 
 /// The least number of newer writes that a replica must show, unless it shows a rewrite.
 const NEWER_KEYS: usize = 20;

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use checker::history::{Key, Op, Reply, Value};
+use checker::history::{Key, Op, Outcome, Reply, Value};
 use judge::audit_rules::{self, DIGEST_WRITES};
 use rundir::audit::{DigestRound, key_name, value_of};
+use stores::client::Completion;
 use stores::described::DIGEST;
 use stores::system::{NodeId, ReadMode};
 
@@ -21,7 +22,9 @@ impl Auditor {
     pub(super) async fn compare_digests(&self, nodes: &[NodeId], sample: &[u64]) -> Option<DigestRound> {
         let caller = |node: &NodeId| Some((*node, self.prober.at(*node, ReadMode::ByRules)?));
         let mut callers: Vec<_> = nodes.iter().map(caller).collect::<Option<_>>()?;
-        let first = self.digest_round(&mut callers).await?;
+        let first = self.digest_round(&mut callers).await;
+        self.keys().record.digest_failure = first.as_ref().err().cloned();
+        let first = first.ok()?;
         if first.agrees() || audit_rules::has_violation(&self.keys().record) {
             return Some(first);
         }
@@ -34,7 +37,7 @@ impl Auditor {
             }
             self.keys().record.writes_in_digests += 1;
         }
-        let last = self.digest_round(&mut callers).await;
+        let last = self.digest_round(&mut callers).await.ok();
         if last.is_none() {
             // The first round is older than the writes, so they say nothing about it.
             self.keys().record.writes_in_digests = 0;
@@ -42,8 +45,8 @@ impl Auditor {
         last.or(Some(first))
     }
 
-    /// Asks until the digests agree, or have not changed for the time of the patience. `None` if neither happens.
-    async fn digest_round(&self, callers: &mut [(NodeId, Caller)]) -> Option<DigestRound> {
+    /// Asks until the digests agree, or have not changed for the time of the patience. `Err` says why neither has happened.
+    async fn digest_round(&self, callers: &mut [(NodeId, Caller)]) -> Result<DigestRound, String> {
         let patience_ns = self.keys().record.patience_ns;
         let deadline = self.deadline().saturating_add(patience_ns);
         let mut round = DigestRound { start: 0, end: 0, digests: Digests::new() };
@@ -58,11 +61,11 @@ impl Auditor {
             }
             if round.agrees() || round.end.saturating_sub(round.start) >= patience_ns {
                 self.keys().record.digests.push(round.clone());
-                return Some(round);
+                return Ok(round);
             }
             tokio::time::sleep(DIGEST_INTERVAL).await;
         }
-        None
+        Err("the answers to `client.digest` kept changing, although nobody wrote".to_owned())
     }
 
     /// Writes a new key until each digest has changed, because a replica may drop some writes. `None` if one stays as it is.
@@ -74,12 +77,12 @@ impl Auditor {
     ) -> Option<()> {
         let number = self.keys().new_key();
         let write = write_of(format!("{prefix}-{number}"), value_of(number));
-        let mut unchanged = digests(callers).await?;
+        let mut unchanged = digests(callers).await.ok()?;
         let deadline = self.deadline();
         while self.clock.now() < deadline {
             writer.attempt(&write).await;
             tokio::time::sleep(RETRY_AFTER).await;
-            let now = digests(callers).await?;
+            let now = digests(callers).await.ok()?;
             unchanged.retain(|node, digest| now.get(node) == Some(digest));
             if unchanged.is_empty() {
                 return Some(());
@@ -100,15 +103,19 @@ fn prefixes(sample: &[u64]) -> impl Iterator<Item = String> {
     spread.chain(letters.map(String::from))
 }
 
-/// `None` unless each node answers with its own digest.
-async fn digests(callers: &mut [(NodeId, Caller)]) -> Option<Digests> {
+/// Fails unless each node answers with its own digest.
+async fn digests(callers: &mut [(NodeId, Caller)]) -> Result<Digests, String> {
     let op = Op::Other { key: Key::new(DIGEST), function: DIGEST.into(), argument: Value::Nil };
     let mut digests = Digests::new();
     for (node, caller) in callers {
-        match caller.attempt(&op).await.filter(|answer| answer.node == Some(*node))?.reply {
-            Reply::Value(digest) if digest != Value::Nil => digests.insert(*node, digest.edn()),
-            _ => return None,
+        let Completion { outcome, node: answered } = caller.call(&op).await;
+        let digest = match outcome {
+            Outcome::Failed(why) | Outcome::Unknown(why) => Err(why),
+            _ if answered != Some(*node) => Err("another node answered".to_owned()),
+            Outcome::Ok(Reply::Value(digest)) if digest != Value::Nil => Ok(digest.edn()),
+            Outcome::Ok(_) => Err("the answer has no value".to_owned()),
         };
+        digests.insert(*node, digest.map_err(|why| format!("`client.digest` failed at {node}: {why}"))?);
     }
-    Some(digests)
+    Ok(digests)
 }

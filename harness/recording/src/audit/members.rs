@@ -1,19 +1,21 @@
-//! Asks the replicas for their members after one was removed for good. A node that takes them from its command line, or from an old
-//! snapshot, counts its majorities wrongly.
+//! Asks the replicas for their members. A node that takes them from its command line, from an old snapshot or from a truncated entry
+//! counts its majorities wrongly.
 //!
-//! Invariant: only a replica that has shown all audited keys is asked, so it has applied the log beyond the removal.
+//! Invariant: a follower's list counts only if it has shown all audited keys. A missing answer neither ends nor prolongs a list.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use cluster::control::{ClusterControl, ProcessState};
 use judge::audit_rules::{self, Answers};
-use rundir::audit::{MemberList, Removal};
+use rundir::audit::{MemberList, Members, Removal};
 use rundir::layout::RunDir;
-use rundir::{FaultOutcome, FaultSpan};
+use rundir::{FaultOutcome, FaultSpan, Nanos};
 use stores::system::{NodeId, Role};
+use stores::view::Membership;
 
 use super::Auditor;
 
-const TIMEOUT: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_millis(200);
 /// What a list gets beyond the patience for a key, because stores often cache their lists or spread them by gossip.
 const MORE_PATIENCE: Duration = Duration::from_secs(12);
@@ -23,7 +25,7 @@ impl Auditor {
     /// and a new leader may then take it back.
     pub(super) fn committed_removal(&self, dir: &RunDir, spans: &[FaultSpan]) -> Option<Removal> {
         let ledger = dir.ledger_entries().ok()?;
-        let patience_ns = self.keys().record.patience_ns.saturating_add(self.clock.span(MORE_PATIENCE));
+        let patience_ns = self.list_patience_ns();
         spans.iter().find_map(|span| {
             let node = ledger.iter().find(|entry| Some(entry.id.0) == span.id)?.target.removed_for_good()?;
             let FaultOutcome::Installed { effective, .. } = span.outcome else { return None };
@@ -40,40 +42,78 @@ impl Auditor {
         })
     }
 
-    /// Asks until no replica lists the removed node, or until one has done so for too long.
-    pub(super) async fn read_member_lists(&self, mut removal: Removal) {
-        let replicas = {
-            let record = &self.keys().record;
-            let right = record.readings.iter().filter(|reading| Answers::of(record, reading).are_right());
-            let mut replicas: Vec<NodeId> = right.filter_map(|reading| Some(reading.replica?.node)).collect();
-            replicas.retain(|node| !record.gaps.contains_key(node));
-            replicas
-        };
-        let deadline = self.clock.now().saturating_add(removal.patience_ns.saturating_mul(2));
+    fn list_patience_ns(&self) -> Nanos {
+        self.keys().record.patience_ns.saturating_add(self.clock.span(MORE_PATIENCE))
+    }
+
+    /// The replicas that have shown all audited keys, or the same digest as one that has.
+    fn current_replicas(&self) -> BTreeSet<NodeId> {
+        let record = &self.keys().record;
+        let right = record.readings.iter().filter(|reading| Answers::of(record, reading).are_right());
+        let mut replicas: BTreeSet<NodeId> =
+            right.filter_map(|reading| Some(reading.replica?.node)).collect();
+        if let Some(round) = record.digests.last().filter(|round| round.agrees() && !replicas.is_empty()) {
+            replicas.extend(round.digests.keys());
+        }
+        replicas.retain(|node| !record.gaps.contains_key(node));
+        replicas
+    }
+
+    /// Asks until no list is suspect, or until one has been wrong for too long.
+    pub(super) async fn read_member_lists(&self, mut removal: Option<Removal>, spans: &[FaultSpan]) {
+        let replicas = self.current_replicas();
+        let mut running = self.serving();
+        running.retain(|node| self.cluster.process(*node) == ProcessState::Running);
+        // A node whose removal has an unknown outcome may still be a member, and may lead.
+        let (outside, mut expected): (Vec<_>, Vec<_>) =
+            running.into_iter().partition(|node| self.cluster.is_outside(*node));
+        // Each role has its own members.
+        let role = |node: &NodeId| self.facts.role_of(*node).map(|role| &role.name);
+        let is_compared = |node: &NodeId| role(node) == replicas.first().and_then(role);
+        expected.retain(is_compared);
+        let mut members = Members { expected, patience_ns: self.list_patience_ns(), ..Members::default() };
+        let deadline = self.clock.now().saturating_add(members.patience_ns.saturating_mul(2));
+        let mut lists = BTreeMap::new();
         loop {
-            for &node in &replicas {
-                let earlier = removal.lists.remove(&node);
-                removal.lists.extend(self.member_list(node, earlier).await.map(|list| (node, list)));
+            for &node in replicas.iter().chain(&outside) {
+                let list = self.member_list(node, lists.get(&node)).await;
+                lists.extend(list.map(|list| (node, list)));
             }
-            if audit_rules::suspect_lists(&removal).next().is_none()
-                || audit_rules::wrong_member_list(&removal).is_some()
-                || self.clock.now() >= deadline
-            {
+            members.lists.clone_from(&lists);
+            members
+                .lists
+                .retain(|node, list| is_compared(node) && (list.is_leader || replicas.contains(node)));
+            let mut is_suspect = !audit_rules::missing_members(&members).is_empty();
+            let mut is_wrong = audit_rules::lasting_missing_member(&members).is_some();
+            if let Some(removal) = &mut removal {
+                removal.lists.clone_from(&lists);
+                removal.lists.retain(|node, _| replicas.contains(node));
+                is_suspect |= audit_rules::suspect_lists(removal).next().is_some();
+                is_wrong |= audit_rules::wrong_member_list(removal).is_some();
+            }
+            if !is_suspect || is_wrong || self.clock.now() >= deadline {
                 break;
             }
             tokio::time::sleep(INTERVAL).await;
         }
-        self.keys().record.removal = Some(removal);
+        if !lists.is_empty() && spans.iter().any(|span| matches!(&*span.kind, "add-member" | "remove-member"))
+        {
+            members.silent = replicas.iter().copied().filter(|node| !lists.contains_key(node)).collect();
+        }
+        let record = &mut self.keys().record;
+        (record.members, record.removal) = (members, removal);
     }
 
-    async fn member_list(&self, node: NodeId, earlier: Option<MemberList>) -> Option<MemberList> {
+    async fn member_list(&self, node: NodeId, earlier: Option<&MemberList>) -> Option<MemberList> {
         let (system, spec) = (self.cluster.system(), self.cluster.spec(node)?);
+        let timeout = self.status_timeout().max(Duration::from_nanos(self.settings.within_ns));
         let until = self.clock.now();
-        let voters =
-            system.listed_members(&spec, TIMEOUT).await.filter(|list| !list.voters.is_empty())?.voters;
-        let is_leader = system.observe_fresh(&spec, TIMEOUT).await?.role? == Role::Leader;
-        let same = earlier.filter(|list| list.voters == voters && list.is_leader == is_leader);
+        let Membership { voters, learners, .. } =
+            system.listed_members(&spec, timeout).await.filter(|list| !list.voters.is_empty())?;
+        let is_leader = system.observe_fresh(&spec, timeout).await?.role? == Role::Leader;
+        let same = earlier
+            .filter(|list| list.voters == voters && list.learners == learners && list.is_leader == is_leader);
         let since = same.map_or_else(|| self.clock.now(), |list| list.since);
-        Some(MemberList { voters, is_leader, since, until })
+        Some(MemberList { voters, learners, is_leader, since, until })
     }
 }

@@ -8,6 +8,7 @@ mod reading;
 mod replicas;
 mod sample;
 mod start_files;
+mod unknown_outcomes;
 mod writing;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,6 +34,7 @@ use super::timeline::Timeline;
 
 /// The least timeout of a call.
 const OP_TIMEOUT_MIN: Duration = Duration::from_millis(250);
+const STATUS_TIMEOUT_MIN: Duration = Duration::from_secs(1);
 /// How long a wrong answer must last, beside the time that the store may take to converge or to catch up.
 const PATIENCE: Duration = Duration::from_secs(3);
 /// How long an acknowledged write may still be on its way to a replica when a fault begins.
@@ -104,9 +106,8 @@ impl Auditor {
         if !sample.is_empty() {
             wait.with("auditing the replicas", replicas::read_all(self, sample)).await?;
         }
-        if let Some(removal) = self.committed_removal(dir, &spans) {
-            wait.with("auditing the members", self.read_member_lists(removal)).await?;
-        }
+        let removal = self.committed_removal(dir, &spans);
+        wait.with("auditing the members", self.read_member_lists(removal, &spans)).await?;
         Some(self.keys().record.clone())
     }
 
@@ -133,6 +134,11 @@ impl Auditor {
     fn takes_many_clients(&self) -> bool {
         let limits = self.facts.limits;
         self.facts.speaker != Speaker::Program && limits.clients.is_none() && limits.rate().is_none()
+    }
+
+    /// A node gets as long for its status as for a call.
+    fn status_timeout(&self) -> Duration {
+        self.suite.op_timeout().max(STATUS_TIMEOUT_MIN)
     }
 
     /// When a wait that begins now is over, by the clock of the run.

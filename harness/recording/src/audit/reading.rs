@@ -68,6 +68,16 @@ impl Auditor {
 
     /// Writes next to the wrong keys and reads them again, until none is left, one is known to last, or the time is over.
     pub(super) async fn settle(&self, readers: &mut Readers, reading: &mut Reading) {
+        self.settle_with(readers, reading, async |_| {}).await;
+    }
+
+    /// Like [`Self::settle`], and calls `after_round` before the rules see the answers of a round.
+    pub(super) async fn settle_with(
+        &self,
+        readers: &mut Readers,
+        reading: &mut Reading,
+        mut after_round: impl AsyncFnMut(&Reading),
+    ) {
         let begun = self.clock.now();
         let is_local = reading.replica.is_some_and(|replica| replica.method == ReadMethod::LocalRead);
         let mut ordinary: Option<Readers> = None;
@@ -90,6 +100,7 @@ impl Auditor {
             tokio::time::sleep(pause).await;
             self.look_for_neighbours(readers, reading).await;
             reading.reads.extend(self.read(&mut readers.callers, named(&round.open_keys)).await);
+            after_round(reading).await;
         }
     }
 
@@ -152,7 +163,7 @@ impl Auditor {
         }
     }
 
-    async fn look_for_neighbours(&self, readers: &mut Readers, reading: &mut Reading) {
+    pub(super) async fn look_for_neighbours(&self, readers: &mut Readers, reading: &mut Reading) {
         let unshown = reading.neighbours.iter().filter(|neighbour| neighbour.shown.is_none());
         let keys =
             unshown.map(|neighbour| (neighbour.side.name(neighbour.of, neighbour.number), neighbour.number));
@@ -167,7 +178,13 @@ impl Auditor {
     }
 
     /// Writes a second value until the replica shows it, or is too late. The replica may drop most writes.
-    async fn rewrite(&self, writer: &mut Caller, readers: &mut Readers, reading: &mut Reading, key: u64) {
+    pub(super) async fn rewrite(
+        &self,
+        writer: &mut Caller,
+        readers: &mut Readers,
+        reading: &mut Reading,
+        key: u64,
+    ) {
         let begun = self.clock.now();
         let deadline = begun.saturating_add(audit_rules::prompt_ns(&self.keys().record, reading));
         reading.rewrites.insert(key, begun);

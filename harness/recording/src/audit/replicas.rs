@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::Instant;
 
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use judge::audit_rules::{self, Answers};
@@ -17,9 +17,9 @@ use stores::system::{NodeId, ReadMode, Role};
 
 use super::Auditor;
 use super::reading::Readers;
+use super::unknown_outcomes::Comparison;
 use crate::prober::RETRY_AFTER;
 
-const VIEW_TIMEOUT: Duration = Duration::from_secs(1);
 /// A node is asked to lead this often. It may have lagged at first.
 const ORDERS_MAX: u64 = 2;
 
@@ -28,15 +28,24 @@ pub(super) async fn read_all(auditor: &Arc<Auditor>, sample: Vec<u64>) {
     let cluster = &auditor.cluster;
     let is_up = |node: &NodeId| cluster.process(*node) == ProcessState::Running && !cluster.is_outside(*node);
     let (nodes, down): (Vec<NodeId>, Vec<NodeId>) = auditor.serving().into_iter().partition(is_up);
-    let mut tour = Tour { auditor, sample, nodes, gaps: BTreeMap::new(), visited: BTreeSet::new() };
+    let mut tour = Tour {
+        auditor,
+        sample,
+        nodes,
+        gaps: BTreeMap::new(),
+        visited: BTreeSet::new(),
+        unknown: Comparison::new(auditor),
+    };
     tour.gaps.extend(down.into_iter().map(|node| (node, Gap::Down)));
     let internal = cluster.nodes().into_iter().filter(|node| !auditor.facts.serves(*node));
     tour.gaps.extend(internal.map(|node| (node, Gap::NotCalled)));
     let gap = tour.visit_all().await;
+    let gap = if auditor.keys().record.digest_failure.is_some() { Gap::NoDigest } else { gap };
     let gap = if tour.has_violation() { Gap::AfterViolation } else { gap };
     for node in tour.unvisited() {
         tour.gaps.entry(node).or_insert(gap);
     }
+    tour.unknown.finish();
     auditor.keys().record.gaps = tour.gaps;
 }
 
@@ -48,6 +57,7 @@ struct Tour<'a> {
     gaps: BTreeMap<NodeId, Gap>,
     /// The nodes whose own state was asked for, unless it is worth asking again once they lead.
     visited: BTreeSet<NodeId>,
+    unknown: Comparison<'a>,
 }
 
 impl Tour<'_> {
@@ -57,7 +67,7 @@ impl Tour<'_> {
         let Some(&first) = self.nodes.first() else { return Gap::Down };
         if auditor.suite.system.nodes == 1 {
             let replica = Replica { node: first, method: ReadMethod::OnlyNode };
-            let reading = self.read(auditor.readers_through(first), Some(replica)).await;
+            let reading = self.read(&mut auditor.readers_through(first), Some(replica)).await;
             self.add(reading, replica);
             return Gap::NoAnswer;
         }
@@ -83,6 +93,7 @@ impl Tour<'_> {
         if reports_leader {
             self.lead_by_orders().await;
             self.lead_by_pauses(auditor.settings.pauses).await;
+            self.revisit_earlier_leaders().await;
             Gap::NeverLed
         } else {
             self.pause_each_node().await;
@@ -108,16 +119,15 @@ impl Tour<'_> {
         self.sample.iter().copied().filter(|key| !record.is_rewritten(*key)).collect()
     }
 
-    async fn read(&self, mut readers: Readers, replica: Option<Replica>) -> Reading {
-        let mut reading =
-            Reading { replica, ..self.auditor.first_pass(&mut readers, &self.intact_keys()).await };
-        self.auditor.settle(&mut readers, &mut reading).await;
+    async fn read(&self, readers: &mut Readers, replica: Option<Replica>) -> Reading {
+        let mut reading = Reading { replica, ..self.auditor.first_pass(readers, &self.intact_keys()).await };
+        self.auditor.settle(readers, &mut reading).await;
         reading
     }
 
     /// Reads the state of whichever node answers.
     async fn read_through(&self, home: NodeId) {
-        let reading = self.read(self.auditor.readers_through(home), None).await;
+        let reading = self.read(&mut self.auditor.readers_through(home), None).await;
         self.auditor.keys().record.readings.push(reading);
     }
 
@@ -163,6 +173,7 @@ impl Tour<'_> {
                 auditor.keys().record.keys.remove(key);
             }
         }
+        let mut right = Vec::new();
         for (node, mut readers, mut reading) in passes {
             let replica = Replica { node, method: ReadMethod::LocalRead };
             reading.replica = Some(replica);
@@ -170,8 +181,30 @@ impl Tour<'_> {
                 auditor.settle(&mut readers, &mut reading).await;
             }
             self.add(reading, replica);
+            if self.is_right(node) {
+                let reads = self.unknown.read(&mut readers).await;
+                self.unknown.add(node, reads);
+                right.push((replica, readers));
+            }
+        }
+        for (replica, mut readers) in right {
+            self.unknown.settle(replica, &mut readers).await;
         }
         true
+    }
+
+    /// Whether a replica that was read has shown all acknowledged keys.
+    fn is_right(&self, node: NodeId) -> bool {
+        !self.gaps.contains_key(&node) && !self.has_violation()
+    }
+
+    /// A call of unknown outcome may have taken effect after a leader was read. So a leader that lacked it must lead once more.
+    async fn revisit_earlier_leaders(&mut self) {
+        let others = &BTreeSet::from_iter(self.nodes.iter().copied()) - &self.unknown.behind();
+        let visited = std::mem::replace(&mut self.visited, others);
+        self.lead_by_orders().await;
+        self.lead_by_pauses(self.auditor.settings.pauses).await;
+        self.visited = visited;
     }
 
     /// A replica that shows no writes may lag, be a witness, or drop them all. Only the last kind leads with wrong answers.
@@ -187,22 +220,33 @@ impl Tour<'_> {
         // Some leaders answer reads only after a write of their own term.
         self.auditor.write_new_key(&mut self.auditor.prober.through(node)).await;
         let own = self.auditor.readers_of(node, ReadMode::ByRules);
-        let reading = self.read(own.unwrap_or_else(|| self.auditor.readers_through(node)), None).await;
+        let mut readers = own.unwrap_or_else(|| self.auditor.readers_through(node));
+        let reading = self.read(&mut readers, None).await;
+        let unknown =
+            if reading.reads.is_empty() { Vec::new() } else { self.unknown.read(&mut readers).await };
         if self.leader().await == Some(node) {
-            self.add(reading, Replica { node, method: ReadMethod::AsLeader });
+            let replica = Replica { node, method: ReadMethod::AsLeader };
+            self.add(reading, replica);
+            if self.is_right(node) {
+                self.unknown.add(node, unknown);
+                self.unknown.settle(replica, &mut readers).await;
+            }
         } else {
             self.auditor.keys().record.readings.push(reading);
         }
     }
 
-    /// The node that says that it leads, if no other running node says so too.
+    /// The node that says that it leads, if no other running node says so too. A node that is too slow to answer may be another leader.
     async fn leader(&self) -> Option<NodeId> {
         let cluster = &self.auditor.cluster;
         let mut leaders = Vec::new();
         for &node in self.nodes.iter().filter(|node| cluster.process(**node) == ProcessState::Running) {
-            let view = cluster.system().observe_fresh(&cluster.spec(node)?, VIEW_TIMEOUT).await;
-            if view.is_some_and(|view| view.role == Some(Role::Leader)) {
-                leaders.push(node);
+            let (asked, timeout) = (Instant::now(), self.auditor.status_timeout());
+            let view = cluster.system().observe_fresh(&cluster.spec(node)?, timeout).await;
+            match view.and_then(|view| view.role) {
+                Some(Role::Leader) => leaders.push(node),
+                None if asked.elapsed() >= timeout => return None,
+                _ => {}
             }
         }
         if let [only] = leaders[..] { Some(only) } else { None }

@@ -2,18 +2,19 @@
 //!
 //! Invariant: a key is known only while no call can still change it. So a writer may be aborted at any time.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use checker::history::{Key, Op};
+use checker::history::{Key, Op, Outcome};
 use rundir::Nanos;
 use rundir::audit::{AuditRecord, Change, KnownKey, key_name, value_of};
+use stores::client::Completion;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
 
 use super::{Auditor, write_of};
-use crate::prober::{Answer, Caller};
+use crate::prober::{Caller, RETRY_AFTER};
 use crate::timeline::Incoming;
 
 /// One in this many calls is a delete.
@@ -27,6 +28,8 @@ pub(super) struct Keys {
     pub(super) record: AuditRecord,
     /// When each call began that was the first one without an acknowledgement.
     pub(super) failures: Vec<Nanos>,
+    /// The calls that were neither acknowledged nor refused. Their `end` is their `start`.
+    pub(super) unknown: BTreeMap<u64, KnownKey>,
     /// The written keys that are to be deleted, the oldest first. A replica may then get the write and miss the delete.
     doomed: VecDeque<u64>,
     calls: u64,
@@ -44,6 +47,7 @@ impl Keys {
             doomed: written.map(|(key, _)| *key).step_by(DELETE_EVERY as usize).collect(),
             record,
             failures: Vec::new(),
+            unknown: BTreeMap::new(),
             calls: 0,
             written: 0,
             first_written_at: None,
@@ -157,11 +161,17 @@ impl Auditor {
             Change::Delete => Op::Delete { key: Key::new(key_name(key)) },
         };
         let start = self.clock.now();
-        match writer.attempt(&op).await {
-            Some(Answer { end, node, .. }) => {
-                self.keys().acknowledged(key, KnownKey { change, start, end, node })
-            }
-            None => self.keys().unacknowledged(start),
+        let call = KnownKey { change, start, end: start, node: None };
+        self.keys().unknown.insert(key, call);
+        let Completion { outcome, node } = writer.call(&op).await;
+        if !matches!(outcome, Outcome::Unknown(_)) {
+            self.keys().unknown.remove(&key);
+        }
+        if let Outcome::Ok(_) = outcome {
+            self.keys().acknowledged(key, KnownKey { end: self.clock.now(), node, ..call });
+        } else {
+            self.keys().unacknowledged(start);
+            tokio::time::sleep(RETRY_AFTER).await;
         }
     }
 }
