@@ -3,8 +3,10 @@
 //! Invariant: the directory itself stays, because it may be a mount; a copy is whole before anything is removed for it; all
 //! of it is synced before the proof is given. The caller sees to it that nobody uses the directory.
 
+pub(crate) mod beside;
 pub mod storage;
 
+use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
@@ -242,8 +244,15 @@ fn files(directory: &Path) -> Result<Vec<PathBuf>, DataError> {
 
 /// Removes what is in a directory.
 fn clear(directory: &Path) -> Result<(), DataError> {
+    clear_entries(directory, |_| true)
+}
+
+fn clear_entries(directory: &Path, is_chosen: fn(&OsStr) -> bool) -> Result<(), DataError> {
     for entry in fs::read_dir(directory).map_err(failed("list", directory))? {
         let entry = entry.map_err(failed("list", directory))?;
+        if !is_chosen(&entry.file_name()) {
+            continue;
+        }
         let path = entry.path();
         let is_directory = entry.file_type().map_err(failed("look at", &path))?.is_dir();
         if is_directory { fs::remove_dir_all(&path) } else { fs::remove_file(&path) }
@@ -254,10 +263,17 @@ fn clear(directory: &Path) -> Result<(), DataError> {
 
 /// Copies all files, directories and symbolic links, and makes the copies durable. Returns the number of files.
 fn copy_files(from: &Path, to: &Path) -> Result<usize, DataError> {
+    copy_entries(from, to, |_| true)
+}
+
+fn copy_entries(from: &Path, to: &Path, is_chosen: fn(&OsStr) -> bool) -> Result<usize, DataError> {
     fs::create_dir_all(to).map_err(failed("create", to))?;
     let mut count = 0;
     for entry in fs::read_dir(from).map_err(failed("list", from))? {
         let entry = entry.map_err(failed("list", from))?;
+        if !is_chosen(&entry.file_name()) {
+            continue;
+        }
         let source = entry.path();
         let target = to.join(entry.file_name());
         let about = entry.metadata().map_err(failed("look at", &source))?;

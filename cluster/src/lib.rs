@@ -38,6 +38,7 @@ pub mod switch;
 pub mod timed_log;
 mod tracer;
 pub mod usage;
+pub mod written;
 
 pub use stores::{client, edit, ids, messages, order, storage, system, view};
 

@@ -1,18 +1,16 @@
-//! The open sockets and files of a node: the addresses at which they listen, and files that they write.
+//! The addresses at which a node listens.
 //!
-//! For people who describe a store: a server that listens on a wrong address, or keeps its data in a directory that all nodes
-//! share, looks like one that loses data. Reference: proc(5), `/proc/PID/net/tcp` and `/proc/PID/fdinfo`.
+//! Reference: proc(5), `/proc/PID/net/tcp`.
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
 
 /// A socket that listens, in `/proc/net/tcp`.
 const LISTEN: &str = "0A";
 
 /// The listening addresses on the host of a process.
 pub(crate) fn listens(process: i32) -> Vec<SocketAddr> {
+    let process = crate::procfs::live_thread(process);
     let mut found = Vec::new();
     for table in ["tcp", "tcp6"] {
         let lines = fs::read_to_string(format!("/proc/{process}/net/{table}")).unwrap_or_default();
@@ -43,28 +41,6 @@ fn listening(line: &str) -> Option<SocketAddr> {
     Some(SocketAddr::new(address, port))
 }
 
-/// The regular files outside of a directory that a process has open for writing.
-pub(crate) fn writes_outside(process: i32, directory: &Path) -> Vec<PathBuf> {
-    let Ok(open) = fs::read_dir(format!("/proc/{process}/fd")) else { return Vec::new() };
-    let written = open.flatten().filter_map(|entry| {
-        let number = entry.file_name().into_string().ok()?;
-        let info = fs::read_to_string(format!("/proc/{process}/fdinfo/{number}")).ok()?;
-        let flags = info.lines().find_map(|line| line.strip_prefix("flags:"))?;
-        let flags = i32::from_str_radix(flags.trim(), 8).ok()?;
-        let path = fs::read_link(entry.path()).ok()?;
-        let writes = flags & libc::O_ACCMODE != libc::O_RDONLY;
-        // A process in a container has other files under the same paths, and no other node sees those.
-        let opened = fs::metadata(entry.path()).ok()?;
-        let at_path = fs::metadata(&path).ok()?;
-        let is_shared = opened.is_file() && opened.dev() == at_path.dev() && opened.ino() == at_path.ino();
-        (writes && is_shared && !path.starts_with(directory)).then_some(path)
-    });
-    let mut written: Vec<PathBuf> = written.collect();
-    written.sort();
-    written.dedup();
-    written
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -74,17 +50,5 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let own = std::process::id() as i32;
         assert!(listens(own).contains(&listener.local_addr().unwrap()));
-    }
-
-    #[test]
-    fn files_elsewhere_are_found() {
-        let here = tempfile::tempdir().unwrap();
-        let elsewhere = tempfile::tempdir().unwrap();
-        let path = elsewhere.path().canonicalize().unwrap().join("journal");
-        let _open = fs::File::create(&path).unwrap();
-        let _mine = fs::File::create(here.path().join("journal")).unwrap();
-        let found = writes_outside(std::process::id() as i32, &here.path().canonicalize().unwrap());
-        assert!(found.contains(&path), "{found:?}");
-        assert!(!found.iter().any(|path| path.starts_with(here.path())), "{found:?}");
     }
 }

@@ -60,6 +60,12 @@ pub fn folder(path: &Path) -> io::Result<PathBuf> {
     Ok(second)
 }
 
+/// Notes a second path that was made elsewhere, for [`of_user`].
+pub(crate) fn note(first: &Path, second: &Path) {
+    let first = of_user(first);
+    MADE.lock().unwrap_or_else(PoisonError::into_inner).insert(0, (first, second.to_owned()));
+}
+
 /// A path as the user knows it, for messages. A second path exists only inside the sandbox.
 pub(crate) fn of_user(path: &Path) -> PathBuf {
     let made = MADE.lock().unwrap_or_else(PoisonError::into_inner);

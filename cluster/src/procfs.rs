@@ -11,6 +11,8 @@ use std::time::Duration;
 /// The kernel shows hundredths of a second to programs, whatever it counts in itself.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
 const PF_FORKNOEXEC: u32 = 0x40;
+/// PF_EXITING and PF_SIGNALED.
+const PF_DYING: u64 = 0x404;
 
 /// The fields of `/proc/PID/stat` that matter here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,9 +68,31 @@ pub(crate) fn threads(process: i32) -> Vec<Stat> {
     numbers(&tasks).into_iter().filter_map(|id| read_stat(&format!("{tasks}/{id}/stat"))).collect()
 }
 
-/// One process, if it exists (also as a zombie).
+/// One process, if it exists (also as a zombie). If only its main thread has exited, the state is that of another thread.
 pub(crate) fn process(id: i32) -> Option<Stat> {
-    read_stat(&format!("/proc/{id}/stat"))
+    let main = read_stat(&format!("/proc/{id}/stat"))?;
+    Some(Stat { state: survivor(&main).unwrap_or(main).state, ..main })
+}
+
+/// The id under which `/proc` shows the memory, descriptors and namespaces of a process. A main thread that has exited has none.
+pub(crate) fn live_thread(id: i32) -> i32 {
+    read_stat(&format!("/proc/{id}/stat")).and_then(|main| survivor(&main)).map_or(id, |thread| thread.id)
+}
+
+/// The oldest thread that goes on after this main thread has exited.
+fn survivor(main: &Stat) -> Option<Stat> {
+    if main.state != 'Z' || main.threads < 2 {
+        return None;
+    }
+    let tasks = format!("/proc/{}/task", main.id);
+    numbers(&tasks).into_iter().find_map(|id| parse_start(&format!("{tasks}/{id}/stat"), parse_unless_dying))
+}
+
+/// When a whole process exits, each of its threads gets SIGKILL.
+fn parse_unless_dying(line: &str) -> Option<Stat> {
+    let field = |at| line[line.rfind(')')? + 1..].split_whitespace().nth(at)?.parse::<u64>().ok();
+    let (flags, pending) = (field(6)?, field(28)?);
+    parse_stat(line).filter(|_| flags & PF_DYING == 0 && pending & (1 << (libc::SIGKILL - 1)) == 0)
 }
 
 /// How long a process was on a processor, in user code and in the kernel.
@@ -80,17 +104,17 @@ pub(crate) fn processor_time(id: i32) -> Option<Duration> {
 pub(crate) fn resident_bytes(id: i32) -> Option<u64> {
     // SAFETY: sysconf only reads a number of the system.
     let page = u64::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).ok()?;
-    parse_start(&format!("/proc/{id}/statm"), parse_resident_pages).map(|pages| pages * page)
+    parse_start(&format!("/proc/{}/statm", live_thread(id)), parse_resident_pages).map(|pages| pages * page)
 }
 
 /// How many bytes of writable memory a process has of its own, used or not: what `RLIMIT_DATA` is compared with.
 pub(crate) fn data_bytes(id: i32) -> Option<u64> {
-    parse_data_bytes(&String::from_utf8_lossy(&fs::read(format!("/proc/{id}/status")).ok()?))
+    parse_data_bytes(&String::from_utf8_lossy(&fs::read(format!("/proc/{}/status", live_thread(id))).ok()?))
 }
 
 /// The network namespace that a process is in; zombies are in none.
 pub(crate) fn network_of(process: i32) -> Option<u64> {
-    fs::metadata(format!("/proc/{process}/ns/net")).ok().map(|namespace| namespace.ino())
+    fs::metadata(format!("/proc/{}/ns/net", live_thread(process))).ok().map(|namespace| namespace.ino())
 }
 
 fn numbers(directory: &str) -> Vec<i32> {

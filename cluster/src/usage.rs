@@ -35,7 +35,7 @@ impl ResourceUsage {
         for process in processes {
             usage.threads += u64::from(procfs::process(*process)?.threads);
             usage.allocated += procfs::data_bytes(*process)?;
-            usage.add_descriptors(*process)?;
+            usage.add_descriptors(procfs::live_thread(*process))?;
         }
         (usage.threads > 0).then_some(usage)
     }

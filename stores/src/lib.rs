@@ -16,6 +16,7 @@ pub mod ids;
 pub mod intern;
 pub mod logs;
 pub mod messages;
+pub mod node_directory;
 mod observability;
 pub mod obstacle;
 pub mod order;

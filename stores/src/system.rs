@@ -13,6 +13,7 @@ use crate::action::ActionCall;
 use crate::client::Client;
 use crate::error::ControlError;
 use crate::facts::ToldEvents;
+use crate::node_directory::DataLocation;
 use crate::order::{Failpoint, Order, OrderKind};
 
 pub use crate::edit::FileEdit;
@@ -227,6 +228,11 @@ pub struct HostCommand {
 pub trait NodeHosts: Send + Sync {
     /// Gives a command the host name, `/dev/shm` and IPC objects of the host with this address. It keeps the clients' network.
     fn enter(&self, address: IpAddr, command: &mut std::process::Command) -> std::io::Result<()>;
+
+    /// The folder that all nodes and clients of the cluster share.
+    fn shared_folder(&self) -> Option<&Path> {
+        None
+    }
 }
 
 /// A replicated store that raftcheck can run.
@@ -239,6 +245,12 @@ pub trait System: Send + Sync {
     /// What else the harness needs to know about it.
     fn facts(&self) -> StoreFacts {
         self.capabilities().facts()
+    }
+
+    /// Where this node may keep its data.
+    fn data_location(&self, node: NodeId) -> DataLocation {
+        let _ = node;
+        DataLocation::DataDirectory
     }
 
     /// Receives the hosts of its cluster, before the first node starts.

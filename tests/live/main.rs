@@ -12,6 +12,7 @@ mod support;
 
 mod ask;
 mod checks;
+mod data_places;
 mod designs;
 mod ending;
 mod events;

@@ -49,7 +49,8 @@ class Storage:
         self.entries.drop_rest()
         self.term = max(self.term, self.position()[0])
         if has("second-disk"):
-            self.second_disk = os.open(f"{self.folder}/../second-disk", os.O_RDWR | os.O_CREAT)
+            # Disk faults spare a cache beside the data.
+            self.second_disk = os.open(f"{self.folder}/../second-disk.cache", os.O_RDWR | os.O_CREAT)
             if promises := os.pread(self.second_disk, 200, 0):
                 self.term, self.vote, self.promised = json.loads(promises)
 

@@ -137,12 +137,11 @@ pub(super) fn filter() -> &'static [libc::sock_filter] {
     &FILTER
 }
 
-/// Whether this is one of these calls, and none that can also wait for a pipe, a socket or a device.
+/// Whether this is one of these calls, and no write, which can also wait for a pipe, a socket or a device.
 #[cfg(target_arch = "x86_64")]
 pub(crate) fn is_on_files_only(number: libc::c_long) -> bool {
     let may_wait = |operation: &Operation, names: &Names| {
-        matches!(names, Names::Opened(_))
-            || (*operation == Operation::Write && matches!(names, Names::Descriptor(_)))
+        *operation == Operation::Write && matches!(names, Names::Descriptor(_))
     };
     CALLS.iter().any(|(call, operation, names)| *call == number && !may_wait(operation, names))
 }
@@ -277,7 +276,7 @@ fn opened(path: PathBuf, flags: i32) -> Option<(PathBuf, Target)> {
 }
 
 /// A path that begins in the directory of this descriptor, unless it is absolute.
-fn absolute(thread: i32, directory: i32, path: PathBuf) -> Option<PathBuf> {
+pub(super) fn absolute(thread: i32, directory: i32, path: PathBuf) -> Option<PathBuf> {
     Some(plain(&if path.is_absolute() { path } else { of_descriptor(thread, directory)?.join(path) }))
 }
 
@@ -299,11 +298,11 @@ fn name_unnamed(path: PathBuf) -> PathBuf {
     }
 }
 
-fn memory(thread: i32) -> Option<File> {
+pub(super) fn memory(thread: i32) -> Option<File> {
     File::open(format!("/proc/{thread}/mem")).ok()
 }
 
-fn read<const LENGTH: usize>(memory: &File, address: u64) -> Option<[u8; LENGTH]> {
+pub(super) fn read<const LENGTH: usize>(memory: &File, address: u64) -> Option<[u8; LENGTH]> {
     let mut bytes = [0; LENGTH];
     memory.read_exact_at(&mut bytes, address).ok()?;
     Some(bytes)

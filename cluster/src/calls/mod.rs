@@ -1,19 +1,21 @@
 //! The system calls of a node that the kernel hands to the harness before it carries them out.
 //!
-//! Linux allows one listener for a process, so watched syncs, crash points and the list of loaded files share it.
+//! Linux allows one listener for a process, so watched syncs, crash points and the lists of loaded and written files share it.
 //! Invariant: the thread that answers runs before the process does, because even a failed `exec` writes.
 
+mod access;
 mod files;
 mod listener;
 mod loading;
 mod view;
 
 use std::io;
-use std::sync::{Arc, LazyLock, mpsc};
+use std::sync::{Arc, OnceLock, mpsc};
 use std::time::Instant;
 
 use crate::seccomp::{RETURN, op};
 use crate::spawn;
+pub(crate) use access::{Access, AccessCall};
 #[cfg(target_arch = "x86_64")]
 pub(crate) use files::is_on_files_only;
 pub(crate) use files::{FileCall, Operation};
@@ -36,6 +38,14 @@ pub(crate) trait CallHandler: Send {
 
     /// Sees such a call before it goes on.
     fn sees_load(&mut self, _: &LoadCall) {}
+
+    /// Whether the handler wants to see each open, rename and sync.
+    fn wants_accesses(&self) -> bool {
+        false
+    }
+
+    /// Sees such a call before it goes on.
+    fn sees_access(&mut self, _: &AccessCall) {}
 
     /// True if it answers this call, now or later.
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool;
@@ -71,18 +81,19 @@ pub(crate) fn listen(handlers: Vec<Box<dyn CallHandler>>) -> io::Result<Option<C
 
 /// The filter that hands over what these handlers want, and no more.
 fn filter_for(handlers: &[Box<dyn CallHandler>]) -> &'static [libc::sock_filter] {
-    type Filter = LazyLock<Vec<libc::sock_filter>>;
-    static LOADS: Filter = LazyLock::new(|| loading::filter_before(&[op(RETURN, libc::SECCOMP_RET_ALLOW)]));
-    static LOADS_AND_SYNCS: Filter = LazyLock::new(|| loading::filter_before(&listener::SYNCS));
-    static LOADS_AND_CHANGES: Filter = LazyLock::new(|| loading::filter_before(files::filter()));
-    let wants_all = handlers.iter().any(|handler| handler.wants_all());
-    match handlers.iter().filter(|handler| handler.wants_loads()).count() {
-        0 if wants_all => files::filter(),
-        0 => &listener::SYNCS,
-        _ if wants_all => &LOADS_AND_CHANGES,
-        loaders if loaders < handlers.len() => &LOADS_AND_SYNCS,
-        _ => &LOADS,
-    }
+    static FILTERS: [[[OnceLock<Vec<libc::sock_filter>>; 2]; 2]; 3] =
+        [const { [const { [const { OnceLock::new() }; 2] }; 2] }; 3];
+    let (level, changes): (usize, &[libc::sock_filter]) = match () {
+        () if handlers.iter().any(|handler| handler.wants_all()) => (2, files::filter()),
+        () if handlers.iter().any(|handler| !handler.wants_loads()) => (1, &listener::SYNCS),
+        () => (0, &const { [op(RETURN, libc::SECCOMP_RET_ALLOW)] }),
+    };
+    let loads = handlers.iter().any(|handler| handler.wants_loads());
+    let accesses = handlers.iter().any(|handler| handler.wants_accesses());
+    FILTERS[level][usize::from(loads)][usize::from(accesses)].get_or_init(|| {
+        let filter = if loads { loading::filter_before(changes) } else { changes.to_vec() };
+        if accesses { access::filter_before(&filter) } else { filter }
+    })
 }
 
 fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
@@ -96,6 +107,11 @@ fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
                     handler.sees_load(&load);
                 }
                 let files = if watches_changes { FileCall::all_of(&call) } else { Vec::new() };
+                if let Some(handler) = handlers.iter_mut().find(|handler| handler.wants_accesses())
+                    && let Some(access) = AccessCall::of(&call, &files)
+                {
+                    handler.sees_access(&access);
+                }
                 let is_taken = handlers
                     .iter_mut()
                     .any(|handler| files.iter().any(|file| handler.takes(listener, &call, file)));

@@ -12,6 +12,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
 use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+use stores::node_directory::{self, DataLocation};
 
 use super::FileCall;
 
@@ -25,6 +26,7 @@ type RootId = (u64, u64);
 #[derive(Clone, Debug)]
 pub(crate) struct DataView {
     directory: PathBuf,
+    location: DataLocation,
     own_root: Option<RootId>,
     containers: Vec<(RootId, Vec<MountPoint>)>,
 }
@@ -38,20 +40,42 @@ struct MountPoint {
 }
 
 impl DataView {
-    pub(crate) fn of(directory: PathBuf) -> Self {
-        Self { directory, own_root: root_id("/"), containers: Vec::new() }
+    pub(crate) fn of(directory: PathBuf, location: DataLocation) -> Self {
+        Self { directory, location, own_root: root_id("/"), containers: Vec::new() }
     }
 
     pub(crate) fn directory(&self) -> &Path {
         &self.directory
     }
 
-    /// The path of the file relative to the data directory. `None` if it lies elsewhere.
+    /// The path of the file relative to the data directory. `None` if it lies outside the node's directory.
     pub(crate) fn find(&mut self, file: &FileCall) -> Option<PathBuf> {
-        self.find_path(file.thread, &file.path).or_else(|| self.find_path(file.thread, &file.resolved()?))
+        if let Some(below) = self.find_path(file.thread, &file.path) {
+            return Some(below);
+        }
+        let resolved = file.resolved();
+        let below = resolved.as_ref().and_then(|path| self.find_path(file.thread, path));
+        below.or_else(|| Some(Path::new("..").join(self.beside(resolved.as_ref().unwrap_or(&file.path))?)))
     }
 
-    fn find_path(&mut self, thread: i32, path: &Path) -> Option<PathBuf> {
+    /// The path relative to the node's directory, if faults reach the file there.
+    pub(crate) fn beside<'p>(&self, path: &'p Path) -> Option<&'p Path> {
+        let below = path.strip_prefix(self.directory.parent()?).ok()?;
+        (self.location == DataLocation::Host && !self.is_of_harness(path)).then_some(below)
+    }
+
+    /// Whether the path leads to one of the harness's files in the directory of a node.
+    pub(crate) fn is_of_harness(&self, path: &Path) -> bool {
+        let in_run = self.directory.ancestors().nth(3).and_then(|run| path.strip_prefix(run).ok());
+        in_run.and_then(|path| path.iter().nth(2)).is_some_and(node_directory::is_of_harness)
+    }
+
+    pub(crate) fn is_in_container(&self, thread: i32) -> bool {
+        root_id(&format!("/proc/{thread}/root")) != self.own_root
+    }
+
+    /// The path below the data directory. `None` if the file lies elsewhere.
+    pub(crate) fn find_path(&mut self, thread: i32, path: &Path) -> Option<PathBuf> {
         if let Ok(below) = path.strip_prefix(&self.directory) {
             return Some(below.to_owned());
         }
@@ -138,6 +162,15 @@ pub(super) fn resolve_directories(thread: i32, path: &Path) -> Option<PathBuf> {
     let how = OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
     let directory = openat2(root, path.parent()?, how).ok()?;
     Some(fs::read_link(format!("/proc/self/fd/{}", directory.as_raw_fd())).ok()?.join(path.file_name()?))
+}
+
+/// As [`resolve_directories`], and the file itself may be a link, even to a file that does not exist yet.
+pub(super) fn resolve(thread: i32, path: &Path) -> Option<PathBuf> {
+    let path = resolve_directories(thread, path)?;
+    match fs::read_link(Path::new(&format!("/proc/{thread}/root")).join(path.strip_prefix("/").ok()?)) {
+        Ok(target) => resolve_directories(thread, &path.parent()?.join(target)),
+        Err(_) => Some(path),
+    }
 }
 
 /// The path without `.` and `..`.

@@ -128,6 +128,9 @@ impl ClusterControl for Cluster {
         let errors = host.disk_errors();
         let since = host.disk.as_ref().ok_or_else(|| no_disk(node))?.set_fault(fault)?;
         host.note_disk(fault, since, errors);
+        if fault != DiskFault::default() {
+            host.written.note_fault(crate::written::Reach::NodeDirectory);
+        }
         Ok(since)
     }
 

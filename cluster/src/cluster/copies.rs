@@ -5,24 +5,44 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use stores::node_directory::SHARED;
+
 use super::Cluster;
+use crate::data::beside;
 
 impl Cluster {
-    /// Copies the data of all nodes into a folder. They must have been stopped.
+    /// Copies the data of all nodes and their shared folder into a folder. They must have been stopped.
     pub fn save_files(&self, folder: &Path) -> io::Result<()> {
-        self.initial()
-            .iter()
-            .try_for_each(|node| copy(node.data_dir(), &folder.join(node.host().to_string())))
+        for node in self.initial() {
+            let saved = folder.join(node.host().to_string());
+            copy(node.data_dir(), &saved)?;
+            if node.written.has_data_beside() {
+                beside::replace(&node.home.directory, &beside::folder_of(&saved))
+                    .map_err(io::Error::other)?;
+            }
+        }
+        copy_unless_empty(&self.shared_folder, &folder.join(SHARED))
     }
 
     /// Gives the nodes the data of [`Self::save_files`], before their first start.
     pub(super) fn load_files(&self, folder: &Path) -> io::Result<()> {
         for node in self.initial() {
-            copy(&folder.join(node.host().to_string()), node.data_dir())?;
+            let saved = folder.join(node.host().to_string());
+            copy(&saved, node.data_dir())?;
+            if beside::folder_of(&saved).is_dir() {
+                beside::replace(&beside::folder_of(&saved), &node.home.directory)
+                    .map_err(io::Error::other)?;
+                node.written.note_data_beside();
+            }
             node.disk.iter().for_each(|disk| disk.make_durable());
         }
-        Ok(())
+        copy_unless_empty(&folder.join(SHARED), &self.shared_folder)
     }
+}
+
+fn copy_unless_empty(from: &Path, to: &Path) -> io::Result<()> {
+    let has_entries = from.read_dir().is_ok_and(|mut entries| entries.next().is_some());
+    if has_entries { copy(from, to) } else { Ok(()) }
 }
 
 /// Gives a folder of [`Cluster::save_files`] a second place. Nobody changes its files, so they are hard links where that is possible.

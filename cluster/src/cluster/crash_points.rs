@@ -74,6 +74,10 @@ impl Cluster {
             registry.remove_armed(armed);
             ControlError::Unsupported(why)
         })?;
+        if armed.points.iter().any(|point| crate::points::function_of(point).is_none()) {
+            let hosts = self.nodes.iter().filter(|node| armed.nodes.contains(&node.host()));
+            hosts.for_each(|node| node.written.note_fault(crate::written::Reach::NodeDirectory));
+        }
         let injector = Injector { cluster, armed: armed.clone(), arrivals, entries, erred: Vec::new() };
         let (sender, hits) = oneshot::channel();
         spawn::task(async move { drop(sender.send(injector.run().await)) });

@@ -90,7 +90,7 @@ pub(super) async fn note_deaths(
             let program = exit.program.clone();
             let excused = of_a_fault || is_ending || host.is_damaged();
             if is_crash && !excused {
-                host.stalls.note_failure(exit.status);
+                host.note_failure(exit.status, None);
             }
             if is_crash || !is_ending {
                 host.deaths.add(ProcessDeath { node, at, program, signal, is_crash, excused });

@@ -4,14 +4,16 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
 use stores::error::ControlError;
+use stores::node_directory::DataLocation;
 use stores::storage::FileKind;
 
 use crate::control::no_disk;
 use crate::data;
-use crate::disk::{DiskEdit, DiskEditError};
+use crate::disk::{DiskEdit, DiskEditError, FaultyStorage};
 use crate::edit::{DataEdit, FileEdit};
 use crate::system::{NodeCommand, NodeId};
 use crate::timed_log::LineKind;
+use crate::written::Reach;
 
 use super::Cluster;
 use super::node::NodeHost;
@@ -34,9 +36,16 @@ impl Cluster {
             self.network.lost_power(id)?;
         }
         let mut losses = Vec::new();
-        let proof = disk.edit(edit, seed, &mut losses);
+        let is_power_failure = matches!(edit, DiskEdit::PowerFailure { .. });
+        let is_whole = is_power_failure || node.written.has_data_beside();
+        let reach = if is_whole { Reach::NodeDirectory } else { Reach::DataDirectory };
+        node.written.note_fault(reach);
+        let proof = disk.edit(edit, reach, seed, &mut losses).map(|proof| match node.data_beyond(reach) {
+            Some(data) if is_power_failure && losses.is_empty() => format!("nothing was lost, but {data}"),
+            _ => proof,
+        });
         node.mark(LineKind::Lost, &losses);
-        if proof.is_ok() && !matches!(edit, DiskEdit::PowerFailure { .. }) {
+        if proof.is_ok() && !is_power_failure {
             node.note_damage();
         }
         if proof.is_ok()
@@ -57,6 +66,7 @@ impl Cluster {
         if !node.is_down().await {
             return Err(ControlError::WrongState(format!("{id} is not down")));
         }
+        node.written.note_fault(Reach::DataDirectory);
         let proof = match self.system.edit(&node.spec(&self.nodes), &edit) {
             Some(command) => self.run_editor(node, command).await?,
             None => self.edit_named_files(node, edit).await?,
@@ -130,18 +140,32 @@ impl Cluster {
                 return Err(ControlError::WrongState(format!("{} is not down", node.host())));
             }
         }
-        let copies = match &edit {
-            DataEdit::Restore { of: Some(of), .. } => &self.node(*of)?.copies,
-            _ => &node.copies,
+        let source = match &edit {
+            DataEdit::Restore { of: Some(of), .. } => self.node(*of)?,
+            _ => node,
         };
         let paths = data::EditPaths {
             data: node.data_dir().to_owned(),
-            copies: copies.clone(),
+            copies: source.copies.clone(),
             other: other.map(|other| other.data_dir().to_owned()),
             storage: self.system.facts().storage_of(id).clone(),
         };
         let to_do = edit.clone();
-        let proof = edit_in_background(id, move || data::edit(&paths, &to_do)).await?;
+        let reach = note_reach(&edit, &held, source);
+        // A later restore may need the whole directory, even if that has no data yet.
+        let saves_all = matches!(edit, DataEdit::Save { .. }) && node.location == DataLocation::Host;
+        let work = move || {
+            let proof = data::edit(&paths, &to_do)?;
+            match reach {
+                Reach::NodeDirectory => Ok(proof + data::beside::edit(&paths, &to_do)?),
+                Reach::DataDirectory if saves_all => data::beside::edit(&paths, &to_do).map(|_| proof),
+                Reach::DataDirectory => Ok(proof),
+            }
+        };
+        let proof = edit_in_background(id, work).await?;
+        if let (DataEdit::Wipe, Some(FaultyStorage::Disk(disk))) = (&edit, &node.disk) {
+            disk.note_wiped();
+        }
         held.iter().for_each(|node| self.note_data_edit(node, &edit));
         held.iter().filter_map(|node| node.disk.as_ref()).for_each(|disk| disk.make_durable());
         if matches!(edit, DataEdit::Wipe | DataEdit::Restore { .. } | DataEdit::Swap { .. }) {
@@ -149,6 +173,21 @@ impl Cluster {
         }
         Ok(proof)
     }
+}
+
+/// Decides which files of these nodes an edit changes, and notes that as a fault. `source` has the copy that is restored.
+fn note_reach(edit: &DataEdit, nodes: &[&NodeHost], source: &NodeHost) -> Reach {
+    let is_save = matches!(edit, DataEdit::Save { .. });
+    let is_of_all_files =
+        is_save || matches!(edit, DataEdit::Wipe | DataEdit::Restore { .. } | DataEdit::Swap { .. });
+    let is_whole =
+        is_of_all_files && nodes.iter().chain([&source]).any(|node| node.written.has_data_beside());
+    let reach = if is_whole { Reach::NodeDirectory } else { Reach::DataDirectory };
+    // A wipe of a host that has never run misses nothing.
+    for node in nodes.iter().filter(|node| !is_save && node.lock().is_some()) {
+        node.written.note_fault(reach);
+    }
+    reach
 }
 
 /// Runs an edit of a node's files on a thread that may block.

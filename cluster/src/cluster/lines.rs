@@ -245,7 +245,7 @@ impl Cluster {
     /// [`Self::follow_logs`] before that too, or never.
     pub fn time_logs(&self, origin: Instant, speed: u32) -> io::Result<()> {
         for host in self.nodes.iter() {
-            let path = host.home.directory.join(TIMED_LOG);
+            let path = host.records.join(TIMED_LOG);
             host.tail().timed = Some(TimedLog::create(&path, host.host(), origin, speed)?);
         }
         crate::spawn::task(super::log_keeper::read_often(self.this.clone()));

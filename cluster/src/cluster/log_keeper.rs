@@ -28,7 +28,7 @@ pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
 
 impl LogKeeper {
     pub(super) fn of(nodes: &[NodeHost]) -> Self {
-        let paths = nodes.iter().map(|node| node.home.directory.join(TIMED_LOG));
+        let paths = nodes.iter().map(|node| node.records.join(TIMED_LOG));
         Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
     }
 

@@ -16,9 +16,11 @@ mod log_files;
 mod log_keeper;
 mod node;
 mod pace;
+mod reach;
 mod ready;
 mod stalls;
 mod starting;
+mod uncovered;
 
 use std::fs;
 use std::net::{IpAddr, SocketAddr};
@@ -31,6 +33,7 @@ use std::time::{Duration, Instant};
 use nix::mount::{MntFlags, umount2};
 use serde::{Deserialize, Serialize};
 use stores::error::ControlError;
+use stores::node_directory::{DataLocation, SHARED};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -63,7 +66,9 @@ pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
 pub use pace::Pace;
+pub use reach::UnreachedData;
 pub use ready::StartWatcher;
+use uncovered::Uncovered;
 
 /// The medium under the data directories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -230,6 +235,11 @@ pub struct Cluster {
     points: Option<Arc<CrashPointRegistry>>,
     /// Whether the changes of files are among those points.
     watches_files: bool,
+    watches_writes: AtomicBool,
+    /// Whether the first start of the cluster is over.
+    is_launched: AtomicBool,
+    shared_folder: PathBuf,
+    uncovered: Option<Uncovered>,
     armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
     /// Every fault that has stalled threads, also those that are over.
     stallings: Mutex<Vec<Arc<Stalling>>>,
@@ -339,7 +349,10 @@ impl Cluster {
             }
             self.spawn(node, &StartAs::default())?;
         }
-        self.become_usable(deadline, timeout, files.is_none(), watcher).await
+        let usable = self.become_usable(deadline, timeout, files.is_none(), watcher).await;
+        self.is_launched.store(true, Ordering::SeqCst);
+        self.initial().iter().for_each(NodeHost::note_serving);
+        usable
     }
 
     fn prepare(
@@ -359,6 +372,15 @@ impl Cluster {
         let run_dir = options.run_dir.canonicalize().and_then(|path| crate::path_alias::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
         let site = Site::prepare(&all, &run_dir).map_err(failed("the host names of the nodes"))?;
+        let locations = Vec::from_iter(all.iter().map(|(id, _)| options.system.data_location(*id)));
+        let is_covered =
+            matches!(options.medium, Medium::Failing(_)) && locations.contains(&DataLocation::Host);
+        let uncovered =
+            is_covered.then(|| Uncovered::mount(&run_dir)).transpose().map_err(failed("the disks"))?;
+        let shared_folder = run_dir.join(SHARED);
+        if locations.iter().any(|location| *location != DataLocation::DataDirectory) {
+            fs::create_dir_all(&shared_folder).map_err(failed("the shared folder"))?;
+        }
         let known_hosts = KnownHosts { members: &members, hosts: &all, site: &site };
         let nodes = all
             .iter()
@@ -371,7 +393,9 @@ impl Cluster {
             .iter()
             .zip(nodes.iter())
             .map(|((_, address), node)| (*address, Arc::downgrade(&node.machine)));
-        options.system.use_hosts(Arc::new(Machines(machines.collect())));
+        options
+            .system
+            .use_hosts(Arc::new(Machines { all: machines.collect(), shared_folder: shared_folder.clone() }));
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let logs = LogKeeper::of(&nodes);
         let mut tasks =
@@ -397,6 +421,10 @@ impl Cluster {
             exits,
             points: Default::default(),
             watches_files: false,
+            watches_writes: AtomicBool::new(false),
+            is_launched: AtomicBool::new(false),
+            shared_folder,
+            uncovered,
             armed_points: Mutex::default(),
             stallings: Mutex::default(),
             this: Default::default(),
@@ -434,7 +462,7 @@ impl Cluster {
         let begun = Instant::now();
         let view = self.system.observe(&asked.spec(&self.nodes), timeout).await;
         match (process, &view) {
-            (Some(process), Some(_)) => process.has_answered(),
+            (Some(process), Some(_)) => self.note_answer(asked, &process),
             (Some(process), None) => process.has_not_answered(begun),
             (None, _) => {}
         }
@@ -507,16 +535,6 @@ impl Cluster {
         process.map(|process| open_files::listens(process.id())).unwrap_or_default()
     }
 
-    /// The files that the programs of a node have open for writing and that lie outside of its directory.
-    pub fn writes_elsewhere(&self, node: NodeId) -> Vec<PathBuf> {
-        let Ok(host) = self.node(node) else { return Vec::new() };
-        let members = host.running().map(|process| process.members()).unwrap_or_default();
-        members
-            .into_iter()
-            .flat_map(|process| open_files::writes_outside(process, &host.home.directory))
-            .collect()
-    }
-
     /// The last lines that a node printed.
     pub fn last_output(&self, node: NodeId) -> String {
         self.node(node).map(|node| node.last_output(None)).unwrap_or_default()
@@ -581,6 +599,7 @@ impl Cluster {
             node.output.flush();
             node.output.shorten();
             node.set_assertion_guard(None);
+            node.written.note_down();
         }
         self.logs.shorten().await;
         if let Err(error) = self.network.flush_capture() {
@@ -591,7 +610,9 @@ impl Cluster {
     /// Unmounts the disks that can fail and writes what is on them to the nodes' data directories. The nodes must have
     /// been stopped; without such disks there is nothing to do.
     pub fn save_disks(&self) -> std::io::Result<()> {
-        self.nodes.iter().filter_map(|node| node.disk.as_ref()).try_for_each(FaultyStorage::copy_out)
+        self.nodes.iter().filter_map(|node| node.disk.as_ref()).try_for_each(FaultyStorage::copy_out)?;
+        self.uncovered.iter().for_each(Uncovered::remove);
+        Ok(())
     }
 
     fn node(&self, node: NodeId) -> Result<&NodeHost, ControlError> {
@@ -610,7 +631,10 @@ impl Drop for Cluster {
             let _ = process.signal(NodeSignal::Kill);
         }
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
-            disk.unplug();
+            // After a failed start, the log files in the working directory may be all that explains it.
+            if self.uncovered.is_none() || disk.copy_out().is_err() {
+                disk.unplug();
+            }
         }
         for node in self.nodes.iter().filter(|node| node.mounted) {
             // The last process of the node may not be gone yet; a lazy unmount waits for it by itself.

@@ -13,7 +13,9 @@ use std::time::Instant;
 
 use nix::mount::{MsFlags, mount};
 use stores::assertion_files::AssertionGuard;
+use stores::node_directory::{self, DataLocation};
 
+use crate::calls::DataView;
 use crate::disk::watched::WatchedDirectory;
 use crate::disk::{Disk, DiskFault, FaultyStorage};
 use crate::limits::HostLimits;
@@ -26,6 +28,7 @@ use crate::programs::OWN;
 use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
+use crate::written::WrittenFiles;
 
 use super::deaths::Deaths;
 use super::{ClockSource, ClusterOptions, Medium};
@@ -35,6 +38,10 @@ pub(super) struct NodeHost {
     /// The original specification of the node, without the changes of later starts.
     spec: NodeSpec,
     pub(super) home: ProcessHome,
+    /// The directory with the harness's files about the node. No disk covers this path.
+    pub(super) records: std::path::PathBuf,
+    pub(super) location: DataLocation,
+    pub(super) written: WrittenFiles,
     /// Where the copies of the node's data lie.
     pub(super) copies: std::path::PathBuf,
     pub(super) mounted: bool,
@@ -120,21 +127,16 @@ impl NodeHost {
         options: &ClusterOptions,
     ) -> io::Result<Self> {
         let directory = run_dir.join("nodes").join(id.to_string());
-        let data_dir = directory.join("data");
+        let data_dir = directory.join(node_directory::DATA);
+        let records = node_directory::uncovered(&directory);
+        let location = options.system.data_location(id);
         fs::create_dir_all(&data_dir)?;
         let mounted = options.medium == Medium::Memory;
         if mounted {
             let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
             mount(Some("tmpfs"), &data_dir, Some("tmpfs"), flags, Some("mode=0700"))?;
         }
-        let disk_seed = node_seed(options.seed ^ DISK_SEED, id);
-        let disk = match options.medium {
-            Medium::Failing(how) => {
-                Some(FaultyStorage::Disk(Disk::mount(&data_dir, how.metadata, disk_seed)?))
-            }
-            Medium::Watched => Some(FaultyStorage::Watched(WatchedDirectory::of(&data_dir, disk_seed))),
-            Medium::Disk | Medium::Memory => None,
-        };
+        let disk = faulty_storage(id, &directory, options)?;
         let spare = !all.members.iter().any(|(member, _)| *member == id);
         let entry = if spare { JoinMode::Joins } else { JoinMode::Initial };
         let spec = NodeSpec {
@@ -143,16 +145,13 @@ impl NodeHost {
             members: all.members.to_vec(),
             hosts: all.hosts.to_vec(),
             data_dir,
-            trace_file: directory.join("trace.jsonl"),
+            trace_file: records.join("trace.jsonl"),
             seed: node_seed(options.seed, id),
             start: StartOptions { entry, ..StartOptions::default() },
         };
-        let copies = directory.join("copies");
-        let home = ProcessHome {
-            stdout: directory.join("stdout.log"),
-            stderr: directory.join("stderr.log"),
-            directory,
-        };
+        let copies = records.join("copies");
+        let home =
+            ProcessHome { stdout: records.join("stdout.log"), stderr: records.join("stderr.log"), directory };
         let machine = match options.clocks {
             ClockSource::Host => Machine::new(all.site, id)?,
             ClockSource::PerNode => Machine::new(all.site, id)?.with_own_clocks()?,
@@ -162,18 +161,17 @@ impl NodeHost {
         let rules = rules.flat_map(|(_, rules)| rules.iter().cloned()).collect();
         let program = options.programs.first.get(&id).cloned().unwrap_or_else(|| OWN.to_owned());
         let identity = Mutex::new(StartIdentity { rules, program, ..StartIdentity::default() });
-        let process = Mutex::default();
-        let limited = HostLimits::default();
-        let changing = tokio::sync::Mutex::default();
-        let disk_blame = Mutex::default();
         Ok(Self {
             spec,
             home,
+            records,
+            location,
+            written: WrittenFiles::default(),
             copies,
             mounted,
             disk,
-            disk_blame,
             disk_errors_at_start: AtomicU64::new(0),
+            disk_blame: Mutex::default(),
             machine: Arc::new(machine),
             output,
             assertions: Mutex::default(),
@@ -182,12 +180,12 @@ impl NodeHost {
             tail: Mutex::default(),
             is_outside: AtomicBool::new(false),
             was_edited: AtomicBool::new(false),
-            limited,
-            process,
+            limited: HostLimits::default(),
+            process: Mutex::default(),
             identity,
             printed_before: Mutex::default(),
             ended_life: AtomicUsize::new(0),
-            changing,
+            changing: tokio::sync::Mutex::default(),
         })
     }
 
@@ -253,8 +251,17 @@ impl NodeHost {
         // The caller is about to change its files.
         if is_down {
             self.read_logs(true);
+            self.written.note_down();
         }
         is_down
+    }
+
+    /// Notes that a start of the node is complete. What it writes from now on may be data.
+    pub(super) fn note_serving(&self) {
+        self.written.note_serving();
+        if let Some(FaultyStorage::Disk(disk)) = &self.disk {
+            disk.note_serving();
+        }
     }
 
     /// The errors that its disk has given so far.
@@ -303,6 +310,12 @@ impl NodeHost {
         self.streams(life).map(|(path, part)| logs::last_lines(path, part.end, logs::TAIL_LINES)).concat()
     }
 
+    /// Notes that a process has failed in this life, and that no fault explains it.
+    pub(super) fn note_failure(&self, status: std::process::ExitStatus, life: Option<usize>) {
+        let said = self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)).concat();
+        self.stalls.note_failure(status, &said);
+    }
+
     /// The one line that best explains why this life of the node ended.
     pub(super) fn exit_message(&self, life: Option<usize>) -> Option<String> {
         crate::crash_message::of(
@@ -322,6 +335,27 @@ impl NodeHost {
         let since = |path: &Path, offset| logs::lines_in(path, offset..u64::MAX, logs::TAIL_LINES);
         [since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)].concat().join("\n")
     }
+}
+
+/// The storage of the node with this directory, if that storage can fail.
+fn faulty_storage(
+    id: NodeId,
+    directory: &Path,
+    options: &ClusterOptions,
+) -> io::Result<Option<FaultyStorage>> {
+    let data = directory.join(node_directory::DATA);
+    let seed = node_seed(options.seed ^ DISK_SEED, id);
+    Ok(Some(match (options.medium, options.system.data_location(id)) {
+        (Medium::Failing(how), DataLocation::Host) => {
+            let uncovered = node_directory::uncovered(directory);
+            FaultyStorage::Disk(Disk::mount(directory, Some(&uncovered), how.metadata, seed)?)
+        }
+        (Medium::Failing(how), _) => FaultyStorage::Disk(Disk::mount(&data, None, how.metadata, seed)?),
+        (Medium::Watched, location) => {
+            FaultyStorage::Watched(WatchedDirectory::of(DataView::of(data, location), seed))
+        }
+        (Medium::Disk | Medium::Memory, _) => return Ok(None),
+    }))
 }
 
 /// Keeps the seeds of the disks apart from those of the nodes.

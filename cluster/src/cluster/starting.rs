@@ -10,6 +10,7 @@ use stores::assertion_files::AssertionGuard;
 use stores::described::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE};
 use stores::error::ControlError;
 
+use crate::calls::DataView;
 use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
 use crate::points::{CrashPointRegistry, LifeWatch};
@@ -18,6 +19,7 @@ use crate::process_state::ProcessState;
 use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{JoinMode, NodeCommand, NodeId, NodeSpec, StartOptions, System};
+use crate::written::WriteWatch;
 
 use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};
@@ -50,9 +52,14 @@ impl Cluster {
         let is_recovering = Arc::new(AtomicBool::new(node.lock().is_some()));
         self.points.iter().for_each(|registry| registry.note_start(host, Arc::clone(&is_recovering)));
         let of_files = self.points.clone().filter(|_| self.watches_files);
-        let points = of_files.map(|registry| LifeWatch::new(registry, host, spec.data_dir.clone()));
+        let view = DataView::of(spec.data_dir.clone(), node.location);
+        let points =
+            of_files.map(|registry| LifeWatch::new(registry, host, view.clone(), node.written.clone()));
+        let writes =
+            self.watches_writes.load(Ordering::Relaxed).then(|| WriteWatch::new(node.written.clone(), view));
         let interposers = Interposers {
             points: points.as_ref(),
+            writes: writes.as_ref(),
             exits: (!self.system.is_one_process()).then_some(&ends),
             stalls: Some(&node.stalls),
             machine: Some(&node.machine),
@@ -65,7 +72,7 @@ impl Cluster {
         node.begin_logs();
         let life = node.note_start();
         node.machine.set_name(spec.id);
-        node.set_assertion_guard(guard_assertions(&command, &node.home.directory));
+        node.set_assertion_guard(guard_assertions(&command, &node.records));
         // The process may get an error in its very first read, before the spawn has returned.
         let errors = node.disk_errors();
         node.disk_errors_at_start.store(errors, Ordering::SeqCst);
@@ -77,13 +84,8 @@ impl Cluster {
         process.set_may_exit(node.is_outside.load(Ordering::SeqCst));
         self.exits.started.fetch_add(1, Ordering::SeqCst);
 
-        spawn::task(super::deaths::note_deaths(
-            Arc::clone(&self.nodes),
-            host,
-            errors,
-            Arc::clone(&process),
-            failed_processes,
-        ));
+        let nodes = Arc::clone(&self.nodes);
+        spawn::task(super::deaths::note_deaths(nodes, host, errors, Arc::clone(&process), failed_processes));
         spawn::task(report_exit(
             Arc::clone(&self.nodes),
             host,
@@ -93,18 +95,44 @@ impl Cluster {
             self.exits.clone(),
             self.points.clone(),
         ));
-        if self.points.is_some() && is_recovering.load(Ordering::Relaxed) {
-            let system = Arc::clone(&self.system);
-            let process = Arc::clone(&process);
-            spawn::task(async move {
-                tokio::select! {
-                    _ = first_answer(system, spec) => is_recovering.store(false, Ordering::Relaxed),
-                    _ = process.exited() => {}
-                }
-            });
+        let follows_files = self.is_launched.load(Ordering::SeqCst) && writes.is_some();
+        if follows_files || (self.points.is_some() && is_recovering.load(Ordering::Relaxed)) {
+            self.await_answer(host, spec, Arc::clone(&process), is_recovering);
         }
         *node.lock() = Some(process);
         Ok(())
+    }
+
+    /// Notes the first answer of a process in the background, because nothing else may ask it.
+    fn await_answer(
+        &self,
+        host: NodeId,
+        spec: NodeSpec,
+        process: Arc<NodeProcess>,
+        is_recovering: Arc<AtomicBool>,
+    ) {
+        let (system, cluster) = (Arc::clone(&self.system), self.this.clone());
+        spawn::task(async move {
+            tokio::select! {
+                _ = first_answer(system, spec) => {
+                    is_recovering.store(false, Ordering::Relaxed);
+                    cluster.upgrade().iter().for_each(|cluster| cluster.note_serving(host, &process));
+                }
+                _ = process.exited() => {}
+            }
+        });
+    }
+
+    pub(super) fn note_answer(&self, node: &NodeHost, process: &NodeProcess) {
+        process.has_answered();
+        self.note_serving(node.host(), process);
+    }
+
+    /// A node of a new cluster serves only once that cluster is prepared.
+    fn note_serving(&self, host: NodeId, process: &NodeProcess) {
+        if self.is_launched.load(Ordering::SeqCst) && process.exit_status().is_none() {
+            self.node(host).into_iter().for_each(NodeHost::note_serving);
+        }
     }
 
     /// Writes the files that the store needs before a start. A fault of the node's disk does not slow that down.
@@ -147,14 +175,14 @@ impl Cluster {
         let Some(process) = node.lock().clone() else { return Ok(StartOutcome::Silent) };
         let spec = node.spec(&self.nodes);
         tokio::select! {
-            biased;
-            status = process.exited() => Ok(refused(status, node.printed_since(printed))),
-            _ = first_answer(Arc::clone(&self.system), spec) => {
-                process.has_answered();
-                Ok(StartOutcome::Answers)
-            }
-            () = tokio::time::sleep_until(deadline.into()) => Ok(StartOutcome::Silent),
-        }
+                    biased;
+                    status = process.exited() => Ok(refused(status, node.printed_since(printed))),
+                    _ = first_answer(Arc::clone(&self.system), spec) => {
+        self.note_answer(node, &process);
+                        Ok(StartOutcome::Answers)
+                    }
+                    () = tokio::time::sleep_until(deadline.into()) => Ok(StartOutcome::Silent),
+                }
     }
 
     /// Gives a node that is down a new address, to which its name resolves on all nodes. Returns the proof.
@@ -261,7 +289,7 @@ async fn report_exit(
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
         if process.asked().is_none() && disk_errors == 0 && !process.limits().may_crash_node() {
-            host.iter().for_each(|host| host.stalls.note_failure(status));
+            host.iter().for_each(|host| host.note_failure(status, Some(life)));
         }
         // Nobody listens any more at the end of a run.
         let _ = exits.sender.send(NodeExited {

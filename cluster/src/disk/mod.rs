@@ -12,6 +12,7 @@
 //! * [`content`]: the bytes of one file, now and after a power failure. Pure.
 //! * [`names`]: directories, and when names become durable. Pure.
 //! * [`store`]: a whole disk as a value. Pure.
+//! * [`layout`]: a disk under the whole directory of a node.
 //! * [`fault`]: what can be wrong with a disk in use, and its counters.
 //! * [`storage`]: one or the other, for who need not know which.
 //! * [`watched`]: a plain directory, and the calls of its node's processes.
@@ -21,6 +22,7 @@
 mod content;
 mod fault;
 mod killed;
+mod layout;
 mod losses;
 mod names;
 mod polling;
@@ -44,6 +46,7 @@ use std::time::{Duration, Instant, SystemTime};
 use rand::{Rng, RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
+use stores::node_directory::{DATA, OUTPUTS};
 
 pub use content::{Lost, Survival};
 pub use fault::{DiskFault, DiskState, DiskStats, Wait};
@@ -51,6 +54,7 @@ pub(crate) use killed::FailPendingIo;
 pub use names::Metadata;
 pub(crate) use storage::FaultyStorage;
 
+use crate::written::Reach;
 use serve::{Core, ReleaseMode};
 use server::{Server, Shared, lock};
 use store::{DiskStore, FileCreator, InodeKind, ROOT};
@@ -60,6 +64,9 @@ const CAPACITY: u64 = 1 << 30;
 /// How often a disk that may be rolled back is remembered, and for how long.
 const REMEMBER_EVERY: Duration = Duration::from_millis(250);
 const REMEMBER_FOR: Duration = Duration::from_secs(30);
+/// The proof of a power failure that had nothing to take.
+const UNUSED: &str =
+    "the node has written no data to its disk since it first served, so nothing could be lost";
 
 /// A change to the disk of a node that is down.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -113,7 +120,7 @@ pub struct DiskTrial {
 pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     available()?;
     let text = |error: io::Error| error.to_string();
-    let disk = Disk::mount(directory, Metadata::Journal, 1).map_err(text)?;
+    let disk = Disk::mount(directory, None, Metadata::Journal, 1).map_err(text)?;
     let path = directory.join("file");
     let mut file = fs::File::create(&path).map_err(text)?;
     let mut syncs = Vec::with_capacity(rounds);
@@ -126,7 +133,7 @@ pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     drop(file);
     let begun = Instant::now();
     let edit = DiskEdit::PowerFailure { survival: Survival::Nothing };
-    disk.edit(&edit, 1, &mut Vec::new()).map_err(|error| error.to_string())?;
+    disk.edit(&edit, Reach::DataDirectory, 1, &mut Vec::new()).map_err(|error| error.to_string())?;
     let power_failure = begun.elapsed();
     let left = fs::read(&path).map_err(text)?;
     disk.unplug();
@@ -148,23 +155,56 @@ pub(crate) struct Disk {
     core: Shared,
     server: Mutex<Option<Server>>,
     past: Mutex<VecDeque<(Instant, DiskStore)>>,
-    model: Metadata,
+    /// When the node first served. `None` until then.
+    set_up: Mutex<Option<SystemTime>>,
 }
 
 impl Disk {
-    /// An empty disk, mounted over a directory.
-    pub(crate) fn mount(directory: &Path, model: Metadata, seed: u64) -> io::Result<Self> {
+    /// An empty disk, mounted over a data directory. With `uncovered`, the second path of a node's directory, it covers that directory.
+    pub(crate) fn mount(
+        directory: &Path,
+        uncovered: Option<&Path>,
+        model: Metadata,
+        seed: u64,
+    ) -> io::Result<Self> {
         let owner = (nix::unistd::geteuid().as_raw(), nix::unistd::getegid().as_raw());
         let creator = FileCreator { owner, now: SystemTime::now() };
-        let store = DiskStore::new(model, CAPACITY, creator);
+        let mut store = DiskStore::new(model, CAPACITY, creator);
+        if let Some(uncovered) = uncovered {
+            layout::format(&mut store, uncovered, creator)?;
+        }
         let core = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(seed))));
         let server = Mutex::new(Some(Server::start(&core, directory)?));
-        Ok(Self { directory: directory.to_owned(), core, server, past: Mutex::default(), model })
+        Ok(Self {
+            directory: directory.to_owned(),
+            core,
+            server,
+            past: Mutex::default(),
+            set_up: Mutex::default(),
+        })
     }
 
-    /// The names in a directory, or in the root. Like the next two, this looks past all faults.
+    /// Ends the setup of the node, and makes durable what that has written outside `{data}`.
+    pub(crate) fn note_serving(&self) {
+        if self.set_up().is_none() {
+            layout::spare(&mut lock(&self.core).store, None);
+            *self.set_up() = Some(SystemTime::now());
+        }
+    }
+
+    /// Notes that the node's next start sets it up again.
+    pub(crate) fn note_wiped(&self) {
+        *self.set_up() = None;
+    }
+
+    fn set_up(&self) -> MutexGuard<'_, Option<SystemTime>> {
+        self.set_up.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The names in a directory, or in `{data}`. Like the next two, this looks past all faults.
     pub(crate) fn peek_entries(&self, directory: Option<u64>) -> Vec<(std::ffi::OsString, u64)> {
-        lock(&self.core).store.entries(directory.unwrap_or(ROOT))
+        let store = &lock(&self.core).store;
+        directory.or(store.base().ok()).map(|directory| store.entries(directory)).unwrap_or_default()
     }
 
     /// The size of a regular file.
@@ -244,6 +284,7 @@ impl Disk {
     pub(crate) fn edit(
         &self,
         edit: &DiskEdit,
+        reach: Reach,
         seed: u64,
         losses: &mut Vec<String>,
     ) -> Result<String, DiskEditError> {
@@ -252,7 +293,7 @@ impl Disk {
         let proof = {
             let mut core = lock(&self.core);
             core.unplugged();
-            self.change(&mut core.store, edit, &mut ChaCha12Rng::seed_from_u64(seed), losses)
+            self.change(&mut core.store, edit, reach, &mut ChaCha12Rng::seed_from_u64(seed), losses)
         };
         *server = Some(Server::start(&self.core, &self.directory).map_err(DiskEditError::Mount)?);
         proof
@@ -262,6 +303,7 @@ impl Disk {
         &self,
         store: &mut DiskStore,
         edit: &DiskEdit,
+        reach: Reach,
         rng: &mut dyn Rng,
         losses: &mut Vec<String>,
     ) -> Result<String, DiskEditError> {
@@ -272,38 +314,50 @@ impl Disk {
         }
         match edit {
             DiskEdit::PowerFailure { survival } => {
+                let set_up = *self.set_up();
+                let is_used = layout::changed(store, set_up).next().is_some();
+                layout::spare(store, set_up);
                 let (lost, words) = store.power_failure(*survival, rng);
                 *losses = words;
-                Ok(losses::proof(lost, losses))
+                Ok(if is_used || !losses.is_empty() {
+                    losses::proof(lost, losses)
+                } else {
+                    UNUSED.to_owned()
+                })
             }
-            DiskEdit::Rollback { age_ms } => self.roll_back(store, Duration::from_millis(*age_ms)),
+            DiskEdit::Rollback { age_ms } => self.roll_back(store, reach, Duration::from_millis(*age_ms)),
             DiskEdit::Wipe => {
                 let files = store.files().len();
-                let owner = store.inode(ROOT).map_or((0, 0), |root| root.owner);
-                *store = DiskStore::new(self.model, CAPACITY, FileCreator { owner, now: SystemTime::now() });
-                Ok(format!("{files} files removed"))
+                if let Ok(data) = store.base() {
+                    store.clear(data, |_| false);
+                }
+                if reach == Reach::NodeDirectory {
+                    store.clear(ROOT, |name| name == DATA || OUTPUTS.iter().any(|output| name == *output));
+                }
+                self.note_wiped();
+                Ok(format!("{} files removed", files - store.files().len()))
             }
-            DiskEdit::FlipBits { bits } => damage(store, rng, |file, rng| {
+            DiskEdit::FlipBits { bits } => damage(store, reach, rng, |file, rng| {
                 for _ in 0..*bits {
                     file.flip(rng.random_range(0..file.now().size()), rng.random_range(0..8));
                 }
                 format!("{bits} bits flipped")
             }),
-            DiskEdit::Truncate { bytes } => damage(store, rng, |file, _| {
+            DiskEdit::Truncate { bytes } => damage(store, reach, rng, |file, _| {
                 let size = file.now().size();
                 file.truncate(size.saturating_sub(*bytes));
                 file.sync();
                 format!("{} of {size} bytes cut off", size.min(*bytes))
             }),
             DiskEdit::DeleteFile => {
-                let (path, _) = pick(store, rng)?;
+                let (path, _) = pick(store, reach, rng)?;
                 store.delete(&path).map_err(|errno| DiskEditError::Nothing(errno.to_string()))?;
                 Ok(format!("{} deleted", path.display()))
             }
         }
     }
 
-    fn roll_back(&self, store: &mut DiskStore, age: Duration) -> Result<String, DiskEditError> {
+    fn roll_back(&self, store: &mut DiskStore, reach: Reach, age: Duration) -> Result<String, DiskEditError> {
         let mut past = self.past.lock().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();
         let position = past.iter().rposition(|(at, _)| now.duration_since(*at) >= age);
@@ -314,6 +368,7 @@ impl Disk {
         let full = store.is_full();
         *store = past[position].1.clone();
         store.set_full(full);
+        layout::spare(store, self.set_up().filter(|_| reach == Reach::NodeDirectory));
         // As a copy of the disk at that moment would be: with what was durable then.
         store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(0));
         past.truncate(position + 1);
@@ -341,6 +396,11 @@ impl Disk {
         }
         let mut core = lock(&self.core);
         core.unplugged();
+        if core.store.base() != Ok(ROOT) {
+            // The files of the harness lie under the disk, and must not be overwritten.
+            let is_taken = |name: &std::ffi::OsStr| self.directory.join(name).is_file();
+            core.store.clear(ROOT, |name| !is_taken(name) && OUTPUTS.iter().all(|output| name != *output));
+        }
         write_directory(&core.store, ROOT, &self.directory)
     }
 
@@ -364,8 +424,9 @@ pub(crate) enum DiskEditError {
 }
 
 /// One file with something in it.
-fn pick(store: &DiskStore, rng: &mut dyn Rng) -> Result<(PathBuf, u64), DiskEditError> {
+fn pick(store: &DiskStore, reach: Reach, rng: &mut dyn Rng) -> Result<(PathBuf, u64), DiskEditError> {
     let mut files = store.paths();
+    files.retain(|(path, _)| reach == Reach::NodeDirectory || !layout::is_beside(path));
     if files.is_empty() {
         return Err(DiskEditError::Nothing("no file on the disk has anything in it".to_owned()));
     }
@@ -375,10 +436,11 @@ fn pick(store: &DiskStore, rng: &mut dyn Rng) -> Result<(PathBuf, u64), DiskEdit
 
 fn damage(
     store: &mut DiskStore,
+    reach: Reach,
     rng: &mut dyn Rng,
     act: impl FnOnce(&mut content::File, &mut dyn Rng) -> String,
 ) -> Result<String, DiskEditError> {
-    let (path, number) = pick(store, rng)?;
+    let (path, number) = pick(store, reach, rng)?;
     let done = store.damage(number, |file| act(file, rng));
     done.map(|what| format!("{}: {what}", path.display()))
         .map_err(|errno| DiskEditError::Nothing(errno.to_string()))

@@ -11,6 +11,7 @@ use stores::error::ControlError;
 
 use super::watched::WatchedDirectory;
 use super::{Disk, DiskEdit, DiskEditError, DiskFault, DiskState, FailPendingIo};
+use crate::written::Reach;
 
 pub(crate) enum FaultyStorage {
     /// A disk in memory.
@@ -57,11 +58,12 @@ impl FaultyStorage {
     pub(crate) fn edit(
         &self,
         edit: &DiskEdit,
+        reach: Reach,
         seed: u64,
         losses: &mut Vec<String>,
     ) -> Result<String, DiskEditError> {
         match self {
-            FaultyStorage::Disk(disk) => disk.edit(edit, seed, losses),
+            FaultyStorage::Disk(disk) => disk.edit(edit, reach, seed, losses),
             FaultyStorage::Watched(_) => Err(DiskEditError::NoDisk(ONLY_SYNCS)),
         }
     }

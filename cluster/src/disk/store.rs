@@ -84,6 +84,8 @@ pub(crate) struct DiskStore {
     uncommitted: BTreeSet<u64>,
     /// Files without a name.
     orphans: BTreeSet<u64>,
+    /// The entry of the root from which paths are given, unless that is the root itself.
+    base: Option<&'static OsStr>,
 }
 
 type Result<T> = std::result::Result<T, Errno>;
@@ -102,9 +104,19 @@ impl DiskStore {
             fresh: BTreeSet::new(),
             uncommitted: BTreeSet::new(),
             orphans: BTreeSet::new(),
+            base: None,
         };
         store.inodes.insert(ROOT, inode(InodeKind::Directory, 0o700, creator));
         store
+    }
+
+    pub(crate) fn set_base(&mut self, name: &'static OsStr) {
+        self.base = Some(name);
+    }
+
+    /// The directory from which paths are given.
+    pub(crate) fn base(&self) -> Result<u64> {
+        self.base.map_or(Ok(ROOT), |name| self.lookup(ROOT, name))
     }
 
     /// Bytes that may be occupied, and that are.
@@ -410,22 +422,49 @@ impl DiskStore {
         self.inodes.iter().filter(|(_, inode)| is_file(inode)).map(|(number, _)| *number).collect()
     }
 
-    /// The regular files that hold anything, with their paths from the root, in the order of these.
+    /// The regular files that hold anything, with their paths, in the order of these.
     pub(crate) fn paths(&self) -> Vec<(PathBuf, u64)> {
-        let mut found = Vec::new();
-        let mut left = vec![(PathBuf::new(), ROOT)];
-        while let Some((path, directory)) = left.pop() {
-            for (name, number) in self.names.entries(directory) {
-                let path = path.join(name);
-                match self.inodes.get(&number).map(|inode| &inode.kind) {
-                    Some(InodeKind::Directory) => left.push((path, number)),
-                    Some(InodeKind::File(file)) if file.now().size() > 0 => found.push((path, number)),
-                    _ => {}
-                }
-            }
-        }
+        let mut found = self.walk();
+        found.retain(|(_, number)| self.file(*number).is_ok_and(|file| file.now().size() > 0));
         found.sort_unstable();
         found
+    }
+
+    /// Every name, by its path from the base. A directory comes before its entries.
+    fn walk(&self) -> Vec<(PathBuf, u64)> {
+        let mut found = Vec::new();
+        let mut listed = BTreeSet::new();
+        let mut left = vec![(PathBuf::from(if self.base.is_some() { ".." } else { "" }), ROOT)];
+        while let Some((path, number)) = left.pop() {
+            if listed.insert(number) {
+                for (name, entry) in self.names.entries(number) {
+                    let is_base = number == ROOT && self.base == Some(name.as_os_str());
+                    left.push((if is_base { PathBuf::new() } else { path.join(name) }, entry));
+                }
+            }
+            found.push((path, number));
+        }
+        found
+    }
+
+    /// Makes the contents of the chosen files and directories durable, without a commit of the journal.
+    pub(crate) fn write_back(&mut self, is_chosen: impl Fn(&Path) -> bool) {
+        for (_, number) in self.walk().into_iter().filter(|(path, _)| is_chosen(path)) {
+            match self.inodes.get_mut(&number).map(|inode| &mut inode.kind) {
+                Some(InodeKind::File(file)) => file.sync(),
+                Some(InodeKind::Directory) => self.names.sync_directory(number),
+                _ => {}
+            }
+        }
+    }
+
+    /// Durably removes the entries of a directory that are not to be kept, with all that lies below them. The disk must be unmounted.
+    pub(crate) fn clear(&mut self, directory: u64, is_kept: impl Fn(&OsStr) -> bool) {
+        for (name, _) in self.entries(directory).into_iter().filter(|(name, _)| !is_kept(name)) {
+            self.names.change(vec![change(directory, &name, None)]);
+        }
+        self.names.sync();
+        self.unmounted();
     }
 
     /// Changes a file behind everybody's back.
@@ -436,9 +475,9 @@ impl DiskStore {
 
     /// Removes the file of this path.
     pub(crate) fn delete(&mut self, path: &Path) -> Result<()> {
-        let mut directory = ROOT;
+        let mut directory = self.base()?;
         for part in path.parent().into_iter().flatten() {
-            directory = self.lookup(directory, part)?;
+            directory = if part == ".." { ROOT } else { self.lookup(directory, part)? };
         }
         let now = self.inode(directory)?.modified;
         self.unlink(directory, path.file_name().ok_or(Errno::EINVAL)?, now)?;
@@ -519,16 +558,7 @@ impl DiskStore {
     }
 
     fn all_paths(&self) -> losses::Paths {
-        let mut paths = losses::Paths::from([(ROOT, PathBuf::new())]);
-        let mut left = vec![(PathBuf::new(), ROOT)];
-        while let Some((path, directory)) = left.pop() {
-            for (name, number) in self.names.entries(directory) {
-                if paths.insert(number, path.join(name)).is_none() {
-                    left.push((path.join(name), number));
-                }
-            }
-        }
-        paths
+        self.walk().into_iter().map(|(path, number)| (number, path)).collect()
     }
 
     /// Updates the store after the kernel has released everything. Files without a name are removed.

@@ -9,13 +9,13 @@
 //! `O_DSYNC`) and those of io_uring.
 
 use std::io;
-use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
+use stores::node_directory::DataLocation;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
 use crate::calls::{self, Call, CallHandler, DataView, FileCall, Listener, Operation, Reply, ReplyDelivery};
@@ -48,9 +48,9 @@ struct HeldSync {
 
 impl WatchedDirectory {
     /// This directory, sound.
-    pub(crate) fn of(directory: &Path, seed: u64) -> Arc<Self> {
+    pub(crate) fn of(directory: DataView, seed: u64) -> Arc<Self> {
         let state = WatchState {
-            directory: DataView::of(directory.to_owned()),
+            directory,
             fault: DiskFault::default(),
             stats: DiskStats::default(),
             errors: Errors::default(),
@@ -137,7 +137,7 @@ pub fn trial() -> Result<Duration, String> {
     let text = |error: io::Error| error.to_string();
     let temporary = tempfile::tempdir().map_err(text)?;
     let directory = temporary.path().canonicalize().map_err(text)?;
-    let watched = WatchedDirectory::of(&directory, 1);
+    let watched = WatchedDirectory::of(DataView::of(directory.clone(), DataLocation::DataDirectory), 1);
     watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
     let listening =
         calls::listen(vec![Box::new(Arc::clone(&watched))]).map_err(text)?.ok_or("nobody listens")?;

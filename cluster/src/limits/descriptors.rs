@@ -40,7 +40,7 @@ fn limit_for(open: &[u64], spare: u64) -> u64 {
 
 /// The numbers of the descriptors of a process; `None` if it has exited.
 fn open_numbers(process: i32) -> Option<Vec<u64>> {
-    let entries = fs::read_dir(format!("/proc/{process}/fd")).ok()?;
+    let entries = fs::read_dir(format!("/proc/{}/fd", crate::procfs::live_thread(process))).ok()?;
     let names = entries.map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
     names.collect()
 }

@@ -230,11 +230,18 @@ impl Boot {
 }
 
 /// The machines of a cluster by their addresses, for the commands of a store file.
-pub(crate) struct Machines(pub(crate) Vec<(IpAddr, std::sync::Weak<Machine>)>);
+pub(crate) struct Machines {
+    pub(crate) all: Vec<(IpAddr, std::sync::Weak<Machine>)>,
+    pub(crate) shared_folder: PathBuf,
+}
 
 impl stores::system::NodeHosts for Machines {
+    fn shared_folder(&self) -> Option<&Path> {
+        Some(&self.shared_folder)
+    }
+
     fn enter(&self, address: IpAddr, command: &mut Command) -> io::Result<()> {
-        let machine = self.0.iter().find(|(other, _)| *other == address);
+        let machine = self.all.iter().find(|(other, _)| *other == address);
         match machine.and_then(|(_, machine)| machine.upgrade()) {
             Some(machine) => machine.enter(command),
             None => Err(io::Error::other(format!("no host has the address {address}"))),

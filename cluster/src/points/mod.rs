@@ -1,4 +1,4 @@
-//! Crash points in any program: each kind of change that a node makes to its data directory, and the entries of named functions.
+//! Crash points in any program: each kind of change that a node makes to its files, and the entries of named functions.
 //!
 //! The kernel asks before each such call. The [`CrashPointRegistry`] counts it, and hands it to an [`ArmedCrashPoint`] that waits for it.
 //! The cluster then injects the fault. Invariant: a call at which nothing is injected goes on unchanged.
@@ -18,6 +18,7 @@ use tokio::sync::mpsc;
 use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
 use crate::stalls::FunctionEntry;
 use crate::system::NodeId;
+use crate::written::WrittenFiles;
 pub(crate) use held::HeldCall;
 pub use name::{ANY, PointName, advice, fits, function_of, is_pattern, without_numbers};
 
@@ -324,12 +325,18 @@ pub struct LifeWatch {
     book: Arc<CrashPointRegistry>,
     node: NodeId,
     data: DataView,
+    written: WrittenFiles,
     last: HashMap<PathBuf, Operation>,
 }
 
 impl LifeWatch {
-    pub(crate) fn new(book: Arc<CrashPointRegistry>, node: NodeId, data: PathBuf) -> Self {
-        Self { book, node, data: DataView::of(data), last: HashMap::new() }
+    pub(crate) fn new(
+        book: Arc<CrashPointRegistry>,
+        node: NodeId,
+        data: DataView,
+        written: WrittenFiles,
+    ) -> Self {
+        Self { book, node, data, written, last: HashMap::new() }
     }
 }
 
@@ -341,6 +348,11 @@ impl CallHandler for LifeWatch {
     /// Counts a call, and hands it to an armed crash point that catches it.
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let Some(path) = self.data.find(file) else { return false };
+        if let (Ok(beside), Some(directory)) = (path.strip_prefix(".."), self.data.directory().parent())
+            && !self.written.has_crash_points(directory, beside)
+        {
+            return false;
+        }
         let Some(operation) = file.change(&self.data.directory().join(&path)) else { return false };
         if self.last.len() >= FILES_MAX {
             self.last.clear();

@@ -21,6 +21,8 @@ use crate::output::NodeOutput;
 use crate::system::NodeCommand;
 use crate::tracer::TracerSocket;
 
+const LEAK_OPTIONS: &str = "LSAN_OPTIONS";
+
 /// Where a node's process lives.
 #[derive(Clone, Debug)]
 pub struct ProcessHome {
@@ -62,6 +64,13 @@ pub(super) fn prepare(
         .stdin(Stdio::null())
         .stdout(stdout)
         .stderr(stderr);
+    if hooks.tracer.is_some_and(TracerSocket::is_permanent) {
+        // A leak check traces its own process, and fails if that has a tracer. AddressSanitizer reads this variable too, and last.
+        let own = command.env.iter().rfind(|(name, _)| name == LEAK_OPTIONS);
+        let mut options = own.map(|(_, options)| options.clone()).unwrap_or_default();
+        options.push(":detect_leaks=0");
+        prepared.env(LEAK_OPTIONS, options);
+    }
     if let Some(machine) = machine {
         machine.enter(&mut prepared)?;
     }

@@ -34,6 +34,7 @@ use crate::stalls::{NodeStalls, StallMeans};
 use crate::system::NodeCommand;
 pub use crate::tracer::ProcessExit;
 use crate::tracer::{Stopping, Tracer, TracerState};
+use crate::written::WriteWatch;
 use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
@@ -62,6 +63,8 @@ pub struct Interposers<'a> {
     pub watched: Option<&'a Arc<WatchedDirectory>>,
     /// Its crash points, if they are watched.
     pub points: Option<&'a LifeWatch>,
+    /// The follower of the files that it opens, if there is one.
+    pub writes: Option<&'a WriteWatch>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub exits: Option<&'a mpsc::UnboundedSender<ProcessExit>>,
     /// The stalls of its threads.
@@ -161,8 +164,10 @@ impl NodeProcess {
         let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn CallHandler>);
         let watched =
             interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
-        let listening =
-            calls::listen(points.into_iter().chain(watched).chain(crate::loads::handler()).collect())?;
+        let writes = interposers.writes.map(|writes| Box::new(writes.clone()) as Box<dyn CallHandler>);
+        let listening = calls::listen(
+            [points, watched, writes, crate::loads::handler()].into_iter().flatten().collect(),
+        )?;
         let hooks = PreExecHooks {
             mark,
             filter: listening.as_ref().map(CallListening::fd),

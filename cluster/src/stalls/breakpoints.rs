@@ -52,7 +52,7 @@ impl Breakpoints {
     pub(super) fn process(&mut self, thread: i32) -> Result<&mut Process, NoImage> {
         let (id, _) = process::owners(thread).ok_or(NoImage::Absent)?;
         if !self.processes.get(&id).is_some_and(Process::is_alive) {
-            let process = Process::of(thread, self.tracer)?;
+            let process = Process::of(crate::procfs::live_thread(thread), self.tracer)?;
             process.images.iter().for_each(|image| self.set_all(image));
             self.processes.retain(|_, other| other.is_alive());
             self.processes.insert(id, process);

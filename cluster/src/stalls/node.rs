@@ -168,9 +168,15 @@ impl NodeStalls {
         }
     }
 
-    /// Notes that a process of the node has failed, and that no other fault explains it.
-    pub(crate) fn note_failure(&self, status: ExitStatus) {
+    /// Notes that a process of the node has failed, and that no other fault explains it. `said` are the node's last lines.
+    pub(crate) fn note_failure(&self, status: ExitStatus, said: &[String]) {
         let mut state = self.state();
+        if said.iter().any(|line| line.contains("LeakSanitizer does not work under ptrace")) {
+            state.doubt = Some(format!(
+                "the leak sanitizer of {} failed, because raftcheck traces the node. Start the program with LSAN_OPTIONS=detect_leaks=0",
+                self.node
+            ));
+        }
         let has_aimed_ones = state.breakpoints.had_aimed_ones;
         let cause = match () {
             () if !has_aimed_ones && state.breakpoints.coverage.is_none() => return,

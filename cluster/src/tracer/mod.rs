@@ -148,6 +148,11 @@ impl Drop for Tracer {
 }
 
 impl TracerSocket {
+    /// Whether the tracer can release no process, because it handles system calls.
+    pub(crate) fn is_permanent(self) -> bool {
+        self.1.iter().any(Option::is_some)
+    }
+
     /// Has the calling process traced from its next exec on. Called between fork and exec: async-signal-safe.
     pub(crate) fn enter(self) -> io::Result<()> {
         let asked = self.ask();

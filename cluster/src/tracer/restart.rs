@@ -1,7 +1,7 @@
 //! Keeps a signal from failing a call on a file that waits for the seccomp listener of [`crate::calls`].
 //!
 //! That wait can be interrupted, although the call itself cannot. A handler without `SA_RESTART` would then see EINTR from a local disk,
-//! which correct programs do not expect. Invariant: a call that may block by itself, such as a write to a pipe, is left as it is.
+//! which correct programs do not expect. Invariant: a write that may block by itself, such as one to a pipe, is left as it is.
 //! Reference: seccomp_unotify(2), "Interaction with SA_RESTART signal handlers".
 
 /// Call this while a thread is stopped to get a signal.
@@ -15,7 +15,6 @@ pub(super) fn after_signal(thread: i32) {
     const RESULT: usize = std::mem::offset_of!(libc::user_regs_struct, rax);
 
     let Some(now) = registers(thread).ok().filter(|now| now.rax as i64 == ERESTARTSYS) else { return };
-    let changes = |flags: u64| flags as i32 & (libc::O_CREAT | libc::O_TRUNC) != 0;
     let cannot_block = match now.orig_rax as libc::c_long {
         libc::SYS_write
         | libc::SYS_writev
@@ -24,8 +23,6 @@ pub(super) fn after_signal(thread: i32) {
         | libc::SYS_pwritev2
         | libc::SYS_sendfile => never_blocks(thread, now.rdi as i32),
         libc::SYS_copy_file_range => true,
-        libc::SYS_open => changes(now.rsi),
-        libc::SYS_openat => changes(now.rdx),
         call => crate::calls::is_on_files_only(call),
     };
     if cannot_block {

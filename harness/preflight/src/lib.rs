@@ -26,7 +26,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium, Pace};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, CrashPoints, Medium, Pace};
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use store::{ELECTION_LIMIT, Trial};
@@ -117,8 +117,10 @@ async fn run(directory: &Path) -> Result<Exit, String> {
         Outlook::MayPass => say("waiting", &why.cause),
         _ => say("waiting", &format!("{}\nif this stays so: {}", why.cause, why.cure)),
     };
-    let started = Cluster::start_watched(Pace::default(), options, Some(&waiting)).await;
-    let (cluster, _exits) = started.map_err(|error| error.to_string())?;
+    let built = Cluster::build(Pace::default(), &options, CrashPoints::Unwatched);
+    let (cluster, _exits) = built.map_err(|error| error.to_string())?;
+    cluster.watch_writes();
+    cluster.launch(options.ready_timeout, None, Some(&waiting)).await.map_err(|error| error.to_string())?;
     let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
     } else {
@@ -129,6 +131,7 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let mut trial = Trial::new(cluster);
     let mut mistakes = examine(&mut trial, begun).await;
     mistakes.extend(trial.logs(&mut reporter));
+    trial.data_places();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
     mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
     Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })

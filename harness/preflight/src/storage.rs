@@ -1,4 +1,4 @@
-//! Whether the patterns under `storage` match the files of the running nodes.
+//! Where the running nodes keep their data, and whether the patterns under `storage` match their files.
 //!
 //! Invariant: a log is a mistake if no node has one, because updates were acknowledged. A vote or a snapshot may come later.
 
@@ -16,6 +16,23 @@ use super::store::Trial;
 const FILES_SHOWN: usize = 12;
 
 impl Trial {
+    /// Warns of data that no disk fault can reach.
+    pub(super) fn data_places(&self) {
+        let found = self.hosts().filter_map(|node| self.cluster.unreachable_data(node));
+        let lines = Vec::from_iter(found.map(|data| data.to_string()));
+        if !lines.is_empty() {
+            let advice = "Disk faults cannot reach those files, so they prove nothing. Other nodes and later runs may also find the \
+                          same files.\n  to fix it: give the store `{data}` as its data directory";
+            conclude("warning", &format!("{}\n  {advice}", lines.join("\n  ")));
+        } else if let Some(node) = self.nodes().next() {
+            let paths = self.cluster.writes_elsewhere(node).join(", ");
+            if !paths.is_empty() {
+                let reach = "disk faults reach only `{data}`, the working directory, HOME and TMPDIR";
+                say("files", &format!("{node} writes outside `{{data}}`, to {paths}\n{reach}"));
+            }
+        }
+    }
+
     /// Prints the file that a fault would damage, for each kind of file. Returns the mistakes.
     pub(super) fn storage(&self) -> Vec<String> {
         let mut mistakes = Vec::new();

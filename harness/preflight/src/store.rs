@@ -168,7 +168,7 @@ impl Trial {
         false
     }
 
-    /// Prints the addresses where a node listens, and the files that are open for writing outside the directories of the nodes.
+    /// Prints the addresses where a node listens.
     pub(super) fn places(&self) {
         if let Some(note) = &self.facts.node_names {
             say("names", note);
@@ -176,10 +176,6 @@ impl Trial {
         let Some(node) = self.nodes().next() else { return };
         let listens: Vec<String> = self.cluster.listens(node).iter().map(ToString::to_string).collect();
         say("listens", &format!("{node} at {}", listens.join(", ")));
-        for path in self.cluster.writes_elsewhere(node) {
-            let shared = "all nodes of a host may share it, and then look like nodes that lose data";
-            say("files", &format!("{node} writes to {}: {shared}", path.display()));
-        }
     }
 
     /// Makes each call at each node. Calls that only had errors get a second chance, because an election may have come between.

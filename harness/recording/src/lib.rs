@@ -253,6 +253,7 @@ async fn start(
         // Any later step may ask for a line.
         follow_logs(cluster);
     }
+    points::watch_writes(plan, args.guests.live, cluster);
     first_start::begin(plan, cluster, faults).await?;
     prepare_logs(plan, cluster, clock)?;
     let end =

@@ -18,7 +18,14 @@ pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
     }
 }
 
-/// A record with nothing but the crash points, their hits, and the stalls.
+/// In a live session, any later step may touch the files.
+pub(super) fn watch_writes(plan: &Plan, is_live: bool, cluster: &Cluster) {
+    if is_live || plan.touches_data() {
+        cluster.watch_writes();
+    }
+}
+
+/// A record with nothing but the crash points, their hits, the stalls, and the data that faults have missed.
 pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     let points =
         cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
@@ -37,6 +44,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         stalled_lines: with_lines.map(|one| (one.place, one.lines)).collect(),
         points: points.collect(),
         strikes: hits.collect(),
+        unreached_data: cluster.unreached_data(),
         stalled_places: stalled.collect(),
         ..RunRecord::empty()
     }

@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
+pub use cluster::cluster::UnreachedData;
 use cluster::crash_message::Alarm;
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
 pub use cluster::usage::ResourceUsage;
@@ -133,6 +134,9 @@ pub struct RunRecord {
     /// Which node may have failed because of a breakpoint, and what to do. Such a run has no verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub breakpoint_doubt: Option<String>,
+    /// The data that the disk faults of the run have not reached. Such a run cannot pass.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unreached_data: Vec<UnreachedData>,
     /// The places at which threads were stalled, each with the time of its first stall.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_places: BTreeMap<String, Nanos>,
@@ -245,6 +249,7 @@ impl RunRecord {
             deaths: Vec::new(),
             may_lack_deaths: false,
             unscaled_time: None,
+            unreached_data: Vec::new(),
             breakpoint_doubt: None,
             stalled_places: BTreeMap::new(),
             stalled_lines: BTreeMap::new(),

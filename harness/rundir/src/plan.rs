@@ -236,6 +236,16 @@ impl Plan {
         self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps)
     }
 
+    /// Whether a fault, a step or a copy of the cluster depends on where the nodes keep their data.
+    pub fn touches_data(&self) -> bool {
+        let mut edits = self.fault_uses().any(|one| nemesis::faults::edits_files(&one.fault, &one.settings));
+        if let Some(script) = &self.suite.script {
+            script.walk(&mut |step| edits |= matches!(step.verb, script::model::Verb::Edit { .. }));
+        }
+        let copies = self.save_files_to.is_some() || matches!(self.copy, Some(StartCopy::Make(_)));
+        edits || copies || self.disk().is_some() || self.watches_files() || self.demands.crash_points
+    }
+
     /// Whether a fault waits for an operation on a file.
     pub fn watches_files(&self) -> bool {
         self.fault_uses().any(|one| nemesis::faults::kinds_of_points(&one.fault, &one.settings).1)

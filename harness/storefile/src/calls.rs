@@ -58,7 +58,7 @@ pub(crate) fn read(
     let Some(fields) = Fields::of(&entry.value, "`client`", out) else { return Default::default() };
     let mut fields = fields.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
-    let of_programs = known.and(["folder"]).and(TLS_FILES.map(|(name, _)| name));
+    let of_programs = known.and(["folder", "shared"]).and(TLS_FILES.map(|(name, _)| name));
     let program = command(&mut fields, "program", &of_programs, out);
     let environment = environment(&mut fields, &of_programs, out);
     let tls = flag(&mut fields, "tls", out).unwrap_or(false);

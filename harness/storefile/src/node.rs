@@ -25,7 +25,7 @@ pub(crate) fn read(
     out: &mut Diagnostics,
 ) {
     part.lists = names::lists(fields, roles, &chosen.none(), out);
-    let known = chosen.and(OF_NODES).and(["role", "trace"]).and(TLS_FILES.map(|(name, _)| name));
+    let known = chosen.and(OF_NODES).and(["role", "trace", "shared"]).and(TLS_FILES.map(|(name, _)| name));
     let known = known.and(part.lists.iter().map(|list| list.name.as_str()));
     part.image = fields.take("image").and_then(|entry| image(&entry.value, chosen, out));
     part.services = entries(fields, "services", "services: { db: ./server, agent: ./agent }", out)

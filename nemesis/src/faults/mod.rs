@@ -115,3 +115,11 @@ pub fn registry_name(name: &str) -> &str {
 pub fn find(name: &str) -> Option<&'static FaultKind> {
     registry().iter().find(|kind| kind.name == registry_name(name))
 }
+
+/// Whether a fault may change, copy or wipe the files of a node that is down.
+pub fn edits_files(kind: &str, params: &vocabulary::params::Params) -> bool {
+    let needs = find(kind).map(|kind| (kind.needs)(params)).unwrap_or_default();
+    let editors =
+        [data_damage::KIND, lose_term::KIND, lose_vote::KIND, remove_member::KIND, truncate_log::KIND];
+    needs.edits || needs.returns || needs.spare.is_some() || editors.iter().any(|editor| editor.name == kind)
+}

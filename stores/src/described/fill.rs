@@ -42,7 +42,9 @@ pub fn placeholders(text: &str) -> impl Iterator<Item = Placeholder<'_>> {
         let word = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_');
         let is_name = name.starts_with(|c: char| c.is_ascii_lowercase()) && name.chars().all(word);
         let is_form = form.is_none_or(|form| !form.is_empty() && form.chars().all(word));
-        (is_name && is_form).then_some(Placeholder { range: start..start + end + 2, name, form })
+        // Files that are older than `{shared}` may have a text such as `{shared:true}`.
+        let is_text = name == "shared" && form.is_some_and(|form| form != "base64");
+        (is_name && is_form && !is_text).then_some(Placeholder { range: start..start + end + 2, name, form })
     })
 }
 
@@ -171,6 +173,7 @@ mod tests {
         assert_eq!(filled(r#"{"key":"{key}","n":{value},"o":{}}"#), r#"{"key":"a/b","n":7,"o":{}}"#);
         assert_eq!(filled("jetstream { store: {value} }"), "jetstream { store: 7 }");
         assert_eq!(filled("{other} {Key} { key } {key"), "{other} {Key} { key } {key");
+        assert_eq!(placeholders("{shared:true}").count(), 0);
         assert_eq!(filled("{value:base64}"), "Nw==");
     }
 

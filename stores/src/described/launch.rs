@@ -14,6 +14,7 @@ use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::node::Described;
 use super::shell::has_syntax;
 use super::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE, WriteTime, services};
+use crate::node_directory::{CERTIFICATES, HOME, TEMPORARY, uncovered};
 use crate::system::{JoinMode, NodeCommand, NodeSpec};
 
 /// The hidden command that runs a program inside an image.
@@ -24,8 +25,12 @@ const VOLUME_STAGING: &str = ".new-volumes";
 const WRAPPERS: [&str; 4] = [services::COMMAND, IN_IMAGE, "maelstrom-host", AS_ORDINARY_USER[1]];
 
 /// The directory of a node, in which its data directory lies.
-pub(super) fn home_of(node: &NodeSpec) -> &Path {
+fn home_of(node: &NodeSpec) -> &Path {
     node.data_dir.parent().unwrap_or(&node.data_dir)
+}
+
+pub(super) fn certificates_of(node: &NodeSpec) -> PathBuf {
+    uncovered(home_of(node)).join(CERTIFICATES)
 }
 
 fn this_program() -> String {
@@ -94,12 +99,12 @@ impl Described {
         if let Some(maelstrom) = &self.maelstrom {
             maelstrom.start_services()?;
         }
-        fs::create_dir_all(home.join("tmp"))?;
-        fs::create_dir_all(home.join("home"))?;
+        fs::create_dir_all(home.join(TEMPORARY))?;
+        fs::create_dir_all(home.join(HOME))?;
         if self.description.has_certificates {
             let run = home.ancestors().nth(2).unwrap_or(home);
             self.tls.lay_out(
-                &home.join("tls"),
+                &certificates_of(node),
                 &node.id.to_string(),
                 node.address,
                 &run.join("client-tls"),
@@ -170,9 +175,12 @@ impl Described {
         // Each start empties its file of assertions.
         let assertions =
             format!("{ASSERTIONS_FILES}{}.jsonl", self.starts.fetch_add(1, Ordering::Relaxed) + 1);
-        let paths = [("TMPDIR", "tmp"), ("HOME", "home"), (ASSERTIONS_VARIABLE, &assertions)];
-        let mut env: Vec<(OsString, OsString)> =
-            paths.map(|(name, path)| (name.into(), home.join(path).into())).into();
+        let paths = [
+            ("TMPDIR", home.join(TEMPORARY)),
+            ("HOME", home.join(HOME)),
+            (ASSERTIONS_VARIABLE, uncovered(home).join(assertions)),
+        ];
+        let mut env: Vec<(OsString, OsString)> = paths.map(|(name, path)| (name.into(), path.into())).into();
         env.extend(filled(&part.environment).into_iter().map(|(name, value)| (name.into(), value.into())));
         let mut words = words.into_iter();
         NodeCommand {
@@ -207,12 +215,15 @@ impl Described {
         if let Some(image) = &part.image {
             let user = if image.user.is_empty() && part.ordinary_user { "1000" } else { &image.user };
             let own: Vec<&str> = environment.iter().map(|(name, _)| name.as_str()).collect();
+            let mut shared = vec![folder.clone(), home_of(node).to_owned(), uncovered(home_of(node))];
+            shared.dedup();
+            shared.extend(self.shared_folder().map(PathBuf::from));
             let settings = serde_json::json!({
                 "unpacked": image.unpacked,
                 "user": user,
                 "data": node.data_dir,
                 "staging": VOLUME_STAGING,
-                "shared": [folder, home_of(node)],
+                "shared": shared,
                 "shared_memory": self.shared_memory(node),
                 "own_variables": own,
             });

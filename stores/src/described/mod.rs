@@ -59,7 +59,7 @@ pub const UNKNOWN_VERSION: &str = "version unknown";
 
 /// The variable that tells the SDK of Antithesis where to write, and how those files begin in the directory of a node.
 pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
-pub const ASSERTIONS_FILES: &str = "assertions-";
+pub use crate::node_directory::ASSERTIONS_FILES;
 
 /// A store, as its file describes it. Texts may hold placeholders such as `{address}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -25,6 +25,7 @@ use crate::error::ControlError;
 use crate::facts::StoreFacts;
 use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
+use crate::node_directory::DataLocation;
 use crate::order::Order;
 use crate::system::{
     AfterRemoval, Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode,
@@ -77,14 +78,22 @@ impl Described {
     fn store_placeholders(&self) -> PlaceholderValues {
         let mut values = self.settings.clone();
         values.insert("folder".to_owned(), self.description.folder.display().to_string());
+        if let Some(folder) = self.shared_folder() {
+            values.entry("shared".to_owned()).or_insert(folder);
+        }
         values
+    }
+
+    /// `None` outside a running cluster.
+    pub(super) fn shared_folder(&self) -> Option<String> {
+        Some(self.watcher.hosts()?.shared_folder()?.display().to_string())
     }
 
     pub(super) fn node_placeholders(&self, node: &NodeSpec) -> PlaceholderValues {
         let mut values = self.member_placeholders(node.id, node.address);
         values.insert("trace".to_owned(), node.trace_file.display().to_string());
         if self.description.has_certificates {
-            values.extend(tls::placeholders(&launch::home_of(node).join("tls")));
+            values.extend(tls::placeholders(&launch::certificates_of(node)));
         }
         values.extend(self.store_placeholders());
         values.extend(node.start.rules.iter().cloned());
@@ -228,6 +237,10 @@ impl Described {
 impl System for Described {
     fn use_hosts(&self, hosts: Arc<dyn crate::system::NodeHosts>) {
         self.watcher.use_hosts(hosts);
+    }
+
+    fn data_location(&self, node: NodeId) -> DataLocation {
+        if self.description.of(node).image.is_some() { DataLocation::Container } else { DataLocation::Host }
     }
 
     fn name(&self) -> &'static str {

@@ -135,7 +135,7 @@ impl Watcher {
         *locked(&self.hosts) = Some(hosts);
     }
 
-    fn hosts(&self) -> Option<Arc<dyn NodeHosts>> {
+    pub(super) fn hosts(&self) -> Option<Arc<dyn NodeHosts>> {
         locked(&self.hosts).clone()
     }
 

@@ -120,6 +120,19 @@ static void *write_under_ticks(void *nothing) {
     return nothing;
 }
 
+#ifdef MAIN_THREAD_EXITS
+static int run(int count, char **arguments);
+
+static void *outlive(void *arguments) { exit(run(3, arguments)); }
+
+int main(int count, char **arguments) {
+    pthread_t thread;
+    pthread_create(&thread, NULL, outlive, arguments);
+    pthread_exit(NULL);
+}
+#define main run
+#endif
+
 int main(int count, char **arguments) {
     if (count != 3) return 64;
     mode = arguments[2];

@@ -2,6 +2,7 @@
 
 mod functions;
 mod hunts;
+mod runtimes;
 mod slow_disk;
 
 use std::process::Command;

@@ -107,6 +107,15 @@ impl Summary {
         }
     }
 
+    /// The first reason stands for all, because the others differ only in the node and the files.
+    fn unreached_data(&self) -> Vec<String> {
+        let mut reasons = self.exercised.iter().flat_map(|totals| totals.vacuous.keys());
+        let reason = reasons.find(|why| why.contains(rundir::UnreachedData::PHRASE));
+        Vec::from_iter(
+            reason.map(|why| visible(why.split_once(": ").map_or(why, |(_, data)| data)).into_owned()),
+        )
+    }
+
     fn has_stopped_early(&self) -> bool {
         !self.findings.is_empty() && self.kept_going.is_none()
     }
@@ -213,6 +222,7 @@ impl Summary {
             ("已接受", "Accepted", kept_going.lines()),
             ("已接受，但这次没有发现", "Accepted, and not found this time", kept_going.unseen()),
             ("没有结论的轮次", "Episodes without a verdict", undecided),
+            ("磁盘故障未触及的数据", "Data that disk faults did not reach", self.unreached_data()),
             ("日志中的可疑内容", "In the logs", shortened(logged, LOGGED_SHOWN)),
             ("疑似泄漏", "Possible leaks", self.leak_lines(language)),
             ("没有结果的分片", "Parts without a result", self.missing.clone()),

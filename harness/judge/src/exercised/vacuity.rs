@@ -20,6 +20,11 @@ const RECOVERY_NS: Nanos = 1_000_000_000;
 /// Why a run without a violation says too little for a pass, if it does.
 pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
     let record = recorded.record.as_ref()?;
+    if let Some(data) = record.unreached_data.first() {
+        return Some(format!(
+            "{data}. The disk faults did not reach those files, so move them to `{{data}}`"
+        ));
+    }
     let declares_leader = plan.suite.system.facts().leader_question.is_some();
     if declares_leader && record.leaders.as_ref().is_some_and(Vec::is_empty) {
         let answer = record.leader_answer.as_deref().map(|answer| format!(" ({})", visible(answer)));

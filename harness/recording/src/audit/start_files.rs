@@ -49,6 +49,9 @@ pub(crate) fn save_files(
     plan: &Plan,
     spans: &[FaultSpan],
 ) -> io::Result<()> {
+    if let Some(data) = cluster.members().iter().find_map(|(node, _)| cluster.unreachable_data(*node)) {
+        return Err(io::Error::other(data.to_string()));
+    }
     cluster.save_files(folder)?;
     saved_cluster::list_contents(folder)?;
     audit.for_saved_files(fault_classes(plan, spans)).write(folder)

@@ -177,7 +177,9 @@ impl Router {
         } else {
             if self.settings.members.iter().any(|(node, _)| FirstNode::N1.name(*node) == dest) {
                 // Without this file the run is not repeated, and the error below names the fix.
-                let _ = std::fs::write(COUNTS_FROM_N1_FILE, "");
+                let directory =
+                    crate::node_directory::uncovered(&std::env::current_dir().unwrap_or_default());
+                let _ = std::fs::write(directory.join(COUNTS_FROM_N1_FILE), "");
             }
             return Err(self.no_such_node(&dest, line));
         }

@@ -1,0 +1,108 @@
+//! The system calls that show which files a program uses: opens, renames and syncs.
+//!
+//! Deliberately not seen: io_uring.
+
+use std::path::PathBuf;
+
+use super::files::{FileCall, Operation, absolute, memory, read, read_path};
+use super::listener::Call;
+use super::view;
+use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
+
+#[derive(Clone, Copy)]
+enum Kind {
+    /// The argument after the path has the flags.
+    Open,
+    /// The argument after the path points to the flags.
+    OpenHow,
+    #[cfg_attr(not(target_arch = "x86_64"), expect(dead_code))]
+    Create,
+    Rename,
+}
+
+/// Each call, and whether a directory comes before each of its paths.
+const CALLS: &[(libc::c_long, Kind, bool)] = &[
+    (libc::SYS_openat, Kind::Open, true),
+    (libc::SYS_openat2, Kind::OpenHow, true),
+    (libc::SYS_renameat2, Kind::Rename, true),
+    // The crate `libc` lacks the number of renameat for aarch64.
+    (if cfg!(target_arch = "x86_64") { 264 } else { 38 }, Kind::Rename, true),
+    #[cfg(target_arch = "x86_64")]
+    (libc::SYS_open, Kind::Open, false),
+    #[cfg(target_arch = "x86_64")]
+    (libc::SYS_creat, Kind::Create, false),
+    #[cfg(target_arch = "x86_64")]
+    (libc::SYS_rename, Kind::Rename, false),
+];
+
+/// A filter that hands the opens and renames over, and leaves all other calls to `rest`.
+pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
+    let mut tests = vec![LOAD_CALL];
+    for (call, ..) in CALLS {
+        tests.extend([jump(EQUAL, *call as u32, 0, 1), op(RETURN, libc::SECCOMP_RET_USER_NOTIF)]);
+    }
+    [&[LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 0, tests.len() as u8)], &tests[..], rest].concat()
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Access {
+    Open { flags: i32 },
+    Rename { from: PathBuf },
+    Sync,
+}
+
+impl Access {
+    pub(crate) fn has(&self, flag: i32) -> bool {
+        matches!(self, Self::Open { flags } if flags & flag != 0)
+    }
+
+    pub(crate) fn only_reads(&self) -> bool {
+        matches!(self, Self::Open { .. }) && !self.has(libc::O_WRONLY | libc::O_RDWR)
+    }
+}
+
+pub(crate) struct AccessCall {
+    pub(crate) thread: i32,
+    /// The path is absolute, and may have links in it.
+    pub(crate) path: PathBuf,
+    pub(crate) access: Access,
+}
+
+impl AccessCall {
+    /// `changes` are those of the same call.
+    pub(super) fn of(call: &Call, changes: &[FileCall]) -> Option<Self> {
+        let (thread, arguments) = (call.thread(), call.arguments());
+        if let Some(sync) = changes.iter().find(|change| change.operation == Operation::Sync) {
+            return Some(Self { thread, path: sync.path.clone(), access: Access::Sync });
+        }
+        let &(_, kind, has_directories) = CALLS.iter().find(|(number, ..)| *number == call.number())?;
+        let path = |nth: usize| match has_directories {
+            true => absolute(thread, arguments[2 * nth] as i32, read_path(thread, arguments[2 * nth + 1])?),
+            false => absolute(thread, libc::AT_FDCWD, read_path(thread, arguments[nth])?),
+        };
+        let flags = match kind {
+            Kind::Open => arguments[1 + usize::from(has_directories)] as i32,
+            Kind::OpenHow => u64::from_ne_bytes(read(&memory(thread)?, arguments[2])?) as i32,
+            Kind::Create => libc::O_WRONLY | libc::O_TRUNC,
+            Kind::Rename => {
+                let from = path(0)?;
+                let from = view::resolve_directories(thread, &from).unwrap_or(from);
+                return Some(Self { thread, path: path(1)?, access: Access::Rename { from } });
+            }
+        };
+        if flags & (libc::O_DIRECTORY | libc::O_PATH) != 0 {
+            return None;
+        }
+        Some(Self { thread, path: path(0)?, access: Access::Open { flags } })
+    }
+
+    /// The path without links.
+    pub(crate) fn resolved(&self) -> PathBuf {
+        let resolved = match self.access {
+            Access::Sync => None,
+            Access::Rename { .. } => view::resolve_directories(self.thread, &self.path),
+            Access::Open { .. } => view::resolve(self.thread, &self.path),
+        };
+        resolved.unwrap_or_else(|| self.path.clone())
+    }
+}

@@ -1,0 +1,90 @@
+//! The data of the nodes that disk faults do not reach.
+//!
+//! Invariant: a node counts only if a fault was aimed at its files.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
+
+use serde::{Deserialize, Serialize};
+use stores::node_directory::{DataLocation, HOME, SHARED};
+
+use super::Cluster;
+use super::node::NodeHost;
+use crate::system::NodeId;
+use crate::written::Reach;
+use crate::{path_alias, tracer};
+
+const PATHS_MAX: usize = 3;
+
+/// The files in which a node keeps data beyond the reach of a disk fault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct UnreachedData {
+    pub node: NodeId,
+    /// A few files, or the folders of many.
+    pub paths: Vec<String>,
+}
+
+impl UnreachedData {
+    /// The words by which a stored reason is known to be about such data.
+    pub const PHRASE: &str = "keeps data outside `{data}`";
+}
+
+impl std::fmt::Display for UnreachedData {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let paths = self.paths.join(", ").replace(char::is_control, "?");
+        write!(f, "{} {}, in {paths}", self.node, Self::PHRASE)
+    }
+}
+
+impl NodeHost {
+    pub(super) fn data_beyond(&self, reach: Reach) -> Option<UnreachedData> {
+        let paths = self.shown(self.written.beyond(reach));
+        (!paths.is_empty()).then_some(UnreachedData { node: self.host(), paths })
+    }
+
+    /// The first few paths, in a form that is the same in each run.
+    fn shown(&self, mut paths: Vec<PathBuf>) -> Vec<String> {
+        if paths.len() > PATHS_MAX {
+            paths.iter_mut().for_each(|path| path.set_file_name("*"));
+        }
+        let directory = &self.home.directory;
+        let run = directory.ancestors().nth(2).unwrap_or(directory);
+        let names =
+            [(directory.join(HOME), "$HOME"), (directory.clone(), "."), (run.join(SHARED), "{shared}")];
+        let shown = |path: &PathBuf| {
+            let short =
+                names.iter().find_map(|(top, name)| Some(Path::new(name).join(path.strip_prefix(top).ok()?)));
+            short
+                .unwrap_or_else(|| path_alias::of_user(path))
+                .to_string_lossy()
+                .replace(char::is_control, "?")
+        };
+        BTreeSet::from_iter(paths.iter().map(shown)).into_iter().take(PATHS_MAX).collect()
+    }
+}
+
+impl Cluster {
+    /// Follows the files that the nodes open, if the host allows that. Call this before the nodes start.
+    pub fn watch_writes(&self) {
+        let is_needed = self.nodes.iter().any(|node| node.location != DataLocation::DataDirectory);
+        let watches = is_needed && !tracer::is_switched_off() && crate::disk::watched::trial().is_ok();
+        self.watches_writes.store(watches, Ordering::Relaxed);
+    }
+
+    /// The data of this node that no disk fault could reach.
+    pub fn unreachable_data(&self, node: NodeId) -> Option<UnreachedData> {
+        self.node(node).ok()?.data_beyond(Reach::NodeDirectory)
+    }
+
+    /// The files that this node changes, if none of them seems to be in `{data}`. No fault may hold its disk.
+    pub fn writes_elsewhere(&self, node: NodeId) -> Vec<String> {
+        self.node(node).map(|node| node.shown(node.written.instead_of_data())).unwrap_or_default()
+    }
+
+    /// The data that the disk faults so far have left untouched.
+    pub fn unreached_data(&self) -> Vec<UnreachedData> {
+        self.nodes.iter().filter_map(|node| node.data_beyond(node.written.faulted()?)).collect()
+    }
+}

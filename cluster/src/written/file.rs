@@ -1,0 +1,91 @@
+//! What a node has done with one file outside `{data}`, and whether that makes it data.
+//!
+//! Invariant: a file that the node has changed only while it started is never data.
+
+use super::purpose::Purpose;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct FileUse {
+    pub(super) purpose: Purpose,
+    /// Whether the file lies in `/dev/shm` or in the layer of a container, so that a restarted node may not find it.
+    pub(super) is_volatile: bool,
+    /// Whether the file lies directly in `{shared}`, where a node may put a secret after it has begun to serve.
+    pub(super) is_shared: bool,
+    /// Whether the node has changed the file while it served.
+    pub(super) is_changed: bool,
+    /// How often the node has synced the file while it served.
+    pub(super) syncs: u64,
+    /// Whether the node has opened the changed file only to read it.
+    pub(super) is_read: bool,
+    /// Whether the node has read the changes after a restart.
+    pub(super) is_recovered: bool,
+}
+
+/// What else is known about the node.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct NodeUse {
+    /// Whether the node keeps data where faults reach it.
+    pub(super) has_other_data: bool,
+    /// Whether the node has served again after a restart, which shows the files that it needs.
+    pub(super) has_restarted: bool,
+}
+
+impl FileUse {
+    pub(super) fn is_data(self, node: NodeUse) -> bool {
+        let is_only_copy = !node.has_other_data;
+        // A backup or a secret is synced once.
+        let is_synced = self.syncs > 1;
+        let may_be_needed = !node.has_restarted || self.is_volatile;
+        let is_accessory = (self.is_volatile || self.is_shared) && !is_only_copy && !is_synced;
+        match self.purpose {
+            _ if !self.is_changed || is_accessory => false,
+            Purpose::Runtime => false,
+            Purpose::Cache => self.is_recovered && is_only_copy,
+            Purpose::Log if self.is_recovered => is_only_copy || is_synced,
+            Purpose::Log => may_be_needed && is_only_copy && is_synced,
+            Purpose::Unknown if may_be_needed => self.is_recovered || is_only_copy || is_synced,
+            Purpose::Unknown => self.is_recovered || (is_only_copy && self.is_read),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn data_differs_from_the_other_files_of_a_node() {
+        use Purpose::{Cache, Log, Unknown};
+        for (what, purpose, facts, is_data) in [
+            ("a generated script", Unknown, "recovered restarted", false),
+            ("the only file", Unknown, "changed", true),
+            ("a dump that no restart reads", Unknown, "changed restarted", false),
+            ("a file for each key", Unknown, "changed read restarted", true),
+            ("a second folder of data", Unknown, "changed recovered restarted other", true),
+            ("a separate journal", Unknown, "changed synced other", true),
+            ("a scratch file", Unknown, "changed read other", false),
+            ("shared memory", Unknown, "changed volatile recovered restarted other", false),
+            ("a late secret", Unknown, "changed shared recovered restarted other", false),
+            ("data in a layer", Unknown, "changed volatile restarted", true),
+            ("the output of a store in memory", Log, "changed", false),
+            ("synced output", Log, "changed synced other", false),
+            ("output that a script follows", Log, "changed recovered restarted other", false),
+            ("a replayed log", Log, "changed recovered restarted", true),
+            ("a cache", Cache, "changed recovered restarted other", false),
+            ("the data of a cache server", Cache, "changed recovered restarted", true),
+        ] {
+            let has = |fact| facts.contains(fact);
+            let file = FileUse {
+                purpose,
+                is_volatile: has("volatile"),
+                is_shared: has("shared"),
+                is_changed: has("changed"),
+                syncs: if has("synced") { 9 } else { 0 },
+                is_read: has("read"),
+                is_recovered: has("recovered"),
+            };
+            let node = NodeUse { has_other_data: has("other"), has_restarted: has("restarted") };
+            assert_eq!(file.is_data(node), is_data, "{what}");
+        }
+    }
+}

@@ -1,0 +1,207 @@
+//! Finds out where a node keeps its data, from the files that it opens, renames and syncs.
+//!
+//! Invariants: watching never changes the result of a call; a disk that a fault may hold is looked at only while its node is down.
+
+mod file;
+mod purpose;
+mod watch;
+
+use std::collections::BTreeMap;
+use std::fs::{self, File, Metadata};
+use std::os::fd::AsRawFd;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::SystemTime;
+
+use nix::sys::statvfs::{FsFlags, statvfs};
+
+use file::{FileUse, NodeUse};
+pub(crate) use purpose::Purpose;
+pub use watch::WriteWatch;
+
+/// The files that a fault acts on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Reach {
+    DataDirectory,
+    /// The working directory, with `{data}`, `HOME` and `TMPDIR`.
+    NodeDirectory,
+}
+
+/// The files of one host, over all its starts.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WrittenFiles(Arc<Mutex<State>>);
+
+#[derive(Debug, Default)]
+struct State {
+    /// The files outside `{data}`.
+    files: BTreeMap<PathBuf, WrittenFile>,
+    /// `None` while the node starts.
+    serving_since: Option<SystemTime>,
+    /// How many starts of the node have come to serve.
+    lives: u64,
+    has_opened_data: bool,
+    /// Whether the node has changed `{data}` while it served.
+    has_changed_data: bool,
+    /// Whether data is known to lie beside `{data}`, even if it has been wiped since.
+    had_data_beside: bool,
+    /// The smallest reach of the faults so far.
+    faulted: Option<Reach>,
+}
+
+#[derive(Debug)]
+struct WrittenFile {
+    used: FileUse,
+    /// The root directory of the last process that opened the file.
+    root: Arc<File>,
+    /// Whether the file lies in the directory of the node.
+    is_beside: bool,
+    has_content: bool,
+    /// Whether the file holds changes from before this start.
+    is_inherited: bool,
+    /// When the node opened those changes for both reading and writing. Many loggers do that, and never read.
+    reopened: Option<SystemTime>,
+    /// The length when the node began to serve. Times of files are too coarse to show a change just after that.
+    first_length: Option<u64>,
+}
+
+impl WrittenFile {
+    fn path_for_harness(&self, path: &Path) -> PathBuf {
+        Path::new(&format!("/proc/self/fd/{}", self.root.as_raw_fd()))
+            .join(path.strip_prefix("/").unwrap_or(path))
+    }
+
+    fn metadata(&self, path: &Path) -> Option<Metadata> {
+        fs::symlink_metadata(self.path_for_harness(path)).ok().filter(Metadata::is_file)
+    }
+
+    /// Notes what the node has done through its descriptors, which is not watched.
+    fn refresh(&mut self, path: &Path, serving_since: Option<SystemTime>) {
+        let Some(found) = self.metadata(path) else {
+            self.has_content &= self.used.is_volatile;
+            return;
+        };
+        self.has_content = found.len() > 0;
+        if let Some(since) = serving_since {
+            self.used.is_changed |= found.modified().is_ok_and(|time| time > since)
+                || self.first_length.is_some_and(|length| length != found.len());
+        }
+        if let Some(before) = self.reopened {
+            let hides_reads = match self.is_beside {
+                true => self.used.purpose != Purpose::Log,
+                false => statvfs(&self.path_for_harness(path))
+                    .is_ok_and(|of| of.flags().contains(FsFlags::ST_NOATIME)),
+            };
+            self.used.is_recovered |= hides_reads || found.accessed().is_ok_and(|time| time > before);
+        }
+    }
+}
+
+impl State {
+    fn refresh(&mut self, includes_disk: bool) {
+        for (path, file) in self.files.iter_mut().filter(|(_, file)| includes_disk || !file.is_beside) {
+            file.refresh(path, self.serving_since);
+        }
+    }
+
+    /// Gives the files below a renamed directory their new paths. The node may still have them open.
+    fn move_directory(&mut self, from: &Path, to: &Path) {
+        let later = self.files.range(from.to_owned()..).map(|(path, _)| path).filter(|path| *path != from);
+        let below = Vec::from_iter(later.map_while(|path| Some(path.strip_prefix(from).ok()?.to_owned())));
+        for name in below {
+            if let Some(file) = self.files.remove(&from.join(&name)) {
+                self.files.insert(to.join(name), file);
+            }
+        }
+    }
+
+    fn data(&self, is_beside: bool, has_other_data: bool) -> impl Iterator<Item = &PathBuf> {
+        let node = NodeUse { has_other_data, has_restarted: self.lives > 1 };
+        let is_data = move |file: &WrittenFile| {
+            file.is_beside == is_beside
+                && (file.has_content || file.used.is_recovered)
+                && file.used.is_data(node)
+        };
+        self.files.iter().filter(move |(_, file)| is_data(file)).map(|(path, _)| path)
+    }
+}
+
+impl WrittenFiles {
+    /// Takes stock after the node has exited, and before its files are edited or it starts again.
+    pub(crate) fn note_down(&self) {
+        let mut state = self.locked();
+        state.refresh(true);
+        state.serving_since = None;
+        state.files.retain(|_, file| file.has_content || file.used.is_recovered);
+        state.files.values_mut().for_each(|file| file.is_inherited = file.used.is_changed);
+    }
+
+    pub(crate) fn note_serving(&self) {
+        let mut state = self.locked();
+        if state.serving_since.is_none() {
+            state.serving_since = Some(SystemTime::now());
+            state.lives += 1;
+            for (path, file) in state.files.iter_mut().filter(|(_, file)| !file.is_beside) {
+                file.first_length = file.metadata(path).map(|found| found.len());
+            }
+        }
+    }
+
+    pub(crate) fn note_fault(&self, reach: Reach) {
+        let mut state = self.locked();
+        state.faulted = Some(state.faulted.map_or(reach, |before| before.min(reach)));
+    }
+
+    pub(crate) fn faulted(&self) -> Option<Reach> {
+        self.locked().faulted
+    }
+
+    pub(crate) fn note_data_beside(&self) {
+        self.locked().had_data_beside = true;
+    }
+
+    /// Whether a wipe or a copy of the node has to include its whole directory. Call [`Self::note_down`] first.
+    pub(crate) fn has_data_beside(&self) -> bool {
+        let mut state = self.locked();
+        let is_only_place = |file: &WrittenFile| {
+            file.is_beside && (!state.has_opened_data || (file.used.is_changed && !state.has_changed_data))
+        };
+        let has_data = state.files.values().any(is_only_place) || state.data(true, true).next().is_some();
+        state.had_data_beside |= has_data;
+        state.had_data_beside
+    }
+
+    /// Whether the changes of this file in the node's directory are crash points. The path is relative to that directory.
+    pub(crate) fn has_crash_points(&self, directory: &Path, path: &Path) -> bool {
+        let state = self.locked();
+        let is_synced = || state.files.get(&directory.join(path)).is_some_and(|file| file.used.syncs > 0);
+        match Purpose::of(path) {
+            _ if state.lives == 0 => false,
+            Purpose::Runtime => false,
+            Purpose::Unknown if !path.starts_with(stores::node_directory::TEMPORARY) => true,
+            _ => !state.has_opened_data || is_synced(),
+        }
+    }
+
+    /// The files with data that a fault of this reach leaves untouched.
+    pub(crate) fn beyond(&self, reach: Reach) -> Vec<PathBuf> {
+        let mut state = self.locked();
+        state.refresh(false);
+        let is_in_use = |file: &WrittenFile| file.is_beside && file.used.syncs > 0;
+        let has_other_data = state.has_changed_data || state.files.values().any(is_in_use);
+        let beside = state.data(true, state.has_changed_data).filter(|_| reach == Reach::DataDirectory);
+        state.data(false, has_other_data).chain(beside).cloned().collect()
+    }
+
+    /// The files outside `{data}` that the node has changed while it served, if it was not seen to change `{data}`.
+    pub(crate) fn instead_of_data(&self) -> Vec<PathBuf> {
+        let mut state = self.locked();
+        state.refresh(true);
+        let changed = state.files.iter().filter(|(_, file)| file.has_content && file.used.is_changed);
+        changed.filter(|_| !state.has_changed_data).map(|(path, _)| path.clone()).collect()
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        // A panic can leave no more than a flag behind.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

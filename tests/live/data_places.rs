@@ -1,0 +1,89 @@
+//! Disk faults reach the data of a node in its whole directory, and prove nothing about data elsewhere.
+
+use testkit::Case;
+
+use crate::findings::project::{CORRECT, Project, START, Store, scenario};
+use crate::support::lacks_fuse;
+
+const PUT: &str = "put: { at: n1, key: k, value: 1, expect: ok }";
+const GET: &str = "get: { at: n1, key: k }";
+const POWER_FAILURE: &[&str] = &[PUT, "power-loss: n1", "start: n1", GET];
+const WIPE: &[&str] = &[PUT, "kill: n1", "wipe: n1", "start: n1", GET];
+const UNREACHED: &str = "n1 keeps data outside `{data}`";
+
+/// A store whose start script may change `DATA`.
+fn project(script: &str, bugs: &str, steps: &[&str]) -> Project {
+    let start = &format!("sh -e start.sh {START}");
+    let project = Project::new(Store { start, bugs, ..CORRECT }, &scenario(steps));
+    project.write("start.sh", &format!("echo $$ >$DATA/kv.pid\n{script}\nmkdir -p $DATA; exec \"$@\""));
+    project.edit("store.yaml", "environment:", "environment:\n  SHARED: '{shared}'\n  FOLDER: '{folder}'");
+    project
+}
+
+#[cases]
+fn a_power_failure_takes_only_unsynced_data_in() -> Vec<Case> {
+    let case = |name: &str, script: &'static str| {
+        Case::new(name, move || {
+            if !lacks_fuse("a power failure") {
+                project(script, "never-syncs", POWER_FAILURE)
+                    .typed("run s.yaml")
+                    .exits(1)
+                    .prints("lost-commits");
+                project(script, "none", POWER_FAILURE).typed("run s.yaml").exits(0);
+            }
+        })
+    };
+    vec![case("the_working_directory", "DATA=."), case("home", "DATA=$HOME/.kv")]
+}
+
+#[cases]
+fn a_wipe_proves_nothing_about_data() -> Vec<Case> {
+    let case = |name: &str, script: &'static str, path: &'static str| {
+        Case::new(name, move || {
+            let project = project(script, "never-syncs", WIPE);
+            project.typed("run s.yaml").prints("VACUOUS").prints(UNREACHED).prints(path);
+            project.typed("try store.yaml").exits(0).prints(UNREACHED).prints(path);
+        })
+    };
+    vec![
+        case("in_the_shared_folder", "DATA=$SHARED", "{shared}/raft"),
+        case(
+            "behind_a_link",
+            "mkdir -p $FOLDER/far; ln -sfn $FOLDER/far $DATA/db; DATA=$DATA/db",
+            "/far/raft",
+        ),
+    ]
+}
+
+#[test]
+fn a_wipe_reaches_data_in_the_working_directory() {
+    project("DATA=db", "none", WIPE).typed("run s.yaml").exits(1).prints("lost-commits");
+}
+
+#[test]
+fn data_in_the_working_directory_has_crash_points() {
+    let armed = "{ fault: { crash-at: { limit: none, target: n1, point: sync db/raft } }, label: armed }";
+    let steps = [PUT, armed, "put: { at: n1, key: k, value: 2 }", "wait: event(n1, exit) and ready(n1)", GET];
+    project("DATA=db", "none", &steps).typed("run s.yaml").exits(0);
+}
+
+#[test]
+fn secrets_configuration_and_logs_are_neither_lost_nor_taken_for_data() {
+    if lacks_fuse("a power failure") {
+        return;
+    }
+    let script = "for file in $HOME/.erlang.cookie peers $SHARED/unseal; do
+            test -e $DATA/vote || echo made >$file
+            grep -q made $file
+        done
+        echo $$ >$FOLDER/arguments; cat $FOLDER/arguments
+        ln -sf $FOLDER/output.log $DATA/store.log";
+    project(script, "none", &POWER_FAILURE.repeat(2)).typed("run s.yaml").exits(0);
+}
+
+#[test]
+fn a_setting_named_shared_keeps_its_meaning() {
+    let project = project("test $SHARED = mine", "none", &[PUT, GET]);
+    project.edit("store.yaml", "settings: {", "settings: { shared: [mine],");
+    project.typed("run s.yaml").exits(0);
+}

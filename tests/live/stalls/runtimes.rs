@@ -1,0 +1,30 @@
+//! Correct programs that a tracer could misread: one with a leak sanitizer, and one whose main thread has exited.
+
+use super::{GET, PUT, STORE, place, run, scenario, stall};
+use crate::support::not_tested;
+
+const START: &str = "{folder}/cell {address} {mode}; exit $?";
+
+#[test]
+fn faults_hit_a_node_whose_main_thread_has_exited() {
+    let Some(place) = place("-DMAIN_THREAD_EXITS") else { return };
+    place.write("cell.yaml", STORE.replace(START, "exec {folder}/cell {address} {mode}"));
+    run(&place, "plain", &scenario(&[PUT, &stall("serve"), GET, "pause: n1", "resume: n1", GET])).exits(0);
+}
+
+#[test]
+fn a_leak_check_that_the_tracer_prevents_is_no_failure_of_the_store() {
+    let library = format!("/usr/lib/{}-linux-gnu/libasan.so.8", std::env::consts::ARCH);
+    if !std::path::Path::new(&library).exists() {
+        return not_tested(format!("a leak sanitizer ({library} is not installed)"));
+    }
+    let Some(place) = place("-g") else { return };
+    let outcome = |variables: &str| {
+        let check = format!("test ! -e cells || {variables} LD_PRELOAD={library} /bin/true || exit; {START}");
+        place.write("cell.yaml", STORE.replace(START, &check).replace("keeps: nothing", "recovery: 60s"));
+        let steps = scenario(&[PUT, &stall("syscall write"), GET, "kill: n1", "start: n1"]);
+        run(&place, "plain", &steps)
+    };
+    outcome("").exits(0);
+    outcome("LSAN_OPTIONS=").prints("no verdict: the leak sanitizer of n1 failed");
+}
