@@ -54,8 +54,7 @@ fn a_node_that_has_never_served_need_not_serve() {
 #[test]
 fn a_node_with_damaged_data_may_stay_down() {
     let steps = [&*writes(5), "kill: n3", "wipe: n3"];
-    let store =
-        store().nodes(3).before_start("test -e $DATA/../../../$NODE && exit 1; touch $DATA/../../../$NODE");
+    let store = store().nodes(3).before_start("test -e {shared}/$NODE && exit 1; touch {shared}/$NODE");
     store.steps(&steps).run().exits(0).notes("n3 still served nothing");
 }
 

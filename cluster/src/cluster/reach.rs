@@ -83,6 +83,14 @@ impl Cluster {
         self.node(node).map(|node| node.shown(node.written.instead_of_data())).unwrap_or_default()
     }
 
+    /// Whether a disk fault has hit a node whose files nobody has followed, so that [`Self::unreached_data`] cannot know.
+    pub fn is_reach_unknown(&self) -> bool {
+        let is_in_doubt = |node: &NodeHost| {
+            node.location != DataLocation::DataDirectory && node.written.faulted().is_some()
+        };
+        !self.watches_writes.load(Ordering::Relaxed) && self.nodes.iter().any(is_in_doubt)
+    }
+
     /// The data that the disk faults so far have left untouched.
     pub fn unreached_data(&self) -> Vec<UnreachedData> {
         self.nodes.iter().filter_map(|node| node.data_beyond(node.written.faulted()?)).collect()

@@ -175,14 +175,14 @@ impl Cluster {
         let Some(process) = node.lock().clone() else { return Ok(StartOutcome::Silent) };
         let spec = node.spec(&self.nodes);
         tokio::select! {
-                    biased;
-                    status = process.exited() => Ok(refused(status, node.printed_since(printed))),
-                    _ = first_answer(Arc::clone(&self.system), spec) => {
-        self.note_answer(node, &process);
-                        Ok(StartOutcome::Answers)
-                    }
-                    () = tokio::time::sleep_until(deadline.into()) => Ok(StartOutcome::Silent),
-                }
+            biased;
+            status = process.exited() => Ok(refused(status, node.printed_since(printed))),
+            _ = first_answer(Arc::clone(&self.system), spec) => {
+                self.note_answer(node, &process);
+                Ok(StartOutcome::Answers)
+            }
+            () = tokio::time::sleep_until(deadline.into()) => Ok(StartOutcome::Silent),
+        }
     }
 
     /// Gives a node that is down a new address, to which its name resolves on all nodes. Returns the proof.

@@ -59,6 +59,9 @@ pub struct AuditCoverage {
     /// The keys whose write or delete has an unknown outcome, and that were compared between replicas.
     #[serde(skip_serializing_if = "is_zero")]
     pub unknown_keys: u64,
+    /// Those of them on which two replicas disagree.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub disputed_keys: u64,
     /// The times of the hits of crash points at which a loss of the newest write would not have been seen.
     pub blind_hits: Vec<Nanos>,
 }
@@ -314,6 +317,7 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
             .as_ref()
             .filter(|removal| members::doubt(removal).is_none())
             .map_or(0, |removal| removal.lists.len() as u64),
+        disputed_keys: record.unknown_outcomes.disputes.len() as u64,
         unknown_keys: record.unknown_outcomes.compared,
         blind_hits: hits.iter().copied().filter(|hit| hides_loss(history, newest_read(*hit), *hit)).collect(),
     }

@@ -250,6 +250,7 @@ fn add_remarks_on_limits(plan: &Plan, recorded: &mut RecordedRun) {
     let untested = recovery::remarks(plan, recorded)
         .into_iter()
         .chain(vacuity::untested_faults(plan, recorded))
+        .chain(vacuity::unknown_reach(recorded))
         .chain(exercised::faults::idle_steps(plan, recorded))
         .chain(exercised::faults::unreached_places(plan, recorded));
     recorded.remarks.extend(untested);

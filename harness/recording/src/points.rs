@@ -45,6 +45,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         points: points.collect(),
         strikes: hits.collect(),
         unreached_data: cluster.unreached_data(),
+        is_reach_unknown: cluster.is_reach_unknown(),
         stalled_places: stalled.collect(),
         ..RunRecord::empty()
     }

@@ -137,6 +137,9 @@ pub struct RunRecord {
     /// The data that the disk faults of the run have not reached. Such a run cannot pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached_data: Vec<UnreachedData>,
+    /// Whether there were disk faults, and the host did not allow a search for such data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_reach_unknown: bool,
     /// The places at which threads were stalled, each with the time of its first stall.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_places: BTreeMap<String, Nanos>,
@@ -250,6 +253,7 @@ impl RunRecord {
             may_lack_deaths: false,
             unscaled_time: None,
             unreached_data: Vec::new(),
+            is_reach_unknown: false,
             breakpoint_doubt: None,
             stalled_places: BTreeMap::new(),
             stalled_lines: BTreeMap::new(),

@@ -195,9 +195,9 @@ fn of_roles(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
 
 /// The keys of one kind of node. `entry` finds the one that holds for it.
 fn of_node<'n>(entry: &dyn Fn(&str) -> Option<&'n MapEntry>, part: &Description, out: &mut Diagnostics) {
-    if part.membership.is_some() && part.actions.is_empty() {
-        let help = "it is read only for actions: add `remove-member` and `add-member`, or remove it";
-        warn(entry("membership"), "without `actions`, and no check judges it", help, out);
+    if part.membership.is_some() && part.actions.is_empty() && part.leader.is_none() {
+        let help = "add `leader`, so that the audit can compare the lists, or remove it";
+        warn(entry("membership"), "without `leader` or `actions`", help, out);
     }
     if !part.logs.group.is_empty() && part.logs.events().next().is_none() {
         let group = entry("logs").and_then(|logs| logs.value.entry("group"));

@@ -52,7 +52,11 @@ const VIOLATIONS: [(&str, &str, &str); 32] = [
     ),
     ("leader-append-only", "leader 删除了自己日志中的条目", "A leader removed entries of its own log"),
     ("leader-completeness", "新 leader 缺少已提交的条目", "A new leader lacked a committed entry"),
-    ("lease-expiry", "租约提前过期，或始终不过期", "A lease expired too early, or not at all"),
+    (
+        "lease-expiry",
+        "租约提前过期、始终不过期，或过期后又出现",
+        "A lease expired too early or not at all, or came back",
+    ),
     (
         "lease-overlap",
         "已有别的 leader，节点却仍凭租约读取",

@@ -65,6 +65,9 @@ pub struct Required {
     /// The audit must have compared digests, which cover more than the keys that it reads.
     #[serde(skip_serializing_if = "is_default")]
     digests: bool,
+    /// The audit must have compared keys whose write or delete had an unknown outcome.
+    #[serde(skip_serializing_if = "is_default")]
+    unknown_outcomes: bool,
 }
 
 /// The proof that a run has tested what a claim requires. It is stored as those requirements.
@@ -159,6 +162,7 @@ impl Required {
             observation: clients.observations > 0,
             calls: frequent.map(|(function, _)| function.clone()).collect(),
             value_bytes: clients.value_bytes_max / VALUE_BYTES_DIVISOR,
+            unknown_outcomes: audit.is_some_and(|audit| audit.disputed_keys > 0),
             digests: audit.is_some_and(has_compared_digests),
             replicas: audit.map_or(0, |audit| audit.audited.len()),
             silent_replicas: audit
@@ -326,6 +330,8 @@ impl Exercised {
             format!(
                 "no replicas were compared, because `client.{DIGEST}` failed or gave no equal digests; check it with `raftcheck try`"
             )
+        } else if required.unknown_outcomes && audit.unknown_keys == 0 {
+            "the audit compared no write or delete of unknown outcome".to_owned()
         } else if audit.audited.len() + refusing.len() < required.replicas {
             let judged = counted(audit.audited.len() as u64, "replicas");
             format!("the audit judged {judged}, and {} in the failing run", required.replicas)

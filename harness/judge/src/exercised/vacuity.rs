@@ -58,6 +58,12 @@ pub(crate) fn untested_faults(plan: &Plan, recorded: &RecordedRun) -> Option<Str
     })
 }
 
+/// A remark on disk faults that may have missed the data.
+pub(crate) fn unknown_reach(recorded: &RecordedRun) -> Option<String> {
+    let remark = "not checked: whether the disk faults reached all data of the nodes. That needs seccomp, and no RAFTCHECK_TRACER=off";
+    recorded.record.as_ref()?.is_reach_unknown.then(|| remark.to_owned())
+}
+
 fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {
     spans.iter().any(|span| span.kind == kind && span.is_installed())
 }
