@@ -45,38 +45,51 @@ impl Completions {
         }
     }
 
-    /// Replaces the calls, if the completions explain a read that the calls do not, and the reverse never happens.
+    /// Replaces the calls, if the completions explain more of the reads than the calls do.
     pub(super) fn apply(self, recording: &mut Recording) {
         if self.updates.is_empty() {
             return;
         }
+        let updates = || recording.operations().enumerate().filter(|(_, call)| written(call.op).is_some());
+        // If the server has chosen every known value, it has also chosen those that nobody has learnt.
+        let chooses_all =
+            updates().all(|(at, call)| call.reply() != Some(&Reply::Done) || self.updates.contains_key(&at));
+        let is_hidden = |call: &Operation<'_>| chooses_all && call.settled().is_none();
         let completed = || {
             let calls = recording.operations().enumerate();
             calls.map(|(at, call)| Operation { op: self.updates.get(&at).unwrap_or(call.op), ..call })
         };
-        let (by_calls, by_completions) = (first_writes(recording.operations()), first_writes(completed()));
+        let by_calls = first_writes(recording.operations());
+        let by_completions = first_writes(completed().filter(|call| !is_hidden(call)));
         let mut unexplained = Vec::new();
-        // A call without a value leaves the choice to the server.
-        let mut are_stored = self
-            .updates
-            .keys()
-            .all(|at| matches!(recording.operation(*at).op, Op::Write { value: Value::Nil, .. }));
+        let (mut for_calls, mut for_completions) = (0, 0);
         for (content, shown) in first_reads(completed()) {
             let explains =
                 |writes: &FirstEvents<'_>| writes.get(&content).is_some_and(|write| *write < shown);
-            match (explains(&by_calls), explains(&by_completions)) {
-                (true, false) => return,
-                (false, true) => are_stored = true,
-                (false, false) => unexplained.push((content, shown)),
-                (true, true) => {}
+            for_calls += usize::from(explains(&by_calls));
+            if explains(&by_completions) {
+                for_completions += 1;
+            } else {
+                unexplained.push((content, shown));
             }
         }
+        if for_calls > for_completions {
+            return;
+        }
+        // A call without a value leaves the choice to the server.
+        let lacks_value =
+            |at: &usize| matches!(recording.operation(*at).op, Op::Write { value: Value::Nil, .. });
+        let are_stored = for_completions > for_calls || self.updates.keys().all(lacks_value);
+        let hidden = updates().filter(|(_, call)| is_hidden(call));
+        let hidden = Vec::from_iter(
+            hidden.map(|(at, call)| (at, storing(call.op, Value::Text(format!("(unknown {at})").into())))),
+        );
         let wraps_arguments = self.updates.iter().all(|(at, update)| {
             written(update).is_some_and(|stored| has_argument(stored, recording.operation(*at).op))
         });
         let unanswered = Self::of_unknown_outcomes(recording, unexplained, wraps_arguments);
         if are_stored || (wraps_arguments && !unanswered.is_empty()) {
-            for (at, update) in self.updates.into_iter().chain(unanswered) {
+            for (at, update) in self.updates.into_iter().chain(hidden).chain(unanswered) {
                 *recording.op_mut(at) = update;
             }
         }
@@ -101,7 +114,12 @@ impl Completions {
             let source =
                 earlier.position(|(_, call)| !wraps_arguments || has_argument(content.value, call.op))?;
             let (at, call) = calls.remove(source);
-            Some((at, storing(call.op, content.value.clone())))
+            let value = content.value.clone();
+            Some(match call.op {
+                // Another call may have stored the value, so the condition of this one must not count against the store.
+                Op::Cas { key, .. } if !wraps_arguments => (at, Op::Write { key: key.clone(), value }),
+                op => (at, storing(op, value)),
+            })
         });
         updates.collect()
     }
