@@ -78,9 +78,9 @@ impl Cluster {
         self.node(node).ok()?.data_beyond(Reach::NodeDirectory)
     }
 
-    /// The files that this node changes, if none of them seems to be in `{data}`. No fault may hold its disk.
+    /// The files outside `{data}` that may hold data of this node. No fault may hold its disk.
     pub fn writes_elsewhere(&self, node: NodeId) -> Vec<String> {
-        self.node(node).map(|node| node.shown(node.written.instead_of_data())).unwrap_or_default()
+        self.node(node).map(|node| node.shown(node.written.changed_elsewhere())).unwrap_or_default()
     }
 
     /// Whether a disk fault has hit a node whose files nobody has followed, so that [`Self::unreached_data`] cannot know.

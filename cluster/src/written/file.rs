@@ -19,6 +19,8 @@ pub(super) struct FileUse {
     pub(super) is_read: bool,
     /// Whether the node has read the changes after a restart.
     pub(super) is_recovered: bool,
+    /// Whether the program that wrote those changes has read them. That tells a write-ahead log from output that `tail` follows.
+    pub(super) is_replayed: bool,
 }
 
 /// What else is known about the node.
@@ -41,7 +43,7 @@ impl FileUse {
             _ if !self.is_changed || is_accessory => false,
             Purpose::Runtime => false,
             Purpose::Cache => self.is_recovered && is_only_copy,
-            Purpose::Log if self.is_recovered => is_only_copy || is_synced,
+            Purpose::Log if self.is_recovered => is_only_copy || is_synced || self.is_replayed,
             Purpose::Log => may_be_needed && is_only_copy && is_synced,
             Purpose::Unknown if may_be_needed => self.is_recovered || is_only_copy || is_synced,
             Purpose::Unknown => self.is_recovered || (is_only_copy && self.is_read),
@@ -71,6 +73,12 @@ mod tests {
             ("synced output", Log, "changed synced other", false),
             ("output that a script follows", Log, "changed recovered restarted other", false),
             ("a replayed log", Log, "changed recovered restarted", true),
+            (
+                "an unsynced log beside a vote in the data",
+                Log,
+                "changed recovered replayed restarted other",
+                true,
+            ),
             ("a cache", Cache, "changed recovered restarted other", false),
             ("the data of a cache server", Cache, "changed recovered restarted", true),
         ] {
@@ -83,6 +91,7 @@ mod tests {
                 syncs: if has("synced") { 9 } else { 0 },
                 is_read: has("read"),
                 is_recovered: has("recovered"),
+                is_replayed: has("replayed"),
             };
             let node = NodeUse { has_other_data: has("other"), has_restarted: has("restarted") };
             assert_eq!(file.is_data(node), is_data, "{what}");

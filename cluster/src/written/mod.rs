@@ -55,6 +55,8 @@ struct WrittenFile {
     root: Arc<File>,
     /// Whether the file lies in the directory of the node.
     is_beside: bool,
+    /// The program that first opened the file for writing.
+    writer: Option<PathBuf>,
     has_content: bool,
     /// Whether the file holds changes from before this start.
     is_inherited: bool,
@@ -91,7 +93,9 @@ impl WrittenFile {
                 false => statvfs(&self.path_for_harness(path))
                     .is_ok_and(|of| of.flags().contains(FsFlags::ST_NOATIME)),
             };
-            self.used.is_recovered |= hides_reads || found.accessed().is_ok_and(|time| time > before);
+            let is_read = found.accessed().is_ok_and(|time| time > before);
+            self.used.is_recovered |= hides_reads || is_read;
+            self.used.is_replayed |= is_read && !self.is_beside;
         }
     }
 }
@@ -192,12 +196,15 @@ impl WrittenFiles {
         state.data(false, has_other_data).chain(beside).cloned().collect()
     }
 
-    /// The files outside `{data}` that the node has changed while it served, if it was not seen to change `{data}`.
-    pub(crate) fn instead_of_data(&self) -> Vec<PathBuf> {
+    /// The files outside `{data}` that the node has changed while it served. Those that faults reach are left out if it changes `{data}` too.
+    pub(crate) fn changed_elsewhere(&self) -> Vec<PathBuf> {
         let mut state = self.locked();
         state.refresh(true);
         let changed = state.files.iter().filter(|(_, file)| file.has_content && file.used.is_changed);
-        changed.filter(|_| !state.has_changed_data).map(|(path, _)| path.clone()).collect()
+        changed
+            .filter(|(_, file)| !(file.is_beside && state.has_changed_data))
+            .map(|(path, _)| path.clone())
+            .collect()
     }
 
     fn locked(&self) -> MutexGuard<'_, State> {

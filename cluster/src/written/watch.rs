@@ -11,6 +11,7 @@ use std::time::{Duration, SystemTime};
 use stores::node_directory::SHARED;
 
 use super::file::FileUse;
+use super::purpose::is_named_like_data;
 use super::{Purpose, WrittenFile, WrittenFiles};
 use crate::calls::{Access, AccessCall, Call, CallHandler, DataView, FileCall, Listener};
 
@@ -49,7 +50,7 @@ impl WriteWatch {
         }
         let mut state = self.files.locked();
         let is_data = *access == Access::Sync || purpose == Purpose::Unknown;
-        state.has_opened_data = true;
+        state.has_opened_data |= is_data || purpose != Purpose::Cache;
         state.has_changed_data |= access.has(libc::O_DSYNC) || (is_data && state.serving_since.is_some());
     }
 
@@ -74,6 +75,7 @@ impl WriteWatch {
             access if access.only_reads() => {
                 file.used.is_read |= file.used.is_changed;
                 file.used.is_recovered |= file.is_inherited;
+                file.used.is_replayed |= file.is_inherited && file.writer == program_of(call.thread);
                 return Some(());
             }
             Access::Sync => file.used.syncs += u64::from(is_serving),
@@ -107,17 +109,22 @@ impl WriteWatch {
         let is_volatile =
             beside.is_none() && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
         let shared = self.view.directory().ancestors().nth(3).map(|run| run.join(SHARED));
-        let is_shared = path.parent() == shared.as_deref();
+        let is_shared = path.parent() == shared.as_deref() && !is_named_like_data(path);
         Some(WrittenFile {
             used: FileUse { purpose, is_volatile, is_shared, ..FileUse::default() },
             root: Arc::clone(root),
             is_beside: beside.is_some(),
+            writer: program_of(call.thread),
             has_content: false,
             is_inherited: false,
             reopened: None,
             first_length: None,
         })
     }
+}
+
+fn program_of(thread: i32) -> Option<PathBuf> {
+    fs::read_link(format!("/proc/{thread}/exe")).ok()
 }
 
 fn is_of_kernel(path: &Path) -> bool {
