@@ -50,13 +50,16 @@ impl Trial {
             })
         })?;
         say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
-        self.read_at_survivors(oldest, &others).await;
+        self.read_at_survivors(oldest.clone(), &others).await;
         if self.facts.keeps == Keeps::Nothing {
             say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
             return Ok(());
         }
         self.restart(killed).await?;
         let read = self.reads_back(update).await;
+        if read.is_ok() {
+            self.read_at_restarted(oldest, killed).await;
+        }
         self.cluster.describe_exit(killed).map_or(read, |ended| Err(format!("after its restart, {ended}")))
     }
 
@@ -85,6 +88,34 @@ impl Trial {
                 "warning",
                 &format!("{node} does not return a write that was acknowledged before the kill:\n{hint}"),
             );
+        }
+    }
+
+    /// Warns if the restarted node answers without a write from before the kill. Another node may have answered the last read.
+    async fn read_at_restarted(&self, update: Op, restarted: NodeId) {
+        let client = self.at_nodes.iter().find(|(node, _)| *node == restarted);
+        let (Op::Write { key, value }, Some(client), true) =
+            (update, client, self.clients.functions.contains(&"read"))
+        else {
+            return;
+        };
+        let (read, limit, begun) = (Op::Read { key }, self.clients.lag, Instant::now());
+        loop {
+            let Completion { outcome, node } = self.clients.call(client, &read).await;
+            let lacks_write = matches!(outcome, Outcome::Ok(Reply::Value(seen)) if seen != value);
+            if !lacks_write || node.is_some_and(|node| node != restarted) {
+                return;
+            }
+            if begun.elapsed() > limit {
+                let lack = format!(
+                    "{restarted} does not return a write from before its restart, even after {limit:?}"
+                );
+                return say(
+                    "warning",
+                    &format!("{lack}:\ncheck that it keeps its files in `{{data}}`, and that it rejoins"),
+                );
+            }
+            back_off(begun).await;
         }
     }
 
