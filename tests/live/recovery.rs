@@ -120,3 +120,28 @@ fn an_exit_without_a_signal_points_to_the_supervisor() {
     let run = store().nodes(3).bugs("exits").steps(&steps).run().exits(1).notes("`restart: always`");
     assert_eq!(verdict(&run.judged, "recovers"), "holds");
 }
+
+#[test]
+fn a_repair_after_a_rolling_restart_is_no_pass() {
+    let store =
+        store().nodes(3).habits("needs-bootstrap@n1+redirects").replace("failed: [", "failed: [307, ");
+    let [n2, n3] =
+        ["n2", "n3"].map(|node| format!("kill: {node}, start: {node}, wait: ready({node}), {}", writes(5)));
+    let steps = [&*writes(5), &n2, &n3, "kill: n1", "start: n1"];
+    store.store(REPAIR).steps(&steps).run().done.exits(2).prints("were down in turn");
+}
+
+#[test]
+fn the_final_reads_wait_for_a_slow_node_that_comes_back_with_old_data() {
+    let store = twin("register, keys: 1, mix: { write: 1 }")
+        .rate(20)
+        .clients(1)
+        .habits("local-reads")
+        .bugs("stays-behind@n3");
+    let steps = [&*writes(5), "get: { key: k, at: n3 }", "kill: n3", "put: { key: k, value: 1, at: n1 }"];
+    let run = store.nodes(3).before_start("test -e $DATA/vote && sleep 5").steps(&steps).run().exits(1);
+    assert_eq!(
+        [verdict(&run.judged, "linearizable"), verdict(&run.judged, "lost-commits")],
+        ["violated", "holds"]
+    );
+}

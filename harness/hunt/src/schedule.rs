@@ -312,10 +312,11 @@ impl Scheduler<'_> {
     }
 }
 
-/// The stages in which faults are injected. If a store has a special command for its first start, nobody knows which command is right
-/// after a crash in it.
+/// The stages in which faults are injected. If a store has a special command for its first start, nobody knows which
+/// command is right after a crash in it. A store with `repair` is known to wait for its operator after such a crash.
 pub(super) fn stages(subject: &Subject) -> &'static [Stage] {
-    if subject.suite().system.facts().has_first_command { LATER_STAGES } else { &Stage::ALL }
+    let facts = subject.suite().system.facts();
+    if facts.has_first_command || facts.has_repair { LATER_STAGES } else { &Stage::ALL }
 }
 
 fn at_usable_speed(mut suite: Suite, state: &State) -> Suite {

@@ -117,6 +117,12 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
     if !recorded.faults.left.is_empty() {
         return undecided(format!("after healing it still waits for {}", recorded.faults.left.join("; ")));
     }
+    if let Some(Intervention::Repair { were_all_down: false, .. }) = record.repair() {
+        return undecided(
+            "the cluster needed its `repair`, although its nodes were down in turn. That is a bug, unless a node can be `ready` \
+             before it has rejoined".to_owned(),
+        );
+    }
     // The exit of a node may be reported only after the node was found to be down.
     let has_not_crashed =
         |one: &&SilentNode| record.unexpected_exits.iter().all(|exit| exit.node != one.node.to_string());

@@ -38,6 +38,11 @@ impl RunClock {
         self.speed
     }
 
+    /// What is left of a timeout in wall-clock time that began at `since`.
+    pub(super) fn time_left(&self, since: Nanos, timeout: Duration) -> Duration {
+        timeout.saturating_sub(self.instant(since).map_or(Duration::ZERO, |since| since.elapsed()))
+    }
+
     /// The instant of a time of this clock.
     pub(super) fn instant(&self, at: Nanos) -> Option<Instant> {
         self.origin.checked_add(Duration::from_nanos(at.div_ceil(self.speed.into())))

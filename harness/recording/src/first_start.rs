@@ -86,7 +86,7 @@ pub(super) fn after_failure(
         }
         StartError::Silent(node, waited, _) if has_faults => {
             let why = format!("{node} was not ready within {} s of the last fault", waited.as_secs());
-            note_unformed(&mut record, Unformed { node: Some(node), why });
+            note_unformed(&mut record, cluster, Unformed { node: Some(node), why });
         }
         StartError::Unprepared(why) if has_faults => {
             let why = why.lines().next().unwrap_or_default().to_owned();
@@ -103,12 +103,14 @@ pub(super) fn after_failure(
 }
 
 /// Records a cluster that did not come up after faults in its first start.
-pub(super) fn note_unformed(record: &mut RunRecord, unformed: Unformed) {
-    if record.strikes.iter().any(|hit| hit.how == CrashEffect::Error) {
-        let why = unformed.why;
-        record.undecided_start =
-            Some(format!("after an I/O error in its first start, a node may wait for its operator: {why}"));
+pub(super) fn note_unformed(record: &mut RunRecord, cluster: &Cluster, unformed: Unformed) {
+    let excuse = if record.strikes.iter().any(|hit| hit.how == CrashEffect::Error) {
+        "after an I/O error in its first start, a node may wait for its operator"
+    } else if cluster.system().facts().has_repair {
+        "after a crash in its first start, the cluster may wait for its `repair`"
     } else {
         record.unformed = Some(unformed);
-    }
+        return;
+    };
+    record.undecided_start = Some(format!("{excuse}: {}", unformed.why));
 }

@@ -72,9 +72,16 @@ impl Timeline {
         let removed = self.removed_members();
         let mut members = self.cluster.nodes();
         members.retain(|node| !removed.contains(node));
-        if !self.facts.has_repair || is_done || !self.was_outage_complete(&members) {
+        let served = &self.state.served;
+        let has_written = |node: NodeId, exit| served.since(exit, node, CallKind::Write);
+        if !self.facts.has_repair || is_done || !self.have_all_left(&members, has_written) {
             return false;
         }
+        // A node that was ready while the others took writes has probably rejoined, but `ready` may succeed before that.
+        let was_ready_beside_writes = |node, _| {
+            self.state.ready_since.get(&node).is_some_and(|ready| served.since(*ready, None, CallKind::Write))
+        };
+        let were_all_down = self.have_all_left(&members, was_ready_beside_writes);
         let (cluster, faults) = (Arc::clone(&self.cluster), Arc::clone(&self.faults));
         let (has_permanent_fault, timeout) = (self.plan.permanent.is_some(), self.plan.suite.quiesce());
         self.spawn(async move {
@@ -83,20 +90,17 @@ impl Timeline {
                 return Incoming::Fault(Err(error));
             }
             let error = repair(&cluster, &members, timeout).await.err().map(|error| error.to_string());
-            Incoming::Intervened(Intervention::Repair { at, error })
+            Incoming::Intervened(Intervention::Repair { at, were_all_down, error })
         });
         true
     }
 
-    /// Whether all nodes of a role have exited, and none has acknowledged a write since its exit. They need not have been down at the
-    /// same instant, because a node that has not yet rejoined keeps no cluster alive.
-    fn was_outage_complete(&self, members: &[NodeId]) -> bool {
+    /// Whether all nodes of a role have exited, and none of them `has_rejoined` since the time of its exit. They need not have been down
+    /// at the same instant, because a node that has not yet rejoined keeps no cluster alive.
+    fn have_all_left(&self, members: &[NodeId], has_rejoined: impl Fn(NodeId, Nanos) -> bool) -> bool {
         let role = |node: &NodeId| self.facts.role_of(*node).map(|role| &role.name);
-        let has_left = |node: &NodeId| {
-            self.exits
-                .last_exit(*node)
-                .is_some_and(|exit| !self.state.served.since(exit, *node, CallKind::Write))
-        };
+        let has_left =
+            |node: &NodeId| self.exits.last_exit(*node).is_some_and(|exit| !has_rejoined(*node, exit));
         members.iter().any(|node| members.iter().filter(|peer| role(peer) == role(node)).all(has_left))
     }
 }

@@ -9,7 +9,7 @@ use rundir::{LeaderRecord, Nanos};
 use stores::system::{NodeId, Role, View};
 
 /// The leaders of a run so far.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct LeaderWatch {
     /// The nodes whose last view said that they lead. A store with shards has several.
     leading: BTreeSet<NodeId>,

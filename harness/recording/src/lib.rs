@@ -19,6 +19,7 @@ mod leaders;
 mod loads;
 mod memory;
 mod moments;
+mod node_probe;
 mod observation;
 mod output;
 mod planned;
@@ -176,8 +177,7 @@ async fn run(args: &Args, outside: u32) -> Result {
 
     let guests = Guests::admit(&args.guests, &plan, &dir, &cluster, &sender)?;
     let mut timeline = timeline(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
-    let prober = Prober::new(&cluster, clock, plan.suite.op_timeout());
-    let auditor = Auditor::new(&plan, inherited, &cluster, clock, &prober);
+    let auditor = Auditor::new(&plan, inherited, &cluster, clock, &timeline.prober);
     auditor.iter().for_each(|auditor| auditor.join(&mut timeline));
     let result = timeline.run().await;
     let steps_written =
@@ -188,7 +188,7 @@ async fn run(args: &Args, outside: u32) -> Result {
         _ => None,
     };
     let mut written = dir.write_record(&record);
-    let mut probes = timeline.into_probes(&plan, &prober);
+    let mut probes = timeline.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
     if is_complete && !args.keep_running {
         probes.examine(&mut record).await;
@@ -308,7 +308,7 @@ fn explain_failed_warm_up(
         return Some(RecordingError::Setup(warm_up_failure::warm_up_failed(errors, cluster)));
     }
     let of_calls = format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
-    first_start::note_unformed(record, Unformed { node: None, why: unprepared.unwrap_or(of_calls) });
+    first_start::note_unformed(record, cluster, Unformed { node: None, why: unprepared.unwrap_or(of_calls) });
     record.end = EndRecord::Complete;
     None
 }
@@ -477,6 +477,7 @@ fn timeline(
         exits: exits::Exits::new(cluster.clone(), clock, suite.script.is_some()),
         memory: Memory::create(dir, plan)?,
         traffic: traffic::Traffic::create(dir, &cluster, clock.speed())?,
+        prober: Prober::new(&cluster, clock, suite.op_timeout()),
         cluster,
         clients,
         homes,

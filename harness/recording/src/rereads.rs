@@ -4,6 +4,8 @@
 //! before: clients leave a node that fails, and would never notice that it has come back with old data.
 //! Invariant: without a loss, no read goes to a node that the suite has never read from, because such a node may be meant to lag.
 
+use std::collections::BTreeMap;
+
 use cluster::control::ClusterControl;
 use director::{DirectorEvent, Readers, RunEnd};
 use rundir::Nanos;
@@ -12,8 +14,18 @@ use stores::system::{Direct, NodeId, ReadMode, WriteMode};
 use suite::{Expect, SCRIPTED};
 
 use crate::error::Result;
+use crate::node_probe::{NodeProbe, ProbeState};
+use crate::post_run_probes::{CONFIRMATION_MIN, OP_TIMEOUT_MIN};
 use crate::served::CallKind;
 use crate::timeline::{Incoming, Timeline};
+
+/// The restarted nodes for which the final reads have waited.
+#[derive(Default)]
+pub(super) struct AwaitedReaders {
+    back: Vec<NodeId>,
+    pub(super) overdue: Vec<NodeId>,
+    pub(super) absent_until: BTreeMap<NodeId, Nanos>,
+}
 
 impl Timeline {
     /// Judges the final reads so far, beside the event loop. They begin at the event `from` of the history.
@@ -27,10 +39,61 @@ impl Timeline {
         Ok(())
     }
 
-    /// `shows_loss` is `None` if that is not known.
-    pub(super) fn choose_readers(&mut self, now: Nanos, shows_loss: Option<bool>) -> Result<Option<RunEnd>> {
+    fn looks_for_stale_replicas(&self) -> bool {
+        self.plan.suite.expect == Expect::Safe && self.plan.suite.workload.kind != SCRIPTED
+    }
+
+    /// Gives the restarted nodes all the time that `recovers` would give them. A slow one may have the write that seems lost, or may
+    /// come back with old data. An episode of a hunt leaves the latter to its audit. `shows_loss` is `None` if that is not known.
+    pub(super) fn await_readers(&self, shows_loss: Option<bool>) {
+        let is_worth_it =
+            shows_loss == Some(true) || (self.looks_for_stale_replicas() && self.plan.demands.every_node);
+        let (cluster, facts, clock) = (self.cluster.clone(), self.facts.clone(), self.clock);
+        let removed = self.removed_members();
+        let mut nodes = facts.serving(self.plan.suite.system.nodes);
+        nodes.retain(|&node| {
+            let may_stay_away = removed.contains(&node)
+                || self.exits.set_aside.contains(&node)
+                || cluster.is_outside(node)
+                || cluster.is_damaged(node)
+                || cluster.has_met_disk_error(node);
+            is_worth_it && !may_stay_away && self.exits.last_exit(node).is_some()
+        });
+        let (healed, quiesce) = (self.healed_at().unwrap_or(0), self.plan.suite.quiesce());
+        let timeout = clock.time_left(healed, quiesce) + quiesce.max(CONFIRMATION_MIN);
+        let prober = self.prober.with_timeout_min(OP_TIMEOUT_MIN);
+        let (served, leaders) = (self.state.served.clone(), self.state.leaders.clone());
+        self.spawn(async move {
+            let mut probe = NodeProbe {
+                cluster: &cluster,
+                facts,
+                prober: &prober,
+                served: &served,
+                leaders: &leaders,
+                restarted: nodes.clone(),
+                since: healed,
+                calls_every_node: shows_loss == Some(true),
+                may_write: false,
+                clock,
+                state: ProbeState::default(),
+            };
+            probe.await_all(&nodes, timeout, Some(healed)).await;
+            let ProbeState { absent, absent_until, .. } = probe.state;
+            let (overdue, back) = nodes.into_iter().partition(|node| absent.contains_key(node));
+            Incoming::ReadersAwaited { shows_loss, nodes: AwaitedReaders { back, overdue, absent_until } }
+        });
+    }
+
+    pub(super) fn choose_readers(
+        &mut self,
+        now: Nanos,
+        shows_loss: Option<bool>,
+        nodes: AwaitedReaders,
+    ) -> Result<Option<RunEnd>> {
+        self.state.readers = nodes;
         let suite = &self.plan.suite;
-        let looks_for_stale_replicas = suite.expect == Expect::Safe && suite.workload.kind != SCRIPTED;
+        let looks_for_stale_replicas = self.looks_for_stale_replicas();
+        let is_up = |node: &NodeId| self.state.readers.back.contains(node) || self.has_fresh_view(*node);
         // A question counts the stale reads, so a sample would not do.
         let counts_stale_reads = looks_for_stale_replicas && self.plan.demands.is_question;
         let is_sample = shows_loss == Some(false) && !counts_stale_reads;
@@ -40,7 +103,7 @@ impl Timeline {
             let is_wanted = match shows_loss {
                 Some(true) => true,
                 _ if counts_stale_reads => *client < suite.workload.clients,
-                Some(false) => looks_for_stale_replicas && has_read && self.has_fresh_view(*node),
+                Some(false) => looks_for_stale_replicas && has_read && is_up(node),
                 None => has_read,
             };
             is_wanted && !removed.contains(node) && !self.cluster.is_outside(*node)

@@ -20,12 +20,13 @@ impl CallKind {
 }
 
 /// The calls of one kind that a node, or the cluster, has acknowledged.
+#[derive(Clone)]
 struct Acknowledged {
     first: Op,
     last_invoked: Nanos,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Served {
     /// The node `None` stands for the whole cluster.
     calls: BTreeMap<(Option<NodeId>, CallKind), Acknowledged>,

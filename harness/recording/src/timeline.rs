@@ -41,6 +41,7 @@ use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
 use super::post_run_probes::{self, InterruptibleWait, LateEvent, PostRunProbes};
 use super::prober::Prober;
+use super::rereads::AwaitedReaders;
 use super::scripted::{ScriptRunner, StepCall};
 use super::served::Served;
 use super::timer_delay::TimerDelay;
@@ -91,6 +92,10 @@ pub(super) enum Incoming {
     FinalReadsJudged {
         shows_loss: Option<bool>,
     },
+    ReadersAwaited {
+        shows_loss: Option<bool>,
+        nodes: AwaitedReaders,
+    },
     Exited(NodeExited),
     Entered(Entered),
     Guest(GuestEvent),
@@ -111,6 +116,7 @@ pub(super) struct Timeline {
     pub(super) memory: Memory,
     pub(super) traffic: Traffic,
     pub(super) cluster: Arc<Cluster>,
+    pub(super) prober: Prober,
     pub(super) clients: Vec<Arc<dyn Client>>,
     pub(super) homes: Vec<NodeId>,
     pub(super) op_timeout: Duration,
@@ -140,7 +146,10 @@ pub(super) struct TimelineState {
     pub(super) views: BTreeMap<NodeId, (View, Instant)>,
     asked: BTreeMap<NodeId, Instant>,
     phases: Vec<PhaseRecord>,
-    leaders: LeaderWatch,
+    pub(super) leaders: LeaderWatch,
+    pub(super) readers: AwaitedReaders,
+    /// When each node was first seen to be ready after its last exit.
+    pub(super) ready_since: BTreeMap<NodeId, Nanos>,
     pub(super) served: Served,
     pub(super) interventions: Vec<Intervention>,
     /// Whether an intervention is under way, which starts the nodes that it stops.
@@ -224,7 +233,7 @@ impl Timeline {
     }
 
     /// Closes the history, and keeps what later questions to the cluster need.
-    pub(super) fn into_probes<'a>(self, plan: &'a Plan, prober: &Prober) -> PostRunProbes<'a> {
+    pub(super) fn into_probes(self, plan: &Plan) -> PostRunProbes<'_> {
         let removed = self.removed_members();
         let mut incoming = self.incoming;
         let events = Box::new(move |context: &mut Context<'_>| {
@@ -248,13 +257,14 @@ impl Timeline {
         PostRunProbes {
             plan,
             cluster: self.cluster,
-            prober: prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
+            prober: self.prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
             served: self.state.served,
             leaders: self.state.leaders,
             timer_delay: self.timer_delay,
             removed,
             dir: self.dir,
-            absent_until: BTreeMap::new(),
+            absent_until: self.state.readers.absent_until,
+            overdue: self.state.readers.overdue,
             wait,
         }
     }
@@ -356,6 +366,7 @@ impl Timeline {
             }
             Incoming::Exited(exited) => {
                 self.exits.note(now, exited);
+                self.state.ready_since.remove(&exited.node);
                 // After a quick restart, its last view would still be fresh, and faults would take it for the leader.
                 if let Some((view, _)) = self.state.views.get_mut(&exited.node) {
                     view.role = None;
@@ -367,7 +378,11 @@ impl Timeline {
             }
             Incoming::Preloaded => self.handle_at(now, DirectorEvent::Preloaded),
             Incoming::Intervened(intervention) => self.intervened(now, intervention),
-            Incoming::FinalReadsJudged { shows_loss } => self.choose_readers(now, shows_loss),
+            Incoming::FinalReadsJudged { shows_loss } => {
+                self.await_readers(shows_loss);
+                Ok(None)
+            }
+            Incoming::ReadersAwaited { shows_loss, nodes } => self.choose_readers(now, shows_loss, nodes),
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
             Incoming::Guest(event) => self.handle_guest_event(now, event),
@@ -469,6 +484,10 @@ impl Timeline {
 
     pub(super) fn phase(&self) -> Phase {
         self.state.phases.last().map_or(Phase::Starting, |last| last.phase)
+    }
+
+    pub(super) fn healed_at(&self) -> Option<Nanos> {
+        self.state.phases.iter().find(|record| record.phase == Phase::Recovery).map(|record| record.at)
     }
 
     /// When a phase began, if the run is in that phase.
@@ -636,6 +655,9 @@ impl Timeline {
     }
 
     fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
+        if self.exits.last_exit(node) < Some(self.clock.at(asked)) {
+            self.state.ready_since.entry(node).or_insert(now);
+        }
         if self.facts.serves(node) {
             self.state.leaders.viewed(node, view, now);
         }
@@ -684,8 +706,7 @@ impl Timeline {
             && !is_between_final_reads(op)
             && matches!(outcome, Outcome::Ok(_))
         {
-            let healed = self.state.phases.iter().find(|record| record.phase == Phase::Recovery);
-            self.state.recovered_after = healed.map(|record| now - record.at);
+            self.state.recovered_after = self.healed_at().map(|healed| now - healed);
         }
     }
 

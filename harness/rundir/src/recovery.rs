@@ -79,14 +79,14 @@ pub enum Silence {
 pub enum Intervention {
     /// These nodes had got a disk error, and were restarted.
     Restart { at: Nanos, nodes: Vec<NodeId> },
-    /// The `repair` of the store file was run.
-    Repair { at: Nanos, error: Option<String> },
+    /// The `repair` of the store file was run. Unless `were_all_down`, the nodes may only have been down in turn.
+    Repair { at: Nanos, were_all_down: bool, error: Option<String> },
 }
 
 impl Intervention {
     /// One sentence for people.
     pub fn text(&self) -> String {
-        const REPAIR: &str = "the cluster stayed down after all nodes had been down, so raftcheck ran the `repair` of the store file";
+        const REPAIR: &str = "the cluster stayed down after each node had been down, so raftcheck ran the `repair` of the store file";
         match self {
             Self::Restart { nodes, .. } => {
                 format!(

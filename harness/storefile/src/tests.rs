@@ -135,7 +135,6 @@ fn a_key_without_its_companion_gets_a_warning() {
         ("trace: all", "`trace` has no effect"),
         ("environment: { T: '{trace}' }", "no check reads that trace"),
         ("ready: { get: /, term: /t }", "`term` has no effect"),
-        ("membership: { get: /m }", "`membership` has no effect"),
         ("logs: { group: 'r(?<group>.)' }", "`group` has no effect"),
         ("image: a.tar\nuser: root", "`user` has no effect"),
         ("actions: { flush: { post: /f, value: /ok } }", "`value` has no effect"),
@@ -154,6 +153,8 @@ fn a_key_without_its_companion_gets_a_warning() {
         warnings("name: a\nstart: b\nmaelstrom: echo\nconverges: 5s").contains("`converges` has no effect")
     );
     assert_eq!(warnings(&format!("{STORE}converges: 5s\n")), "");
+    let without_leader = STORE.replace("leader: { get: /who, has: me }", "membership: { get: /m }");
+    assert!(warnings(&without_leader).contains("`membership` has no effect"));
     let maelstrom = "name: a\nstart: b\nmaelstrom: lin-kv\nstatus: { get: /s, term: /t }";
     assert!(warnings(maelstrom).contains("`status` has no effect"));
     assert_eq!(warnings(&maelstrom.replace("/s,", "/s, port: 81,")), "");

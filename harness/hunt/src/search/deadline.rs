@@ -88,8 +88,11 @@ impl Searching<'_> {
 /// Whether a cluster has been down, after the healing, for longer than its store file or its episode allows.
 pub(super) fn is_recovery_overdue(suite: &Suite, true_time: Duration) -> bool {
     let of_episode = Duration::from_nanos(suite.quiesce_ns);
-    let allowed = suite.system.facts().recovery.map_or(of_episode, |stated| stated.min(of_episode));
-    true_time * suite.system.speed >= allowed
+    let facts = suite.system.facts();
+    let allowed = facts.recovery.map_or(of_episode, |stated| stated.min(of_episode));
+    // The repair runs after the first wait, and the cluster then gets its time once more.
+    let before_repair = if facts.has_repair { of_episode } else { Duration::ZERO };
+    true_time * suite.system.speed >= before_repair + allowed
 }
 
 /// Whether the run ended while it gave more time to reads, or to a node, that had not come back.

@@ -39,7 +39,7 @@ impl PostRunProbes<'_> {
         if let Some(Ok(())) =
             self.wait.with("restarting after a disk error", restart(&self.cluster, &nodes, STOP_GRACE)).await
         {
-            self.await_nodes(&nodes, at, self.plan.suite.quiesce()).await;
+            self.await_nodes(&nodes, self.wait.clock.now()).await;
             record.interventions.push(Intervention::Restart { at, nodes });
             record.catch_up = self.catch_up().await;
         }

@@ -5,7 +5,6 @@
 
 mod catch_up;
 mod node_liveness;
-mod node_probe;
 mod outage;
 
 use std::collections::BTreeMap;
@@ -33,7 +32,7 @@ use crate::error::Result;
 /// The least timeout of a call.
 pub(super) const OP_TIMEOUT_MIN: Duration = Duration::from_secs(2);
 /// The shortest further wait that confirms an outage. A busy host can stall a healthy cluster for some seconds.
-const CONFIRMATION_MIN: Duration = Duration::from_secs(10);
+pub(super) const CONFIRMATION_MIN: Duration = Duration::from_secs(10);
 
 /// A cluster whose run is over, and what is known of it.
 pub(super) struct PostRunProbes<'a> {
@@ -48,6 +47,8 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) removed: Vec<NodeId>,
     /// When each node has last failed to serve a call of the probes.
     pub(super) absent_until: BTreeMap<NodeId, Nanos>,
+    /// The nodes for which the final reads have already waited in vain, for as long as a confirmation takes.
+    pub(super) overdue: Vec<NodeId>,
     pub(super) wait: InterruptibleWait,
 }
 

@@ -4,7 +4,7 @@
 //! Invariant: a node is blamed only after its time for recovery and a further wait, and only if no fault or step excuses it.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
 use nemesis::target::Target;
@@ -14,12 +14,11 @@ use stores::described::Keeps;
 use stores::system::NodeId;
 
 use super::PostRunProbes;
-use super::node_probe::{Absence, NodeProbe};
 use crate::interventions::{STOP_GRACE, restart};
+use crate::node_probe::{Absence, NodeProbe, ProbeState};
 
 /// The shortest time that a node gets, even if its time for recovery is over.
 const TIMEOUT_MIN: Duration = Duration::from_secs(2);
-const ROUND_PAUSE: Duration = Duration::from_millis(100);
 
 impl PostRunProbes<'_> {
     /// Notes in the record which nodes have come back, and which have not.
@@ -33,9 +32,7 @@ impl PostRunProbes<'_> {
             !self.removed.contains(&node)
                 && (demands.every_node || may_yet_crash || self.must_return(node, record))
         });
-        for (node, absence) in
-            self.await_nodes(&nodes, healed, self.time_left(healed, self.plan.suite.quiesce())).await
-        {
+        for (node, absence) in self.await_nodes(&nodes, healed).await {
             let is_due = !matches!(absence, Absence::NeverServed(_)) && self.must_return(node, record);
             record.silent.push(SilentNode {
                 node,
@@ -56,11 +53,6 @@ impl PostRunProbes<'_> {
                     || (demands.every_node && one.silence == Silence::Confirmed))
         };
         self.restart_nodes(record.silent.iter_mut().filter(is_restarted).collect()).await;
-    }
-
-    /// What is left of a timeout that began at `since`.
-    fn time_left(&self, since: Nanos, timeout: Duration) -> Duration {
-        timeout.saturating_sub(self.wait.clock.instant(since).map_or(Duration::ZERO, |since| since.elapsed()))
     }
 
     /// Whether the store is to blame if this node does not serve, and no other check says so already.
@@ -102,15 +94,11 @@ impl PostRunProbes<'_> {
         self.save(record);
 
         let nodes = Vec::from_iter(record.silent_nodes(Silence::Unconfirmed).map(|one| one.node));
-        let mut absent = self.await_nodes(&nodes, healed, self.confirmation_time()).await;
-        // A restart may take as long as the first start.
-        let startup = self.time_left(healed, self.cluster.system().startup().unwrap_or(crate::READY_TIMEOUT));
-        let is_starting = |(node, why): (&NodeId, &Absence)| {
-            *why == Absence::NotReady && self.wait.exits.last_exit(*node).is_some()
-        };
-        if !startup.is_zero() && absent.iter().any(is_starting) {
-            absent = self.await_nodes(&Vec::from_iter(absent.into_keys()), healed, startup).await;
-        }
+        let has_waited = record
+            .silent_nodes(Silence::Unconfirmed)
+            .all(|one| one.restart.is_none() && self.overdue.contains(&one.node));
+        let timeout = if has_waited { Duration::ZERO } else { self.confirmation_time() };
+        let mut absent = self.probe(&nodes, healed, timeout, Some(healed)).await;
         if self.wait.is_interrupted {
             return;
         }
@@ -132,15 +120,18 @@ impl PostRunProbes<'_> {
         self.save(record);
     }
 
-    /// Those of these nodes that do not serve within the timeout, or until the user ends the run. The calls of the history count from
-    /// `since` on.
-    pub(super) async fn await_nodes(
+    /// Those of these nodes that do not serve in their time for recovery, which began at `since`, or until the user ends the run.
+    pub(super) async fn await_nodes(&mut self, nodes: &[NodeId], since: Nanos) -> BTreeMap<NodeId, Absence> {
+        self.probe(nodes, since, self.wait.clock.time_left(since, self.plan.suite.quiesce()), None).await
+    }
+
+    async fn probe(
         &mut self,
         nodes: &[NodeId],
         since: Nanos,
         timeout: Duration,
+        started: Option<Nanos>,
     ) -> BTreeMap<NodeId, Absence> {
-        let deadline = Instant::now() + timeout.max(TIMEOUT_MIN);
         let mut probe = NodeProbe {
             cluster: &self.cluster,
             facts: self.plan.suite.system.facts(),
@@ -154,38 +145,19 @@ impl PostRunProbes<'_> {
                 .collect(),
             since,
             calls_every_node: self.plan.demands.every_node,
-            callers: BTreeMap::new(),
-            balance: BTreeMap::new(),
+            may_write: self.demands_full_recovery(),
+            clock: self.wait.clock,
+            state: ProbeState::default(),
         };
-        let clock = self.wait.clock;
-        let mut absent = BTreeMap::new();
-        let rounds = async {
-            let mut pending = nodes.to_vec();
-            loop {
-                for node in pending {
-                    let asked_at = clock.now();
-                    if let Some(absence) = probe.absence(node).await {
-                        absent.insert(node, absence);
-                        self.absent_until.insert(node, asked_at);
-                    } else {
-                        absent.remove(&node);
-                    }
-                }
-                if absent.values().all(|why| *why == Absence::Down) || Instant::now() >= deadline {
-                    break;
-                }
-                pending = absent.keys().copied().collect();
-                tokio::time::sleep(ROUND_PAUSE).await;
-            }
-        };
-        self.wait.with(&format!("waiting until {} can serve", stores::ids::list(nodes)), rounds).await;
-        absent
+        let what = format!("waiting until {} can serve", stores::ids::list(nodes));
+        self.wait.with(&what, probe.await_all(nodes, timeout.max(TIMEOUT_MIN), started)).await;
+        self.absent_until.extend(probe.state.absent_until);
+        probe.state.absent
     }
 
     /// Restarts these nodes, and gives them their time for recovery once more. One that is not yet blamed is excused if that helps.
     async fn restart_nodes(&mut self, silent: Vec<&mut SilentNode>) {
         let nodes = Vec::from_iter(silent.iter().map(|one| one.node));
-        let begun = self.wait.clock.now();
         let restarted = self
             .wait
             .with("restarting the nodes that do not serve", restart(&self.cluster, &nodes, STOP_GRACE))
@@ -195,7 +167,7 @@ impl PostRunProbes<'_> {
             silent.into_iter().for_each(excuse);
             return;
         }
-        let absent = self.await_nodes(&nodes, begun, self.plan.suite.quiesce()).await;
+        let absent = self.await_nodes(&nodes, self.wait.clock.now()).await;
         for one in silent.into_iter().filter(|_| !self.wait.is_interrupted) {
             let has_helped = !absent.contains_key(&one.node);
             one.restart = Some(NodeRestart { has_helped, is_running: !self.is_down(one.node) });

@@ -1,11 +1,11 @@
-//! Asks one node of a healed cluster whether it serves.
+//! Asks the nodes of a healed cluster whether they serve, and waits for those that do not.
 //!
 //! A node that is down, or does not say that it is ready, is absent. A refusal alone shows nothing, because in many stores only the
 //! leader serves, only the owner of a shard does, or a witness never does. Invariant: a refusal counts only while other nodes
 //! acknowledge the very same call, in a way that shows that more than a leader serves it.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use checker::history::{Op, Outcome};
 use cluster::cluster::Cluster;
@@ -14,12 +14,14 @@ use rundir::Nanos;
 use stores::facts::{Speaker, StoreFacts};
 use stores::system::{NodeId, ReadMode};
 
+use crate::clock::RunClock;
 use crate::leaders::LeaderWatch;
 use crate::prober::{Caller, Prober};
 use crate::served::{CallKind, Served};
 
 /// How long a node may take to say that it is ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(5);
+const ROUND_PAUSE: Duration = Duration::from_millis(100);
 
 /// How a node fails to serve.
 #[derive(PartialEq)]
@@ -43,15 +45,58 @@ pub(super) struct NodeProbe<'a> {
     pub(super) since: Nanos,
     /// Whether the nodes that have never served a call are called too.
     pub(super) calls_every_node: bool,
-    pub(super) callers: BTreeMap<NodeId, Caller>,
+    /// A write would falsify a history that is still open.
+    pub(super) may_write: bool,
+    pub(super) clock: RunClock,
+    pub(super) state: ProbeState,
+}
+
+#[derive(Default)]
+pub(super) struct ProbeState {
+    /// The nodes that did not serve when they were last asked.
+    pub(super) absent: BTreeMap<NodeId, Absence>,
+    /// When each node has last failed to serve.
+    pub(super) absent_until: BTreeMap<NodeId, Nanos>,
+    callers: BTreeMap<NodeId, Caller>,
     /// For each refusal: the rounds in which the other nodes served the call, less those in which they did not. So neither one timeout
     /// nor one change of the leader decides.
-    pub(super) balance: BTreeMap<(NodeId, CallKind), i64>,
+    balance: BTreeMap<(NodeId, CallKind), i64>,
 }
 
 impl<'a> NodeProbe<'a> {
+    /// Asks these nodes until each serves or is down, or until the timeout. A restart may take as long as the first start, so a node
+    /// that is still starting gets the store's `startup` from the time `started` on, if that is given.
+    pub(super) async fn await_all(&mut self, nodes: &[NodeId], timeout: Duration, started: Option<Nanos>) {
+        let startup = self.cluster.system().startup().unwrap_or(crate::READY_TIMEOUT);
+        let timeout_of_start =
+            started.map_or(timeout, |started| self.clock.time_left(started, startup).max(timeout));
+        let begun = Instant::now();
+        let mut pending = nodes.to_vec();
+        loop {
+            for node in pending {
+                let asked_at = self.clock.now();
+                if let Some(absence) = self.absence(node).await {
+                    self.state.absent.insert(node, absence);
+                    self.state.absent_until.insert(node, asked_at);
+                } else {
+                    self.state.absent.remove(&node);
+                }
+            }
+            let has_time = |(node, absence): (&NodeId, &Absence)| match absence {
+                Absence::Down => false,
+                Absence::NotReady if self.restarted.contains(node) => begun.elapsed() < timeout_of_start,
+                _ => begun.elapsed() < timeout,
+            };
+            if !self.state.absent.iter().any(has_time) {
+                return;
+            }
+            pending = self.state.absent.keys().copied().collect();
+            tokio::time::sleep(ROUND_PAUSE).await;
+        }
+    }
+
     /// `None` if the node serves, as far as it has to.
-    pub(super) async fn absence(&mut self, node: NodeId) -> Option<Absence> {
+    async fn absence(&mut self, node: NodeId) -> Option<Absence> {
         if self.cluster.process(node) == ProcessState::Down {
             return Some(Absence::Down);
         }
@@ -59,7 +104,7 @@ impl<'a> NodeProbe<'a> {
         if !self.is_ready(node).await {
             // An idle cluster may elect its leader, or bring a node up to date, only when it is used.
             for kind in [CallKind::Read, CallKind::Write] {
-                if let Some(op) = self.served.example(None, kind) {
+                if let Some(op) = self.example(None, kind) {
                     self.serving_peers(node, op).await;
                 }
             }
@@ -89,19 +134,24 @@ impl<'a> NodeProbe<'a> {
         }
     }
 
+    /// A call that the probe may repeat.
+    fn example(&self, node: Option<NodeId>, kind: CallKind) -> Option<&'a Op> {
+        self.served.example(node, kind).filter(|_| self.may_write || kind == CallKind::Read)
+    }
+
     /// The calls that the node has yet to serve.
     fn calls_for(&self, node: NodeId) -> Vec<&'a Op> {
         let served = self.served;
-        let [read, write] = [CallKind::Read, CallKind::Write].map(|kind| served.example(node, kind));
+        let [read, write] = [CallKind::Read, CallKind::Write].map(|kind| self.example(Some(node), kind));
         if read.is_none() && write.is_none() {
-            let any = served.example(None, CallKind::Read).or(served.example(None, CallKind::Write));
+            let any = self.example(None, CallKind::Read).or(self.example(None, CallKind::Write));
             return Vec::from_iter(any.filter(|_| self.calls_every_node && self.facts.serves(node)));
         }
-        // A write changes the store, so a former leader gets none unless followers seem to take writes.
+        // A write changes the store, so a former leader gets none unless followers may take writes too.
         let writers = self
             .peers(node)
             .into_iter()
-            .filter(|peer| served.since(self.since, *peer, CallKind::Write))
+            .filter(|peer| served.example(*peer, CallKind::Write).is_some())
             .count();
         let takes_writes = writers > 1 || served.nodes_with_same_key(node, CallKind::Write) > 1;
         let calls = read.into_iter().chain(write.filter(|_| read.is_none() || takes_writes));
@@ -115,7 +165,7 @@ impl<'a> NodeProbe<'a> {
         let served_beside_others =
             self.served.nodes_with_same_key(node, kind) >= if is_follower { 2 } else { 3 };
         let is_shown = self.serving_peers(node, op).await >= if served_beside_others { 1 } else { 2 };
-        let balance = self.balance.entry((node, kind)).or_default();
+        let balance = self.state.balance.entry((node, kind)).or_default();
         *balance += if is_shown { 1 } else { -1 };
         *balance > 0
     }
@@ -134,7 +184,7 @@ impl<'a> NodeProbe<'a> {
     }
 
     async fn call(&mut self, node: NodeId, op: &Op) -> Result<(), String> {
-        let caller = self.callers.entry(node).or_insert_with(|| {
+        let caller = self.state.callers.entry(node).or_insert_with(|| {
             // A client program gets all nodes, because it may need them, and this one as its home.
             let is_direct = self.facts.speaker != Speaker::Program;
             let direct = is_direct.then(|| self.prober.at(node, ReadMode::ByRules)).flatten();
@@ -144,8 +194,8 @@ impl<'a> NodeProbe<'a> {
         match (completion.outcome, completion.node) {
             (Outcome::Ok(_), Some(other)) if other != node => {
                 // The client would stay with the other node for good, so a node that is under suspicion gets a new one.
-                if self.balance.contains_key(&(node, CallKind::of(op))) {
-                    self.callers.remove(&node);
+                if self.state.balance.contains_key(&(node, CallKind::of(op))) {
+                    self.state.callers.remove(&node);
                 }
                 Err(format!("its client turns to {other}"))
             }
