@@ -86,7 +86,7 @@ fn a_kill_by_the_clock_becomes_the_crash_point_that_it_hit() {
 }
 
 #[test]
-fn a_cell_of_a_scenario_is_shrunk_to_the_fault_that_it_needs() {
+fn a_cell_of_a_scenario_is_shrunk_to_the_faults_that_it_needs() {
     let place = Place::new();
     let suite = "version: 1
 name: s
@@ -98,8 +98,13 @@ steps:
   - call: nap
   - kill: n3
   - start: n3
-  - isolate: ${{ behind }}
-  - put: { at: n1, key: k, value: 1, expect: ok }
+  # A step stays whole, so no smaller scenario reads at a follower that merely lags.
+  - repeat: 1
+    do:
+      - put: { at: n1, key: k, value: 1, expect: ok }
+      - wait: applied(n2) = commit(n1)
+      - isolate: n1
+  - restart: ${{ behind }}
   - get: { at: n2, key: k }
   - kill: n1
   - start: n1
@@ -115,10 +120,10 @@ matrix:
     let run = "raftcheck-runs/s/local/latest";
     typed(&place, &format!("shrink {run} --runs 1 --jobs 1 --for 1h")).exits(0);
     let result = support::json(&place.path().join(run).join("shrunk.json"));
-    assert_eq!([&result["faults_before"], &result["faults"]], [4, 1], "{result}");
+    assert_eq!([&result["faults_before"], &result["faults"]], [5, 2], "{result}");
     let shrunk = fs::read_to_string(place.path().join(run).join("shrunk.yaml")).unwrap();
     assert!(
-        !shrunk.contains("n3") && !shrunk.contains("kill") && shrunk.contains("read_mode: local"),
+        !shrunk.contains("n3") && !shrunk.contains("kill:") && shrunk.contains("read_mode: local"),
         "{shrunk}"
     );
     typed(&place, &format!("run {run}/shrunk.yaml")).exits(1).prints("linearizable");
