@@ -54,7 +54,9 @@ fn assert_run(place: &Place, done: Done, expected: Outcome) {
         Outcome::Violates(check) => {
             assert_eq!(verdict(&json(&place.only_run().join("verdict.json")), check), "violated", "{done}");
         }
-        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => assert_says(&done, phrase),
+        Outcome::Inconclusive(phrase) | Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => {
+            assert_says(&done, phrase);
+        }
         Outcome::Passes => {}
     }
 }
@@ -75,7 +77,9 @@ fn hunt(row: &Row) {
             let violated = result["findings"][0]["violated"].as_array().expect("a finding");
             assert!(violated.iter().any(|one| one[0] == check), "`{check}` is not violated: {done}");
         }
-        Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => assert_says(&done, phrase),
+        Outcome::Inconclusive(phrase) | Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => {
+            assert_says(&done, phrase);
+        }
         Outcome::Passes => {}
     }
 }

@@ -3,7 +3,7 @@
 //! Invariant: a cell follows from the manual and from what its store does, and never from what raftcheck happens to print.
 
 use self::Answer::{Exit, Verdict};
-use self::Outcome::{Passes, Refused, Vacuous, Violates};
+use self::Outcome::{Inconclusive, Passes, Refused, Vacuous, Violates};
 use super::experiments::{Experiment, OTHER_FOLDER, Store};
 
 /// The result of `run`, `hunt` or `up`.
@@ -11,6 +11,8 @@ use super::experiments::{Experiment, OTHER_FOLDER, Store};
 pub(super) enum Outcome {
     Passes,
     Violates(&'static str),
+    /// A check could not be decided, and the output has this phrase.
+    Inconclusive(&'static str),
     /// Too little was tested, and the output has this phrase.
     Vacuous(&'static str),
     /// The command cannot test this, and the output has this phrase.
@@ -22,6 +24,7 @@ impl Outcome {
         match self {
             Passes => 0,
             Violates(_) => 1,
+            Inconclusive(_) => 2,
             Vacuous(_) => 4,
             Refused(_) => 64,
         }
@@ -75,7 +78,7 @@ pub(super) const ALL: [Row; 12] = [
     Row {
         name: "in-memory",
         store: Store { habits: "in-memory", ..NODE },
-        // `try` does not restart a single node, so it claims only that the calls work.
+        // `try` does not restart the only node, so it claims only that the calls work.
         tried: (0, &["succeeded"]),
         // The writes from before the power failure are gone. That is a violation, although the disk had nothing to lose.
         run: Violates("lost-commits"),
@@ -113,11 +116,12 @@ pub(super) const ALL: [Row; 12] = [
         store: Store { bugs: "refuses-reads", has_outage: true, ..NODE },
         // No node answers a function of the store file.
         tried: (1, &["429"]),
-        // The healed cluster has to serve reads, and a violation wins over a vacuous run.
-        run: Violates("recovers"),
-        hunt: Violates("recovers"),
-        up: Violates("recovers"),
-        gate: Gate::Fails,
+        // Reads that have never worked are no outage, because a wrong request in the store file looks the same.
+        run: Vacuous("429"),
+        hunt: Vacuous("429"),
+        gate: Gate::Unproven,
+        // A session needs no share of successful calls, but its writes could not be read back.
+        up: Inconclusive("never read"),
         // The control run has no read and cannot be judged, so the question gets no answer.
         ask: Exit(2),
     },
