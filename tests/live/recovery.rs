@@ -97,6 +97,12 @@ fn the_repair_does_not_excuse_an_outage_after_one_kill() {
 }
 
 #[test]
+fn an_outage_that_outlasts_the_repair_is_a_violation() {
+    let store = store().habits("needs-bootstrap").store("repair: { run: 'true' }");
+    restarted_cluster(store).done.exits(1).prints("The `repair` of the store file did not help");
+}
+
+#[test]
 fn a_repair_that_fails_is_no_verdict() {
     let store = store().habits("needs-bootstrap").store("repair: { run: 'false' }");
     restarted_cluster(store).done.exits(2).prints("Check `repair` in the store file");

@@ -172,11 +172,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         do_calls_fail: vacuous.is_some() && exercised.call_success.failing().is_some(),
     };
     let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
-    // A list of runs shows only the headline of a pass.
-    headline.extend(missed_aim.filter(|_| exit == Exit::AsExpected).map(|why| format!(", but {why}")));
-    if exit == Exit::AsExpected && recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
-        headline.push_str(", after the cluster was repaired");
-    }
+    headline.extend((exit == Exit::AsExpected).then(|| caveats(missed_aim.as_deref(), &recorded)));
     let counts = recorded.history.counts().all();
     let mut judged = Judged {
         format: rundir::layout::FORMAT,
@@ -205,6 +201,15 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
     Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
+}
+
+/// What qualifies a pass. It belongs in the headline, because a list of runs shows nothing else.
+fn caveats(missed_aim: Option<&str>, recorded: &RecordedRun) -> String {
+    let mut caveats = missed_aim.map(|why| format!(", but {why}")).unwrap_or_default();
+    if recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
+        caveats.push_str(", after the cluster was repaired");
+    }
+    caveats
 }
 
 /// The checks of the suite, of the audit, of its claims, and those of every run. The audit's check is among them.

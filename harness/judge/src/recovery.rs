@@ -148,12 +148,14 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
     if let Some(excuse) = excuse_for_outage(suite, record).or(busy_host(suite, record)) {
         return undecided(excuse);
     }
+    let repair = record.repair().map_or("", |_| ". The `repair` of the store file did not help");
+    let remedies = format!("{repair}{}", record.outage.map(what_helped).unwrap_or_default());
     let Some(error) = &record.read_outage else {
-        return not_recovered(suite, healed, &recorded.history, record.outage);
+        return not_recovered(suite, healed, &recorded.history, &remedies);
     };
-    let summary = "no read was answered after everything was healed, although writes were acknowledged"
-        .to_owned()
-        + &record.outage.map(what_helped).unwrap_or_default();
+    let summary = format!(
+        "no read was answered after everything was healed, although writes were acknowledged{remedies}"
+    );
     if !is_outage_confirmed(record) {
         return undecided(summary);
     }
@@ -253,13 +255,8 @@ fn evidence_of_hit(hit: &CrashPointHitRecord) -> Evidence {
 
 /// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had
 /// had time to elect a leader: a slow workload may not write in so short a time, and its clients may still be waiting
-/// for what they asked before.
-pub(super) fn not_recovered(
-    suite: &Suite,
-    healed: u64,
-    history: &Recording,
-    outage: Option<Outage>,
-) -> Verdict {
+/// for what they asked before. `remedies` are the sentences on what was tried afterwards.
+pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, remedies: &str) -> Verdict {
     let from = healed.saturating_add(suite.quiesce_ns / 2);
     let late = history.operations().skip(history.since(from));
     let tried = late.filter(|call| workloads::is_write(call.op) && !is_between_final_reads(call.op)).count();
@@ -280,7 +277,7 @@ pub(super) fn not_recovered(
         ),
     };
     violated(
-        summary + &outage.map(what_helped).unwrap_or_default(),
+        summary + remedies,
         vec![Evidence {
             start: healed,
             end: Some(healed.saturating_add(suite.quiesce_ns)),

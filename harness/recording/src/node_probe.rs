@@ -63,6 +63,14 @@ pub(super) struct ProbeState {
     balance: BTreeMap<(NodeId, CallKind), i64>,
 }
 
+/// The restarted nodes for which the final reads have waited.
+#[derive(Default)]
+pub(super) struct AwaitedReaders {
+    pub(super) back: Vec<NodeId>,
+    pub(super) overdue: Vec<NodeId>,
+    pub(super) absent_until: BTreeMap<NodeId, Nanos>,
+}
+
 impl<'a> NodeProbe<'a> {
     /// Asks these nodes until each serves or is down, or until the timeout. A restart may take as long as the first start, so a node
     /// that is still starting gets the store's `startup` from the time `started` on, if that is given.

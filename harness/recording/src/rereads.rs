@@ -4,8 +4,6 @@
 //! before: clients leave a node that fails, and would never notice that it has come back with old data.
 //! Invariant: without a loss, no read goes to a node that the suite has never read from, because such a node may be meant to lag.
 
-use std::collections::BTreeMap;
-
 use cluster::control::ClusterControl;
 use director::{DirectorEvent, Readers, RunEnd};
 use rundir::Nanos;
@@ -14,18 +12,10 @@ use stores::system::{Direct, NodeId, ReadMode, WriteMode};
 use suite::{Expect, SCRIPTED};
 
 use crate::error::Result;
-use crate::node_probe::{NodeProbe, ProbeState};
+use crate::node_probe::{AwaitedReaders, NodeProbe, ProbeState};
 use crate::post_run_probes::{CONFIRMATION_MIN, OP_TIMEOUT_MIN};
 use crate::served::CallKind;
 use crate::timeline::{Incoming, Timeline};
-
-/// The restarted nodes for which the final reads have waited.
-#[derive(Default)]
-pub(super) struct AwaitedReaders {
-    back: Vec<NodeId>,
-    pub(super) overdue: Vec<NodeId>,
-    pub(super) absent_until: BTreeMap<NodeId, Nanos>,
-}
 
 impl Timeline {
     /// Judges the final reads so far, beside the event loop. They begin at the event `from` of the history.

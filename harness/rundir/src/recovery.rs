@@ -84,6 +84,12 @@ pub enum Intervention {
 }
 
 impl Intervention {
+    /// When it began.
+    pub fn at(&self) -> Nanos {
+        let (Self::Restart { at, .. } | Self::Repair { at, .. }) = self;
+        *at
+    }
+
     /// One sentence for people.
     pub fn text(&self) -> String {
         const REPAIR: &str = "the cluster stayed down after each node had been down, so raftcheck ran the `repair` of the store file";

@@ -47,7 +47,9 @@ impl PostRunProbes<'_> {
         // A permanent fault has ended by now, so a recovery says nothing.
         record.outage = (!has_helped || self.plan.permanent.is_none()).then_some(Outage { waited_ns, end });
         self.save(record);
-        if has_helped || !wants_cause || self.plan.suite.system.facts().keeps == Keeps::Nothing {
+        let facts = self.plan.suite.system.facts();
+        let survives_restart = facts.keeps != Keeps::Nothing && !facts.has_repair;
+        if has_helped || !wants_cause || !survives_restart {
             return;
         }
 

@@ -32,7 +32,7 @@ use events::reported::Reported;
 use judge::proof::MissedUpdate;
 use judge::{Check, Judgement};
 use rundir::layout::RunDir;
-use rundir::{ExitRecord, FaultSpan, Nanos, Phase};
+use rundir::{ExitRecord, FaultSpan, Intervention, Nanos, Phase};
 use stores::described::UNKNOWN_VERSION;
 
 pub use draft::draft;
@@ -147,6 +147,10 @@ impl RunTimeline {
             violation.as_ref().map_or(&[], |violation| &violation.proof),
         );
         facts.extend(roles::setbacks(&reports));
+        let interventions = || recorded.record.iter().flat_map(|record| &record.interventions);
+        facts.extend(
+            interventions().map(|one| Row::new(one.at(), RowKind::Fact, one.text(), Relevance::Essential)),
+        );
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
         let calm_until = faults.first().map_or(0, |first| first.start);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);
@@ -160,7 +164,7 @@ impl RunTimeline {
             }
             if recorded.record.as_ref().is_some_and(|record| record.recovered_after.is_none()) {
                 let (last_write, rows) = outage_rows(&recorded.history, outage.end());
-                outage.anchors.extend(last_write);
+                outage.anchors.extend(last_write.into_iter().chain(interventions().map(Intervention::at)));
                 facts.extend(rows);
             }
             facts.extend(last_states(outage.end()));
