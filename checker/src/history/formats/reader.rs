@@ -18,6 +18,7 @@ pub struct Reader<'r> {
     parser: Parser<'r>,
 }
 
+#[expect(clippy::large_enum_variant, reason = "there is one parser for a whole history")]
 enum Parser<'r> {
     Entries(Stream, Builder<'r>),
     Own(LineFeed, Own),
