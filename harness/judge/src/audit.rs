@@ -59,7 +59,7 @@ pub struct AuditCoverage {
     /// The keys whose write or delete has an unknown outcome, and that were compared between replicas.
     #[serde(skip_serializing_if = "is_zero")]
     pub unknown_keys: u64,
-    /// Those of them on which two replicas disagree.
+    /// The keys whose write or delete has an unknown outcome, and on which two replicas disagree.
     #[serde(skip_serializing_if = "is_zero")]
     pub disputed_keys: u64,
     /// The times of the hits of crash points at which a loss of the newest write would not have been seen.

@@ -15,7 +15,7 @@ pub(super) const ALL: [Column; 6] =
     [("try", try_store), ("run", run), ("hunt", hunt), ("ask", ask), ("up", up), ("gate", gate)];
 
 const KEPT: &str = "raftcheck-found/twin/short.yaml";
-/// This many passes prove the fix of a bug that has shown in every run.
+/// The number of passing runs that prove the fix of a bug that has shown in every run.
 const PASSES_OF_A_FIX: u32 = 3;
 
 fn try_store(row: &Row) {

@@ -125,7 +125,7 @@ impl Completions {
     }
 }
 
-/// The same update with another value.
+/// A copy of the update `call` that writes `stored` instead of its own value.
 fn storing(call: &Op, stored: Value) -> Op {
     let mut update = call.clone();
     if let Op::Write { value, .. }

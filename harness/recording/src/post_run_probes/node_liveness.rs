@@ -120,7 +120,7 @@ impl PostRunProbes<'_> {
         self.save(record);
     }
 
-    /// Those of these nodes that do not serve in their time for recovery, which began at `since`, or until the user ends the run.
+    /// Returns the nodes that do not serve in their time for recovery, which began at `since`, or until the user ends the run.
     pub(super) async fn await_nodes(&mut self, nodes: &[NodeId], since: Nanos) -> BTreeMap<NodeId, Absence> {
         self.probe(nodes, since, self.wait.clock.time_left(since, self.plan.suite.quiesce()), None).await
     }
