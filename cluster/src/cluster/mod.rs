@@ -9,6 +9,7 @@ mod copies;
 mod crash_points;
 mod damage;
 mod deaths;
+mod disk_blame;
 mod edits;
 mod functions;
 mod lines;

@@ -22,7 +22,7 @@ use crate::limits::HostLimits;
 use crate::logs;
 use crate::machine::{Machine, Site};
 use crate::output::NodeOutput;
-use crate::process::{LATE_EXIT, NodeProcess, ProcessHome};
+use crate::process::{NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
 use crate::stalls::NodeStalls;
@@ -31,6 +31,7 @@ use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 use crate::written::WrittenFiles;
 
 use super::deaths::Deaths;
+use super::disk_blame::DiskBlame;
 use super::{ClockSource, ClusterOptions, Medium};
 
 /// A host and its node.
@@ -72,15 +73,6 @@ pub(super) struct NodeHost {
     pub(super) ended_life: AtomicUsize,
     /// Held while the node is started or its files are edited.
     pub(super) changing: tokio::sync::Mutex<()>,
-}
-
-/// The last fault in which a disk gave errors.
-#[derive(Clone, Copy, Debug, Default)]
-struct DiskBlame {
-    /// How many there had been before.
-    before: u64,
-    /// Since when it is over; `None` while it lasts, or if there was none.
-    over: Option<Instant>,
 }
 
 /// The identity with which a host is started. It is kept from one start to the next.
@@ -272,21 +264,13 @@ impl NodeHost {
     /// Notes that the disk has had this fault from `since` on, with the number of errors that it had returned before.
     pub(super) fn note_disk(&self, fault: DiskFault, since: Instant, errors: u64) {
         let mut blame = self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
-        match (fault.gives_errors(), blame.over) {
-            (true, None) => {}
-            (true, Some(_)) => *blame = DiskBlame { before: errors, over: None },
-            (false, over) => blame.over = Some(over.unwrap_or(since)),
-        }
+        blame.note(fault.gives_errors(), since, errors);
     }
 
-    /// How many of its disk's errors, beyond those that it started with, may explain an exit of the process now. If it has survived them
-    /// for long, the exit has another cause.
+    /// How many of its disk's errors, beyond those that it started with, may explain an exit of the process now.
     pub(super) fn disk_errors_to_blame(&self, first: u64) -> u64 {
         let blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
-        match blame.over {
-            Some(since) if since.elapsed() > LATE_EXIT => 0,
-            _ => self.disk_errors().saturating_sub(first.max(blame.before)),
-        }
+        blame.errors(Instant::now(), self.disk_errors(), first)
     }
 
     /// Begins a life of its process, and returns the number of that life.
