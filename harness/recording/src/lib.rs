@@ -15,6 +15,7 @@ mod first_start;
 mod guests;
 mod inferred;
 mod interventions;
+mod key_suffix;
 mod leaders;
 mod loads;
 mod memory;
@@ -483,6 +484,7 @@ fn timeline(
         homes,
         op_timeout,
         audit_writers: Default::default(),
+        earlier_runs: 0,
         view_timeout: observation::timeout(suite),
         awaited_nodes: observation::AwaitedNodes::new(suite),
         incoming,

@@ -12,6 +12,7 @@ use stores::system::{Direct, NodeId, ReadMode, WriteMode};
 use suite::{Expect, SCRIPTED};
 
 use crate::error::Result;
+use crate::key_suffix::with_fresh_keys;
 use crate::node_probe::{AwaitedReaders, NodeProbe, ProbeState};
 use crate::post_run_probes::{CONFIRMATION_MIN, OP_TIMEOUT_MIN};
 use crate::served::CallKind;
@@ -106,7 +107,8 @@ impl Timeline {
         }
         let needed = asked.last().map_or(0, |(client, _)| client + 1);
         for &home in serving.iter().take(needed).skip(self.homes.len()) {
-            self.clients.push(self.cluster.connect(home, self.op_timeout));
+            self.clients
+                .push(with_fresh_keys(self.cluster.connect(home, self.op_timeout), self.earlier_runs));
             self.homes.push(home);
         }
         // A client program would have to be started again, which takes too long for a sample.
@@ -121,7 +123,8 @@ impl Timeline {
     fn pin(&mut self, client: usize, node: NodeId) {
         let op_timeout = self.op_timeout;
         let direct = Direct { op_timeout, read_mode: ReadMode::default(), write_mode: WriteMode::default() };
-        self.clients[client] =
+        let pinned =
             self.cluster.connect_to(node, direct).unwrap_or_else(|_| self.cluster.connect(node, op_timeout));
+        self.clients[client] = with_fresh_keys(pinned, self.earlier_runs);
     }
 }

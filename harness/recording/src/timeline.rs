@@ -118,6 +118,8 @@ pub(super) struct Timeline {
     pub(super) cluster: Arc<Cluster>,
     pub(super) prober: Prober,
     pub(super) clients: Vec<Arc<dyn Client>>,
+    /// How many runs have left the files that the cluster started from.
+    pub(super) earlier_runs: u64,
     pub(super) homes: Vec<NodeId>,
     pub(super) op_timeout: Duration,
     /// They fall silent with the clients. Empty without an audit.

@@ -78,3 +78,16 @@ fn a_run_from_earlier_files_knows_their_keys_and_is_replayed_without_them() {
     let replay = finish(raftcheck(&["replay", "--runs", "1"]).arg(run).current_dir(place.path()));
     replay.exits(1).prints("`audit` was violated again in 1 of 1 runs");
 }
+
+#[test]
+fn the_final_reads_at_each_node_do_not_see_the_keys_of_an_earlier_run() {
+    let replicas = || twin(WORKLOAD).nodes(3);
+    let earlier = replicas().steps(&["wait: write"; 30]).run().exits(0);
+    let place = replicas().suite("duration: 1s\naudit: { within: 60s, from: saved }").place();
+    let saved = place.path().join("saved");
+    for node in ["n1", "n2", "n3"] {
+        support::copy_run(&earlier.place.only_run().join(format!("nodes/{node}/data")), &saved.join(node));
+    }
+    AuditRecord::new(3).write(&saved).unwrap();
+    place.typed(RUN).exits(0);
+}

@@ -81,8 +81,9 @@ impl Auditor {
 
     /// Takes part in a run that has not begun.
     pub(super) fn join(self: &Arc<Self>, timeline: &mut Timeline) {
+        timeline.earlier_runs = self.keys().record.earlier_runs;
         for client in &mut timeline.clients {
-            *client = self.with_fresh_keys(Arc::clone(client));
+            *client = crate::key_suffix::with_fresh_keys(Arc::clone(client), timeline.earlier_runs);
         }
         timeline.director.await_preload();
         timeline.audit_writers = self.start_writers(&timeline.sender);

@@ -1,11 +1,9 @@
-//! The files that one run leaves to another: the keys that go with them, and fresh keys for the workload of the later run.
+//! The files that one run leaves to another, and the keys that go with them.
 
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
-use std::sync::Arc;
 
-use checker::history::{Key, Op, ProcessId};
 use checker::params::Params;
 use cluster::cluster::Cluster;
 use nemesis::traits::{self, FaultClass};
@@ -13,11 +11,8 @@ use rundir::audit::{AuditRecord, START_FILES};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{FaultSpan, Nanos, saved_cluster};
-use stores::client::{Client, Completion};
-use stores::system::BoxFuture;
 use suite::Suite;
 
-use super::Auditor;
 use crate::error::{RecordingError, Result};
 
 /// Lays out the files that a run begins with, and returns their record. It is empty for a new cluster.
@@ -78,28 +73,4 @@ fn fault_classes(plan: &Plan, spans: &[FaultSpan]) -> BTreeMap<String, String> {
         classes.insert(traits::class_id(fault, settings), traits::phrase(fault, settings));
     }
     classes
-}
-
-impl Auditor {
-    /// The client for a workload. The checks of a history take each key for absent at first, so the keys of each later run
-    /// get a suffix in the store.
-    pub(super) fn with_fresh_keys(&self, client: Arc<dyn Client>) -> Arc<dyn Client> {
-        match self.keys().record.earlier_runs {
-            0 => client,
-            earlier => Arc::new(Suffixed { client, suffix: format!("-run{}", earlier.saturating_add(1)) }),
-        }
-    }
-}
-
-struct Suffixed {
-    client: Arc<dyn Client>,
-    suffix: String,
-}
-
-impl Client for Suffixed {
-    fn call<'a>(&'a self, process: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
-        let mut renamed = op.clone();
-        *renamed.key_mut() = Key::new(format!("{}{}", op.key().0, self.suffix));
-        Box::pin(async move { self.client.call(process, &renamed).await })
-    }
 }
