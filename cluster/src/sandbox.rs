@@ -79,7 +79,7 @@ pub enum SandboxError {
 /// Moves the rest of the program into a sandbox. Called from `main` before any thread exists.
 ///
 /// Returns twice, as `fork` does: at once as [`Entered::Inside`] in the new process, and in the calling process as
-/// [`Entered::Outer`] after that one exited. While it waits, the outer process hands SIGINT and SIGTERM on.
+/// [`Entered::Outer`] after that one exited. While it waits, the outer process hands SIGINT, SIGTERM and SIGALRM on.
 pub fn enter() -> Result<Entered, SandboxError> {
     let threads = thread_count().map_err(|source| setup("reading /proc/self/status", source))?;
     if threads != 1 {
@@ -326,7 +326,7 @@ fn set_disposition(signal: Signal, handler: SigHandler) -> Result<(), SandboxErr
 // ---- the process outside -------------------------------------------------------------------------------------------
 
 fn waited_signals() -> SigSet {
-    [Signal::SIGINT, Signal::SIGTERM, Signal::SIGCHLD].into_iter().collect()
+    [Signal::SIGINT, Signal::SIGTERM, Signal::SIGALRM, Signal::SIGCHLD].into_iter().collect()
 }
 
 /// The same signal twice within this time counts once: `timeout` signals its child and then the child's whole group.

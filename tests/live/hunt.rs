@@ -93,6 +93,16 @@ fn an_episode_ends_when_a_node_crashes() {
 }
 
 #[test]
+fn the_end_of_a_hunt_heals_an_episode_and_judges_it() {
+    // With this failover time, the first fault of an episode would last for minutes.
+    let mix = suite(KILL).split("faults:").next().unwrap().to_owned()
+        + "faults: { every: 1s, mix: [pause: { limit: none }] }\n";
+    let project = Project::new(Store { keys: "failover: 20m", ..CORRECT }, &mix);
+    let hunt = json(&project.place, "hunt s.yaml --jobs 1 --for 20s", 4);
+    assert_eq!((&hunt["episodes"], &hunt["exercised"]["counting"]), (&1.into(), &1.into()), "{hunt}");
+}
+
+#[test]
 fn the_end_of_a_hunt_ends_an_episode_whose_nodes_are_still_starting() {
     let fault = "crash-at: { target: n1, point: create raft, during: first-start }";
     // An episode that is left alone ends with a violation, when `startup` is over.

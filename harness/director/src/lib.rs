@@ -131,6 +131,8 @@ pub enum DirectorEvent {
     Due,
     /// The user wants it to end.
     Interrupted,
+    /// The faults are to end now, as if their duration were over. The rest of the run goes on as usual.
+    TimeIsUp,
 }
 
 /// A command for the timeline.
@@ -376,7 +378,8 @@ impl Director {
             }
             DirectorEvent::Due if self.steps_began() => self.play(now, actions, Player::tick),
             DirectorEvent::Due => {}
-            DirectorEvent::Converged => {}
+            DirectorEvent::TimeIsUp if self.phases.phase() == Phase::Faults => self.heal(now, actions),
+            DirectorEvent::Converged | DirectorEvent::TimeIsUp => {}
             DirectorEvent::Interrupted => self.interrupt(now, actions),
         }
         self.advance(now, actions);
@@ -463,8 +466,7 @@ impl Director {
             actions.push(DirectorCommand::Undo { id });
         }
         if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
-            self.enter(now, Phase::Healing, actions);
-            actions.push(DirectorCommand::Heal);
+            self.heal(now, actions)
         }
     }
 
@@ -514,10 +516,7 @@ impl Director {
         actions.extend(commands.into_iter().map(DirectorCommand::Script));
         match (progress, finish) {
             (ScriptProgress::Going, _) => {}
-            (ScriptProgress::Done, Finish::Heal) => {
-                self.enter(now, Phase::Healing, actions);
-                actions.push(DirectorCommand::Heal);
-            }
+            (ScriptProgress::Done, Finish::Heal) => self.heal(now, actions),
             (ScriptProgress::Done, Finish::AsIs) => {
                 self.enter(now, Phase::Stopping, actions);
                 actions.push(DirectorCommand::Stop(RunEnd::Complete));
@@ -541,12 +540,14 @@ impl Director {
         }
     }
 
+    fn heal(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        self.enter(now, Phase::Healing, actions);
+        actions.push(DirectorCommand::Heal);
+    }
+
     fn interrupt(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         match self.phases.interrupt() {
-            phases::Interruption::Heal => {
-                self.enter(now, Phase::Healing, actions);
-                actions.push(DirectorCommand::Heal);
-            }
+            phases::Interruption::Heal => self.heal(now, actions),
             phases::Interruption::Stop => {
                 self.enter(now, Phase::Stopping, actions);
                 actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
@@ -574,10 +575,7 @@ impl Director {
                 self.enter(now, Phase::Stopping, actions);
                 actions.push(DirectorCommand::Stop(RunEnd::NeverWarm));
             }
-            Phase::Faults if self.phases.lasted(now) >= self.settings.duration => {
-                self.enter(now, Phase::Healing, actions);
-                actions.push(DirectorCommand::Heal);
-            }
+            Phase::Faults if self.phases.lasted(now) >= self.settings.duration => self.heal(now, actions),
             Phase::Recovery
                 if self.phases.recovered(&self.settings)
                     || self.phases.lasted(now) >= self.settings.quiesce =>

@@ -174,11 +174,6 @@ impl Coverage {
         self.pairs.iter().chain(given_up).map(|(pair, _)| pair.clone()).collect()
     }
 
-    /// Whether a point has not been hit, and has been missed fewer than `misses_max` times.
-    pub fn has_unhit_point(&self, misses_max: u64) -> bool {
-        self.known_points().any(|(_, point)| point.hits.is_empty() && sum(point.missed.values()) < misses_max)
-    }
-
     /// The crash points of the store. A point that was passed only once may have a random name, so it does not count.
     pub fn known_points(&self) -> impl Iterator<Item = (&String, &PointCoverage)> {
         self.points.iter().filter(|(_, point)| sum(point.passes.values()) > 1 || !point.hits.is_empty())

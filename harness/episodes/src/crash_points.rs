@@ -34,6 +34,8 @@ pub struct CrashPointChooser<'a> {
     pub banned: &'a [String],
     /// The points that have led to a known finding.
     pub avoided: &'a BTreeSet<String>,
+    /// The choices of the episodes that are still running. The coverage lacks their hits, so an equal choice would repeat them.
+    pub in_progress: &'a [(Stage, Method)],
 }
 
 #[derive(Clone, Copy)]
@@ -59,6 +61,9 @@ impl<'a> CrashPointChooser<'a> {
             let points = self.points_in(stage);
             for (method, weight) in self.options.methods {
                 if !points.is_empty() && self.is_allowed(method) {
+                    let running =
+                        self.in_progress.iter().filter(|choice| **choice == (stage, method)).count();
+                    let weight = weight * decay(running as u64, self.options.hit_decay);
                     candidates.push(self.candidate(stage, method, weight, &points));
                 }
             }

@@ -5,7 +5,6 @@ pub mod plain;
 mod rounds;
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use checker::params::Param;
 use events::moment::Moment;
@@ -63,8 +62,6 @@ pub struct Guide {
     /// The pairs of a moment and a fault that are not new.
     pub tried_pairs: BTreeSet<String>,
     pub start: Start,
-    /// The true time until the search ends.
-    pub time_left: Option<Duration>,
 }
 
 /// Draws the episode of a seed. `None` if no fault is left that can be done to the store.
@@ -85,6 +82,19 @@ pub fn draw(
         suite.faults.as_ref().map_or(0, |plan| coverage::untried_pairs(plan, &guide.tried_pairs))
     };
     candidates.max_by_key(untried).map(|suite| Episode::of(&suite, subject)).transpose()
+}
+
+/// The faults of a cluster that has measured the failover time. They wait only for moments, because that time is not known when
+/// they are drawn.
+pub fn after_measurement(subject: &Subject, suite: &Suite, seed: u64) -> Vec<FaultStep> {
+    let random = ChaCha12Rng::seed_from_u64(seed);
+    let mut draft =
+        Draft::new(subject, suite.clone(), &SearchOptions::TUNED.episode, &subject.without, random);
+    ["$first-snapshot", "$first-restarts"]
+        .into_iter()
+        .filter_map(|text| draft.expand(text))
+        .flatten()
+        .collect()
 }
 
 impl Episode {
@@ -135,8 +145,8 @@ fn candidate(
     {
         times.add_calm_end(&mut draft.suite, &mut plan, &options.episode.leases);
     }
-    if let Some(time_left) = guide.time_left {
-        draft.fit_into(time_left);
+    if subject.starts_slowly() {
+        draft.fit_to_slow_start(&mut plan);
     }
     let Draft { suite, failover_ns, mut random, banned, .. } = draft;
     let mut suite = Suite { faults: Some(plan), ..suite };
@@ -249,12 +259,28 @@ impl<'a> Draft<'a> {
         FaultPlan { repeat, ends_early: plan.ends_early || heals_early, ..plan }
     }
 
-    /// Shortens the faults of one of the last episodes, so that it is healed before the time is over, and still gets its verdict.
-    fn fit_into(&mut self, time_left: Duration) {
-        let for_faults = time_left.saturating_sub(self.options.start_allowance).as_secs_f64();
-        let most_ns = round(for_faults * 1e9 * f64::from(self.suite.system.speed));
-        let least_ns = self.failovers(self.options.shortened_failovers_min);
-        self.suite.duration_ns = self.suite.duration_ns.min(most_ns.max(least_ns));
+    /// Lets the faults go on for longer, and waits after each turn for the nodes that it has restarted.
+    fn fit_to_slow_start(&mut self, plan: &mut FaultPlan) {
+        let factor = self.options.slow_start_factor;
+        self.suite.duration_ns = self.suite.duration_ns.max(self.start_ns()).saturating_mul(factor.into());
+        if plan.repeat > 1 {
+            plan.repeat *= factor;
+            self.await_slow_restart(&mut plan.steps);
+        }
+    }
+
+    /// Adds a wait to steps that restart a slow node. Otherwise the next faults would hit a node that is still starting.
+    fn await_slow_restart(&self, steps: &mut Vec<FaultStep>) {
+        let ends_process =
+            |used: &FaultUse| nemesis::traits::of(&used.fault).is_some_and(|traits| traits.can_end_process);
+        if self.subject.starts_slowly() && faults(steps).any(ends_process) {
+            steps.push(FaultStep::Delay(self.start_ns()));
+        }
+    }
+
+    /// The time of a start by the clocks of the nodes. Faster clocks do not shorten the work of a start.
+    fn start_ns(&self) -> u64 {
+        round(self.subject.start_ns as f64 * f64::from(self.suite.system.speed))
     }
 
     fn pick<T: Copy>(&mut self, values: &[T]) -> T {
@@ -334,7 +360,9 @@ impl<'a> Draft<'a> {
         let rate = timer_ratio
             * self.pick(self.options.rate_shares)
             * self.suite.workload.rate.unwrap_or(self.options.default_rate);
-        self.suite.workload.rate = Some((rate / f64::from(speed)).ceil());
+        let enough = self.pick(self.options.calls_per_failover) * 1e9 / self.failover_ns as f64;
+        self.suite.workload.rate =
+            Some((rate / f64::from(speed)).min(enough.max(self.options.rate_min)).ceil());
         let timeout_failovers = self.pick(self.options.call_timeout_failovers);
         let least_ns = limits
             .timeout_ns

@@ -9,7 +9,7 @@
 # A fault that has `is_drawn_by_hunts` in its description and stands nowhere below is drawn too, with its default settings:
 # it gets an alternative of `pattern` and one of `fault`.
 
-# Rounds. Most episodes consist of them. `$node` is the node that goes through the situation, and `$the-fault` one of the `inject-` names.
+# Rounds. `$node` is the node that goes through the situation, and `$the-fault` one of the `inject-` names.
 # The actor is the leader until a `wait` for a moment names another node.
 round-start: [$wait-for-leader]
 round-end: ["heal: [partition, hold-traffic, network, disk-slow, messages]; wait: 0.05..0.3T"]
@@ -84,8 +84,14 @@ ending:
   - "$heal-links; wait: 0.3..0.6T"
 bare-majority: ["$heal-links; partition: { shape: split, target: actor+successors }; wait: 0.15T; after: write; wait: 0.05..0.3T"]
 second-majority:
-  - "<|$any-crash target: $node, limit: none, for: 0.1T }; wait: 0.1T>;
-    $heal-links; partition: { shape: split, target: $node+predecessors }; wait: 0.3T; after: write; wait: 0.1..0.5T"
+  - "$other-majority; $new-writes"
+  - "$other-majority; $new-writes"
+  - "$crash-of-carrier; $other-majority; $new-writes"
+  - "$crash-of-carrier; $other-majority; $new-writes"
+  - "$other-majority; $inject-read-error; $new-writes"
+other-majority: ["$heal-links; partition: { shape: split, target: $node+predecessors }"]
+crash-of-carrier: ["$any-crash target: $node, limit: none, for: 0.1T }; wait: 0.1T"]
+new-writes: ["wait: 0.3T; after: write; wait: 0.1..0.5T"]
 any-crash: ["kill: {", "kill: {", "power-failure: {", "power-failure: { unsynced: <lost|some>,", "stop: { then: kill, grace: 2T,"]
 restart-node: ["$any-crash target: $node, limit: none, for: 0.01T }"]
 # Half of the nodes that have survived a fault are restarted, because the damage may be only on their disks.
@@ -94,8 +100,14 @@ checking-restart: ["$restart-node; wait: 0.1..0.3T", "$restart-node; wait: 0.1..
 
 # The faults of the rounds. Each action of a store file is one more.
 inject-kill: ["kill: { target: <$node|$node|$node|$node|all>, limit: none, for: $downtime }; wait: 0.2..0.6T"]
-inject-power-failure:
+inject-power-failure: [$one-power-failure, $one-power-failure, $torn-writes]
+one-power-failure:
   - "power-failure: { target: <$node|$node|$node|all>, unsynced: <lost|lost|some>, limit: none, for: $downtime }; wait: 0.2..0.6T"
+# Only a slow disk has a write in progress when the power fails. What the recovery makes of it shows after more writes and another start.
+torn-writes:
+  - "disk-slow: { target: all, sync: 0.3..0.5T }; wait: 0.5..0.8T;
+    power-failure: { target: all, unsynced: some, keep: 100%, torn: 100%, limit: none, for: 0.1T }; wait: 0.05T; heal: disk-slow;
+    $heal-links; after: restart; after: write; wait: 0.1..0.3T; kill: { target: all, limit: none, for: 0.01T }; after: restart"
 inject-stop: ["$stop-signal target: $node, for: $downtime }; wait: 0.2..0.6T"]
 downtime: [0.01T, 0.01T, 0.3..1.5T]
 inject-pause: ["pause: { target: $node, limit: none }; wait: 0.8..2T; heal: pause; $after-fault"]
@@ -112,13 +124,17 @@ inject-clock:
   - "clock: { target: $node, clocks: wall, change: <back|back|forward|freeze>, by: 5..20T, for: 2..4T }; $after-fault"
   - "clock: { target: $node, clocks: both, change: slow, drift: 9%, for: 2..4T }; $after-fault"
 inject-disk-slow: ["disk-slow: { target: $node, <sync: 0.3..1T|hold: syncs>, for: 1..2T }; $after-fault"]
+# Failed writes and failed syncs reach different code, and so do a leader and a follower. So most rounds add a second error.
 inject-disk-error:
-  - "disk-error: { target: $node, on: <sync|sync|write>, errors: <1|1|0>, limit: none }; wait: 0.2..0.6T; heal: disk-error; $after-fault"
+  - "disk-error: { target: $node, on: <sync|sync|write>, errors: <1|1|0>, limit: none }; wait: 0.2..0.6T; heal: disk-error; $after-fault;
+    <$failed-write|$failed-write|$failed-write|>"
+failed-write: ["$heal-links; after: write; disk-error: { target: leader, on: write, errors: 1, limit: none, for: 0.3T }; wait: 0.4T"]
 inject-disk-full: ["disk-full: { target: $node, as: <full|full|read-only>, limit: none }; wait: 0.3..1T; heal: disk-full; $after-fault"]
-# Most stores read their files only when they start. A lower share lets a later read fail. A node that refuses to start is correct.
-inject-read-error:
-  - "disk-error: { target: $node, on: read, errors: 1, share: <100|100|50|20>%, limit: none }; wait: 0.05T;
-    kill: { target: $node, limit: none, for: 0.01T }; wait: 1..1.5T; heal: disk-error; wait: 0.1T"
+# Most stores read their files only when they start, and refuse to start at the first error, which is correct. So the node starts twice,
+# and a lower share lets the error pass its first files.
+inject-read-error: ["$failing-read <100|50>% }; $failing-start; $failing-read <50|30|15>% }; $failing-start"]
+failing-read: ["disk-error: { target: $node, on: read, errors: 1, limit: none, share:"]
+failing-start: ["wait: 0.01T; kill: { target: $node, limit: none, for: 0.01T }; wait: 0.8..1.2T; heal: disk-error; wait: 0.1T"]
 inject-campaign: ["campaign: { target: <$node|neighbour> }; $after-fault"]
 inject-transfer-leader: ["transfer-leader: { target: neighbour }; $after-fault"]
 inject-take-snapshot: ["take-snapshot: { target: $node }; $after-fault"]
@@ -257,6 +273,12 @@ leak-cycle:
 long-absence:
   - "wait: leader; <kill: {|partition: { shape: isolate,> target: neighbour, for: 2..2.8T }; wait: healed; wait: 1T"
   - "wait: write; kill: { target: neighbour, for: 2..2.8T }; wait: healed; wait: 1T"
+
+# What follows the measurement of the failover time in the first clusters. It also shows the crash points of a snapshot and a recovery.
+first-snapshot: ["wait: write; take-snapshot: { target: all }; wait: 200ms"]
+first-restarts:
+  - "$wait-for-leader; kill: { target: actor, limit: none, for: 10ms }; wait: restart; wait: write;
+    kill: { target: all, limit: none, for: 10ms }; wait: restart; wait: write"
 
 # What makes the nodes reach the armed crash points.
 first-start-activity: ["wait: write; wait: 0.3T"]

@@ -20,8 +20,6 @@ use tempfile::TempDir;
 use util::exit::Exit;
 
 use super::fault_patterns::{self, round};
-use super::maintenance::Maintenance;
-use super::optional_fault::OptionalFault;
 use super::options::AuditOptions;
 use super::subject::{FaultSource, Subject};
 
@@ -76,34 +74,13 @@ pub enum Reuse {
 }
 
 impl Start {
-    /// The start of the drawn episode of this number. They take turns, so that a short hunt has each of them.
-    pub fn of_episode(number: u64, reuse: &Reuse, subject: &Subject, options: &AuditOptions) -> Self {
-        match reuse {
-            _ if !is_audited(subject) => Start::New,
-            _ if options.with_many_keys.includes(number) => Start::ManyKeys,
-            Reuse::Works(saved) if options.from_saved_files.includes(number) => {
-                Start::Saved(Arc::clone(saved))
-            }
-            _ => Start::New,
-        }
-    }
-
-    /// The start of an episode about this topic, whose turn it would be to have this start.
-    pub fn for_topic(self, topic: Option<Maintenance>) -> Self {
-        match topic {
-            None
-            | Some(
-                Maintenance::Restarts
-                | Maintenance::DeposedLeader
-                | Maintenance::Fault(OptionalFault::StallThread),
-            ) => self,
-            // The memory and the files of many keys would hide a leak, or look like one.
-            Some(Maintenance::Elections(_) | Maintenance::Cycles(_)) => Start::New,
-            // No later episode may inherit damaged files, or other members.
-            Some(Maintenance::Fault(_) | Maintenance::LastingRemoval) => Start::New,
-            // A grown cluster cannot have the workload `lease`.
-            Some(Maintenance::StuckLeader) => Start::New,
-        }
+    /// The start of the grown cluster with this number. Two of three continue an earlier cluster, if the store allows that.
+    /// `None` if the store has no keys to grow by.
+    pub fn grown(number: usize, reuse: &Reuse, subject: &Subject) -> Option<Self> {
+        is_audited(subject).then(|| match reuse {
+            Reuse::Works(saved) if !number.is_multiple_of(3) => Start::Saved(Arc::clone(saved)),
+            _ => Start::ManyKeys,
+        })
     }
 
     pub fn is_new(&self) -> bool {
@@ -173,15 +150,14 @@ impl AuditDraw<'_> {
 
 impl Reuse {
     /// Whether the files of this episode would be worth keeping, if it passes.
-    pub fn wants(&self, start: &Start, suite: &Suite, subject: &Subject, options: &AuditOptions) -> bool {
+    pub fn wants(&self, start: &Start, options: &AuditOptions) -> bool {
         let is_worn_out = |saved: &SavedCluster| saved.episodes >= options.episodes_of_a_cluster_max;
-        let is_needed = match (start, self) {
+        match (start, self) {
             (Start::New, _) | (_, Reuse::Impossible) => false,
             (Start::ManyKeys, Reuse::Untried) => true,
             (Start::ManyKeys, Reuse::Works(saved)) => is_worn_out(saved),
             (Start::Saved(saved), _) => !is_worn_out(saved),
-        };
-        is_needed && can_be_continued(suite, subject)
+        }
     }
 
     /// Takes the files of an episode, unless an older cluster is known.
@@ -219,7 +195,7 @@ pub(super) fn obstacle_to_reuse(subject: &Subject) -> Option<&'static str> {
 }
 
 /// Whether another episode may start from the files that this one leaves.
-fn can_be_continued(suite: &Suite, subject: &Subject) -> bool {
+pub fn can_be_continued(suite: &Suite, subject: &Subject) -> bool {
     let mut uses = suite.faults.iter().flat_map(FaultPlan::uses);
     let moves_clocks =
         uses.any(|used| fault_patterns::is_needing(&used.fault, &used.settings, rundir::Lack::Clocks));
@@ -250,13 +226,11 @@ pub fn trial_of(episode: &Suite, saved: &SavedCluster, options: &AuditOptions) -
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
 
     use rand::SeedableRng;
 
     use super::*;
     use crate::episode::{self, Episode, Guide};
-    use crate::optional_fault::OptionalFault;
     use crate::options::SearchOptions;
 
     const OPTIONS: &AuditOptions = &SearchOptions::TUNED.audit;
@@ -297,8 +271,8 @@ mod tests {
         let mut reuse = Reuse::default();
         let mut ages = Vec::new();
         for number in 1..200 {
-            let start = Start::of_episode(number, &reuse, &subject, OPTIONS);
-            if reuse.wants(&start, &suite, &subject, OPTIONS) {
+            let start = Start::grown(number, &reuse, &subject).unwrap();
+            if reuse.wants(&start, OPTIONS) && can_be_continued(&suite, &subject) {
                 let age = if let Start::Saved(earlier) = &start { earlier.episodes + 1 } else { 1 };
                 ages.push(age);
                 reuse.adopt(saved(age));
@@ -313,7 +287,7 @@ mod tests {
         for store in ["raftkv", "openraft"] {
             let subject = subject(store);
             let suite = drawn(&subject, 1, &Start::ManyKeys).suite;
-            assert!(!Reuse::Untried.wants(&Start::ManyKeys, &suite, &subject, OPTIONS), "{store}");
+            assert!(!can_be_continued(&suite, &subject), "{store}");
         }
     }
 
@@ -344,26 +318,5 @@ mod tests {
         };
         assert!(without("kill", 1) && without("stop", 1) && without("clock", 2));
         assert!(!without("pause", 2) && !without("clock", 1));
-    }
-
-    #[test]
-    fn most_grown_episodes_get_fault_patterns_and_none_gets_damage_or_leases() {
-        let mut subject = subject("etcd-gateway");
-        let reuse = Reuse::Works(Arc::new(saved(1)));
-        let topics_of_grown = |subject: &Subject| -> Vec<Option<Maintenance>> {
-            let maintenance = &SearchOptions::TUNED.maintenance;
-            let of_number = |number| {
-                let topic = Maintenance::of_episode(number, subject, Duration::from_secs(600), maintenance);
-                let start = Start::of_episode(number, &reuse, subject, OPTIONS).for_topic(topic);
-                (!start.is_new()).then_some(topic)
-            };
-            (0..100).filter_map(of_number).collect()
-        };
-        let topics = topics_of_grown(&subject);
-        assert!(topics.iter().filter(|topic| topic.is_none()).count() >= 25, "{topics:?}");
-        subject.include(&[OptionalFault::BitRot]).unwrap();
-        assert!(!topics_of_grown(&subject).contains(&Some(Maintenance::Fault(OptionalFault::BitRot))));
-        let with_leases = subject.bases.iter().find(|base| base.workload.kind == "lease").unwrap();
-        assert!(Start::New.takes(with_leases) && !Start::ManyKeys.takes(with_leases));
     }
 }

@@ -24,9 +24,11 @@ pub mod run_pool;
 pub mod scope;
 pub mod situations;
 pub mod store;
+pub mod strategy;
 pub mod subject;
 #[cfg(test)]
 mod tests;
 pub mod value_sizes;
+pub mod workers;
 
 pub use runs::{load, run_files};

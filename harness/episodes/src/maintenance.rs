@@ -1,8 +1,8 @@
-//! Decides which episodes are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
+//! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
 //! new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
 //! `episode/maintenance.rs` draws their steps.
 //!
-//! Invariant: they take turns by the number of the episode and not by chance, so a short hunt has the common ones too.
+//! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
 
 use std::time::Duration;
 
@@ -12,6 +12,7 @@ use util::exit::Failure;
 use super::leases::has_leases;
 use super::optional_fault::OptionalFault;
 use super::options::MaintenanceOptions;
+use super::strategy::Strategy;
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 
 impl OptionalFault {
@@ -84,56 +85,38 @@ pub enum Maintenance {
 }
 
 impl Maintenance {
-    /// The topic of the drawn episode of this number. `None` if it gets rounds, fault patterns or crash points.
-    pub fn of_episode(
-        number: u64,
-        subject: &Subject,
-        time_left: Duration,
-        options: &MaintenanceOptions,
-    ) -> Option<Self> {
-        if subject.faults != FaultSource::Patterns {
-            return None;
-        }
-        if let Some(topic) = Self::of_leak_check(number, subject, time_left, options) {
-            return Some(topic);
-        }
-        if options.requested_stalls.includes(number) && subject.with.contains(&OptionalFault::StallThread) {
-            return Some(Self::Fault(OptionalFault::StallThread));
-        }
-        if options.requested.includes(number) && !subject.with.is_empty() {
-            let turn = number / options.requested.every % subject.with.len() as u64;
-            return Some(Self::Fault(subject.with[turn as usize]));
-        }
-        if options.restarts.includes(number) {
-            return Some(Self::Restarts);
-        }
-        if options.lasting_removal.includes(number) && subject.can_remove_a_member_for_good() {
-            return Some(Self::LastingRemoval);
-        }
-        if options.stuck_leader.includes(number) && subject.bases.iter().any(has_leases) {
-            return Some(Self::StuckLeader);
-        }
-        if options.deposed_leader.includes(number) && subject.fails_over {
-            return Some(Self::DeposedLeader);
-        }
+    /// The topics of a strategy that this store can take, in the order of their turns.
+    pub fn topics(strategy: Strategy, subject: &Subject) -> Vec<Self> {
         let has_only_names = subject.suite().system.facts().addressing == Addressing::Names;
-        if has_only_names && options.new_address.includes(number) {
-            return Some(Self::Fault(OptionalFault::NewAddress));
-        }
-        (options.stalls.includes(number) && subject.draws_stalls())
-            .then_some(Self::Fault(OptionalFault::StallThread))
+        let topics = match strategy {
+            Strategy::Operations => vec![
+                (Self::Restarts, true),
+                (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
+                (Self::Fault(OptionalFault::NewAddress), has_only_names),
+                (Self::Restarts, true),
+            ],
+            Strategy::StaleLeaders => vec![
+                (Self::DeposedLeader, subject.fails_over),
+                (Self::StuckLeader, subject.bases.iter().any(has_leases)),
+            ],
+            Strategy::Stalls => vec![(Self::Fault(OptionalFault::StallThread), subject.draws_stalls())],
+            Strategy::Requested => subject.with.iter().map(|fault| (Self::Fault(*fault), true)).collect(),
+            _ => Vec::new(),
+        };
+        topics.into_iter().filter_map(|(topic, is_possible)| is_possible.then_some(topic)).collect()
     }
 
-    /// Elections come first, because they involve every node and show leaks of all resources.
-    fn of_leak_check(
-        number: u64,
+    /// The topic of the leak check with this number, if it fits into the time. Elections come first, because they involve every node
+    /// and show leaks of all resources.
+    pub fn of_leak_check(
+        number: usize,
         subject: &Subject,
         time_left: Duration,
         options: &MaintenanceOptions,
     ) -> Option<Self> {
-        let is_first = number == options.first_leak_check;
+        let is_first = number == 0;
         // An upgrade restarts every node.
-        if !(is_first || options.leaks.includes(number)) || subject.upgrades() {
+        if subject.upgrades() {
             return None;
         }
         let cycle_seconds = options.cycle_failovers * subject.failover_ns as f64
@@ -141,12 +124,12 @@ impl Maintenance {
             / f64::from(subject.suite().system.speed);
         // A hunt that is to fail on leaks must look for them, however slow the store is.
         let seconds_max = if subject.fails_on_leaks { f64::INFINITY } else { options.leak_seconds_max };
-        let seconds = (time_left.as_secs_f64() * options.leak_time_share).min(seconds_max);
+        let seconds = time_left.as_secs_f64().min(seconds_max);
         let fits = |cycles: u32| f64::from(cycles) * cycle_seconds <= seconds;
         let wants_many = !is_first || subject.fails_on_leaks;
         let cycles =
             if wants_many && fits(options.many_cycles) { options.many_cycles } else { options.few_cycles };
-        let is_first_long_one = number == options.leaks.first && cycles == options.many_cycles;
+        let is_first_long_one = number == 1 && cycles == options.many_cycles;
         let topic =
             if is_first || is_first_long_one { Self::Elections(cycles) } else { Self::Cycles(cycles) };
         fits(cycles).then_some(topic)
@@ -172,7 +155,6 @@ mod tests {
 
     use super::*;
     use crate::episode::{self, Guide};
-    use crate::grown::{Reuse, Start};
     use crate::options::SearchOptions;
     use crate::value_sizes::ValueRange;
 
@@ -180,23 +162,11 @@ mod tests {
         Subject { failover_ns: 1_000_000_000, ..Subject::of_store(store, &[], &suite::vocabulary()).unwrap() }
     }
 
-    fn topics(subject: &Subject, seconds: u64) -> Vec<Maintenance> {
-        let options = &SearchOptions::TUNED.maintenance;
-        let topic = |number| Maintenance::of_episode(number, subject, Duration::from_secs(seconds), options);
-        (0..100).filter_map(topic).filter(|topic| *topic != STALLS).collect()
-    }
-
-    const STALLS: Maintenance = Maintenance::Fault(OptionalFault::StallThread);
-
     #[test]
     fn a_store_file_gets_stalls_unless_they_are_left_out() {
-        let options = &SearchOptions::TUNED.maintenance;
-        let count = |subject: &Subject| {
-            let topic = |number| Maintenance::of_episode(number, subject, Duration::from_secs(600), options);
-            (0..100).filter(|number| topic(*number) == Some(STALLS)).count()
-        };
+        let count = |subject: &Subject| Maintenance::topics(Strategy::Stalls, subject).len();
         let mut etcd = subject("etcd-gateway");
-        assert!((10..=17).contains(&count(&etcd)), "{}", count(&etcd));
+        assert_eq!(count(&etcd), 1);
         etcd.leave_out(&["stall-thread".to_owned()]).unwrap();
         assert_eq!((count(&etcd), count(&subject("raftkv"))), (0, 0));
     }
@@ -211,42 +181,25 @@ mod tests {
     }
 
     #[test]
-    fn leaks_and_restarts_come_early_and_most_episodes_are_left_for_the_rounds() {
-        let all = topics(&subject("etcd-gateway"), 600);
-        use Maintenance::{Elections, LastingRemoval, Restarts, StuckLeader};
-        assert!(matches!(all[..4], [LastingRemoval, Elections(_), Restarts, StuckLeader]), "{all:?}");
-        assert!(
-            all.len() <= 25 && !all.iter().any(|topic| matches!(topic, Maintenance::Fault(_))),
-            "{all:?}"
-        );
-        assert!(topics(&subject("nats"), 10).iter().all(|topic| *topic == Maintenance::Restarts));
-    }
-
-    #[test]
     fn a_hunt_that_fails_on_leaks_begins_with_the_long_check_even_for_a_slow_store() {
         let many = SearchOptions::TUNED.maintenance.many_cycles;
         let slow = Subject { failover_ns: 7_000_000_000, ..subject("nats") };
-        assert!(!topics(&slow, 3600).iter().any(|topic| topic.looks_for_leaks()));
-        assert_eq!(topics(&Subject { fails_on_leaks: true, ..slow }, 3600)[0], Maintenance::Elections(many));
-    }
-
-    #[test]
-    fn restarts_meet_new_and_large_clusters_and_leave_most_large_ones_to_the_patterns() {
-        let subject = subject("etcd-gateway");
-        let SearchOptions { maintenance, audit, .. } = &SearchOptions::TUNED;
-        let topic = |number| Maintenance::of_episode(number, &subject, Duration::from_secs(600), maintenance);
-        let is_new = |number: &u64| Start::of_episode(*number, &Reuse::Untried, &subject, audit).is_new();
-        let (new, large): (Vec<u64>, Vec<u64>) = (0..200).partition(is_new);
-        let restarts = |numbers: &[u64]| {
-            numbers.iter().filter(|number| topic(**number) == Some(Maintenance::Restarts)).count()
+        let first = |subject: &Subject| {
+            Maintenance::of_leak_check(
+                0,
+                subject,
+                Duration::from_secs(3600),
+                &SearchOptions::TUNED.maintenance,
+            )
         };
-        assert!(restarts(&new) > 0 && (1..large.len() / 2).contains(&restarts(&large)));
+        assert_eq!(first(&slow), None);
+        assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(Maintenance::Elections(many)));
     }
 
     #[test]
     fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
         let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
-        assert!(topics(&subject, 600)[..5].contains(&Maintenance::DeposedLeader));
+        assert!(Maintenance::topics(Strategy::StaleLeaders, &subject).contains(&Maintenance::DeposedLeader));
         for seed in 0..10 {
             let suite = drawn(&subject, Maintenance::DeposedLeader, seed);
             let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();
@@ -262,7 +215,10 @@ mod tests {
         let refusal = subject.include(&[OptionalFault::NewAddress]).unwrap_err().message;
         assert!(refusal.contains("by host name"), "{refusal}");
         subject.include(&[OptionalFault::BitRot, OptionalFault::LostFiles]).unwrap();
-        assert!(topics(&subject, 600).contains(&Maintenance::Fault(OptionalFault::LostFiles)));
+        assert!(
+            Maintenance::topics(Strategy::Requested, &subject)
+                .contains(&Maintenance::Fault(OptionalFault::LostFiles))
+        );
         subject.fix_nodes(2);
         assert!(subject.include(&[OptionalFault::BitRot]).unwrap_err().message.contains("minority"));
     }

@@ -1,10 +1,9 @@
-//! Every tuned number of the search. They decide what is tried first, and never a verdict.
+//! The tuned values that shape an episode. They decide what is tried, and never a verdict. The scheduler of a hunt has the shares
+//! of the strategies.
 //!
-//! `simulation::ablation` measures what each factor contributes, and `raftcheck bench detection --strategy` compares whole sets of
-//! options on planted bugs.
+//! `raftcheck bench detection --strategy` compares whole sets of options on planted bugs.
 
 use std::ops::{Range, RangeInclusive};
-use std::time::Duration;
 
 use nemesis::traits::Silence;
 use rundir::{CrashEffect, Side};
@@ -14,44 +13,20 @@ use super::method::Method;
 /// How a hunt chooses its episodes. A *share* is a probability, and a time in *failovers* is a multiple of the failover time of the store.
 #[derive(Clone, Debug)]
 pub struct SearchOptions {
-    /// The share of episodes that inject faults at crash points.
-    pub crash_point_share: f64,
-    /// That share after the opening, while this hunt knows a point that it has not hit yet.
-    pub crash_point_share_while_unhit: f64,
-    /// That share for a store with failpoints, since the fault patterns already crash its nodes there.
-    pub crash_point_share_with_failpoints: f64,
-    /// One in this many of the other episodes records the points that the nodes pass. Recording slows their writes down.
+    /// One in this many of the episodes without armed crash points records the points that the nodes pass. Recording slows their writes down.
     pub record_points_every: u64,
     /// The search stops expecting a point, or a pair of a moment and a fault, after this many episodes have waited for it in vain.
     pub misses_max: u64,
-    /// Of the episodes that are left, one in this many has fault patterns, and the others have rounds.
-    pub patterns_every: u64,
-    /// The same for a store with failpoints and faults on single messages, which only patterns use in full.
-    pub patterns_every_with_failpoints: u64,
     /// Whether episodes take the fault patterns in turn, so that a short hunt misses none by chance.
     pub takes_patterns_in_turn: bool,
     /// This many episodes are drawn, and the one with the most untried pairs of a moment and a fault is run.
     pub candidates: u64,
-    pub opening: OpeningOptions,
     pub rounds: RoundOptions,
     pub points: PointOptions,
     pub findings: FindingOptions,
     pub episode: EpisodeOptions,
     pub maintenance: MaintenanceOptions,
     pub audit: AuditOptions,
-}
-
-/// The beginning of a hunt. It prefers the episodes that are cheapest and that find the most common bugs.
-#[derive(Clone, Copy, Debug)]
-pub struct OpeningOptions {
-    /// This many episodes come before the turns of maintenance and of grown clusters, unless the user has asked for maintenance.
-    pub plain_episodes: u64,
-    /// This episode writes values of all sizes. The others do so by chance.
-    pub first_sized_values_episode: u64,
-    /// From this episode on, crash points are armed as soon as any is known, so that the shortest hunt has some.
-    pub first_crash_point_episode: u64,
-    /// Crash points do not get their higher share until this time has passed.
-    pub seconds_max: f64,
 }
 
 /// The rounds of an episode. The weight of a pair of a situation and a fault is the product of the factors that apply to it.
@@ -90,41 +65,10 @@ impl RoundOptions {
         Self { fault_weights: &[], new_fault_factor: 1.0, pair_decay: 0, situation_decay: 0, ..Self::TUNED };
 }
 
-/// Some of the drawn episodes, by their numbers from 0 on.
-#[derive(Clone, Copy, Debug)]
-pub struct EveryNth {
-    pub first: u64,
-    pub every: u64,
-}
-
-impl EveryNth {
-    pub(super) fn includes(self, number: u64) -> bool {
-        number.checked_sub(self.first).is_some_and(|later| later.is_multiple_of(self.every))
-    }
-}
-
 /// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck or deposed leader, and leaks.
 #[derive(Clone, Debug)]
 pub struct MaintenanceOptions {
-    /// This interval shares no factor with those of [`AuditOptions`], so restarts meet new, large and old clusters.
-    pub restarts: EveryNth,
-    /// Only for a store file with membership actions.
-    pub lasting_removal: EveryNth,
-    pub new_address: EveryNth,
-    pub requested: EveryNth,
-    /// Only for a store file. The other topics come first.
-    pub stalls: EveryNth,
-    /// Each episode has other places, so stalls get more turns than the other faults of `--with`.
-    pub requested_stalls: EveryNth,
-    /// Only for a store with leases. Other episodes with leases have the usual fault patterns.
-    pub stuck_leader: EveryNth,
-    /// Only for a store that was seen to fail over.
-    pub deposed_leader: EveryNth,
     pub deposed_leader_failovers_max: f64,
-    /// The episode that takes a short look for leaks, and those that take a long one. They need a new cluster, so they avoid the turns
-    /// of the grown ones.
-    pub first_leak_check: u64,
-    pub leaks: EveryNth,
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
     pub write_once_share: f64,
@@ -135,24 +79,13 @@ pub struct MaintenanceOptions {
     pub cycle_failovers: f64,
     pub cycle_failovers_max: f64,
     pub cycle_calls_per_failover: f64,
-    /// All cycles must fit into this share of the time that is left, and into this many true seconds.
-    pub leak_time_share: f64,
+    /// All cycles must fit into this many seconds of wall-clock time.
     pub leak_seconds_max: f64,
 }
 
 impl MaintenanceOptions {
     const USUAL: Self = Self {
-        restarts: EveryNth { first: 2, every: 11 },
-        lasting_removal: EveryNth { first: 0, every: 25 },
-        new_address: EveryNth { first: 5, every: 17 },
-        requested: EveryNth { first: 0, every: 3 },
-        stalls: EveryNth { first: 5, every: 6 },
-        requested_stalls: EveryNth { first: 1, every: 3 },
-        stuck_leader: EveryNth { first: 6, every: 20 },
-        deposed_leader: EveryNth { first: 7, every: 24 },
         deposed_leader_failovers_max: 30.0,
-        first_leak_check: 1,
-        leaks: EveryNth { first: 10, every: 28 },
         restarts_failovers: 24.0,
         write_once_share: 0.7,
         few_cycles: 11,
@@ -160,7 +93,6 @@ impl MaintenanceOptions {
         cycle_failovers: 2.0,
         cycle_failovers_max: 4.0,
         cycle_calls_per_failover: 20.0,
-        leak_time_share: 0.8,
         leak_seconds_max: 120.0,
     };
 }
@@ -185,13 +117,11 @@ pub struct AuditOptions {
     /// The timeout for a new leader or a lagging replica, and its minimum in true time.
     pub within_failovers: f64,
     pub within_seconds_min: f64,
-    /// The episodes that begin with many keys.
-    pub with_many_keys: EveryNth,
-    /// Their keys, and their writes per true second. A node that is away must miss more than its leader keeps of the log.
+    /// The keys of an episode that begins with many, and its writes per wall-clock second.
+    /// A node that is away must miss more than its leader keeps of the log.
     pub many_keys: u64,
     pub many_keys_rates: &'static [f64],
-    /// The episodes that start from the files of an earlier one, and how many of them one cluster lives through.
-    pub from_saved_files: EveryNth,
+    /// How many episodes may continue with the files of one cluster.
     pub episodes_of_a_cluster_max: u64,
     /// The largest size of those files, for all nodes together.
     pub saved_bytes_max: u64,
@@ -239,23 +169,6 @@ pub struct FindingOptions {
     pub avoided_share_max: f64,
     /// A finding that has occurred at more crash points than this is not specific to any of them.
     pub specific_points_max: usize,
-    /// How often each simpler suite of a finding is run.
-    pub follow_up_runs: usize,
-    /// One in this many episodes runs such a suite in the first half of the time, when new bugs matter most.
-    pub early_follow_up_every: usize,
-    /// The same for the second half, when the causes of the known bugs matter more.
-    pub late_follow_up_every: usize,
-    /// Kept suites come first for at most this share of the search. After that they get one in `late_retest_every` episodes.
-    pub retest_time_share: f64,
-    /// Each kept suite is run this often before anything else.
-    pub first_kept_runs: u64,
-    /// One that needs more passes to be called fixed goes on at once, up to this many runs.
-    pub prompt_retests: u64,
-    /// After that, one in this many episodes runs a kept suite that needs more passes to be called fixed.
-    pub retest_every: usize,
-    /// A suite that needs more runs than this gets one in `late_retest_every` episodes, so that a rare finding does not halve the search.
-    pub early_retests: u64,
-    pub late_retest_every: usize,
 }
 
 /// The ranges that an episode is drawn from. Each value of a list is equally likely.
@@ -265,9 +178,6 @@ pub struct EpisodeOptions {
     pub faults: RangeInclusive<usize>,
     /// The longest time for all turns.
     pub duration_failovers: f64,
-    /// The true time that one of the last episodes is expected to need before its faults, and the least time that those still get.
-    pub start_allowance: Duration,
-    pub shortened_failovers_min: f64,
     /// The most turns. Starting a cluster costs more than a turn.
     pub turns: u32,
     /// The most turns with crash points. Each injection cuts a snapshot or a recovery short, so it needs one of its own.
@@ -302,6 +212,12 @@ pub struct EpisodeOptions {
     /// Shares of the workload's rate, and the calls per second of a workload that has no rate.
     pub rate_shares: &'static [f64],
     pub default_rate: f64,
+    /// The most calls in one failover time, but no fewer than `rate_min` a second. Calls cost most of the processor time, and a
+    /// store with slow timers needs no more of them around each fault than a quick one.
+    pub calls_per_failover: &'static [f64],
+    pub rate_min: f64,
+    /// A cluster that is slow to start takes this many times as many faults before it is replaced.
+    pub slow_start_factor: u32,
     /// The timeout of a call, and its minimum as a multiple of the usual latency.
     pub call_timeout_failovers: &'static [f64],
     pub call_timeout_latencies_min: f64,
@@ -347,21 +263,10 @@ pub struct LeaseOptions {
 impl SearchOptions {
     /// The options of `raftcheck hunt`.
     pub const TUNED: Self = Self {
-        crash_point_share: 0.25,
-        crash_point_share_while_unhit: 0.5,
-        crash_point_share_with_failpoints: 0.1,
         record_points_every: 8,
         misses_max: 3,
-        patterns_every: 5,
-        patterns_every_with_failpoints: 2,
         takes_patterns_in_turn: true,
         candidates: 3,
-        opening: OpeningOptions {
-            plain_episodes: 4,
-            first_sized_values_episode: 1,
-            first_crash_point_episode: 2,
-            seconds_max: 60.0,
-        },
         rounds: RoundOptions::TUNED,
         points: PointOptions::TUNED,
         findings: FindingOptions::TUNED,
@@ -372,7 +277,6 @@ impl SearchOptions {
 
     /// The baseline that [`Self::TUNED`] has to beat. It draws from the same episodes, but prefers none of them.
     pub const UNIFORM: Self = Self {
-        crash_point_share_while_unhit: Self::TUNED.crash_point_share,
         takes_patterns_in_turn: false,
         candidates: 1,
         rounds: RoundOptions::UNIFORM,
@@ -447,38 +351,21 @@ impl AuditOptions {
         pausing_share: 0.5,
         within_failovers: 4.0,
         within_seconds_min: 1.0,
-        with_many_keys: EveryNth { first: 3, every: 8 },
         many_keys: 2000,
         many_keys_rates: &[400.0, 400.0, 1000.0],
-        from_saved_files: EveryNth { first: 4, every: 4 },
         episodes_of_a_cluster_max: 25,
         saved_bytes_max: 128 << 20,
     };
 }
 
 impl FindingOptions {
-    const TUNED: Self = Self {
-        avoidance: 8.0,
-        avoided_share_max: 0.9,
-        specific_points_max: 3,
-        follow_up_runs: 2,
-        early_follow_up_every: 3,
-        late_follow_up_every: 2,
-        retest_time_share: 0.5,
-        first_kept_runs: 3,
-        prompt_retests: 6,
-        retest_every: 2,
-        early_retests: 40,
-        late_retest_every: 6,
-    };
+    const TUNED: Self = Self { avoidance: 8.0, avoided_share_max: 0.9, specific_points_max: 3 };
 }
 
 impl EpisodeOptions {
     const USUAL: Self = Self {
         faults: 2..=6,
         duration_failovers: 12.0,
-        start_allowance: Duration::from_millis(1500),
-        shortened_failovers_min: 5.0,
         turns: 4,
         crash_point_turns: 12,
         stalls_turns: 16,
@@ -501,6 +388,9 @@ impl EpisodeOptions {
         clients_per_node: &[2, 3, 4],
         rate_shares: &[0.4, 0.6, 1.0],
         default_rate: 400.0,
+        calls_per_failover: &[50.0, 50.0, 100.0, 200.0],
+        rate_min: 20.0,
+        slow_start_factor: 3,
         call_timeout_failovers: &[0.5, 1.0, 2.0, 3.0],
         call_timeout_latencies_min: 3.0,
         recovery_failovers_min: 3.0,

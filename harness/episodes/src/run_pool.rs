@@ -1,12 +1,11 @@
-//! Runs suites quietly, and counts how often they fail. Directories of runs that show nothing are removed.
+//! Runs suites quietly, and counts how often they fail.
 
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
 
 use judge::{Check, Judged, Required};
-use report::{Reporter, Silent};
-use rundir::plan::{Demands, Plan};
+use report::Reporter;
+use rundir::plan::Plan;
 pub use runs::run_files::{discard, remove_run};
 use runs::{RunRequest, Runner, Supervision};
 use serde::Serialize;
@@ -30,7 +29,7 @@ pub struct RunPool {
     pub version: String,
 }
 
-/// How often a check was violated.
+/// How often a check was violated. Every command that repeats a run counts with this.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Rate {
     pub failed: u32,
@@ -53,6 +52,32 @@ impl Rate {
         self.runs += other.runs;
         self.failed_otherwise += other.failed_otherwise;
         self.undecided += other.undecided;
+    }
+
+    /// The runs that were added after the count was `earlier`.
+    pub fn since(&self, earlier: &Self) -> Self {
+        if self.runs <= earlier.runs {
+            return Self::default();
+        }
+        Self {
+            failed: self.failed - earlier.failed,
+            runs: self.runs - earlier.runs,
+            failed_otherwise: self.failed_otherwise - earlier.failed_otherwise,
+            undecided: self.undecided - earlier.undecided,
+        }
+    }
+
+    pub fn passed(&self) -> u32 {
+        self.conclusive() - self.failed
+    }
+
+    /// Whether at least two runs have failed, and no more have passed than failed.
+    pub fn mostly_fails(&self) -> bool {
+        self.failed >= self.passed().max(2)
+    }
+
+    pub fn always_fails(&self) -> bool {
+        self.mostly_fails() && self.passed() == 0
     }
 
     pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
@@ -112,45 +137,6 @@ impl RunPool {
         let request =
             RunRequest { version: &self.version, ..RunRequest::new(&plan.suite, text, "", plan.seed) };
         self.runner.execute_plan(&request, plan, Some(supervision), &self.out, reporter)
-    }
-
-    /// Runs the plans side by side until the rate of `check` is `enough`, or until it `is_late`. Their directories are removed.
-    ///
-    /// Complete runs count, in the order of their plans. Failing runs end sooner, so counting them in the order of their ends would raise the rate.
-    pub fn repeat_until(
-        &self,
-        plans: &[Plan],
-        text: &str,
-        check: &str,
-        enough: &(dyn Fn(&Rate) -> bool + Sync),
-        is_late: &(dyn Fn() -> bool + Sync),
-    ) -> Result<Vec<Judged>, Failure> {
-        let done: Mutex<Vec<Option<Judged>>> = Mutex::new(vec![None; plans.len()]);
-        let lock = || done.lock().unwrap_or_else(PoisonError::into_inner);
-        let needed = || {
-            let done = lock();
-            let first: Vec<&Judged> = done.iter().map_while(Option::as_ref).collect();
-            (0..=first.len()).find(|count| enough(&Rate::of(check, first[..*count].iter().copied())))
-        };
-        let is_cancelled = || self.is_interrupted() || is_late() || needed().is_some();
-        let is_sought = |one: &Check| one.name == check && one.is_violated();
-        let work = |at: usize, plan: &Plan, _: &dyn Fn(String)| {
-            if is_cancelled() {
-                return Ok(());
-            }
-            // A rate does not depend on what would have ended an outage.
-            let plan = &Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
-            let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought };
-            let judged = self.run(plan, text, supervision, &Silent)?;
-            discard(&judged);
-            if !is_cancelled() {
-                lock()[at] = Some(judged);
-            }
-            Ok(())
-        };
-        self.runner.in_order(self.jobs, plans, work, |_| ()).into_iter().collect::<Result<(), Failure>>()?;
-        let count = needed().unwrap_or(plans.len());
-        Ok(lock().drain(..count).map_while(|judged| judged).collect())
     }
 }
 

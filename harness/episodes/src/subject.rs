@@ -6,7 +6,6 @@ use std::sync::Arc;
 use checker::params::Params;
 use events::EventKinds;
 use events::moment::Moment;
-use runs::failover::Sample;
 use stores::search::{SearchProfile, Timers};
 use stores::system::{NodeId, StoreFacts};
 use suite::{CheckUse, ProgramUse, STRICT_CHECKS, Suite, SystemUse, Vocabulary};
@@ -14,7 +13,6 @@ use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
 
-use super::calibration::Calibration;
 use super::exercised::{DRAWN_EPISODES_MIN, Needs};
 use super::optional_fault::OptionalFault;
 use super::store::Store;
@@ -81,17 +79,12 @@ pub struct Subject {
     pub slower_timers: Option<Timers>,
     /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
     pub has_given_speed: bool,
-    /// The remarks of the calibration, such as why the store did not run at the speed that it tried first.
-    pub remarks: Vec<String>,
-    /// Identifies what the calibration measured. `None` if it measured nothing.
-    pub calibration_key: Option<String>,
     /// The usual time of a call, in true time. 0 if it was not measured.
     pub call_ns: u64,
+    /// The wall-clock time from the start of a new cluster to its first fault. 0 if it was not measured.
+    pub start_ns: u64,
     /// The sizes of values that episodes draw from. The calibration finds them.
     pub value_range: ValueRange,
-    pub calibration: Option<Calibration>,
-    /// A run of the calibration, which the search takes as its first episode.
-    pub first_run: Option<Sample>,
     /// The files of a prepared cluster of the first size, if episodes begin with them.
     pub copy: Option<Arc<TempDir>>,
     /// The faults and actions that the user leaves out.
@@ -175,12 +168,9 @@ impl Subject {
             fails_over: false,
             slower_timers: None,
             has_given_speed: false,
-            remarks: Vec::new(),
-            calibration_key: None,
             call_ns: 0,
+            start_ns: 0,
             value_range: ValueRange::default(),
-            calibration: None,
-            first_run: None,
             copy: None,
             without: Vec::new(),
             with: Vec::new(),
@@ -345,7 +335,7 @@ impl Subject {
         self.store.vocabulary.system(&self.store.word).is_some_and(|store| !store.failpoints.is_empty())
     }
 
-    pub(super) fn upgrades(&self) -> bool {
+    pub fn upgrades(&self) -> bool {
         self.faults == FaultSource::Patterns && !self.suite().system.programs.is_empty()
     }
 

@@ -62,7 +62,7 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
     let subject =
         Subject { failover_ns: 200_000_000, ..Subject::of_store("store.yaml", &[], &vocabulary).unwrap() };
     let texts: Vec<String> =
-        (0..testkit::quick_or_full(12, 40)).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
+        (0..fault_patterns::turns_of_a_round()).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
     for step in ["hold-traffic", "wait: vote"] {
         assert!(texts.iter().any(|text| text.contains(step)), "{step}");
     }

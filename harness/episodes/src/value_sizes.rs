@@ -4,24 +4,18 @@
 //! any size. But if it holds small texts, and acknowledges a larger one that does not come back intact, an ordinary run with that size turns
 //! that into a finding. Invariant: an episode gets only the sizes that came back intact, or that the store file promises.
 
-use std::time::{Duration, Instant};
-
 use checker::history::padding::{BYTES_MAX, BYTES_MIN, EMPTY_VALUE_KEY, Padded};
 use checker::history::{Op, Recording, Reply, Value};
 use checker::params::Param;
-use judge::JudgeLimits;
+use judge::{JudgeLimits, Judged};
 use rand::RngExt;
 use rand_chacha::ChaCha12Rng;
-use report::Silent;
 use rundir::layout::RunDir;
-use runs::failover::Sample;
-use runs::{RunRequest, Supervision};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
 use util::exit::Failure;
 
 use super::options::ValueSizeOptions;
-use super::run_pool::{self, RunPool};
 use super::subject::{FaultSource, Subject};
 
 const KIB: u64 = 1024;
@@ -40,10 +34,6 @@ const PROBED_BYTES: [u64; 12] = [
     1535 * KIB,
     4095 * KIB,
 ];
-/// A shorter hunt has no time for the probe.
-const TIME_LEFT_MIN: Duration = Duration::from_secs(12);
-/// The probe gets at most this fraction of the time that is left.
-const SHARE_OF_TIME: u32 = 4;
 /// The least timeout of a call of the probe. A value that needs longer would make the episodes slow.
 const TIMEOUT_NS_MIN: u64 = 1_000_000_000;
 /// The length and the rate of the run that repeats the loss of a value.
@@ -160,9 +150,21 @@ fn probe_steps(sizes: &[u64], timeout_ns: u64) -> String {
     steps.iter().map(|step| format!("  - {step}\n")).collect()
 }
 
+/// What a run of the probe has shown.
+pub enum Probed {
+    /// It was cut off before its first answers, so the next hunt tries again.
+    Nothing,
+    Crash,
+    Sizes {
+        range: ValueRange,
+        /// The next larger size, if the store has acknowledged such a value and returned something else.
+        lost_bytes: Option<u64>,
+    },
+}
+
 impl Subject {
     /// The sizes that the store file states. A hunt that does not probe has only these.
-    pub(crate) fn stated_value_range(&self) -> Option<ValueRange> {
+    pub fn stated_value_range(&self) -> Option<ValueRange> {
         let bytes = self.suite().system.facts().limits.value_bytes?;
         Some(ValueRange {
             largest_bytes: if bytes < BYTES_MIN { 0 } else { bytes.min(BYTES_MAX) },
@@ -170,55 +172,40 @@ impl Subject {
         })
     }
 
-    /// Probes the store. `None` if this hunt has no time for that, or no use.
-    pub(super) fn probe_value_range(
-        &mut self,
-        pool: &RunPool,
-        deadline: Instant,
-    ) -> Result<Option<ValueRange>, Failure> {
+    /// The suite that probes the store. `None` if this hunt has no use for it.
+    pub fn value_probe(&self) -> Result<Option<(Suite, String)>, Failure> {
         let stated = self.stated_value_range();
-        let time_left = deadline.saturating_duration_since(Instant::now());
         // The protocol of Maelstrom has fixed types.
         let is_useful = self.faults == FaultSource::Patterns
             && self.bases.iter().any(takes_sizes)
             && self.suite().system.facts().exercise.is_none()
             && stated != Some(ValueRange::default());
-        if !is_useful || time_left < TIME_LEFT_MIN {
-            return Ok(None);
-        }
-        let (suite, text) = self.probe_suite(if stated.is_some() { &[] } else { &PROBED_BYTES })?;
-        let probe_deadline = Instant::now() + time_left / SHARE_OF_TIME;
-        let is_late = || Instant::now() >= probe_deadline;
-        let supervision = Supervision { is_cancelled: &is_late, is_sought: &|_| false };
-        let judged = pool.run(&run_pool::plan(suite, 1)?, &text, supervision, &Silent)?;
-        let again =
-            RunDir::open(&judged.directory).and_then(|dir| judge::again(&dir, &JudgeLimits::default()));
-        run_pool::discard(&judged);
-        let Ok(judge::Judgement { recorded, .. }) = again else { return Ok(None) };
-        if recorded.record.as_ref().is_some_and(|record| !record.unexpected_exits.is_empty()) {
-            self.remarks.push(
-                "a node crashed while the hunt tried empty and large values, so it uses only the sizes that the store file states. \
-                 To make such a crash a finding, state `limits: { value-size: 4MiB }` under `client`"
-                    .to_owned(),
-            );
-            return Ok(None);
-        }
-        let probed = ValueRange::of_history(&recorded.history);
-        // A probe that was cut off before its first answers says nothing about the store, so the next hunt tries again.
-        if recorded.record.is_none() && probed == ValueRange::default() {
-            return Ok(None);
-        }
-        if probed.largest_bytes > 0
-            && let Some(bytes) = lost_bytes(&recorded.history, probed.largest_bytes)
-        {
-            self.confirm_loss(bytes, pool, deadline)?;
-        }
-        Ok(Some(ValueRange { has_empty: probed.has_empty, ..stated.unwrap_or(probed) }))
+        is_useful.then(|| self.probe_suite(if stated.is_some() { &[] } else { &PROBED_BYTES })).transpose()
     }
 
-    /// Runs a suite without faults that writes values of this size. The search takes its violation as a finding.
-    fn confirm_loss(&mut self, bytes: u64, pool: &RunPool, deadline: Instant) -> Result<(), Failure> {
-        let Some(base) = self.bases.iter().find(|base| takes_sizes(base)) else { return Ok(()) };
+    pub fn probed_values(&self, probe: &Judged) -> Probed {
+        let again =
+            RunDir::open(&probe.directory).and_then(|dir| judge::again(&dir, &JudgeLimits::default()));
+        let Ok(judge::Judgement { recorded, .. }) = again else { return Probed::Nothing };
+        if recorded.record.as_ref().is_some_and(|record| !record.unexpected_exits.is_empty()) {
+            return Probed::Crash;
+        }
+        let probed = ValueRange::of_history(&recorded.history);
+        let is_cut_off =
+            recorded.record.as_ref().is_none_or(|record| record.end == rundir::EndRecord::Interrupted);
+        if is_cut_off && probed == ValueRange::default() {
+            return Probed::Nothing;
+        }
+        Probed::Sizes {
+            range: ValueRange { has_empty: probed.has_empty, ..self.stated_value_range().unwrap_or(probed) },
+            lost_bytes: lost_bytes(&recorded.history, probed.largest_bytes)
+                .filter(|_| probed.largest_bytes > 0),
+        }
+    }
+
+    /// A suite without faults that writes values of this size, so that their loss becomes a violation.
+    pub fn with_values_of(&self, bytes: u64) -> Result<(Suite, String), Failure> {
+        let base = self.bases.iter().find(|base| takes_sizes(base)).unwrap_or(self.suite());
         let mut suite = Suite { duration_ns: CONFIRMATION_NS, ..self.measuring_suite(1) };
         suite.checks.clone_from(&base.checks);
         suite.workload.kind.clone_from(&base.workload.kind);
@@ -226,19 +213,7 @@ impl Subject {
         suite.workload.settings.0.insert(VALUE_SIZE.to_owned(), Param::Count(bytes));
         suite.workload.rate =
             Some(suite.system.facts().limits.rate().unwrap_or(f64::INFINITY).min(CONFIRMATION_RATE));
-        let (suite, text) = self.store.written_and_read(&suite)?;
-        let request = RunRequest { version: &pool.version, ..RunRequest::new(&suite, &text, "", 1) };
-        let run = Sample::take(&pool.runner, &request, &pool.out, Some(deadline))?;
-        let size = units::bytes_text(bytes);
-        self.remarks.push(format!(
-            "the store acknowledged a value of {size}, and did not return it intact. The episodes use smaller values. If that size is \
-             beyond what the store or its client program supports, state `limits: {{ value-size: SIZE }}` under `client`"
-        ));
-        match run {
-            Some(run) if run.is_violated() => self.keep_first_run(run)?,
-            other => other.iter().for_each(Sample::discard),
-        }
-        Ok(())
+        self.store.written_and_read(&suite)
     }
 
     fn probe_suite(&self, sizes: &[u64]) -> Result<(Suite, String), Failure> {

@@ -45,6 +45,18 @@ pub(super) fn is_value_check(name: &str) -> bool {
     VALUE_CHECKS.contains(&name)
 }
 
+/// The name under which the violations of a check are grouped.
+pub(super) fn symptom_of(check: &str) -> &str {
+    if is_value_check(check) { WRONG_VALUE } else { check }
+}
+
+/// Whether the worst of these violations is an outage without a crash, which more waiting has ended or might have ended.
+pub(super) fn rests_on_unconfirmed_outage(violated: &[&Check], record: &RunRecord) -> bool {
+    violated.first().is_some_and(|worst| worst.name == RECOVERS)
+        && violated.iter().all(|check| check.name != NODES_STAY_UP)
+        && !judge::is_outage_confirmed(record)
+}
+
 /// Whether a stale read is enough to violate this check.
 pub(super) fn is_read_check(name: &str) -> bool {
     name == "linearizable" || STALE_CHECKS.contains(&name)
@@ -127,6 +139,9 @@ pub struct Cause {
     pub count: u64,
     /// From the start of the hunt to the first occurrence, in true seconds.
     pub first_after_seconds: f64,
+    /// The strategy whose run had the first occurrence. Results of older releases do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub found_by: Option<String>,
 }
 
 /// The faults of a class.
@@ -274,6 +289,7 @@ impl Violated<'_> {
             workloads: [self.subject.workload_of(&self.plan.suite)].into(),
             count: 1,
             first_after_seconds: after_seconds,
+            found_by: None,
         };
         cause.name();
         let mut causes: Vec<Cause> = Vec::new();
@@ -439,6 +455,13 @@ impl Violated<'_> {
 }
 
 impl Cause {
+    /// Takes when and how an earlier occurrence was found, in order to replace that.
+    pub(super) fn take_history_of(&mut self, earlier: &Cause) {
+        (self.count, self.first_after_seconds) = (earlier.count, earlier.first_after_seconds);
+        self.found_by.clone_from(&earlier.found_by);
+        self.workloads.clone_from(&earlier.workloads);
+    }
+
     /// Whether it shows a lost write or a wrong replica, and not only a stale read.
     pub(super) fn has_lost_data(&self) -> bool {
         self.anomaly > Some(Anomaly::StaleRead)

@@ -57,14 +57,25 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
 
 /// The simplest occurrence comes first.
 fn rank_as_example(one: &Finding) -> impl Ord + use<> {
+    let is_reduced = !one.former_ids.is_empty();
     let size = one.cause.as_ref().map(|cause| {
-        let places = cause.stalled_places.len();
-        (cause.fault_classes.len(), rarity(cause), places, one.true_speed.is_some(), cause.faults)
+        // The reducer may have added stalls, and may have kept faults that only make the suite fail more often.
+        let needed = cause.needs.iter().filter(|class| *class != FaultClass::STALL.id).count();
+        let classes = if is_reduced { needed } else { cause.fault_classes.len() };
+        // Work on an example is given up only for one with fewer or more common faults.
+        let is_untouched = (!is_reduced, one.investigation.is_none());
+        (
+            classes,
+            rarity(cause),
+            is_untouched,
+            cause.stalled_places.len(),
+            one.true_speed.is_some(),
+            cause.faults,
+        )
     });
     // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
     let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
-    // A suite that was made reliable stays the example.
-    (lacks_message, one.former_ids.is_empty(), size, milliseconds(one.after_seconds))
+    (lacks_message, size, milliseconds(one.after_seconds))
 }
 
 /// The occurrences that may become examples when findings are grouped anew, the simplest first. That happens whenever a finding
@@ -108,6 +119,13 @@ impl Finding {
         *self = Finding { cause, file, former_ids, ..example };
     }
 
+    /// Whether this finding shows the run of this occurrence.
+    pub(super) fn has_example(&self, occurrence: &Finding) -> bool {
+        let causes = self.cause.as_ref().zip(occurrence.cause.as_ref());
+        (&self.directory, &self.violated) == (&occurrence.directory, &occurrence.violated)
+            && causes.is_none_or(|(own, other)| own.has_symptom_of(other))
+    }
+
     /// Whether `other` is an occurrence of this finding.
     pub fn has_occurrence(&self, other: &Finding) -> bool {
         match (&self.cause, &other.cause) {
@@ -126,9 +144,15 @@ impl Cause {
             (true, false) => match (self.anomaly, other.anomaly) {
                 // Every workload reads, but no stale read loses a write.
                 (Some(Anomaly::StaleRead), Some(anomaly)) => anomaly == Anomaly::StaleRead,
+                // An episode goes on past such a finding, so a later loss in it is likely to be another bug.
+                _ if other.has_lost_data() && !self.has_lost_data() => false,
                 _ => !self.workloads.is_disjoint(&other.workloads),
             },
-            (false, _) => !self.needs.is_disjoint(&other.needs) && !self.would_hide_loss(other),
+            (false, _) => {
+                !self.needs.is_disjoint(&other.needs)
+                    && !self.needs_more_than(other)
+                    && !self.would_hide_loss(other)
+            }
         };
         self.has_symptom_of(other) && (self.is_distinctive || shares_faults)
     }
@@ -140,11 +164,21 @@ impl Cause {
         }
     }
 
-    /// Whether this has shown no loss, while `other` has lost data after a fault that can do that by itself.
+    /// Whether its suite has passed without a class of faults that did not come before `other`.
+    fn needs_more_than(&self, other: &Cause) -> bool {
+        self.needs.iter().any(|class| {
+            self.proven_needs.is_some()
+                && self.is_proven(class)
+                && class != FaultClass::STALL.id
+                && !other.needs.contains(class)
+        })
+    }
+
+    /// Whether `other` shows a worse loss than this, after a fault that can do that by itself.
     fn would_hide_loss(&self, other: &Cause) -> bool {
         let is_only_in_other =
             |class: &FaultClass| other.needs.contains(class.id) && !self.fault_classes.contains_key(class.id);
-        !self.has_lost_data() && other.has_lost_data() && FaultClass::RARE.iter().any(is_only_in_other)
+        other.anomaly > self.anomaly && other.has_lost_data() && FaultClass::RARE.iter().any(is_only_in_other)
     }
 
     fn add(&mut self, other: &Cause) {
@@ -152,7 +186,9 @@ impl Cause {
         self.severity = self.severity.min(other.severity);
         self.is_after_graceful_stops &= other.is_after_graceful_stops;
         self.anomaly = self.anomaly.max(other.anomaly);
-        self.first_after_seconds = self.first_after_seconds.min(other.first_after_seconds);
+        if other.first_after_seconds < self.first_after_seconds {
+            (self.first_after_seconds, self.found_by) = (other.first_after_seconds, other.found_by.clone());
+        }
         self.workloads.extend(other.workloads.iter().cloned());
         if !self.is_distinctive {
             // A race also shows without a stall now and then.

@@ -41,7 +41,7 @@ pub struct Finding {
     /// How often its suite failed when it was run again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate: Option<FailureRate>,
-    /// How many runs have tried in vain to bring it back, in any form. 0 if one has failed.
+    /// How many runs have tried in vain to bring it back. 0 if one has failed.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub attempts: u64,
     /// The ids that it had before the hunt replaced its suite by a better one.
@@ -50,6 +50,9 @@ pub struct Finding {
     /// The functions that no episode had reached before its run.
     #[serde(skip)]
     pub(super) new_functions: Vec<String>,
+    /// The number of the investigation that a running hunt has opened for this occurrence.
+    #[serde(skip)]
+    pub(super) investigation: Option<usize>,
     /// What its run had tested, and so what a run must test to show that it is fixed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub required: Option<judge::Required>,

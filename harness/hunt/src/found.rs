@@ -208,8 +208,7 @@ impl Header {
         required: Required,
         source: Option<String>,
     ) -> Self {
-        let rate = FailureRate { failed: rate.failed.into(), runs: (rate.runs - rate.undecided).into() };
-        let rate = Some(rate).filter(|rate| rate.runs > 0);
+        let rate = FailureRate::of(rate);
         Self { store: Some(store), rate, required: Some(required), source, ..Self::read(file) }
     }
 

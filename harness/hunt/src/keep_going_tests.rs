@@ -43,6 +43,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         workloads: [workload.to_owned()].into(),
         count: 1,
         first_after_seconds: 1.0,
+        found_by: None,
     };
     cause.name();
     let finding =
@@ -151,6 +152,7 @@ fn points_that_were_not_hit_come_first() {
     let armed = |seed| {
         let chooser = CrashPointChooser {
             options: &TUNED.points,
+            in_progress: &[],
             all_hunts: &coverage,
             this_hunt: &coverage,
             stages: &[Stage::Run],

@@ -3,13 +3,12 @@
 //! The crate `episodes` draws and runs the short suites of a hunt. Invariant: every result is the text of an ordinary suite, and
 //! goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.
 //!
-//! Start reading at `search`, which runs the episodes, and at `schedule`, which chooses them by the numbers in `episodes::options`.
+//! Start reading at `search/scheduler.rs`, which divides the time of a hunt.
 
 pub mod accepted;
 pub mod cause;
 mod dedup;
 pub mod finding;
-mod follow_ups;
 pub mod found;
 pub mod id;
 #[cfg(test)]
@@ -21,12 +20,10 @@ mod leak_tests;
 pub mod lifecycle;
 pub mod merge;
 mod occurrence;
-mod reproduce;
 pub mod results;
 mod same_cause;
 #[cfg(test)]
 mod same_cause_tests;
-mod schedule;
 pub mod search;
 pub mod severity;
 #[cfg(test)]

@@ -5,14 +5,49 @@ use judge::{Check, Required};
 use nemesis::traits::FaultClass;
 use util::files::shown;
 
-use super::cause::{Anomaly, Cause, DAMAGE_CHECKS, Violated, is_read_check, violated_checks};
+use super::cause::{
+    Anomaly, Cause, DAMAGE_CHECKS, Violated, is_read_check, rests_on_unconfirmed_outage, symptom_of,
+    violated_checks,
+};
 use super::finding::Finding;
-use super::true_speed::TrueSpeed;
+use super::severity::Severity;
+use super::true_speed::{TrueSpeed, is_refusal_of_own_files};
 
 impl Violated<'_> {
     /// One occurrence for each cause, the worst first. They have no suite yet.
     pub(super) fn occurrences(&self, after_seconds: f64) -> Vec<Finding> {
-        let violated = violated_checks(self.judged);
+        self.occurrences_of(violated_checks(self.judged), after_seconds)
+    }
+
+    /// The occurrences in a run that has gone on past a known violation, which must not hide the others. Violations with different
+    /// symptoms count apart if a fault came between them. A crash or an outage explains whatever is less severe.
+    pub(super) fn separate_occurrences(&self, after_seconds: f64) -> Vec<Finding> {
+        let spans = episodes::run_files::fault_spans(self.judged);
+        let faults_before = |check: &Check| {
+            let until = shrink::replay::time_of(check, Some(self.record)).unwrap_or(u64::MAX);
+            spans.iter().filter(|span| span.may_have_caused(until)).count()
+        };
+        let (mut rest, mut all) = (violated_checks(self.judged), Vec::new());
+        while let Some(&worst) = rest.first() {
+            let is_down = matches!(
+                Severity::of(worst, &self.judged.directory),
+                Severity::ClusterDown | Severity::NodeDown
+            );
+            let belongs = |check: &mut &Check| {
+                is_down
+                    || symptom_of(&check.name) == symptom_of(&worst.name)
+                    || faults_before(check) == faults_before(worst)
+            };
+            let together = Vec::from_iter(rest.extract_if(.., belongs));
+            // The caller confirms an outage only if that is the worst violation of the run.
+            if all.is_empty() || !rests_on_unconfirmed_outage(&together, self.record) {
+                all.extend(self.occurrences_of(together, after_seconds));
+            }
+        }
+        all
+    }
+
+    fn occurrences_of(&self, violated: Vec<&Check>, after_seconds: f64) -> Vec<Finding> {
         let times = violated.iter().map(|check| shrink::replay::time_of(check, Some(self.record)));
         let until = times.map(|time| time.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
         let spans = episodes::run_files::fault_spans(self.judged);
@@ -29,6 +64,13 @@ impl Violated<'_> {
         let later_loss = self.later_loss(&violated, &causes[0]);
         let mut all: Vec<Finding> =
             causes.into_iter().map(|cause| Finding { cause: Some(cause), ..finding.clone() }).collect();
+        let exits = &self.record.unexpected_exits;
+        if all[0].main_check() == Some(judge::NODES_STAY_UP)
+            && !exits.is_empty()
+            && exits.iter().all(is_refusal_of_own_files)
+        {
+            all.iter_mut().for_each(|occurrence| occurrence.true_speed = None);
+        }
         if let Some(cause) = later_loss {
             let mut loss = Finding { cause: Some(cause), ..finding };
             loss.leave_out_reads();

@@ -83,6 +83,7 @@ mod tests {
             status: String::new(),
             last: String::new(),
             words: None,
+            is_failed_start: false,
         };
         let record = RunRecord { unexpected_exits: crashed.iter().map(exit).collect(), ..RunRecord::empty() };
         let out = tempfile::tempdir().unwrap();

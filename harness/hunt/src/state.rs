@@ -1,17 +1,14 @@
 //! What a search knows so far. It starts no run.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use episodes::coverage::Coverage;
-use episodes::exercised::DRAWN_EPISODES_MIN;
 use episodes::grown::Reuse;
-use episodes::options::FindingOptions;
-use episodes::situations::PairCounts;
 use episodes::subject::{FaultSource, Subject};
+use episodes::workers::Run;
 use episodes::{calibration, fault_patterns, run_pool};
 use judge::Judged;
-use nemesis::traits::FaultClass;
 use rundir::Lack;
 use suite::{FaultPlan, Suite};
 use util::exit::{Exit, Failure};
@@ -20,67 +17,47 @@ use util::files::shown;
 use super::cause::Cause;
 use super::dedup;
 use super::finding::Finding;
-use super::follow_ups::follow_ups;
-use super::found::KeptSuite;
-use super::lifecycle::FailureRate;
 use super::lifecycle::retest::Retests;
 use super::summary::Summary;
-use super::true_speed::TrueSpeed;
 
 /// The most directories of episodes without a verdict that are kept.
 const UNDECIDED_KEPT: usize = 5;
 /// The search gives up after this many failures of the harness in a row.
 const FAILURES_MAX: u32 = 8;
-const PASSES_WITHOUT_MIN: usize = 3;
+
+/// The progress of the work on one finding.
+#[derive(Default)]
+pub(super) struct Investigation {
+    /// The runs that the reducer has begun.
+    pub(super) runs: u64,
+    /// Whether it is making runs at 1x that may clear the store.
+    pub(super) is_decisive: bool,
+    /// The failing runs that the reducer may still make the example.
+    pub(super) held_runs: Vec<String>,
+    /// What the reducer is doing, for the status line.
+    pub(super) step: Option<String>,
+}
 
 #[derive(Default)]
 pub(super) struct State {
     pub(super) summary: Summary,
     /// Every occurrence of every finding.
     pub(super) occurrences: Vec<Finding>,
-    /// The directories of the findings that were tried at 1x.
-    pub(super) tried: BTreeSet<String>,
+    /// [`Finding::investigation`] is a position in this list.
+    pub(super) investigations: Vec<Investigation>,
+    /// For each episode that has passed, the wall-clock time from its final healing to its verdict.
+    pub(super) endings: Vec<Duration>,
     pub(super) retests: Retests,
     /// The runs with a verdict of a hunted suite that runs as it is.
     pub(super) own_runs: u64,
-    /// How often the suites of new findings fail, by their ids.
-    pub(super) rates: BTreeMap<String, FailureRate>,
-    /// The same for the runs that have tried in vain to bring a finding back.
-    pub(super) attempts: BTreeMap<String, u64>,
-    /// The longest run that has passed with the breakpoints of the coverage, in nanoseconds.
-    pub(super) harmless_breakpoints_ns: u64,
-    /// Whether the store has no functions, or does not survive those breakpoints.
-    pub(super) lacks_function_coverage: bool,
     /// For each episode that has passed, the classes of its faults.
     pub(super) passed_classes: Vec<BTreeSet<String>>,
-    /// The ids of the findings whose suites were made reliable.
-    pub(super) improved: BTreeSet<String>,
-    /// The runs at 1x that have blamed the speed for a finding, while its suite was being improved.
-    pub(super) blamed_meanwhile: Option<TrueSpeed>,
-    /// The sum of the true times of all episodes.
-    pub(super) episode_time: Duration,
-    /// How many runs for a finding the host can take at a time.
-    pub(super) room_for_runs: Option<usize>,
     /// The coverage of earlier hunts and of this one.
     pub(super) coverage: Coverage,
-    /// Simpler suites, each with the run directory of the occurrence that it comes from.
-    pub(super) follow_ups: VecDeque<(String, Suite)>,
-    /// How many episodes have begun, and how many of them were drawn.
-    pub(super) begun: usize,
-    pub(super) drawn: u64,
-    /// The share of the time that had passed at the first episode.
-    pub(super) search_began_at: Option<f64>,
-    /// How many of the drawn episodes were the first of a workload, were left to rounds or fault patterns, and got a pattern.
-    pub(super) introduced_workloads: usize,
-    pub(super) free_turns: u64,
-    pub(super) pattern_turns: u64,
-    pub(super) has_armed_points: bool,
-    /// How many rounds have aimed at each pair.
-    pub(super) aimed_pairs: PairCounts,
     pub(super) reuse: Reuse,
     /// The faults that this host cannot do.
     pub(super) banned: Vec<&'static str>,
-    /// Whether an episode was refused for the speed that the hunt chose.
+    /// Whether a speed that the hunt chose has harmed the store, so that it goes on at 1x.
     pub(super) is_slowed: bool,
     pub(super) failures_in_a_row: u32,
     pub(super) failure: Option<Failure>,
@@ -99,33 +76,41 @@ impl State {
         self.summary.coverage.add(coverage);
     }
 
-    /// Adds an occurrence to its finding. If it is the simplest one so far, still simpler suites will be tried.
-    pub(super) fn add_occurrence(
-        &mut self,
-        finding: Finding,
-        suite: &Suite,
-        subject: &Subject,
-        options: &FindingOptions,
-    ) {
-        self.occurrences.push(finding);
+    pub(super) fn add_occurrence(&mut self, occurrence: Finding) {
+        self.occurrences.push(occurrence);
+        self.regroup();
+    }
+
+    /// Sorts the occurrences into findings anew.
+    pub(super) fn regroup(&mut self) {
         self.summary.findings = dedup::findings_of(self.occurrences.clone());
         if self.has_stale_reads() {
             self.occurrences.iter_mut().for_each(Finding::separate_from_stale_reads);
             self.summary.findings = dedup::findings_of(self.occurrences.clone());
         }
-        let Some(finding) = self.occurrences.last() else { return };
-        let Some(cause) = &finding.cause else { return };
-        let has_mix = suite.faults.as_ref().is_some_and(|plan| plan.steps.is_empty());
-        let is_it = |example: &Finding| {
-            example.directory == finding.directory && example.violated == finding.violated
-        };
-        if !self.summary.findings.iter().any(is_it) || has_mix || subject.faults == FaultSource::AsWritten {
-            return;
+    }
+
+    /// The finding whose example has this investigation.
+    pub(super) fn finding_of(&self, investigation: usize) -> Option<&Finding> {
+        self.summary.findings.iter().find(|finding| finding.investigation == Some(investigation))
+    }
+
+    pub(super) fn occurrence_of(&mut self, investigation: usize) -> Option<&mut Finding> {
+        self.occurrences.iter_mut().find(|occurrence| occurrence.investigation == Some(investigation))
+    }
+
+    pub(super) fn change_occurrence(&mut self, investigation: usize, change: impl FnOnce(&mut Finding)) {
+        if let Some(occurrence) = self.occurrence_of(investigation) {
+            change(occurrence);
+            self.regroup();
         }
-        let simpler = follow_ups(suite, cause, subject);
-        for _ in 0..options.follow_up_runs {
-            self.follow_ups.extend(simpler.iter().map(|suite| (finding.directory.clone(), suite.clone())));
-        }
+    }
+
+    /// The time after the final healing that was enough for four of five of the last episodes.
+    pub(super) fn usual_ending(&self) -> Option<Duration> {
+        let mut last = Vec::from_iter(self.endings.iter().rev().take(20).copied());
+        last.sort_unstable();
+        last.get(last.len() * 4 / 5).copied()
     }
 
     /// Forgets the sped-up occurrences of a finding that is blamed on the speed. Their episodes have tested nothing.
@@ -137,32 +122,8 @@ impl State {
             }
             self.retests.retract(occurrence.directory.as_ref());
         }
-        self.summary.findings = dedup::findings_of(self.occurrences.clone());
-        self.improved.remove(&blamed.id());
-        self.attempts.remove(&blamed.id());
-        self.rates.remove(&blamed.id());
+        self.regroup();
         self.is_slowed = true;
-    }
-
-    /// Notes how often the suite of a finding fails. If that is mostly, and it has one class of faults, then the episodes that have
-    /// passed without that class show that it is needed.
-    pub(super) fn add_rate(&mut self, finding: &Finding, rate: FailureRate) {
-        let id = finding.id();
-        self.rates.insert(id.clone(), rate);
-        let attempts = self.attempts.remove(&id).filter(|_| rate.failed == 0);
-        self.attempts.extend(attempts.map(|runs| (id.clone(), runs + rate.runs)));
-        let mostly_fails = rate.failed > 1 && 2 * rate.failed >= rate.runs;
-        let causes = self.occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
-        for cause in causes.filter(|cause| cause.id == id && mostly_fails && cause.needs.len() == 1) {
-            let without = self.passed_classes.iter().filter(|classes| classes.is_disjoint(&cause.needs));
-            // Episodes do not record their varied settings as classes, and a stall has a stricter test.
-            let is_fault =
-                cause.needs.iter().all(|class| class != FaultClass::STALL.id && !class.contains('='));
-            if is_fault && without.count() >= PASSES_WITHOUT_MIN {
-                cause.proven_needs = Some(cause.needs.clone());
-            }
-        }
-        self.summary.findings = dedup::findings_of(self.occurrences.clone());
     }
 
     /// Whether a run at 1x has shown this finding.
@@ -171,36 +132,9 @@ impl State {
         own.any(|one| one.true_speed.as_ref().is_none_or(|result| result.failed > 0))
     }
 
-    /// The kept suite that has had the fewest runs among those that `want` another one. A suite whose runs test nothing is postponed
-    /// until the hunt has enough episodes to pass.
-    pub(super) fn next_kept<'k>(
-        &self,
-        kept: &'k [KeptSuite],
-        wants: impl Fn(&KeptSuite) -> bool,
-    ) -> Option<&'k KeptSuite> {
-        let has_tested =
-            self.summary.exercised.as_ref().is_some_and(|all| all.counting >= DRAWN_EPISODES_MIN);
-        let due = kept.iter().filter(|kept| wants(kept) && (has_tested || !self.retests.is_idle(kept)));
-        due.min_by_key(|kept| self.retests.begun(kept))
-    }
-
     /// Whether reads are known to be stale without any fault.
-    pub(super) fn has_stale_reads(&self) -> bool {
+    fn has_stale_reads(&self) -> bool {
         self.summary.findings.iter().filter_map(|one| one.cause.as_ref()).any(Cause::is_stale_without_faults)
-    }
-
-    pub(super) fn is_example(&self, directory: &str) -> bool {
-        self.summary.findings.iter().any(|finding| finding.directory == directory)
-    }
-
-    /// The next simpler suite of an occurrence that is still the example of its finding. Findings take turns.
-    pub(super) fn next_follow_up(&mut self) -> Option<Suite> {
-        let mut waiting = std::mem::take(&mut self.follow_ups);
-        waiting.retain(|(origin, _)| self.is_example(origin));
-        let (origin, suite) = waiting.pop_front()?;
-        waiting.make_contiguous().sort_by_key(|(other, _)| *other == origin);
-        self.follow_ups = waiting;
-        Some(suite)
     }
 
     pub(super) fn count_failure(&mut self, judged: &Judged) {
@@ -227,12 +161,11 @@ impl State {
         self.failure.take()
     }
 
-    pub(super) fn add_undecided(&mut self, why: &str, judged: &Judged) {
+    pub(super) fn add_undecided(&mut self, why: &str, run: &Run) {
         *self.summary.undecided.entry(why.to_owned()).or_default() += 1;
         if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
-            self.summary.undecided_runs.push(shown(&judged.directory));
-        } else if !self.summary.refers_to(judged) {
-            run_pool::discard(judged);
+            self.summary.undecided_runs.push(shown(&run.judged.directory));
+            run.keep();
         }
     }
 
@@ -252,8 +185,14 @@ impl State {
             }
         } else if speed == 1 || subject.has_given_speed {
             self.failure = Some(Failure::new(Exit::Unavailable, why));
-        } else if !self.is_slowed {
-            self.is_slowed = true;
+        } else {
+            self.slow_down(speed, why);
+        }
+    }
+
+    /// Goes on at 1x, because a run at this speed could not be carried out.
+    pub(super) fn slow_down(&mut self, speed: u32, why: &str) {
+        if !std::mem::replace(&mut self.is_slowed, true) {
             self.summary.remarks.push(calibration::speed_remark(speed, why));
         }
     }

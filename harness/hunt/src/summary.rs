@@ -39,8 +39,11 @@ pub struct Summary {
     /// When the hunt began. Results of older releases do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub started: Option<Timestamp>,
-    /// The time of the search, in true seconds. That of several parts is their sum.
+    /// The wall-clock time of the hunt, with its work on findings. That of several parts is their sum.
     pub seconds: f64,
+    /// For each strategy, the sum of the times of its runs. Results of older releases have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub worker_seconds: BTreeMap<String, u64>,
     /// The episodes that came to their end.
     pub episodes: u64,
     /// The episodes without a verdict, counted by reason.
@@ -232,6 +235,7 @@ impl Summary {
             _ => None,
         };
         self.seed = self.seed.filter(|seed| other.seed == Some(*seed));
+        add_counts(&mut self.worker_seconds, other.worker_seconds);
         self.seconds += other.seconds;
         self.episodes = self.episodes.saturating_add(other.episodes);
         self.calls = self.calls.saturating_add(other.calls);

@@ -28,6 +28,8 @@ pub(super) struct Finished<'a> {
     pub(super) faults: FaultSource,
     /// Whether it is a run of a kept suite.
     pub(super) is_retest: bool,
+    /// Whether it has measured the failover time. Its faults are always the same and it has no audit, so a pass needs other episodes.
+    pub(super) is_measurement: bool,
     pub(super) judged: &'a Judged,
     pub(super) record: Option<&'a RunRecord>,
     pub(super) reached: &'a Reached,
@@ -121,14 +123,14 @@ impl Finished<'_> {
             Err(omission) => return totals.vacuous.extend([(omission.to_string(), 1)]),
         }
         scope.add_pairs(self.reached);
-        totals.counting = 1;
+        totals.counting = u64::from(!self.is_measurement);
     }
 
     /// A suite that runs as it is has thresholds of its own.
     fn calls_needed(&self) -> u64 {
         let start = |phase| run_files::start_of(phase, self.record?);
         match (start(Phase::Faults), start(Phase::Healing)) {
-            (Some(begin), Some(end)) if self.faults != FaultSource::AsWritten => {
+            (Some(begin), Some(end)) if self.faults != FaultSource::AsWritten && !self.is_measurement => {
                 exercised::calls_needed(self.suite.workload.rate, end.saturating_sub(begin))
             }
             _ => 0,

@@ -3,14 +3,13 @@
 //! A store may read a clock that raftcheck does not speed up. Invariant: a violation is blamed on the speed only if runs at 1x have
 //! passed, and it either needs no fault or comes in every run at the higher speed. Any other one may just be rare.
 
-use std::time::{Duration, Instant};
-
 use checker::verdict::counted;
-use episodes::run_pool::{self, Rate, RunPool};
-use judge::{Check, Expected, RECOVERS, Required};
+use episodes::run_pool::{self, Rate};
+use episodes::workers::{Job, Workers};
+use judge::{Check, Expected, Judged, RECOVERS, Required};
 use nemesis::traits::FaultClass;
-use rundir::Phase;
 use rundir::plan::{Demands, Plan};
+use rundir::{ExitRecord, Phase};
 use serde::{Deserialize, Serialize};
 use shrink::replay::Recorded;
 use suite::Suite;
@@ -23,8 +22,6 @@ use super::finding::Finding;
 const RUNS: usize = 5;
 /// The number of runs for a violation that needs no fault, and for showing that one always comes at the higher speed.
 const FEW_RUNS: usize = 3;
-/// The checks after a hunt take this long at most.
-pub(super) const LIMIT: Duration = Duration::from_secs(120);
 /// A run at 1x lasts twice as long as the violation took, and this much longer.
 const MARGIN_NS: u64 = 2_000_000_000;
 
@@ -48,48 +45,47 @@ pub(super) enum SpeedVerdict {
 }
 
 /// The runs that try one finding at 1x.
-pub(super) struct SpeedCheck<'a> {
-    pool: &'a RunPool,
+pub(super) struct SpeedCheck<'a, 'w> {
+    workers: &'a Workers<'w>,
     recorded: Recorded,
     check: &'a str,
     had_faults: bool,
     needs_stall: bool,
-    deadline: Instant,
 }
 
-impl<'a> SpeedCheck<'a> {
-    pub(super) fn of(finding: &'a Finding, pool: &'a RunPool, deadline: Instant) -> Result<Self, Failure> {
+impl<'a, 'w> SpeedCheck<'a, 'w> {
+    pub(super) fn new(finding: &'a Finding, workers: &'a Workers<'w>) -> Result<Self, Failure> {
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let recorded = Recorded::read(finding.directory())?;
         let needs_stall = finding.cause.as_ref().is_some_and(|cause| cause.is_proven(FaultClass::STALL.id));
-        Ok(Self { pool, recorded, check, needs_stall, had_faults: !finding.needs_no_fault(), deadline })
+        Ok(Self { workers, recorded, check, needs_stall, had_faults: !finding.needs_no_fault() })
     }
 
     /// Runs the finding at 1x, and leaves open whether the speed is to blame.
-    pub(super) fn measure(&self) -> Result<TrueSpeed, Failure> {
-        self.at_true_speed(self.with_faults(), RUNS)
+    pub(super) async fn measure(&self) -> Result<TrueSpeed, Failure> {
+        self.at_true_speed(self.with_faults(), RUNS).await
     }
 
     /// Also decides whether the speed is to blame.
-    pub(super) fn decide(&self) -> Result<SpeedVerdict, Failure> {
+    pub(super) async fn decide(&self) -> Result<SpeedVerdict, Failure> {
         let fault_free = self.without_faults()?;
         // A race may show without its stall by luck, and then not again.
         if self.needs_stall {
-            let slow = self.measure()?;
+            let slow = self.measure().await?;
             if slow.failed > 0 {
                 return Ok(SpeedVerdict::Stands(slow));
             }
         }
-        if !self.had_faults || self.count(&fault_free, 1, &|_| false)?.failed > 0 {
-            let slow = self.at_true_speed(fault_free, FEW_RUNS)?;
+        if !self.had_faults || self.count(&fault_free, 1, &|_| false).await?.failed > 0 {
+            let slow = self.at_true_speed(fault_free, FEW_RUNS).await?;
             let is_blamed = slow.runs > 0 && slow.failed == 0;
             return Ok(if is_blamed { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) });
         }
-        let slow = self.measure()?;
+        let slow = self.measure().await?;
         if slow.failed > 0 || (slow.runs as usize) < FEW_RUNS {
             return Ok(SpeedVerdict::Stands(slow));
         }
-        let fast = self.count(&self.with_faults(), FEW_RUNS, &|rate| rate.failed < rate.runs)?;
+        let fast = self.count(&self.with_faults(), FEW_RUNS, &|rate| rate.failed < rate.runs).await?;
         let always_fails = fast.failed as usize == FEW_RUNS;
         Ok(if always_fails { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) })
     }
@@ -139,23 +135,38 @@ impl<'a> SpeedCheck<'a> {
         run_pool::plan(suite, plan.seed)
     }
 
-    fn at_true_speed(&self, mut plan: Plan, runs: usize) -> Result<TrueSpeed, Failure> {
+    async fn at_true_speed(&self, mut plan: Plan, runs: usize) -> Result<TrueSpeed, Failure> {
         let found_at = plan.suite.system.speed;
         plan.change_speed(1);
-        let rate = self.count(&plan, runs, &|rate| rate.failed + rate.failed_otherwise > 0)?;
+        let rate = self.count(&plan, runs, &|rate| rate.failed + rate.failed_otherwise > 0).await?;
         Ok(TrueSpeed { found_at, runs: rate.conclusive(), failed: rate.failed })
     }
 
-    fn count(
-        &self,
-        plan: &Plan,
-        runs: usize,
-        enough: &(dyn Fn(&Rate) -> bool + Sync),
-    ) -> Result<Rate, Failure> {
-        let plans = vec![plan.clone(); runs];
-        let deadline = self.deadline;
-        let is_late = || Instant::now() >= deadline;
-        let runs = self.pool.repeat_until(&plans, &self.recorded.text, self.check, enough, &is_late)?;
+    /// Whether a suite with stalls at random places shows the finding. Each of its runs draws other places.
+    pub(super) async fn fails_with_stalls(&self, plan: &Plan, text: &str) -> Result<bool, Failure> {
+        let job = |run: usize| {
+            let (suite, text, seed) =
+                (plan.suite.clone(), text.to_owned(), plan.seed.wrapping_add(run as u64));
+            Job::drawing(move || Ok((run_pool::plan(suite, seed)?, text)))
+        };
+        let has_failed = |runs: &[Judged]| self.rate(&Required::default(), runs).failed > 0;
+        Ok(has_failed(&self.workers.repeat(FEW_RUNS, job, has_failed).await?))
+    }
+
+    async fn count(&self, plan: &Plan, runs: usize, enough: &dyn Fn(&Rate) -> bool) -> Result<Rate, Failure> {
+        // A rate does not depend on what would have ended an outage.
+        let plan = Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
+        let job = |_| {
+            let name = self.check.to_owned();
+            Job::new(plan.clone(), self.recorded.text.clone())
+                .ending_at(move |check| check.name == name && check.is_violated())
+        };
+        let required = self.required(&plan.suite);
+        let runs = self.workers.repeat(runs, job, |runs| enough(&self.rate(&required, runs))).await?;
+        Ok(self.rate(&required, &runs))
+    }
+
+    fn rate(&self, required: &Required, runs: &[Judged]) -> Rate {
         let is_tolerated = |name: &str| {
             runs.iter()
                 .flat_map(|run| &run.checks)
@@ -165,8 +176,24 @@ impl<'a> SpeedCheck<'a> {
         let is_alike = |name: &str| {
             name == self.check || (is_value_check(name) && is_value_check(self.check) && !is_tolerated(name))
         };
-        Ok(Rate::requiring(is_alike, &self.required(&plan.suite), &runs))
+        Rate::requiring(is_alike, required, runs)
     }
+}
+
+/// Whether a node has exited in its start with a complaint about its own files. The speed of the clocks cannot cause that, so such a
+/// finding needs no runs at 1x. A message that also speaks of time may well come from the speed.
+pub(super) fn is_refusal_of_own_files(exit: &ExitRecord) -> bool {
+    const OF_FILES: [&str; 9] =
+        ["snapshot", "journal", "wal", "corrupt", "checksum", "crc", "eofexception", "empty", "epoch"];
+    const OF_TIME: [&str; 9] =
+        ["time", "deadline", "clock", "expir", "future", "wait", "lease", "stale", "second"];
+    let message = exit.words.as_deref().unwrap_or_default().to_lowercase();
+    let has_any = |stems: &[&str]| {
+        message
+            .split(|sign: char| !sign.is_alphabetic())
+            .any(|word| stems.iter().any(|stem| word.starts_with(stem)))
+    };
+    exit.is_failed_start && has_any(&OF_FILES) && !has_any(&OF_TIME) && !message.contains("timeout")
 }
 
 impl TrueSpeed {
@@ -187,5 +214,28 @@ impl TrueSpeed {
             self.found_at,
             counted(self.runs.into(), "runs")
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_failed_start_that_names_files_and_no_time_skips_the_runs_at_1x() {
+        for (words, is_failed_start, expected) in [
+            ("java.io.IOException: No snapshot found, but there are log entries", true, true),
+            ("RuntimeError: cannot mmap an empty file", true, true),
+            ("the snapshot is corrupt", false, false),
+            ("could not reach any peer", true, false),
+            ("timed out while loading the snapshot", true, false),
+            ("SocketTimeoutException in the download of a snapshot", true, false),
+            ("the WAL was written in the future", true, false),
+        ] {
+            let (node, status, last) = Default::default();
+            let exit =
+                ExitRecord { node, at: 0, status, last, words: Some(words.to_owned()), is_failed_start };
+            assert_eq!(is_refusal_of_own_files(&exit), expected, "{words}");
+        }
     }
 }

@@ -110,7 +110,14 @@ impl Exits {
         let node = exited.node.to_string();
         let status = exited.status.to_string();
         let (last, words) = self.cluster.ending(exited.node);
-        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
+        let record = ExitRecord {
+            node: node.clone(),
+            at: now,
+            status: status.clone(),
+            last,
+            words,
+            is_failed_start: exited.answered == Answered::Never,
+        };
         if is_expected {
             self.refused_starts.push(record);
         } else if ended_of_a_fault(&exited) {

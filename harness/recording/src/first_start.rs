@@ -82,6 +82,7 @@ pub(super) fn after_failure(
                 status: status.to_string(),
                 last: cluster.last_output(node),
                 words: cluster.exit_message(node),
+                is_failed_start: !cluster.was_ready(node),
             });
         }
         StartError::Silent(node, waited, _) if has_faults => {

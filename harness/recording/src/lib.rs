@@ -540,16 +540,18 @@ async fn keep(cluster: &Cluster, outside: u32) -> Result {
 fn watch_signals(sender: UnboundedSender<Incoming>) -> Result {
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
+    let mut alarm = signal(SignalKind::alarm())?;
     if sandbox::early_signal().is_some() {
         let _ = sender.send(Incoming::Interrupted);
     }
     tokio::spawn(async move {
         loop {
-            tokio::select! {
-                _ = interrupt.recv() => {}
-                _ = terminate.recv() => {}
-            }
-            if sender.send(Incoming::Interrupted).is_err() {
+            let incoming = tokio::select! {
+                _ = interrupt.recv() => Incoming::Interrupted,
+                _ = terminate.recv() => Incoming::Interrupted,
+                _ = alarm.recv() => Incoming::TimeIsUp,
+            };
+            if sender.send(incoming).is_err() {
                 return;
             }
         }

@@ -73,7 +73,7 @@ impl Timeline {
         {
             return Nanos::MAX;
         }
-        self.state.last_watch + self.clock.span(self.watch_interval())
+        self.state.last_watch + self.clock.span(self.watch_interval() * self.poll_factor())
     }
 
     /// Reading the logs takes several system calls for each node, so it is done only as often as the awaited moment needs.

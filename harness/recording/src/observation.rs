@@ -14,7 +14,7 @@ use super::clock::RunClock;
 /// How long a node may usually take over the answer.
 const TIMEOUT: Duration = Duration::from_millis(300);
 /// The usual time between two rounds, by the clock of the nodes.
-const USUAL: Duration = Duration::from_millis(100);
+pub(super) const USUAL: Duration = Duration::from_millis(100);
 /// The same in true time, at least. A node answers no sooner because its clock is fast.
 const USUAL_MIN: Duration = Duration::from_millis(60);
 /// The time between two rounds while the run waits for a change.

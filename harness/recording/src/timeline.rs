@@ -101,6 +101,8 @@ pub(super) enum Incoming {
     Guest(GuestEvent),
     /// The user wants it to end.
     Interrupted,
+    /// The hunt that has started this run has no more time for its faults.
+    TimeIsUp,
 }
 
 /// The loop and everything that it writes to.
@@ -389,6 +391,7 @@ impl Timeline {
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
             Incoming::Guest(event) => self.handle_guest_event(now, event),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
+            Incoming::TimeIsUp => self.handle_at(now, DirectorEvent::TimeIsUp),
         }
     }
 
@@ -510,7 +513,9 @@ impl Timeline {
         } else {
             self.director.next_use_of_views().map_or(Need::Always, Need::From)
         };
-        self.state.last_observation.map_or(0, |last| observation::next(&self.clock, last, need))
+        self.state.last_observation.map_or(0, |last| {
+            last + (observation::next(&self.clock, last, need) - last) * u64::from(self.poll_factor())
+        })
     }
 
     fn call(&mut self, client: usize, process: ProcessId, op: Op) -> Result {
@@ -678,7 +683,13 @@ impl Timeline {
 
     /// The greatest age at which a view still counts.
     fn view_freshness(&self) -> Duration {
-        (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout))
+        let usual = (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout));
+        usual + observation::USUAL * (self.poll_factor() - 1)
+    }
+
+    /// The pauses between two polls of the nodes' status and logs are this many times as long as usual.
+    pub(super) fn poll_factor(&self) -> u32 {
+        if self.plan.demands.polls_seldom { 3 } else { 1 }
     }
 
     /// The leader in words, by the last views.

@@ -335,6 +335,9 @@ pub struct ExitRecord {
     /// The one line that says best why it exited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub words: Option<String>,
+    /// Whether the process exited before it had answered anything. Older releases did not record this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_failed_start: bool,
 }
 
 impl ExitRecord {

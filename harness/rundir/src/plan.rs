@@ -105,6 +105,9 @@ pub struct Demands {
     /// The run answers a question of `ask`. Any outcome is an answer, so it fails no summary of its folder.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_question: bool,
+    /// The status and the logs of the nodes are polled less often. In an episode with few calls, the polls cost more than the calls.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub polls_seldom: bool,
 }
 
 /// Whether the packets on the network are written down.

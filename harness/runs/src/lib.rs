@@ -47,7 +47,7 @@ use session::Session;
 pub use session::{After, Guests};
 pub use store_match::StoreMatch;
 use suite::Suite;
-pub use supervision::Supervision;
+pub use supervision::{Control, Supervision};
 use util::exit::{Exit, Failure};
 
 /// A run that a command asks for.

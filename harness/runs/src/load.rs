@@ -1,18 +1,12 @@
-//! How busy the processors are. A hunt begins more episodes while they have time to spare.
+//! How busy the processors are.
 //!
 //! Invariant: the work of other programs counts too, so a hunt never adds to a host that is busy.
 
 use std::fs;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// Episodes that fill the processors would slow one another down.
-const BUSY_SHARE_MAX: f64 = 0.75;
 /// Above this share of the processors, a time that is measured with faster clocks may be that of the host and not that of the store.
 const SATURATED: f64 = 0.85;
-/// A new episode needs this long to show its load.
-const WINDOW: Duration = Duration::from_millis(1200);
-/// The share of the RAM that must be free.
-const FREE_SHARE_MIN: f64 = 0.3;
 
 pub fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
@@ -22,13 +16,11 @@ pub fn cores() -> usize {
 pub struct Load {
     since: Instant,
     busy_seconds: Option<f64>,
-    /// Whether the window before this one has left room for the episodes that were running.
-    had_room: bool,
 }
 
 impl Load {
     pub fn from_now() -> Self {
-        Self { since: Instant::now(), busy_seconds: busy_seconds(), had_room: false }
+        Self { since: Instant::now(), busy_seconds: busy_seconds() }
     }
 
     /// The busy share of the processors that this program may use. 1 if the host does not report it.
@@ -39,21 +31,6 @@ impl Load {
 
     pub fn is_saturated(&self) -> bool {
         self.share() > SATURATED
-    }
-
-    /// Whether there is room for one more episode. It admits at most one in each window.
-    pub fn admits(&mut self) -> bool {
-        if self.since.elapsed() < WINDOW {
-            return false;
-        }
-        let share = std::mem::replace(self, Self::from_now()).share();
-        self.had_room = share < SATURATED && free_ram_share().is_some_and(|free| free > FREE_SHARE_MIN);
-        self.had_room && share < BUSY_SHARE_MAX
-    }
-
-    /// Whether an episode that has ended may be replaced at once. Short episodes would otherwise end faster than they are admitted.
-    pub fn admits_replacement(&mut self) -> bool {
-        self.admits() || self.had_room
     }
 }
 
@@ -73,7 +50,7 @@ fn busy_seconds() -> Option<f64> {
     Some(busy_ticks / TICKS_PER_SECOND)
 }
 
-fn free_ram_share() -> Option<f64> {
+pub fn free_ram_share() -> Option<f64> {
     let info = fs::read_to_string("/proc/meminfo").ok()?;
     let field = |name| {
         info.lines().find_map(|line| line.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok())

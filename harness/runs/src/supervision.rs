@@ -12,45 +12,53 @@ use rundir::layout::RunDir;
 use rundir::{Phase, RunEvent};
 use suite::Suite;
 
-use crate::Runner;
-use crate::interrupt::Interrupt;
-
 /// The least time between two checks. It grows with the run, because each check reads all records.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const CANCEL_WITHIN: Duration = Duration::from_millis(100);
 
+/// What a command wants from a run that is in progress. A later variant overrides the earlier ones.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Control {
+    #[default]
+    Continue,
+    /// Heal the faults now, and then finish as usual, with the recovery, the final reads and the audit.
+    EndFaults,
+    /// End as after Ctrl-C. The history so far is judged, so it can prove a violation but no pass.
+    Stop,
+    /// The run is not needed any more, and its verdict means nothing.
+    Kill,
+}
+
 /// The wishes of a command that searches for violations. Its runs get a page only if they are violated.
 #[derive(Clone, Copy)]
 pub struct Supervision<'a> {
-    /// Whether the run is not needed any more. It is killed then, and its verdict means nothing.
-    pub is_cancelled: &'a (dyn Fn() -> bool + Sync),
+    /// It is polled a few times a second.
+    pub control: &'a (dyn Fn() -> Control + Sync),
     /// Whether a check shows the violation that the command looks for.
     pub is_sought: &'a dyn Fn(&Check) -> bool,
 }
 
 impl Supervision<'_> {
-    /// Calls `listen`, and kills the recording process if the run is cancelled meanwhile. It sends no events while its nodes start.
+    /// Calls `listen`, and meanwhile stops or kills the recording process on request. That needs a thread, because the process sends
+    /// no events while its nodes start.
     pub(super) fn cancels(self, recorder: Pid, listen: impl FnOnce()) {
-        let is_cancelled = self.is_cancelled;
+        let control = self.control;
         std::thread::scope(|scope| {
             let (_listening, over) = mpsc::channel::<()>();
             scope.spawn(move || {
+                let mut is_stopping = false;
                 while over.recv_timeout(CANCEL_WITHIN) == Err(RecvTimeoutError::Timeout) {
-                    if is_cancelled() {
-                        // It may have exited just now.
-                        let _ = kill(recorder, Signal::SIGKILL);
-                    }
+                    let signal = match control() {
+                        Control::Kill => Signal::SIGKILL,
+                        Control::Stop if !std::mem::replace(&mut is_stopping, true) => Signal::SIGINT,
+                        _ => continue,
+                    };
+                    // It may have exited just now.
+                    let _ = kill(recorder, signal);
                 }
             });
             listen();
         });
-    }
-}
-
-impl Runner {
-    /// A runner whose runs can be ended apart from all others. That works in every phase, also before the nodes are ready.
-    pub fn with_own_interrupt(&self) -> Self {
-        Self { interrupt: Interrupt::default(), ..self.clone() }
     }
 }
 
@@ -84,8 +92,11 @@ impl<'a> Supervisor<'a> {
         }
     }
 
-    /// The signal for a run that has reached the time `at`, if it has proved enough.
+    /// The signal for a run that has reached the time `at`, if it has proved enough or its faults are to end.
     pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
+        if self.phase == Phase::Faults && (self.supervision.control)() == Control::EndFaults {
+            return Some(Signal::SIGALRM);
+        }
         // Only complete final reads tell a lost write from a stale read.
         if self.phase == Phase::FinalReads {
             return None;

@@ -2,11 +2,13 @@
 //!
 //! Invariant: no run begins after the limit, except the first runs of the last measurement. No run of the search outlasts the limit.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
 use checker::verdict::counted;
 use episodes::run_pool::Rate;
+use episodes::workers::task;
 use util::exit::{Exit, Failure};
 
 use super::draft::Draft;
@@ -32,8 +34,8 @@ pub struct Limits {
 pub trait Listener {
     /// An intermediate result.
     fn log(&self, line: &str);
-    /// What goes on now. The next call replaces it.
-    fn show(&self, line: &str);
+    /// What goes on now, and how much time is left. The next call replaces it.
+    fn show(&self, time_left: Duration, line: &str);
 }
 
 /// A draft and its runs.
@@ -42,6 +44,14 @@ pub(super) struct Candidate {
     /// How it differs from the draft that it was made from.
     pub(super) words: String,
     pub(super) rate: Rate,
+    /// The rate when no run was last in progress. Failing runs end sooner, so a count in the middle of a batch is too high.
+    settled: Rate,
+    /// The runs for which it was chosen as the best draft.
+    pub(super) rate_when_taken: Rate,
+    /// The sum of [`Outcome::exposure_ns`] over its runs.
+    pub(super) exposure_ns: u64,
+    /// The places of the stalls in its failing runs, each with its lines.
+    pub(super) stalls: BTreeMap<String, BTreeSet<String>>,
     /// Its runs that have not ended.
     pub(super) open: u32,
     pub(super) example: Option<PathBuf>,
@@ -50,6 +60,11 @@ pub(super) struct Candidate {
 }
 
 impl Candidate {
+    /// The rate of the whole batches that had no part in choosing it.
+    pub(super) fn unbiased_rate(&self) -> Rate {
+        self.settled.since(&self.rate_when_taken)
+    }
+
     pub(super) fn begun(&self) -> u32 {
         self.rate.runs + self.open
     }
@@ -111,10 +126,23 @@ impl<'a> CandidateTable<'a> {
 
     /// The number of a draft whose earlier runs do not count.
     pub(super) fn fresh(&mut self, words: &str, draft: Draft) -> usize {
-        let words = words.to_owned();
-        let rate = Rate::default();
-        self.candidates.push(Candidate { draft, words, rate, open: 0, example: None, is_refused: false });
+        self.candidates.push(Candidate {
+            draft,
+            words: words.to_owned(),
+            rate: Rate::default(),
+            settled: Rate::default(),
+            rate_when_taken: Rate::default(),
+            exposure_ns: 0,
+            stalls: BTreeMap::new(),
+            open: 0,
+            example: None,
+            is_refused: false,
+        });
         self.candidates.len() - 1
+    }
+
+    fn open(&self) -> usize {
+        self.candidates.iter().map(|candidate| candidate.open as usize).sum()
     }
 
     pub(super) fn runs(&self) -> usize {
@@ -151,13 +179,13 @@ impl<'a> CandidateTable<'a> {
             .clamp(limit.mul_f64(RESERVED_SHARE_MIN), limit.mul_f64(RESERVED_SHARE_MAX));
         let has_time = match purpose {
             Purpose::Search => now < limit - reserve && (self.runs() == 0 || now + cost < limit),
-            Purpose::Measure => now < limit || !self.has_measured,
+            Purpose::Measure => now < limit || (!self.has_measured && self.open() < self.trials.jobs()),
         };
         has_time && !self.is_interrupted()
     }
 
     /// Begins the runs that `next` asks for, until it is done or the time is over. Runs of drafts that are not `wanted` end at once.
-    pub(super) fn run_until_done(
+    pub(super) async fn run_until_done(
         &mut self,
         purpose: Purpose,
         wanted: &[usize],
@@ -170,16 +198,35 @@ impl<'a> CandidateTable<'a> {
                 self.cancel(&|_| true);
                 return Ok(());
             }
-            let has_open = self.candidates.iter().any(|candidate| candidate.open > 0);
             match next(&self.candidates) {
                 Next::Done => return Ok(()),
                 Next::Run(number) if self.has_time(purpose) && self.trials.has_room() => {
                     self.begin(number, purpose)
                 }
-                _ if has_open => self.wait(purpose)?,
+                Next::Run(_) if self.has_time(purpose) => self.wait(purpose).await?,
+                _ if self.open() > 0 => self.wait(purpose).await?,
                 _ => return Ok(()),
             }
         }
+    }
+
+    /// Gives each of these drafts this many runs in all.
+    pub(super) async fn sample(
+        &mut self,
+        purpose: Purpose,
+        numbers: &[usize],
+        runs: u32,
+    ) -> Result<(), Failure> {
+        self.run_until_done(purpose, numbers, &|candidates| {
+            let lacks_runs =
+                |number: &&usize| !candidates[**number].is_refused && candidates[**number].rate.runs < runs;
+            match numbers.iter().filter(lacks_runs).min_by_key(|number| candidates[**number].begun()) {
+                None => Next::Done,
+                Some(&number) if candidates[number].begun() < runs => Next::Run(number),
+                Some(_) => Next::Wait,
+            }
+        })
+        .await
     }
 
     fn begin(&mut self, number: usize, purpose: Purpose) {
@@ -196,21 +243,35 @@ impl<'a> CandidateTable<'a> {
         }
     }
 
-    fn wait(&mut self, purpose: Purpose) -> Result<(), Failure> {
-        self.has_measured |= purpose == Purpose::Measure;
-        let open: Vec<&str> = self
+    async fn wait(&mut self, purpose: Purpose) -> Result<(), Failure> {
+        let mut open: Vec<&str> = self
             .candidates
             .iter()
             .filter(|candidate| candidate.open > 0)
             .map(|candidate| &*candidate.words)
             .collect();
-        self.listener.show(&format!("{}; trying {}", counted(self.runs() as u64, "runs"), open.join(", ")));
-        let Some((number, Outcome { rate, took, example, hits, trouble })) = self.trials.next()? else {
+        open.dedup();
+        if !open.is_empty() {
+            let left = self.limits.time.saturating_sub(self.trials.elapsed());
+            self.listener
+                .show(left, &format!("{}; trying {}", counted(self.runs() as u64, "runs"), open.join(", ")));
+        }
+        let Some((number, outcome)) = self.trials.next()? else {
+            task::next_poll().await;
             return Ok(());
         };
+        let Outcome { rate, took, exposure_ns, example, hits, stalls, trouble } = outcome;
+        self.has_measured |= purpose == Purpose::Measure;
         let candidate = &mut self.candidates[number];
         candidate.open -= 1;
         candidate.rate.add(&rate);
+        if candidate.open == 0 {
+            candidate.settled = candidate.rate.clone();
+        }
+        candidate.exposure_ns += exposure_ns;
+        for (place, lines) in stalls {
+            candidate.stalls.entry(place).or_default().extend(lines);
+        }
         candidate.example = candidate.example.take().or(example);
         candidate.is_refused |= trouble.as_ref().is_some_and(|trouble| trouble.exit == Exit::Unavailable);
         self.trouble = self.trouble.take().or(trouble);

@@ -32,11 +32,6 @@ impl Draft {
         Ok(Self { scenario: scenario.transpose()?, suite: Suite { script: None, ..suite } })
     }
 
-    /// The suite of a draft that is no scenario.
-    pub fn into_suite(self) -> Suite {
-        self.suite
-    }
-
     /// The whole file. `store` is the word after `use:`.
     pub fn text(&self, store: &str) -> String {
         let text = write::suite(&self.suite, store);
@@ -76,21 +71,9 @@ impl Draft {
     }
 
     /// The draft with only some of its faults. The parts that are no faults stay.
-    pub fn keeping(&self, stays: &dyn Fn(&Part) -> bool) -> Self {
+    pub(super) fn keeping(&self, stays: &dyn Fn(&Part) -> bool) -> Self {
         let parts = self.parts();
         self.without(&|at| parts[at].class.is_some() && !stays(&parts[at]))
-    }
-
-    /// The draft whose `crash-at` injects its fault once at each of these points, and at no other.
-    pub fn at_points(&self, points: &[&str]) -> Self {
-        let suite = faults::rebuilt(&self.suite, &mut |_, used| {
-            if faults::is_at_crash_points(used) {
-                faults::at_points(used, points)
-            } else {
-                Some(used.clone())
-            }
-        });
-        Self { suite, scenario: self.scenario.clone() }
     }
 
     /// The guesses that leave out most faults at once, the boldest first.

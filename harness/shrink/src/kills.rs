@@ -22,7 +22,7 @@ const KILLS: usize = 2;
 
 /// The last point that a node had come to when a fault killed it.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Hit {
+pub struct Hit {
     pub(super) fault: String,
     pub(super) target: Option<Param>,
     pub(super) point: String,

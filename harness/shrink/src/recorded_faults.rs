@@ -46,6 +46,23 @@ struct Begun {
 }
 
 impl RecordedFaults {
+    /// The faults of a suite, if nothing is known about which of them took effect.
+    pub fn of_suite(suite: Suite) -> Self {
+        let took = suite.duration() / suite.system.speed;
+        let whole = Draft::from(suite);
+        let (turns_max, played_max) = (whole.turns(), whole.faults() * whole.turns() as usize);
+        Self { start: whole.clone(), whole, last: None, turns_max, played_max, hits: Vec::new(), took }
+    }
+
+    /// The same faults with the name, the checks and all other settings of `suite`.
+    pub fn in_suite(self, suite: Suite) -> Self {
+        let moved = |draft: Draft| {
+            let Suite { faults, duration_ns, .. } = draft.suite;
+            Draft::from(Suite { faults, duration_ns, ..suite.clone() })
+        };
+        Self { start: moved(self.start), last: self.last.map(moved), whole: suite.into(), ..self }
+    }
+
     /// Whether a result has any fewer faults, or anything plainer, than the recorded suite with its needless checks left out.
     pub fn is_reduced_in(&self, result: &Draft) -> bool {
         result.faults() < self.whole.faults() || ![&self.whole, &self.start].contains(&result)

@@ -73,7 +73,7 @@ impl Trials for SimulatedTrials {
 
 impl Listener for () {
     fn log(&self, _: &str) {}
-    fn show(&self, _: &str) {}
+    fn show(&self, _: Duration, _: &str) {}
 }
 
 fn read(text: &str) -> Suite {
@@ -93,17 +93,7 @@ fn steps_of(suite: &Suite) -> String {
 }
 
 fn recorded_faults(steps: &str) -> RecordedFaults {
-    let whole = Draft::from(with_steps(steps));
-    let played_max = whole.faults();
-    RecordedFaults {
-        start: whole.clone(),
-        whole,
-        last: None,
-        turns_max: 1,
-        played_max,
-        hits: Vec::new(),
-        took: SECOND,
-    }
+    RecordedFaults { took: SECOND, ..RecordedFaults::of_suite(with_steps(steps)) }
 }
 
 /// The result after `limit` seconds at most, with the trials as they have ended.
@@ -120,7 +110,13 @@ fn shrunk(
         open: Vec::new(),
         begun: BTreeMap::new(),
     };
-    (shrink(recorded_faults, &mut trials, &(), Limits { time: limit * SECOND, runs: 20 }), trials)
+    (complete(shrink(recorded_faults, &mut trials, &(), Limits { time: limit * SECOND, runs: 20 })), trials)
+}
+
+/// Simulated trials advance their clock themselves, so polling is enough.
+pub(crate) fn complete<T>(work: impl Future<Output = T>) -> T {
+    let mut work = std::pin::pin!(work);
+    std::iter::repeat_with(|| episodes::workers::task::poll(work.as_mut())).flatten().next().unwrap()
 }
 
 const MANY_FAULTS: &str =

@@ -8,6 +8,7 @@ use crate::cli::{amount, stores};
 use crate::episodes::options::SearchOptions;
 use crate::episodes::run_pool::RunPool;
 use crate::episodes::subject::Subject;
+use crate::episodes::workers::{Capacity, Processes};
 use crate::exit::{Exit, Failure};
 use crate::hunt::search::Search;
 use crate::interrupt::runner;
@@ -134,7 +135,7 @@ struct Searched {
     /// The time until the finding. It is infinite if there was none.
     seconds: f64,
     episodes: u64,
-    /// The check that proved the bug.
+    /// The check that proved the bug, and the strategy whose episode it was.
     check: Option<String>,
 }
 
@@ -252,21 +253,20 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             break;
         }
         let out = tempfile::tempdir()?;
-        let mut subject = subject(value, setup.checks, out.path(), &program)?;
+        let subject = subject(value, setup.checks, out.path(), &program)?;
         let pool = RunPool {
             runner: runner().clone(),
             out: out.path().to_owned(),
             jobs: args.jobs.unwrap_or_else(|| Subject::usual_jobs(subject.suite())),
             version: env!("CARGO_PKG_VERSION").to_owned(),
         };
-        let start = Instant::now();
-        let cache = runs::failover::Cache { out: &pool.out, may_reuse: false };
-        subject.calibrate(None, None, cache, &pool, start + args.limit)?;
         let search = Search {
             subject: &subject,
             options: setup.options(),
             name: "raftkv",
-            retests: Default::default(),
+            speed: None,
+            cache: None,
+            note: &|_| (),
             pool: &pool,
             limit: args.limit,
             seed: seed.wrapping_add(SEED_DISTANCE * u64::from(number)),
@@ -274,15 +274,14 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             episodes_max: args.episodes,
             kept: &[],
             keep_in: None,
-            start,
             keep_going: None,
             coverage: Default::default(),
-            fills_host: args.jobs.is_none(),
-            measures_rates: false,
+            capacity: Capacity::of_host(pool.jobs, args.jobs.is_some()),
+            reduces_findings: false,
             covers_functions: false,
             language: suite::Language::En,
         };
-        let summary = search.run(None, |_| ())?;
+        let summary = search.run(&mut Processes::new(&pool, Instant::now()), None, |_, _| ())?;
         if summary.interrupted {
             return Err(Failure::new(Exit::Interrupted, ""));
         }
@@ -290,7 +289,10 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
         searched.push(Searched {
             seconds: finding.map_or(f64::INFINITY, |finding| finding.after_seconds),
             episodes: summary.episodes,
-            check: finding.map(|finding| finding.violated[0].0.clone()),
+            check: finding.map(|finding| {
+                let strategy = finding.cause.as_ref().and_then(|cause| cause.found_by.as_deref());
+                format!("{} ({})", finding.violated[0].0, strategy.unwrap_or_default())
+            }),
         });
     }
     searched.sort_by(|one, other| one.seconds.total_cmp(&other.seconds));

@@ -20,6 +20,8 @@ use util::shell;
 use crate::cli::{finding, overview};
 
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
+/// A log shows early that a slow store is still starting.
+const FIRST_LOG_AFTER: Duration = Duration::from_secs(15);
 const PAGE_INTERVAL: Duration = Duration::from_secs(5);
 /// In a large folder, the page is written so seldom that it takes one part in this many of the time.
 const PAGE_COST_RATIO: u32 = 20;
@@ -47,14 +49,14 @@ impl<'a> LiveView<'a> {
             out,
             end,
             status: terminal::busy(language.pick("正在搜索", "hunting")),
-            next_log: now + LOG_INTERVAL,
+            next_log: now + FIRST_LOG_AFTER,
             next_page: now,
             has_named_page: false,
             news: News { style: Style::of(&io::stderr()), language, out_option, findings: Vec::new() },
         }
     }
 
-    pub(super) fn update(&mut self, summary: &Summary) {
+    pub(super) fn update(&mut self, summary: &Summary, step: Option<String>) {
         let now = Instant::now();
         let news = self.news.since_last(summary);
         // Whoever reads of a finding can open it at once.
@@ -65,7 +67,17 @@ impl<'a> LiveView<'a> {
         news.iter().for_each(|text| note(text));
         let language = self.news.language;
         let left = time_left(self.end.saturating_duration_since(now), language);
-        let parts = [vec![left], summary.progress(language)].concat();
+        let mut parts = [vec![left], summary.progress(language)].concat();
+        match step {
+            // The hunt ends with its finding, so only the time of the reducer is left.
+            Some(step) if summary.kept_going.is_none() && !summary.findings.is_empty() => {
+                parts = step.split(", ").map(str::to_owned).collect()
+            }
+            Some(step) if summary.findings.is_empty() && summary.episodes == 0 => {
+                parts = vec![parts.remove(0), step]
+            }
+            step => parts.extend(step),
+        }
         self.status.show(&fitting(&parts, self.status.room()));
         if now >= self.next_log && !io::stderr().is_terminal() {
             self.next_log = now + LOG_INTERVAL;

@@ -18,12 +18,12 @@ use super::{amount, builtin_suites, failure, stores};
 use crate::episodes::optional_fault::OptionalFault;
 use crate::episodes::options::SearchOptions;
 use crate::episodes::run_pool::RunPool;
-use crate::episodes::subject::{FaultSource, Subject};
+use crate::episodes::subject::Subject;
+use crate::episodes::workers::{Capacity, Processes};
 use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
 use crate::hunt::found::{self, KeptSuite};
 use crate::hunt::lifecycle::record::Record;
-use crate::hunt::lifecycle::retest::Retests;
 use crate::hunt::results::{self, ResultFile, Stored};
 use crate::hunt::search::Search;
 use crate::hunt::summary::Summary;
@@ -79,7 +79,7 @@ pub(super) struct Args {
     /// The number of nodes in every episode
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
-    /// Speed up the clocks by this factor, such as 10x. By default, stores with slow timers get up to 5x
+    /// Speed up the clocks by this factor, such as 10x. By default, a hunt uses up to 5x where more clusters do not help
     #[arg(long, value_parser = suite::speed)]
     speed: Option<u32>,
     /// Judge the histories of the clients only, and no traces of the nodes
@@ -232,10 +232,10 @@ fn configured_subject(args: &Args) -> Result<(Subject, String), Failure> {
     Ok((subject, key))
 }
 
-/// Builds, calibrates and searches. Also returns the kept suites that it began with.
+/// Builds the store, and searches. Also returns the kept suites that it began with.
 fn search(
     args: &Args,
-    mut subject: Subject,
+    subject: Subject,
     key: &str,
     seed: u64,
     result: &mut ResultFile,
@@ -255,33 +255,10 @@ fn search(
     }
     let start = Instant::now();
     let coverage = if args.forget { Default::default() } else { results::coverage(&pool.out, key) };
-    let measuring = terminal::busy(args.lang.pick(
-        "正在测量存储启动和更换 leader 的速度",
-        "measuring how fast the store starts and replaces its leader",
-    ));
-    let cache = runs::failover::Cache { out: &pool.out, may_reuse: !args.forget };
-    let reused_from =
-        subject.calibrate(args.speed, coverage.calibration.as_ref(), cache, &pool, start + args.limit)?;
-    drop(measuring);
-    if let Some(file) = reused_from {
-        note(&format!("note: {}", runs::failover::reuse_sentence(&file, args.lang)));
-    }
-    // A violation in the calibration ends the hunt, so no fault is timed then.
-    if subject.failover_ns > 0 && (subject.violated_run().is_none() || args.keep_going) {
-        let (failover, speed) = (units::duration_text(subject.failover_ns), subject.suite().system.speed);
-        note(&localized!(
-            args.lang,
-            "故障按 {failover} 的故障切换时间安排，时钟速度为 {speed}x",
-            "faults are timed for a failover time of {failover}, and time runs at {speed}x"
-        ));
-    }
-
-    let hunted = (subject.faults == FaultSource::AsWritten).then(|| subject.suite());
     let search = Search {
         subject: &subject,
         options: &SearchOptions::TUNED,
         name: key,
-        retests: Retests::new(key, pool.runner.fingerprint(&subject.suite().system), &kept, hunted, &pool),
         pool: &pool,
         limit: args.limit,
         seed,
@@ -289,17 +266,20 @@ fn search(
         episodes_max: None,
         kept: &kept,
         keep_in: Some(folder),
-        start,
         keep_going: accepted.as_ref(),
         coverage,
-        fills_host: args.common.jobs.is_none(),
+        capacity: Capacity::of_host(pool.jobs, args.common.jobs.is_some()),
+        speed: args.speed,
+        cache: Some(runs::failover::Cache { out: &pool.out, may_reuse: !args.forget }),
         // `shrink` replaces the suite.
-        measures_rates: !args.shrink,
+        reduces_findings: !args.shrink,
         covers_functions: !args.no_coverage,
         language: args.lang,
+        note: &note,
     };
     let mut live = LiveView::new(&pool.out, start + args.limit, args.lang);
-    let summary = search.run(Some(result), |summary| live.update(summary))?;
+    let summary = search
+        .run(&mut Processes::new(&pool, start), Some(result), |summary, step| live.update(summary, step))?;
     drop(live);
     Ok((summary, kept, pool))
 }

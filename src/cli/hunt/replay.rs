@@ -20,7 +20,7 @@ use crate::plan::Plan;
 use crate::report::terminal::note;
 use crate::report::{self, OutputFormat, Reporter, Silent};
 use crate::rundir::EndRecord;
-use crate::runs::{RunRequest, Supervision};
+use crate::runs::{Control, RunRequest, Supervision};
 use crate::shrink::replay::Recorded;
 
 /// The file that the run directory gets.
@@ -203,7 +203,7 @@ impl Args {
         let last = if self.whole { None } else { recorded.last_violation() };
         let work = |_, (): &(), _: &dyn Fn(String)| {
             let is_sought = |one: &Check| one.is_violated() && last.is_some_and(|last| last.name == one.name);
-            let supervision = Supervision { is_cancelled: &|| false, is_sought: &is_sought };
+            let supervision = Supervision { control: &Control::default, is_sought: &is_sought };
             let judged =
                 pool.runner.execute_plan(&request, plan, last.map(|_| supervision), &pool.out, reporter)?;
             reporter.judged(&judged);

@@ -12,6 +12,8 @@ use super::recorded::{self, StoreOptions};
 use crate::cli::{amount, finding};
 use crate::episodes::run_pool::{RunPool, violations};
 use crate::episodes::store::Store;
+use crate::episodes::strategy::Strategy;
+use crate::episodes::workers::{Capacity, Processes, Workers};
 use crate::exit::{Exit, Failure};
 use crate::hunt::found::{self, Header};
 use crate::hunt::lifecycle::Source;
@@ -19,7 +21,7 @@ use crate::hunt::lifecycle::record::Record;
 use crate::judge::Required;
 use crate::report::terminal::{self, Busy, note};
 use crate::shrink::replay::Recorded;
-use crate::shrink::{Limits, Listener, RealTrials, RecordedFaults, Shrunk, shrink};
+use crate::shrink::{Limits, Listener, RecordedFaults, SameViolation, Shrunk, WorkerTrials, shrink};
 use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;
@@ -105,8 +107,8 @@ impl Listener for Status {
         note(&self.timed(line));
     }
 
-    fn show(&self, line: &str) {
-        self.line.show(self.timed(line).trim_start());
+    fn show(&self, time_left: Duration, line: &str) {
+        self.line.show(&format!("{} s left, {}", time_left.as_secs(), visible(line)));
     }
 }
 
@@ -159,13 +161,17 @@ impl<'a> Task<'a> {
             "{injected} of {} took effect before the violation",
             counted(before as u64, "faults")
         ));
-        let mut trials = RealTrials::new(pool, store, recorded, check, *start);
-        if common.jobs.is_none() {
-            trials.fill_host();
-        }
-        let shrunk = shrink(recorded_faults, &mut trials, &status, limits)?;
-        trials.keep(&shrunk.example);
-        drop((trials, status));
+        let shrunk = {
+            let mut processes = Processes::new(pool, *start);
+            let workers = Workers::new(&mut processes, Capacity::of_host(pool.jobs, common.jobs.is_some()));
+            let sought = SameViolation::new(store, recorded, check);
+            let mut trials = WorkerTrials::new(&workers, &sought, Duration::ZERO);
+            let shrunk = workers
+                .serve_only(Strategy::Findings, shrink(recorded_faults, &mut trials, &status, limits))?;
+            sought.keep_only(&shrunk.example);
+            shrunk
+        };
+        drop(status);
 
         if let Some(source) = source.as_ref().filter(|_| shrunk.example != recorded.dir.path()) {
             Source::write(source, &shrunk.example, &pool.runner.fingerprint(&recorded.plan.suite.system));

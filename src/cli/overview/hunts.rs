@@ -89,6 +89,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
         grid: pairs(&summary.coverage.situations),
         reach: reach(&summary),
         functions: functions(&summary),
+        times: summary.time_by_strategy(),
         notes: if is_outdated { vec![OUTDATED.to_owned()] } else { notes(&summary) },
     }
 }

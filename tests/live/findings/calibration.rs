@@ -30,7 +30,7 @@ fn the_calibration_keeps_to_the_time_of_the_hunt() {
     // No node ever replaces the leader. A calibration that waited its full 40 s for that would be complete, and print no remark.
     let store = Store { keys: "leader: { get: /leader, has: 'true' }", ..CORRECT };
     let project = Project::new(store, &suite(KILL)).with_nodes(3);
-    project.typed(&format!("{HUNT} --for 2s")).exits(4).prints("too short to measure");
+    project.typed(&format!("{HUNT} --for 2s")).exits(4).prints("too short");
 }
 
 #[test]
@@ -44,10 +44,11 @@ fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
 fn a_violation_that_only_the_speed_causes_is_no_finding() -> Vec<Case> {
     let case = |name: &str, bugs: &'static str, remark: &'static str| {
         Case::new(name, move || {
-            let project = Project::new(Store { bugs, ..CORRECT }, "");
+            // At 1x, one episode of such a slow store would take all the time.
+            let project = Project::new(Store { bugs, keys: "failover: 6s", ..CORRECT }, "");
             let has_slowed = |result: &Value| result["remarks"].to_string().contains("went on at 1x");
-            // With stalls, the hunt would first take four more runs to rule out a race.
-            let hunt = "hunt store.yaml --jobs 1 --without stall-thread";
+            // With stalls, the hunt would first take three more runs to rule out a race.
+            let hunt = "hunt store.yaml --jobs 1 --without stall-thread --for 3m";
             project.hunt_until(hunt, SIGTERM, has_slowed).exits(130).prints(remark);
             assert_eq!(project.result()["findings"], json!([]));
         })

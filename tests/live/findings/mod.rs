@@ -67,19 +67,6 @@ fn a_hunt_and_its_merge_pass_after_a_fix() {
 }
 
 #[test]
-#[ignore = "slow: the hunt has to draw the faults that lose a write"]
-fn a_stale_read_that_needs_no_fault_does_not_hide_a_lost_write() {
-    let hunt = "hunt store.yaml --keep-going --speed 1x --jobs 2";
-    let has_both = |result: &Value| {
-        let mut findings = result["findings"].as_array().into_iter().flatten();
-        findings.clone().any(|finding| finding["title"] == "A read returned a stale value without any fault")
-            && findings.any(|finding| finding["cause"]["anomaly"] == "lost-write")
-    };
-    let store = Store { habits: "in-memory", bugs: "stale:1", ..CORRECT };
-    Project::new(store, "").hunt_until(hunt, SIGTERM, has_both).exits(1);
-}
-
-#[test]
 fn a_hunt_without_a_finding_keeps_the_run_of_an_alarming_line() {
     let message = "CRITICAL the digests differ";
     let project = Project::new(Store { habits: "prints-message", message, ..CORRECT }, &suite(KILL));

@@ -67,7 +67,9 @@ impl Draft<'_> {
         let node = if self.suite.system.nodes > 1 { self.pick(situation.nodes) } else { "actor" };
         let text = format!("$round-start; $slowness; ${}; $round-end", situation.id);
         let fault = self.steps_of_fault(&pair.fault);
-        self.expand_round(&text, node, &fault)
+        let mut steps = self.expand_round(&text, node, &fault)?;
+        self.await_slow_restart(&mut steps);
+        Some(steps)
     }
 
     fn steps_of_fault(&self, name: &str) -> String {

@@ -204,7 +204,13 @@ impl Scope {
                 self.leave_out(Topic::Data, name, unsupported(why));
             }
         }
-        self.count(Topic::Data, LARGE_VALUES, 0);
+        self.list_values(subject);
+    }
+
+    /// Lists the sizes of values. Call it again when a probe has found them.
+    pub fn list_values(&mut self, subject: &Subject) {
+        let large = self.item(Topic::Data, LARGE_VALUES);
+        (large.reason, large.remedy) = (None, None);
         if subject.value_range.largest_bytes == 0 {
             let remedy = if subject.stated_value_range().is_some() {
                 unsupported("`client.limits.value-size` allows only small values")

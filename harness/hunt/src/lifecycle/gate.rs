@@ -130,7 +130,7 @@ fn run_further(
         let (aim, Episode { suite, text }) = retests.begin(kept);
         let mut plan = run_pool::plan(suite, seed)?;
         plan.demands.is_kept_suite = true;
-        let supervision = Supervision { is_cancelled: &|| false, is_sought: &Check::is_unexpected };
+        let supervision = Supervision { control: &runs::Control::default, is_sought: &Check::is_unexpected };
         let judged = pool.run(&plan, &text, supervision, &Silent)?;
         retests.observe(Some(&kept.file), &aim, &plan.suite, &judged);
         retests.end(&kept.file);

@@ -1,5 +1,6 @@
 //! How often a suite failed, and how many passing runs it then takes to call its finding fixed.
 
+use episodes::run_pool::Rate;
 use serde::{Deserialize, Serialize};
 
 /// The highest probability that a suite passes all its runs although its bug is still there.
@@ -13,6 +14,15 @@ const PASSES_MAX: u64 = 100_000;
 pub struct FailureRate {
     pub failed: u64,
     pub runs: u64,
+}
+
+impl FailureRate {
+    /// The stored form of a count of runs. A run that failed in another way counts as one without the bug, which only makes a fix
+    /// need more passes. `None` if no run has a verdict.
+    pub fn of(rate: &Rate) -> Option<Self> {
+        let runs = u64::from(rate.runs - rate.undecided);
+        (runs > 0).then_some(Self { failed: rate.failed.into(), runs })
+    }
 }
 
 /// How many runs of a suite must pass, with no failure, until its finding is fixed. Without a measured rate, it assumes a uniform prior.

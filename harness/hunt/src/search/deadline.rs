@@ -1,66 +1,191 @@
 //! The limit of a hunt's time, and the list of what did not fit into it.
 //!
-//! No episode injects faults after `--for`. What has to follow them, such as audits, runs at 1x and reliable suites, ends at
-//! [`Searching::deadline`]. Invariant: whatever the deadline cuts short is named in the result, with the command that finishes it.
+//! No episode injects faults after `--for`. One that is still running is healed, and gets its final reads and its audit. That, and
+//! the work on findings, ends at [`Hunt::deadline`]. Invariant: an outage or a finding that the deadline leaves undecided is named in
+//! the result, with the command that finishes the work.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use judge::Judged;
-use rundir::Silence;
-use suite::Suite;
+use episodes::exercised::{DRAWN_EPISODES_MIN, Shortfall};
+use episodes::strategy::Strategy;
+use episodes::subject::FaultSource;
+use episodes::workers::{Run, Status};
+use rundir::{Phase, Silence};
+use runs::Control;
+use suite::{Language, Suite};
+use util::exit::Exit;
 use util::files::shown;
 use util::shell;
 
-use super::{Searching, reliability};
+use super::Hunt;
 use crate::finding::Finding;
 use crate::lifecycle::{FindingState, Review};
-use crate::state::State;
 use crate::summary::Summary;
-use crate::true_speed;
+use crate::text::progress;
 
-/// The deadline lies this share of `--for` after its end.
-const GRACE_SHARE: f64 = 0.07;
+/// All runs are killed this share of `--for` after its end.
+const GRACE_SHARE: f64 = 0.06;
 /// A shorter hunt may still take this long. Confirming one violation takes the same time in any hunt, and guards against false alarms.
 const DEADLINE_MIN: Duration = Duration::from_secs(60);
-/// A hunt that keeps going ends its search early by at most this share of `--for`, if it has findings to confirm or to measure.
-pub(super) const RESERVE_SHARE: f64 = 0.25;
+/// Runs are stopped this long before they are killed, so that they close their files and can be judged.
+const STOP_TIME: Duration = Duration::from_secs(2);
+/// An episode is worth its start if its faults get this many failover times. Its recovery and its audit take about as long.
+const FAILOVERS_MIN: f64 = 4.0;
+/// The optional measurements are left out unless the workers have time for this many episodes.
+const EPISODES_FOR_EXTRAS: u32 = 4;
 
-impl Searching<'_> {
-    /// When every run is cancelled.
-    pub(super) fn deadline(&self) -> Instant {
-        self.search.start + self.search.limit.mul_f64(1.0 + GRACE_SHARE).max(DEADLINE_MIN)
+impl Hunt<'_> {
+    /// When every run is stopped.
+    pub(super) fn deadline(&self) -> Duration {
+        self.search.limit.mul_f64(1.0 + GRACE_SHARE).max(DEADLINE_MIN) - STOP_TIME
     }
 
-    pub(super) fn is_past_deadline(&self) -> bool {
-        Instant::now() >= self.deadline()
-    }
-
-    /// How long episodes may inject faults, from the start of the hunt on.
-    pub(super) fn search_time(&self, state: &State) -> Duration {
-        let limit = self.search.limit;
-        let mut needed = Duration::ZERO;
-        if self.search.keep_going.is_some() {
-            if self.decisive_untried(state).is_some() {
-                needed += true_speed::LIMIT;
-            }
-            if self.search.measures_rates {
-                needed += reliability::TIME_PER_FINDING * self.writer().new_suites() as u32;
-            }
+    pub(super) fn enforce_deadline(&self) {
+        if let Some(overtime) = self.workers.now().checked_sub(self.deadline()) {
+            self.workers.close(if overtime < STOP_TIME { Control::Stop } else { Control::Kill });
         }
-        // What lies between `--for` and the deadline of a short hunt is enough.
-        let spare = DEADLINE_MIN.saturating_sub(limit);
-        limit - needed.min(limit.mul_f64(RESERVE_SHARE)).saturating_sub(spare)
     }
 
-    pub(super) fn is_time_over(&self, state: &State) -> bool {
-        self.search.start.elapsed() >= self.search_time(state)
+    /// The wall-clock time of a start and of this many failovers.
+    fn start_and(&self, failovers: f64) -> Duration {
+        let subject = self.subject();
+        let failover = Duration::from_nanos(subject.failover_ns) / subject.suite().system.speed;
+        Duration::from_nanos(subject.start_ns) + failover.mul_f64(failovers)
+    }
+
+    pub(super) fn usual_episode(&self) -> Duration {
+        let options = &self.search.options.episode;
+        let factor = if self.subject().starts_slowly() { options.slow_start_factor } else { 1 };
+        self.start_and(options.duration_failovers) * factor
+    }
+
+    /// How long episodes may still inject faults. They must leave themselves the time to recover and to be audited.
+    pub(super) fn time_for_faults(&self) -> Duration {
+        let limit = self.search.limit;
+        // A node may have been killed just before the end, and all clusters then recover at once.
+        let usual = self.state().usual_ending().unwrap_or_default();
+        let ending = usual.max(self.start_and(FAILOVERS_MIN)).mul_f64(1.3);
+        self.deadline()
+            .saturating_sub(ending)
+            .clamp(limit.mul_f64(0.7), limit)
+            .saturating_sub(self.workers.now())
+    }
+
+    pub(super) fn is_time_over(&self) -> bool {
+        let is_as_written = self.search.subject.faults == FaultSource::AsWritten;
+        self.workers.is_closed()
+            || if is_as_written {
+                self.workers.now() >= self.search.limit
+            } else {
+                self.time_for_faults().is_zero()
+            }
+    }
+
+    pub(super) fn may_begin_episode(&self) -> bool {
+        let is_worth_it = || {
+            self.search.subject.faults == FaultSource::AsWritten
+                || self.choices.borrow().episodes() < DRAWN_EPISODES_MIN
+                || self.time_for_faults() > self.start_and(FAILOVERS_MIN)
+        };
+        self.has_begun.get() && !self.is_decided() && !self.is_time_over() && is_worth_it()
+    }
+
+    pub(super) fn has_room_for_extras(&self) -> bool {
+        self.time_for_faults().saturating_mul(self.search.capacity.most as u32)
+            > self.usual_episode() * EPISODES_FOR_EXTRAS
+    }
+
+    /// What the time demands of a run. One that has healed its faults goes on, because the end of the time must not hide an outage.
+    /// The claims of a user's suite are about its whole length, so such a suite may not be shortened.
+    pub(super) fn control_by_time(&self, status: &Status, may_be_shortened: bool) -> Control {
+        let is_over =
+            if may_be_shortened { self.is_time_over() } else { self.workers.now() >= self.search.limit };
+        match status.phase {
+            Phase::Faults if is_over && may_be_shortened => Control::EndFaults,
+            Phase::Starting | Phase::WarmUp | Phase::Faults if is_over => Control::Stop,
+            _ => Control::Continue,
+        }
+    }
+
+    /// How many episodes a worker has to run one after another, until the hunt has enough for a pass.
+    fn waves(&self) -> u32 {
+        DRAWN_EPISODES_MIN.div_ceil(self.search.capacity.most as u64) as u32
+    }
+
+    /// A `--for` that is enough for a pass, even if the calibration and each episode take twice as long as a usual episode.
+    fn ample_time(&self) -> Duration {
+        Duration::from_secs(
+            (2 * (self.waves() + 1) * self.usual_episode()).as_secs().max(1).next_multiple_of(60),
+        )
+    }
+
+    /// Says once that the time cannot suffice, as soon as the measurements show that.
+    pub(super) fn warn_of_short_time(&self) {
+        // The calibration, the last episode, a restart in it, and its recovery each take a start.
+        let least = match self.has_begun.get() {
+            true => 4 * self.start_and(1.0) + (self.waves() - 1) * self.usual_episode(),
+            false => 4 * self.start_and(0.0),
+        };
+        if self.search.limit < least && !std::mem::replace(&mut self.measured().has_warned_of_time, true) {
+            let sentence =
+                progress::too_short(self.subject().start_ns, self.ample_time(), self.search.language);
+            self.note(&format!("warning: {sentence}"));
+        }
+    }
+
+    /// The remark of a hunt that has had too few episodes, if the start of the store explains that.
+    fn remark_on_time(&self) -> Option<String> {
+        match self.subject().start_ns {
+            0 if self.workers.spent(Duration::ZERO).into_keys().eq([Strategy::Calibration]) => Some(
+                "--for was too short for a cluster to start. `raftcheck try` shows how long a start takes"
+                    .to_owned(),
+            ),
+            0 => None,
+            start_ns => (self.ample_time() > self.search.limit)
+                .then(|| progress::too_short(start_ns, self.ample_time(), Language::En)),
+        }
+    }
+
+    /// Keeps a run that the end of the time has stopped during an outage. Returns false for any other run.
+    pub(super) fn take_unfinished_recovery(&self, run: &Run) -> bool {
+        if !run.status.is_stopped()
+            || !self.is_time_over()
+            || self.workers.is_interrupted()
+            || run.is_violated()
+        {
+            return false;
+        }
+        let is_overdue = match run.status.phase {
+            Phase::Starting | Phase::WarmUp => {
+                self.delay_of_first_start(run).map(|delay| is_recovery_overdue(&run.plan.suite, delay))
+            }
+            Phase::Faults | Phase::Healing => None,
+            Phase::Recovery => {
+                Some(is_recovery_overdue(&run.plan.suite, self.workers.now() - run.status.phase_began))
+            }
+            Phase::Settling | Phase::FinalReads | Phase::Stopping => {
+                was_confirming_outage(run).then_some(true)
+            }
+        };
+        is_overdue
+            .map(|is_overdue| add_unfinished_recovery(&mut self.state().summary, run, is_overdue))
+            .is_some()
+    }
+
+    /// By how much a cluster is late that has not served since a fault in its first start. `None` if a start may well take so long.
+    fn delay_of_first_start(&self, run: &Run) -> Option<Duration> {
+        let last_fault =
+            Duration::from_nanos(run.record.as_ref()?.strikes.last()?.at) / run.plan.suite.system.speed;
+        // The hunt of a suite that runs as it is has not measured how long the nodes need.
+        let is_known = self.subject().start_ns > 0 || run.status.phase == Phase::WarmUp;
+        run.took.checked_sub(last_fault + self.start_and(FAILOVERS_MIN)).filter(|_| is_known)
     }
 
     /// Adds the work that is left for the findings of a finished hunt, and for the known ones.
     pub(super) fn list_unfinished_work(&self, summary: &mut Summary) {
         let mut left = Vec::new();
         let with_new_suites =
-            if self.search.measures_rates { self.writer().with_new_suites() } else { Vec::new() };
+            if self.search.reduces_findings { self.writer.borrow().with_new_suites() } else { Vec::new() };
         for finding in summary.findings.iter().flat_map(Finding::members) {
             let (id, run) = (finding.id(), shell::path(finding.directory()));
             if finding.true_speed.as_ref().is_some_and(|at_1x| at_1x.runs == 0) {
@@ -82,32 +207,37 @@ impl Searching<'_> {
             }
         }
         summary.unfinished_work.extend(left);
+        if summary.exit() == Exit::Vacuous
+            && matches!(summary.shortfalls()[..], [Shortfall::FewEpisodes { .. }, ..])
+        {
+            summary.remarks.extend(self.remark_on_time());
+        }
     }
 }
 
-/// Whether a cluster has been down, after the healing, for longer than its store file or its episode allows.
-pub(super) fn is_recovery_overdue(suite: &Suite, true_time: Duration) -> bool {
-    let of_episode = Duration::from_nanos(suite.quiesce_ns);
+/// Whether a cluster has been down for longer than its store file or its episode allows.
+fn is_recovery_overdue(suite: &Suite, outage: Duration) -> bool {
     let facts = suite.system.facts();
-    let allowed = facts.recovery.map_or(of_episode, |stated| stated.min(of_episode));
+    let allowed = facts.recovery.map_or(suite.quiesce(), |stated| stated.min(suite.quiesce()));
     // The repair runs after the first wait, and the cluster then gets its time once more.
-    let before_repair = if facts.has_repair { of_episode } else { Duration::ZERO };
-    true_time * suite.system.speed >= before_repair + allowed
+    let before_repair = if facts.has_repair { suite.quiesce() } else { Duration::ZERO };
+    outage * suite.system.speed >= before_repair + allowed
 }
 
-/// Whether the run ended while it gave more time to reads, or to a node, that had not come back.
-pub(super) fn was_confirming_outage(judged: &Judged) -> bool {
-    episodes::run_files::record(judged).is_some_and(|record| {
-        (record.read_outage.is_some() && record.outage.is_none())
+/// Whether the run ended after writes, reads or a node had failed to come back in time, and before that was judged.
+fn was_confirming_outage(run: &Run) -> bool {
+    run.record.as_ref().is_some_and(|record| {
+        (run.start_of(Phase::Recovery).is_some() && !record.has_recovered() && record.outage.is_none())
             || record.silent_nodes(Silence::Unconfirmed).next().is_some()
     })
 }
 
 /// Keeps an episode whose cluster had not recovered, or had recovered too late, when the time was over.
-pub(super) fn add_unfinished_recovery(summary: &mut Summary, judged: &Judged, is_overdue: bool) {
+pub(super) fn add_unfinished_recovery(summary: &mut Summary, run: &Run, is_overdue: bool) {
+    run.keep();
     summary
         .unfinished_work
-        .push(format!("the recovery of an episode: raftcheck replay {}", shell::path(&judged.directory)));
-    summary.unfinished_runs.push(shown(&judged.directory));
+        .push(format!("the recovery of an episode: raftcheck replay {}", shell::near(&run.judged.directory)));
+    summary.unfinished_runs.push(shown(&run.judged.directory));
     summary.has_unconfirmed_outage |= is_overdue;
 }

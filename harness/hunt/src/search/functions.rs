@@ -1,30 +1,72 @@
 //! Adds up the functions that the episodes reach, and makes sure that the breakpoints for that do the store no harm.
 //!
+//! Each start of a node sets a breakpoint in each function that has not run yet. That is nearly free only in a small program, so a
+//! run of the calibration counts the functions first.
+//!
 //! Invariant: a node that fails under these breakpoints counts only if nodes have survived them for as long in another run.
 
+use std::cell::Cell;
 use std::path::PathBuf;
 
 use episodes::episode::Episode;
+use episodes::optional_fault::OptionalFault;
+use episodes::strategy::Strategy;
+use episodes::subject::FaultSource;
+use episodes::workers::{Job, Run};
 use episodes::{run_files, run_pool};
-use judge::{Check, Judged};
+use judge::Judged;
 use nemesis::faults::STALL_THREAD;
-use report::Silent;
 use rundir::plan::Plan;
 use rundir::{Lack, functions};
-use runs::Supervision;
 use suite::Suite;
 use tempfile::TempPath;
 use util::exit::{Exit, Failure};
 use util::files::shown;
 
-use super::{Search, Searching};
+use super::{Hunt, Search};
 use crate::severity::Severity;
 
 const HARMFUL: &str = "the nodes fail with breakpoints in their code, and not without them. The program may check its own code, \
     or rely on SIGTRAP";
 
+/// A larger program gets coverage only on request. Setting the 5,772 breakpoints of etcd 3.4 takes 5 % of a hunt's processor time.
+const FUNCTIONS_MAX: usize = 2000;
+const TOO_LARGE: &str =
+    "breakpoints would slow down each start of such a large program. Add --with stall-thread";
+
+/// The state of the breakpoints that show which functions are reached.
+pub(super) struct Breakpoints {
+    /// The file that tells episodes which functions were reached before.
+    file: Option<TempPath>,
+    /// Whether the episodes wait for a run of the calibration to count the functions.
+    are_untried: Cell<bool>,
+    /// Whether the store has no functions or too many, or does not survive the breakpoints.
+    are_off: Cell<bool>,
+    /// Whether the store has no functions, so that no run has had a breakpoint.
+    has_none: Cell<bool>,
+    /// The longest run that has passed with them, in nanoseconds.
+    harmless_ns: Cell<u64>,
+}
+
+impl Breakpoints {
+    pub(super) fn new(search: &Search<'_>) -> Self {
+        let are_untried = Cell::new(search.subject.faults == FaultSource::Patterns && !are_requested(search));
+        Self {
+            file: covered_file(search),
+            are_untried,
+            are_off: Cell::default(),
+            has_none: Cell::default(),
+            harmless_ns: Cell::default(),
+        }
+    }
+}
+
+fn are_requested(search: &Search<'_>) -> bool {
+    search.subject.with.contains(&OptionalFault::StallThread)
+}
+
 /// The bundled stores have no coverage, because their program is mostly the harness.
-pub(super) fn covered_file(search: &Search<'_>) -> Option<TempPath> {
+fn covered_file(search: &Search<'_>) -> Option<TempPath> {
     let out = std::path::absolute(&search.pool.out)
         .ok()
         .filter(|_| search.covers_functions && search.subject.store.has_file())?;
@@ -43,31 +85,53 @@ fn have_nodes_failed(judged: &Judged) -> bool {
         || violated.any(|check| Severity::of(check, &judged.directory) != Severity::WrongAnswer)
 }
 
-impl Searching<'_> {
+impl Hunt<'_> {
     /// The value for the plan of the next episode.
     pub(super) fn covered_functions(&self) -> Option<PathBuf> {
-        Some(self.covered.as_ref().filter(|_| !self.state().lacks_function_coverage)?.to_path_buf())
+        let Breakpoints { file, are_untried, are_off, .. } = &self.breakpoints;
+        Some(file.as_ref().filter(|_| !are_untried.get() && !are_off.get())?.to_path_buf())
+    }
+
+    /// Starts one cluster with breakpoints, to learn whether the episodes can afford them.
+    pub(super) async fn try_function_coverage(&self) -> Result<(), Failure> {
+        let Breakpoints { file: Some(file), are_untried, .. } = &self.breakpoints else { return Ok(()) };
+        // With few workers, the first episode may as well find that out.
+        let has_many_workers = self.search.capacity.most > 2;
+        if self.calibration_worker(|| are_untried.get() && has_many_workers).await {
+            let (plan, text) = self.calm_plan()?;
+            let job = Job::new(Plan { covered_functions: Some(file.to_path_buf()), ..plan }, text);
+            if let Some(run) = self.measure(Strategy::Calibration, job).await? {
+                self.take_functions(&run.judged);
+            }
+        }
+        are_untried.set(false);
+        Ok(())
+    }
+
+    fn give_up_functions(&self, why: Option<String>) {
+        self.breakpoints.are_off.set(true);
+        let summary = &mut self.state().summary;
+        summary.functions = Default::default();
+        why.into_iter().for_each(|why| summary.scope.exclude_function_coverage(why));
     }
 
     /// Adds the coverage of a run. Returns the functions that it was the first to reach.
     pub(super) fn take_functions(&self, judged: &Judged) -> Vec<String> {
-        let Some((watched, file)) = functions::take_of_run(&judged.directory).zip(self.covered.as_ref())
-        else {
-            return Vec::new();
-        };
-        let mut state = self.state();
-        if state.lacks_function_coverage {
-            return Vec::new();
-        }
-        let summary = &mut state.summary;
-        let new = summary.functions.add(watched.clone().unwrap_or_default());
-        if !new.is_empty() {
+        let watched = functions::take_of_run(&judged.directory).filter(|_| !self.breakpoints.are_off.get());
+        let Some((watched, file)) = watched.zip(self.breakpoints.file.as_ref()) else { return Vec::new() };
+        let new = self.state().summary.functions.add(watched.clone().unwrap_or_default());
+        let (_, all) = self.state().summary.functions.share();
+        if all > FUNCTIONS_MAX
+            && !are_requested(self.search)
+            && self.search.subject.faults == FaultSource::Patterns
+        {
+            self.give_up_functions(Some(TOO_LARGE.to_owned()));
+        } else if all == 0 && !have_nodes_failed(judged) {
+            self.breakpoints.has_none.set(true);
+            self.give_up_functions(watched.err());
+        } else if !new.is_empty() {
             // Without the file, later episodes only have more breakpoints.
-            let _ = functions::write_covered(file, &summary.functions);
-        }
-        if summary.functions.is_empty() && judged.exit == Exit::AsExpected {
-            watched.err().into_iter().for_each(|why| summary.scope.exclude_function_coverage(why));
-            state.lacks_function_coverage = true;
+            let _ = functions::write_covered(file, &self.state().summary.functions);
         }
         new
     }
@@ -79,65 +143,55 @@ impl Searching<'_> {
         }
     }
 
-    /// The run itself, or a new one without breakpoints if those may have made its nodes fail.
-    pub(super) fn without_harm_of_breakpoints(
-        &self,
-        plan: &Plan,
-        text: &str,
-        judged: Judged,
-        is_sought: &(dyn Fn(&Check) -> bool + Sync),
-    ) -> Result<Judged, Failure> {
-        let is_cancelled = || self.is_decided() || self.is_past_deadline();
-        if plan.covered_functions.is_none() || is_cancelled() {
-            return Ok(judged);
+    /// The run itself, or a new one without breakpoints if those may have made its nodes fail. `None` if no time is left for that.
+    pub(super) async fn without_harm_of_breakpoints(&self, run: Run) -> Result<Option<Run>, Failure> {
+        let Run { plan, judged, .. } = &run;
+        if plan.covered_functions.is_none() || (run.status.is_stopped() && !run.is_violated()) {
+            return Ok(Some(run));
         }
-        self.note_survival(&judged);
-        let is_explained =
-            judged.exit != Exit::Usage && judged.lasted <= self.state().harmless_breakpoints_ns;
-        let is_suspect = have_nodes_failed(&judged) && !is_explained;
-        if !(is_in_doubt(&judged) || (is_suspect && self.do_breakpoints_harm(plan, judged.lasted)?)) {
-            return Ok(judged);
+        self.note_survival(judged);
+        let is_explained = judged.exit != Exit::Usage && judged.lasted <= self.breakpoints.harmless_ns.get();
+        let is_suspect = have_nodes_failed(judged) && !is_explained;
+        if !(is_in_doubt(judged) || (is_suspect && self.do_breakpoints_harm(plan, judged.lasted).await?)) {
+            return Ok(Some(run));
         }
-        run_pool::discard(&judged);
-        let supervision = Supervision { is_cancelled: &is_cancelled, is_sought };
-        self.search.pool.run(&Plan { covered_functions: None, ..plan.clone() }, text, supervision, &Silent)
+        self.run_until_deadline(
+            Strategy::Findings,
+            Job::new(Plan { covered_functions: None, ..plan.clone() }, run.text.clone()),
+        )
+        .await
     }
 
     fn note_survival(&self, judged: &Judged) {
         if judged.exit == Exit::AsExpected {
-            let mut state = self.state();
-            state.harmless_breakpoints_ns = state.harmless_breakpoints_ns.max(judged.lasted);
+            self.breakpoints.harmless_ns.update(|longest| longest.max(judged.lasted));
         }
     }
 
     /// Runs the cluster without any fault, with and without breakpoints. If only the first run fails, the hunt goes on without them.
-    fn do_breakpoints_harm(&self, plan: &Plan, lasted_ns: u64) -> Result<bool, Failure> {
-        if self.state().lacks_function_coverage {
-            return Ok(self.state().banned.contains(&STALL_THREAD));
+    async fn do_breakpoints_harm(&self, plan: &Plan, lasted_ns: u64) -> Result<bool, Failure> {
+        let is_known = || self.state().banned.contains(&STALL_THREAD);
+        if is_known() || self.breakpoints.has_none.get() {
+            return Ok(is_known());
         }
-        let duration_ns = plan.suite.duration_ns.min(lasted_ns.max(self.search.subject.failover_ns));
+        let duration_ns = plan.suite.duration_ns.min(lasted_ns.max(self.subject().failover_ns));
         let calm = Suite { faults: None, script: None, audit: None, duration_ns, ..plan.suite.clone() };
         let Ok(Episode { suite, text }) = Episode::of(&calm, self.search.subject) else { return Ok(false) };
-        let is_cancelled = || self.is_decided() || self.is_past_deadline();
-        let run = |covered_functions| -> Result<(bool, Judged), Failure> {
+        let run = async |covered_functions| {
             let plan = Plan { covered_functions, ..run_pool::plan(suite.clone(), plan.seed)? };
-            let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
-            let judged = self.search.pool.run(&plan, &text, supervision, &Silent)?;
-            let has_failed = have_nodes_failed(&judged);
-            run_pool::discard(&judged);
-            Ok((has_failed, judged))
+            self.run_until_deadline(Strategy::Calibration, Job::new(plan, text.clone())).await
         };
-        let (has_failed, with_them) = run(plan.covered_functions.clone())?;
-        self.note_survival(&with_them);
-        if !has_failed || run(None)?.1.exit != Exit::AsExpected {
+        let Some(with_them) = run(plan.covered_functions.clone()).await? else { return Ok(false) };
+        self.note_survival(&with_them.judged);
+        if !have_nodes_failed(&with_them.judged)
+            || run(None).await?.is_none_or(|run| run.judged.exit != Exit::AsExpected)
+        {
             return Ok(false);
         }
-        let mut state = self.state();
-        if !std::mem::replace(&mut state.lacks_function_coverage, true) {
-            state.banned.push(STALL_THREAD);
-            state.summary.functions = Default::default();
-            state.summary.scope.exclude_function_coverage(HARMFUL.to_owned());
-            state.summary.scope.exclude_faults(&[STALL_THREAD], Lack::Other, HARMFUL);
+        if !is_known() {
+            self.give_up_functions(Some(HARMFUL.to_owned()));
+            self.state().banned.push(STALL_THREAD);
+            self.state().summary.scope.exclude_faults(&[STALL_THREAD], Lack::Other, HARMFUL);
         }
         Ok(true)
     }

@@ -7,15 +7,14 @@
 use episodes::episode::Episode;
 use episodes::leaks::DECIDING_CYCLES;
 use episodes::run_pool;
-use judge::{Check, Judged};
+use episodes::strategy::Strategy;
+use episodes::workers::{Job, Run};
 use rundir::plan::{Demands, Plan};
-use runs::Supervision;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
-use super::Searching;
-use super::workers::HealingWatch;
-use crate::schedule::Purpose;
+use super::Hunt;
+use super::outcome::Purpose;
 
 /// The fewest cycles leave room for skipped faults. With time to spare, more cycles show the bounds of larger caches.
 const CYCLES_MIN: f64 = DECIDING_CYCLES as f64 * 1.25;
@@ -23,16 +22,15 @@ const CYCLES_MAX: f64 = 4.0 * CYCLES_MIN;
 /// The long episode takes this share of the time that is left, unless it has to take more.
 const TIME_SHARE: f64 = 0.5;
 
-impl Searching<'_> {
+impl Hunt<'_> {
     /// Runs the long episode, if this run is the first to show a growth.
-    pub(super) fn confirm_growth(&self, plan: &Plan, judged: &Judged) -> Result<(), Failure> {
+    pub(super) async fn confirm_growth(&self, Run { plan, judged, .. }: &Run) -> Result<(), Failure> {
         let subject = self.search.subject;
         let awaits_it = self.state().summary.leaks.awaits_longer_run(judged);
         let Some(check) = judged.exercised.leaks.as_ref().filter(|_| awaits_it) else { return Ok(()) };
         let cycles = (check.cycles + 1) as f64;
         let cycle_seconds = judged.lasted as f64 / 1e9 / f64::from(plan.suite.system.speed) / cycles;
-        let seconds =
-            self.search.limit.saturating_sub(self.search.start.elapsed()).as_secs_f64() * TIME_SHARE;
+        let seconds = self.search.limit.saturating_sub(self.workers.now()).as_secs_f64() * TIME_SHARE;
         let wanted = match seconds / cycle_seconds {
             fitting if subject.fails_on_leaks => fitting.clamp(CYCLES_MIN, CYCLES_MAX),
             fitting if fitting >= CYCLES_MIN => CYCLES_MIN,
@@ -44,11 +42,13 @@ impl Searching<'_> {
         let Some(Episode { suite, text }) = longer else { return Ok(()) };
         let demands = Demands { is_kept_suite: false, ..plan.demands };
         let plan = Plan { demands, ..run_pool::plan(suite, plan.seed)? };
-        let is_cancelled =
-            || self.is_decided() || self.is_past_deadline() || (!subject.fails_on_leaks && self.is_over());
-        let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
-        let long = self.search.pool.run(&plan, &text, supervision, &HealingWatch::default())?;
-        self.take(&plan, &text, &Purpose::Search, &long)?;
+        let job = Job::new(plan, text);
+        let long = match subject.fails_on_leaks {
+            true => self.run_until_deadline(Strategy::Leaks, job).await?,
+            false => self.measure(Strategy::Findings, job).await?,
+        };
+        let Some(long) = long else { return Ok(()) };
+        self.take(&long, &Purpose::Search(Strategy::Leaks)).await?;
         if judged.exit == Exit::AsExpected && !self.state().summary.refers_to(judged) {
             run_pool::discard(judged);
         }

@@ -1,41 +1,52 @@
 //! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
 //!
-//! `schedule` chooses each episode, `workers` runs it, `outcome` adds it to the result, `speed_check` tries findings at 1x,
-//! `reliability` makes them come back, `functions` notes the code that was reached, `deadline` keeps all that within the limit, and `writer` keeps the files up to date.
+//! Start reading at `scheduler`. It serves the tasks of `calibration`, `episode` and `investigation`. `choice` says what an episode
+//! is about, `outcome` adds it to the result, `deadline` keeps all work within `--for`, and `writer` keeps the files up to date.
 //!
-//! Invariant: an episode that was cut off counts only if its closed files prove a violation. A finding is on disk before anything
-//! else is done about it.
+//! Invariant: a finding is on disk before anything else is done about it.
 
+mod calibration;
+mod choice;
 mod deadline;
+mod episode;
+mod failover;
 mod functions;
+mod investigation;
 mod long_episode;
 mod outcome;
-mod rates;
-mod reliability;
 mod saved_clusters;
+mod scheduler;
+mod speed;
 mod speed_check;
 mod trials;
-mod workers;
 mod writer;
 
+use std::cell::{Cell, RefCell, RefMut};
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
 
 use episodes::coverage::Coverage;
 use episodes::exercised::ExercisedTotals;
 use episodes::leaks::LeakTotals;
-use episodes::load::Load;
 use episodes::options::SearchOptions;
 use episodes::run_pool::RunPool;
 use episodes::scope::Scope;
 use episodes::situations::choice::Offer;
 use episodes::subject::{FaultSource, Subject};
+use episodes::workers::{Capacity, Executor, Workers};
+use runs::Runner;
+use runs::failover::Cache;
 use runs::part::Part;
 use suite::Language;
-use tempfile::TempPath;
 use util::exit::Failure;
 
+use self::calibration::Measurements;
+use self::choice::Choices;
+use self::episode::KnownSymptoms;
+use self::functions::Breakpoints;
+use self::scheduler::Scheduler;
+use self::speed::SpeedAdjustment;
 use self::writer::Writer;
 use crate::accepted::Accepted;
 use crate::found::{self, KeptSuite};
@@ -44,19 +55,23 @@ use crate::lifecycle::{FailureRate, Review};
 use crate::results::ResultFile;
 use crate::state::State;
 use crate::summary::{FORMAT, KeptGoing, Summary};
-use crate::true_speed;
+use crate::text::progress;
+
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+/// How often the result on disk gets the newest counts. A finding is saved at once.
+const SAVE_INTERVAL: Duration = Duration::from_secs(3);
 
 /// What one search looks at, and for how long.
 pub struct Search<'a> {
     pub subject: &'a Subject,
-    pub options: &'a SearchOptions,
+    pub options: &'static SearchOptions,
     /// The name of the subject in the result.
     pub name: &'a str,
-    /// The known findings, and the fingerprint of the store.
-    pub retests: Retests,
+    /// The speed of the clocks, if the user has fixed it.
+    pub speed: Option<u32>,
+    /// Where failover times are saved. Without it, the search takes no fingerprint of the store, and so can prove no fix.
+    pub cache: Option<Cache<'a>>,
     pub pool: &'a RunPool,
-    /// The limit counts from here.
-    pub start: Instant,
     pub limit: Duration,
     /// The seed of the first episode. The others count up from it.
     pub seed: u64,
@@ -71,97 +86,70 @@ pub struct Search<'a> {
     pub keep_going: Option<&'a Accepted>,
     /// What earlier hunts have tried.
     pub coverage: Coverage,
-    /// Whether it runs more episodes than the pool's jobs, while the processors have time for them.
-    pub fills_host: bool,
-    /// Whether it makes the suites that it has kept reliable at its end, and measures how often they fail.
-    pub measures_rates: bool,
+    /// How many runs go on side by side.
+    pub capacity: Capacity,
+    /// Whether it makes the suites of new findings reliable, and measures how often they fail.
+    pub reduces_findings: bool,
     /// Whether episodes note which functions of the store they reach.
     pub covers_functions: bool,
     /// The language of what it prints while it runs.
     pub language: Language,
+    /// Prints a line for the user.
+    pub note: &'a dyn Fn(&str),
 }
 
-struct Searching<'a> {
+/// A search while it runs. All its tasks share it, on one thread, and none of them keeps a cell borrowed while it waits.
+struct Hunt<'a> {
     search: &'a Search<'a>,
+    workers: Workers<'a>,
+    /// The subject with the measurements so far, and with the speed of the next episodes.
+    subject: RefCell<Arc<Subject>>,
     offer: Offer,
-    /// The subject at 1x.
-    slowed: Subject,
-    state: Mutex<State>,
-    /// It is locked only while `state` is.
-    writer: Mutex<Writer<'a>>,
-    load: Mutex<Load>,
-    /// The load since the search began, and that time.
-    search_load: (Load, Instant),
-    /// The file that tells episodes which functions were reached before.
-    covered: Option<TempPath>,
+    state: RefCell<State>,
+    writer: RefCell<Writer<'a>>,
+    /// Whether the store is identified, and measured well enough for episodes.
+    has_begun: Cell<bool>,
+    measurements: RefCell<Measurements>,
+    /// It notes the code that the measurements load, so that they are not reused after a change of that code.
+    measuring_runner: Runner,
+    choices: RefCell<Choices>,
+    known: KnownSymptoms,
+    speed_adjustment: Cell<SpeedAdjustment>,
+    breakpoints: Breakpoints,
 }
 
 impl Search<'_> {
-    /// Searches, and keeps `result` up to date. `progress` gets the state a few times a second. `Err` if no episode can be run.
+    /// Searches, and keeps `result` up to date. `Err` if no episode can be run.
+    ///
+    /// A few times a second, `progress` gets the result so far, and the step of the calibration or the reducer if there is one.
     pub fn run(
         &self,
+        executor: &mut dyn Executor,
         result: Option<&mut ResultFile>,
-        mut progress: impl FnMut(&Summary),
+        mut progress: impl FnMut(&Summary, Option<String>),
     ) -> Result<Summary, Failure> {
-        let mut slowed = Subject { first_run: None, ..self.subject.clone() };
-        slowed.set_speed(1);
-        let offer = Offer::of(self.subject);
-        let state = State {
-            summary: self.empty_summary(&offer),
-            coverage: self.coverage.clone(),
-            retests: self.retests.clone(),
-            ..State::default()
-        };
-        let mut searching = Searching {
-            search: self,
-            offer,
-            slowed,
-            state: Mutex::new(state),
-            writer: Mutex::new(Writer::new(self, result)),
-            load: Mutex::new(Load::from_now()),
-            search_load: (Load::from_now(), Instant::now()),
-            covered: functions::covered_file(self),
-        };
-        searching.save_progress(&searching.state());
-        if let Some(first) = &self.subject.first_run {
-            searching.take_first_run(first)?;
-        }
-        loop {
-            searching.run_workers(&mut progress);
-            searching.make_reliable_early();
-            progress(&searching.progress());
-            let deadline = searching.deadline().min(Instant::now() + true_speed::LIMIT);
-            while let Some(finding) = searching.next_to_try(deadline) {
-                searching.try_at_true_speed(&finding, deadline);
+        let hunt = Hunt::new(self, executor, result);
+        let (mut next_save, mut next_progress) = (Duration::ZERO, Duration::ZERO);
+        Scheduler::new(&hunt).run(|| {
+            let now = hunt.workers.now();
+            if now >= next_save {
+                next_save = now + SAVE_INTERVAL;
+                hunt.save_progress();
             }
-            if searching.is_over() || self.pool.is_interrupted() {
-                break;
+            if now >= next_progress {
+                next_progress = now + PROGRESS_INTERVAL;
+                progress(&hunt.progress(), hunt.step());
             }
-        }
-        let (interrupted, seconds) = (self.pool.is_interrupted(), self.start.elapsed().as_secs_f64());
-        searching.make_reliable();
-        progress(&searching.progress());
-        let mut state = searching.state();
-        let mut summary = Summary { interrupted, seconds, ..searching.snapshot(&state) };
-        match state.take_failure() {
-            Some(failure) if summary.findings.is_empty() => return Err(failure),
-            Some(failure) => summary.remarks.push(format!("the hunt ended early: {}", failure.message)),
-            None => {}
-        }
-        self.record_states(&mut summary);
-        if !interrupted {
-            searching.list_unfinished_work(&mut summary);
-        }
-        searching.writer().save(&mut summary, &state.occurrences);
-        Ok(summary)
+        });
+        progress(&hunt.progress(), None);
+        hunt.conclude()
     }
 
-    fn record_states(&self, summary: &mut Summary) {
+    fn record_states(&self, summary: &mut Summary, retests: &Retests) {
         for kept in self.kept {
             let reviews = summary.earlier.iter().filter(|review| review.suite.as_ref() == Some(&kept.file));
             if let Some(state) = reviews.map(Review::state).min()
-                && let Err(error) =
-                    found::record_state(kept, state, self.retests.store(), self.retests.started)
+                && let Err(error) = found::record_state(kept, state, retests.store(), retests.started)
             {
                 summary
                     .remarks
@@ -170,7 +158,7 @@ impl Search<'_> {
         }
     }
 
-    fn empty_summary(&self, offer: &Offer) -> Summary {
+    fn empty_summary(&self, subject: &Subject, offer: &Offer) -> Summary {
         let kept_going = self.keep_going.map(|accepted| KeptGoing {
             accepted: Vec::new(),
             file: accepted.file.display().to_string(),
@@ -179,75 +167,175 @@ impl Search<'_> {
         Summary {
             format: FORMAT,
             subject: self.name.to_owned(),
-            fingerprint: Some(self.retests.store().to_owned()),
-            started: Some(self.retests.started),
             parts: vec![(self.part.index(), self.part.count())],
-            reached: self.subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect(),
+            reached: subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect(),
             next_seed: self.seed,
             seed: Some(self.seed),
-            exercised: Some(ExercisedTotals { needs: self.subject.needs(), ..ExercisedTotals::default() }),
-            remarks: self.subject.remarks.clone(),
-            scope: Scope::of(self.subject, offer),
-            leaks: LeakTotals { is_failure: self.subject.fails_on_leaks, ..LeakTotals::default() },
-            coverage: Coverage {
-                calibration: self.subject.calibration.clone(),
-                situations: offer.unreached(),
-                ..Coverage::default()
-            },
+            exercised: Some(ExercisedTotals { needs: subject.needs(), ..ExercisedTotals::default() }),
+            scope: Scope::of(subject, offer),
+            leaks: LeakTotals { is_failure: subject.fails_on_leaks, ..LeakTotals::default() },
+            coverage: Coverage { situations: offer.unreached(), ..Coverage::default() },
             kept_going,
             ..Summary::default()
         }
     }
 }
 
-impl<'a> Searching<'a> {
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+impl<'a> Hunt<'a> {
+    fn new(
+        search: &'a Search<'a>,
+        executor: &'a mut dyn Executor,
+        result: Option<&'a mut ResultFile>,
+    ) -> Self {
+        let mut subject = search.subject.clone();
+        if subject.failover_ns == 0 {
+            subject.set_failover(None);
+            subject.value_range = subject.stated_value_range().unwrap_or_default();
+        }
+        subject.set_speed(search.given_speed().unwrap_or(1));
+        subject.has_given_speed = search.given_speed() > Some(1);
+        let offer = Offer::of(&subject);
+        let summary = search.empty_summary(&subject, &offer);
+        Self {
+            search,
+            workers: Workers::new(executor, search.capacity),
+            subject: RefCell::new(Arc::new(subject)),
+            offer,
+            state: RefCell::new(State { summary, coverage: search.coverage.clone(), ..State::default() }),
+            writer: RefCell::new(Writer::new(search, result)),
+            has_begun: Cell::default(),
+            measurements: RefCell::default(),
+            measuring_runner: search.pool.runner.noting_late_code(),
+            choices: RefCell::default(),
+            known: KnownSymptoms::of_earlier_hunts(search),
+            speed_adjustment: Cell::default(),
+            breakpoints: Breakpoints::new(search),
+        }
     }
 
-    fn writer(&self) -> MutexGuard<'_, Writer<'a>> {
-        self.writer.lock().unwrap_or_else(PoisonError::into_inner)
+    fn state(&self) -> RefMut<'_, State> {
+        self.state.borrow_mut()
+    }
+
+    fn measured(&self) -> RefMut<'_, Measurements> {
+        self.measurements.borrow_mut()
+    }
+
+    fn subject(&self) -> Arc<Subject> {
+        Arc::clone(&self.subject.borrow())
+    }
+
+    fn change_subject(&self, change: impl FnOnce(&mut Subject)) {
+        change(Arc::make_mut(&mut self.subject.borrow_mut()));
+    }
+
+    fn note(&self, line: &str) {
+        (self.search.note)(line);
+    }
+
+    fn remark(&self, remark: impl Into<String>) {
+        self.state().summary.remarks.push(remark.into());
+    }
+
+    /// Identifies the store, and reads what is known about its findings. Before the first run, the fingerprint would cost a start of
+    /// the cluster, so this waits for the calibration.
+    fn begin_search(&self) {
+        if self.has_begun.replace(true) {
+            return;
+        }
+        let Search { subject, pool, name, kept, cache, .. } = *self.search;
+        let system = &subject.suite().system;
+        let store = cache.map(|_| {
+            let provisional =
+                pool.runner.provisional_fingerprint(system).filter(|_| self.workers.is_closed());
+            provisional.unwrap_or_else(|| pool.runner.fingerprint(system))
+        });
+        let hunted = (subject.faults == FaultSource::AsWritten).then(|| subject.suite());
+        self.state().retests = Retests::new(name, store.unwrap_or_default(), kept, hunted, pool);
+    }
+
+    /// Whether more episodes could not change the verdict, or are not wanted.
+    fn is_decided(&self) -> bool {
+        let state = self.state();
+        (self.search.keep_going.is_none() && !state.occurrences.is_empty())
+            || self.search.episodes_max.is_some_and(|most| state.summary.episodes >= most)
+            || state.failure.is_some()
     }
 
     /// The result so far. Accepted findings are still among its findings.
-    fn snapshot(&self, state: &State) -> Summary {
+    fn snapshot(&self) -> Summary {
+        let (calibration, state) = (self.calibration(), self.state());
         let (earlier, observations) = state.retests.conclude(&state.occurrences, self.search.keep_going);
+        let spent = self.workers.spent(Duration::ZERO);
         let mut summary = Summary {
-            seconds: self.search.start.elapsed().as_secs_f64(),
+            seconds: self.workers.now().as_secs_f64(),
+            worker_seconds: spent
+                .iter()
+                .map(|(strategy, time)| (strategy.id().to_owned(), time.as_secs_f64().ceil() as u64))
+                .collect(),
+            fingerprint: Some(state.retests.store().to_owned()),
+            started: Some(state.retests.started),
             earlier,
             observations,
             left_out: state.summary.scope.ruled_out().faults_left_out(),
             ..state.summary.clone()
         };
+        summary.coverage.calibration = calibration;
+        // Every episode is then a run of the finding's suite. A hunt that stops at its first failure would overrate that.
+        let is_rated_by_episodes =
+            self.search.subject.faults == FaultSource::AsWritten && self.search.keep_going.is_some();
         for finding in &mut summary.findings {
-            finding.rate = state.rates.get(&finding.id()).copied();
-            finding.attempts = state.attempts.get(&finding.id()).copied().unwrap_or(0);
-            // Every episode is a run of its suite. A hunt that stops at its first failure would overrate that.
-            if self.search.subject.faults == FaultSource::AsWritten
-                && self.search.keep_going.is_some()
-                && finding.file.is_none()
-            {
+            if is_rated_by_episodes && finding.file.is_none() {
                 finding.rate = Some(FailureRate { failed: finding.count(), runs: state.own_runs });
             }
+            // Another occurrence may have come at 1x.
+            let is_confirmed = state.is_confirmed(finding);
+            finding.true_speed.take_if(|at_1x| is_confirmed && at_1x.failed == 0);
         }
         summary
     }
 
-    fn save_progress(&self, state: &State) {
-        let mut summary = Summary { interrupted: true, unfinished: true, ..self.snapshot(state) };
-        self.writer().save(&mut summary, &state.occurrences);
+    fn save_progress(&self) {
+        if self.has_begun.get() {
+            let mut summary = Summary { interrupted: true, unfinished: true, ..self.snapshot() };
+            self.writer.borrow_mut().save(&mut summary, &self.state());
+        }
     }
 
-    fn is_decided(&self) -> bool {
-        let state = self.state();
-        (self.search.keep_going.is_none() && !state.occurrences.is_empty())
-            || state.failure.is_some()
-            || self.urgent(&state).is_some()
+    /// The newest counts, with the findings as they are on disk.
+    fn progress(&self) -> Summary {
+        let saved = &self.writer.borrow().saved;
+        Summary {
+            seconds: self.workers.now().as_secs_f64(),
+            findings: saved.findings.clone(),
+            kept_going: saved.kept_going.clone(),
+            earlier: saved.earlier.clone(),
+            ..self.state().summary.clone()
+        }
     }
 
-    fn is_over(&self) -> bool {
-        let episodes = self.state().summary.episodes;
-        let has_enough = self.search.episodes_max.is_some_and(|most| episodes >= most);
-        has_enough || self.is_decided() || self.is_time_over(&self.state())
+    fn step(&self) -> Option<String> {
+        if !self.has_begun.get() {
+            return Some(progress::calibrating(self.subject().start_ns > 0, self.search.language).to_owned());
+        }
+        self.state().investigations.iter().find_map(|investigation| investigation.step.clone())
+    }
+
+    fn conclude(&self) -> Result<Summary, Failure> {
+        self.workers.close(runs::Control::Kill);
+        let failure = self.state().take_failure();
+        match failure {
+            Some(failure) if self.state().occurrences.is_empty() => return Err(failure),
+            Some(failure) => self.remark(format!("the hunt ended early: {}", failure.message)),
+            None => {}
+        }
+        self.begin_search();
+        let mut summary = Summary { interrupted: self.workers.is_interrupted(), ..self.snapshot() };
+        self.search.record_states(&mut summary, &self.state().retests);
+        if !summary.interrupted {
+            self.list_unfinished_work(&mut summary);
+        }
+        self.writer.borrow_mut().save(&mut summary, &self.state());
+        Ok(summary)
     }
 }

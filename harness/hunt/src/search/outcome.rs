@@ -4,23 +4,22 @@ use episodes::coverage::Coverage;
 use episodes::episode::Episode;
 use episodes::grown::Reuse;
 use episodes::run_files;
-use episodes::run_pool::{self, Rate};
+use episodes::run_pool::Rate;
 use episodes::situations::observed;
+use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
-use judge::{Check, Judged, RECOVERS, Required};
-use rundir::audit::START_FILES;
-use rundir::plan::Plan;
+use episodes::workers::{Job, Run};
+use judge::{Judged, RECOVERS, Required};
 use rundir::{Lack, RunRecord};
-use runs::failover::Sample;
+use runs::Control;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
-use super::{Searching, deadline};
-use crate::cause::{Violated, violated_checks};
+use super::{Hunt, deadline};
+use crate::cause::{Violated, rests_on_unconfirmed_outage, violated_checks};
 use crate::finding::Finding;
 use crate::found;
 use crate::lifecycle::retest::Aim;
-use crate::schedule::Purpose;
 use crate::state::State;
 use crate::tally::Finished;
 
@@ -29,105 +28,131 @@ use crate::tally::Finished;
 const STALL_RUNS: usize = 3;
 const NO_TIME_FOR_NEW_RUNS: &str = "the cluster recovered too late once, and no time was left for new runs";
 
-impl Searching<'_> {
-    /// The run of the calibration is an episode only if it has a violation. Its crash points count in any case.
-    pub(super) fn take_first_run(&self, Sample { plan, text, judged, .. }: &Sample) -> Result<(), Failure> {
-        if judged.checks.iter().any(Check::is_unexpected) {
-            return self.take(plan, text, &Purpose::Search, judged);
+/// Why a run was made.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Purpose {
+    /// To see whether the finding of the kept suite in this file is fixed.
+    Retest {
+        file: String,
+        aim: Aim,
+    },
+    Search(Strategy),
+}
+
+impl Purpose {
+    fn kept_file(&self) -> Option<&String> {
+        if let Purpose::Retest { file, .. } = self { Some(file) } else { None }
+    }
+
+    fn strategy(&self) -> Strategy {
+        if let Purpose::Search(strategy) = self { *strategy } else { Strategy::Retests }
+    }
+}
+
+/// Whether the worst violation of a run is an outage that a busy host may have caused.
+pub(super) fn is_unconfirmed_outage(run: &Run) -> bool {
+    run.record
+        .as_ref()
+        .is_some_and(|record| rests_on_unconfirmed_outage(&violated_checks(&run.judged), record))
+}
+
+impl Hunt<'_> {
+    /// Adds an episode to the result.
+    pub(super) async fn take(&self, run: &Run, purpose: &Purpose) -> Result<(), Failure> {
+        if self.is_decided() || self.take_unfinished_recovery(run) || !self.counts(run, purpose) {
+            return Ok(());
         }
-        if let Some(record) = run_files::record(judged) {
-            self.state().add_coverage(Coverage::of_run(plan, &record, &[]));
+        let doubt = if is_unconfirmed_outage(run) { self.doubt_about_stall(run).await? } else { None };
+        if self.is_decided() || self.take_failed_start(&mut self.state(), run, purpose) {
+            return Ok(());
         }
-        run_pool::discard(judged);
+        self.count(run, purpose);
+        self.note_verdict(run, purpose, doubt);
+        if doubt.is_none() {
+            self.add_occurrences(run, self.occurrences_in(run, purpose));
+        }
         Ok(())
     }
 
-    /// Adds an episode to the result.
-    pub(super) fn take(
-        &self,
-        plan: &Plan,
-        text: &str,
-        purpose: &Purpose,
-        judged: &Judged,
-    ) -> Result<(), Failure> {
-        let subject = self.search.subject;
-        let record = run_files::record(judged);
-        // Without its record the run was killed, and its nodes may still have been writing.
-        let run = record.as_ref().map(|record| Violated { subject, plan, judged, record });
-        let violated = if run.is_some() { violated_checks(judged) } else { Vec::new() };
-        let doubt = match violated[..] {
-            [only] if only.name == RECOVERS && !record.as_ref().is_some_and(judge::is_outage_confirmed) => {
-                self.doubt_about_stall(plan, text)?
+    /// Whether a run is an episode. The end of the time is no reason to call one vacuous or undecided.
+    fn counts(&self, run: &Run, purpose: &Purpose) -> bool {
+        let subject = self.subject();
+        let has_tested = run.judged.exit == Exit::AsExpected && !run.judged.exercised.struck.is_empty();
+        match run.status.control {
+            _ if run.plan.suite.system.speed > 1 && self.state().is_slowed => false,
+            _ if run.is_violated() => true,
+            Control::Stop | Control::Kill => false,
+            _ if purpose.strategy() == Strategy::Calibration => {
+                let mut faults = run.judged.exercised.struck.keys();
+                let counts = has_tested
+                    && subject.faults == FaultSource::Patterns
+                    && !faults.any(|fault| subject.without.contains(fault));
+                // Its crash points are of use in any case.
+                if let Some(record) = run.record.as_ref().filter(|_| !counts) {
+                    self.state().add_coverage(Coverage::of_run(&run.plan, record, &[]));
+                }
+                counts
             }
-            _ => None,
-        };
-        // A cancelled run may have written its record, and be killed while its nodes shut down.
-        let was_cancelled = (record.is_none() || judged.exit == Exit::Harness) && self.is_over();
-        let was_cut_off = violated.is_empty() && (was_cancelled || self.search.pool.is_interrupted());
+            Control::EndFaults => {
+                has_tested || !matches!(run.judged.exit, Exit::AsExpected | Exit::Vacuous | Exit::Thresholds)
+            }
+            Control::Continue => true,
+        }
+    }
 
-        let mut state = self.state();
-        if was_cut_off || (self.search.keep_going.is_none() && !state.occurrences.is_empty()) {
-            run_pool::discard(judged);
-            return Ok(());
-        }
-        if self.take_failed_start(&mut state, plan, purpose, judged) {
-            return Ok(());
-        }
-        self.count(&mut state, plan, purpose, judged, record.as_ref());
+    /// `doubt` says why an outage is no finding.
+    fn note_verdict(&self, run: &Run, purpose: &Purpose, doubt: Option<&str>) {
+        let (Run { plan, judged, record, .. }, subject, mut state) = (run, self.search.subject, self.state());
         match purpose {
             _ if doubt.is_some() => {}
             Purpose::Retest { file, aim } => state.retests.observe(Some(file), aim, &plan.suite, judged),
             _ if subject.faults == FaultSource::AsWritten => {
                 state.retests.observe(None, &Aim::Own, &plan.suite, judged);
-                state.own_runs += u64::from(!violated.is_empty() || judged.has_passed(&Required::verdict()));
+                state.own_runs += u64::from(run.is_violated() || judged.has_passed(&Required::verdict()));
             }
             _ => {}
         }
         if judged.has_passed(&Required::all_verdicts(judged)) {
             state.passed_classes.push(judged.exercised.classes.keys().cloned().collect());
+            state.endings.extend(run.status.healing_began.map(|began| self.workers.now() - began));
         }
-        if violated.is_empty() {
+        if !run.is_violated() {
             state.count_failure(judged);
         }
         if doubt == Some(NO_TIME_FOR_NEW_RUNS) {
             let is_still_down = record.as_ref().is_some_and(has_never_recovered);
-            deadline::add_unfinished_recovery(&mut state.summary, judged, is_still_down);
+            deadline::add_unfinished_recovery(&mut state.summary, run, is_still_down);
             *state.summary.undecided.entry(NO_TIME_FOR_NEW_RUNS.to_owned()).or_default() += 1;
         } else if let Some(doubt) = doubt {
-            state.add_undecided(doubt, judged);
-        } else if let Some(run) = run
-            && !violated.is_empty()
+            state.add_undecided(doubt, run);
+        } else if !run.is_violated()
+            && matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
         {
-            self.take_violation(&mut state, &run, text, purpose);
-        } else if matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
-        {
-            state.add_undecided(&judged.headline, judged);
-        } else if !state.summary.refers_to(judged) {
-            run_pool::discard(judged);
+            state.add_undecided(&judged.headline, run);
         }
-        Ok(())
+        if state.summary.refers_to(judged) {
+            run.keep();
+        }
     }
 
     /// Deals with an episode whose cluster did not come up for a reason that the hunt can avoid. False for any other episode.
-    fn take_failed_start(&self, state: &mut State, plan: &Plan, purpose: &Purpose, judged: &Judged) -> bool {
-        let subject = self.search.subject;
+    fn take_failed_start(&self, state: &mut State, run: &Run, purpose: &Purpose) -> bool {
+        let (Run { plan, judged, .. }, subject) = (run, &*self.subject());
         if judged.exit == Exit::Usage && plan.suite.start_files().is_some() {
             // That says nothing about the store file or the speed. Its files may be at fault, so the run is kept.
-            if *purpose == Purpose::Search {
+            if purpose.kept_file().is_none() {
                 state.reuse = Reuse::Untried;
             }
             state.summary.episodes += 1;
-            state.add_undecided("the cluster did not come up from the files of an earlier episode", judged);
+            state.add_undecided("the cluster did not come up from the files of an earlier episode", run);
             return true;
         }
         if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
             // The store may need more true time to start.
-            run_pool::discard(judged);
             state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
             return true;
         }
         if let Some(why) = &judged.unavailable {
-            run_pool::discard(judged);
             state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
             return true;
         }
@@ -135,23 +160,21 @@ impl Searching<'_> {
     }
 
     /// Adds an episode to the totals and to the coverage.
-    fn count(
-        &self,
-        state: &mut State,
-        plan: &Plan,
-        purpose: &Purpose,
-        judged: &Judged,
-        record: Option<&RunRecord>,
-    ) {
-        let subject = self.search.subject;
-        let reached = record.filter(|_| subject.faults == FaultSource::Patterns).map(|record| {
-            observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
-        });
+    fn count(&self, run: &Run, purpose: &Purpose) {
+        let (Run { plan, judged, .. }, record) = (run, run.record.as_ref());
+        let (subject, mut state) = (self.search.subject, self.state());
+        // The situations are defined in failover times, which a measurement does not know.
+        let is_measurement = purpose.strategy() == Strategy::Calibration;
+        let reached =
+            record.filter(|_| subject.faults == FaultSource::Patterns && !is_measurement).map(|record| {
+                observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
+            });
         let reached = reached.unwrap_or_default();
         Finished {
             suite: &plan.suite,
             faults: subject.faults,
             is_retest: purpose.kept_file().is_some(),
+            is_measurement,
             judged,
             record,
             reached: &reached,
@@ -171,29 +194,41 @@ impl Searching<'_> {
         }
     }
 
-    /// `text` is the suite of the run.
-    fn take_violation(&self, state: &mut State, run: &Violated<'_>, text: &str, purpose: &Purpose) {
-        let mut occurrences = run.occurrences(self.search.start.elapsed().as_secs_f64());
-        if let Some(kept) = self.search.kept.iter().find(|kept| purpose.kept_file() == Some(&kept.file)) {
-            let id = found::id_of(kept.file.as_ref());
-            let causes = occurrences.iter_mut().filter_map(|one| one.cause.as_mut());
-            causes.for_each(|cause| cause.adopt(&id, kept.header.proven_needs.as_ref()));
+    /// The occurrences of findings in a run, each with its suite.
+    pub(super) fn occurrences_in(&self, run: &Run, purpose: &Purpose) -> Vec<Finding> {
+        let Some(record) = run.record.as_ref().filter(|_| run.is_violated()) else { return Vec::new() };
+        let violated =
+            Violated { subject: self.search.subject, plan: &run.plan, judged: &run.judged, record };
+        let seconds = self.workers.now().as_secs_f64();
+        let has_gone_on = purpose.kept_file().is_none()
+            && violated_checks(&run.judged).iter().any(|check| !self.known.ends_episode(check));
+        let mut occurrences =
+            if has_gone_on { violated.separate_occurrences(seconds) } else { violated.occurrences(seconds) };
+        let kept = self.search.kept.iter().find(|kept| purpose.kept_file() == Some(&kept.file));
+        for cause in occurrences.iter_mut().filter_map(|occurrence| occurrence.cause.as_mut()) {
+            cause.found_by = Some(purpose.strategy().id().to_owned());
+            if let Some(kept) = kept {
+                cause.adopt(&found::id_of(kept.file.as_ref()), kept.header.proven_needs.as_ref());
+            }
         }
-        let named = self.with_stalled_places(&run.plan.suite, run.record);
-        let (suite, text) = named.as_ref().map_or((&run.plan.suite, text), |one| (&one.suite, &one.text));
-        let with_suite = |one| Finding { suite: text.to_owned(), file: purpose.kept_file().cloned(), ..one };
-        self.add_occurrences(state, occurrences.into_iter().map(with_suite).collect(), suite);
-        self.save_progress(state);
+        let text =
+            self.with_stalled_places(&run.plan.suite, record).map_or(run.text.clone(), |named| named.text);
+        let with_suite =
+            |occurrence| Finding { suite: text.clone(), file: purpose.kept_file().cloned(), ..occurrence };
+        occurrences.into_iter().map(with_suite).collect()
     }
 
     /// The episode that names the places which a run has drawn for its stalls. `None` if it has drawn none.
-    pub(super) fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
+    fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
         let subject = Some(self.search.subject).filter(|subject| subject.faults != FaultSource::AsWritten)?;
         let places = Vec::from_iter(record.stalled_places.keys().cloned());
         Episode::of(&shrink::stalls::only_at(suite, &places)?, subject).ok()
     }
 
-    fn add_occurrences(&self, state: &mut State, mut occurrences: Vec<Finding>, suite: &Suite) {
+    pub(super) fn add_occurrences(&self, run: &Run, mut occurrences: Vec<Finding>) {
+        if occurrences.is_empty() {
+            return;
+        }
         if self.search.keep_going.is_none() {
             let anomaly = occurrences.iter().filter_map(|one| one.cause.as_ref()?.anomaly).max();
             occurrences.truncate(1);
@@ -202,21 +237,23 @@ impl Searching<'_> {
                 .filter_map(|one| one.cause.as_mut())
                 .for_each(|cause| cause.anomaly = anomaly);
         }
-        for finding in occurrences {
-            self.writer().add_run(&finding.directory);
-            // The simpler suites of the finding outlive the saved cluster.
-            let mut suite = suite.clone();
-            suite.relocate_start_files(finding.directory().join(START_FILES));
-            state.add_occurrence(finding, &suite, self.search.subject, &self.search.options.findings);
+        self.writer.borrow_mut().add_run(run);
+        for occurrence in occurrences {
+            if let Some(check) = occurrence.main_check().filter(|_| self.search.keep_going.is_some()) {
+                self.known.add(check);
+            }
+            self.state().add_occurrence(occurrence);
         }
+        self.save_progress();
     }
 
     /// Why an episode that only failed to recover is no finding. `None` if it is one.
-    fn doubt_about_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, Failure> {
-        let plans = vec![plan.clone(); STALL_RUNS];
-        let runs = self.search.pool.repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| {
-            self.is_decided() || self.is_past_deadline()
-        })?;
+    async fn doubt_about_stall(&self, run: &Run) -> Result<Option<&'static str>, Failure> {
+        let mut plan = run.plan.clone();
+        // Any outage answers the question, whatever would have ended it.
+        plan.demands.confirmed_outage = false;
+        let job = |_| Job::new(plan.clone(), run.text.clone()).ending_at(|_| false);
+        let runs = self.workers.repeat(STALL_RUNS, job, |runs| Rate::of(RECOVERS, runs).failed > 0).await?;
         Ok(match Rate::of(RECOVERS, &runs) {
             rate if rate.failed > 0 => None,
             _ if runs.len() < STALL_RUNS => Some(NO_TIME_FOR_NEW_RUNS),

@@ -1,180 +1,118 @@
-//! Runs the suites that are tried for a finding, as many at a time as the host can take.
+//! Tells the reducer whether a new run shows the finding that it works on.
 //!
-//! Invariant: a run counts as a failure only if it has the symptom of that finding, and is neither accepted nor another known one.
+//! Invariant: a run counts as a failure only if it has the symptom of that finding, and is not another known one. A stale read never
+//! takes the place of a lost write.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::time::Instant;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use episodes::episode::Episode;
-use episodes::load::Load;
-use episodes::run_files;
-use episodes::run_pool::{self, RunPool};
-use judge::{Check, Judged, RECOVERS, Required};
+use episodes::run_pool::{self, Rate};
+use episodes::strategy::Strategy;
+use episodes::workers::{Job, Run};
+use judge::{NODES_STAY_UP, Required};
 use nemesis::traits::FaultClass;
-use report::Silent;
-use rundir::plan::Plan;
-use rundir::{Phase, RunRecord};
-use runs::Supervision;
-use shrink::replay;
-use suite::Suite;
+use rundir::Phase;
+use shrink::{Draft, Outcome, Purpose, Sought, replay};
+use util::exit::Failure;
 
-use super::Searching;
-use crate::cause::{Cause, Violated, is_read_check};
+use super::{Hunt, outcome};
+use crate::cause::{Cause, is_read_check, symptom_of};
 use crate::finding::Finding;
-use crate::found;
-use crate::reproduce::{Example, Outcome, Trials, Until};
+use crate::found::{self, KeptSuite};
 
-/// The share of the processors that the runs of a batch should keep busy. Its last runs leave some of them idle.
-const BUSY_SHARE: f64 = 0.7;
-
-/// The seeds of the runs begin this far after that of the finding. Those of its failure rate come before.
-const SEED_DISTANCE: u64 = 100;
-
-/// The runs for one finding.
-pub(super) struct Runs<'a, 's> {
-    searching: &'a Searching<'s>,
-    cause: &'a Cause,
-    /// What a run without the finding must have judged. Otherwise it does not show that a missing fault was needed.
-    required: Required,
-    end: Instant,
-    seed: AtomicU64,
+pub(super) struct SameFinding<'h, 'a> {
+    hunt: &'h Hunt<'a>,
+    /// The number of its investigation.
+    number: usize,
+    finding: &'h Finding,
+    cause: &'h Cause,
+    /// The occurrences in the failing runs, by their directories.
+    failures: RefCell<BTreeMap<PathBuf, Finding>>,
 }
 
-impl Searching<'_> {
-    /// The pool with as many jobs as the host has room for.
-    pub(super) fn wide_pool(&self) -> RunPool {
-        let pool = self.search.pool;
-        let mut state = self.state();
-        let (load, since) = &self.search_load;
-        // An early finding has left the search no time to fill the host, so the room follows from what an episode has cost.
-        let side_by_side = state.episode_time.div_duration_f64(since.elapsed());
-        let jobs = *state.room_for_runs.get_or_insert_with(|| room_for(side_by_side, load));
-        RunPool { jobs: jobs.clamp(pool.jobs, self.jobs_max()), ..pool.clone() }
-    }
-}
-
-/// How many runs the host can take at a time, if this many have caused a load.
-fn room_for(runs: f64, load: &Load) -> usize {
-    (runs * BUSY_SHARE / load.share()).round() as usize
-}
-
-/// For how long the faults of a run went on, until this time at most.
-fn exposure_ns(record: &RunRecord, until: Option<u64>) -> u64 {
-    let start = |phase| run_files::start_of(phase, record);
-    let end = until.into_iter().chain(start(Phase::Healing)).min().unwrap_or(0);
-    end.saturating_sub(start(Phase::Faults).unwrap_or(0))
-}
-
-impl Trials for Runs<'_, '_> {
-    fn has_time(&self) -> bool {
-        Instant::now() < self.end
-            && self.searching.state().blamed_meanwhile.is_none()
-            && !self.searching.search.pool.is_interrupted()
+impl<'h, 'a> SameFinding<'h, 'a> {
+    pub(super) fn new(hunt: &'h Hunt<'a>, number: usize, finding: &'h Finding, cause: &'h Cause) -> Self {
+        Self { hunt, number, finding, cause, failures: RefCell::default() }
     }
 
-    fn run(&self, suites: &[Suite], until: Until) -> Vec<Outcome> {
-        let failed: Mutex<Vec<usize>> = Mutex::default();
-        let failed = || failed.lock().unwrap_or_else(PoisonError::into_inner);
-        let work = |at: usize, suite: &Suite, _: &dyn Fn(String)| {
-            let is_cancelled = || !self.has_time() || until.is_met(suites, &failed(), at);
-            let outcome = if is_cancelled() { None } else { self.run_one(suite, &is_cancelled) };
-            failed().extend(matches!(outcome, Some(Outcome::Failed(_))).then_some(at));
-            outcome.unwrap_or(Outcome::Unknown)
-        };
-        let (pool, load) = (self.searching.wide_pool(), Load::from_now());
-        let mut outcomes = pool.runner.in_order(pool.jobs, suites, work, |_| ());
-        if suites.len() >= pool.jobs {
-            self.searching.state().room_for_runs = Some(room_for(pool.jobs as f64, &load));
-        }
-        outcomes.resize_with(suites.len(), || Outcome::Unknown);
-        outcomes
-    }
-}
-
-impl<'a, 's> Runs<'a, 's> {
-    pub(super) fn of(
-        searching: &'a Searching<'s>,
-        finding: &Finding,
-        cause: &'a Cause,
-        end: Instant,
-    ) -> Self {
-        let required = finding.required.as_ref().map(Required::of_checks_alone).unwrap_or_default();
-        Self {
-            searching,
-            cause,
-            required,
-            end,
-            seed: AtomicU64::new(finding.seed.wrapping_add(SEED_DISTANCE)),
-        }
+    pub(super) fn example(&self, run: &Path) -> Option<Finding> {
+        self.failures.borrow().get(run).cloned()
     }
 
-    /// `None` if the run says nothing about the finding.
-    fn run_one(&self, suite: &Suite, is_cancelled: &(dyn Fn() -> bool + Sync)) -> Option<Outcome> {
-        let search = self.searching.search;
-        let Episode { suite, text } = Episode::of(suite, search.subject).ok()?;
-        let mut plan = run_pool::plan(suite, self.seed.fetch_add(1, Ordering::SeqCst)).ok()?;
-        plan.demands.may_lack_audit = true;
-        // A fault that has no effect without another one shows that the other one is needed.
-        plan.suite.thresholds.retain(|bound| bound.measure != "faults_installed");
-        // Only the final reads tell a lost write from a stale read.
-        let needs_final_reads = self.cause.has_lost_data();
-        let is_sought =
-            |check: &Check| check.is_unexpected() && !(needs_final_reads && is_read_check(&check.name));
-        let judged = search
-            .pool
-            .run(&plan, &text, Supervision { is_cancelled, is_sought: &is_sought }, &Silent)
-            .ok()?;
-        if let Some(example) = self.example(&plan, &text, &judged) {
-            // The writer removes the run, unless it becomes the example of the finding.
-            self.searching.writer().add_run(&example.finding.directory);
-            return Some(Outcome::Failed(Box::new(example)));
-        }
-        let has_passed = !is_cancelled() && judged.has_passed(&self.required.clone().fitted_to(&plan.suite));
-        let record = run_files::record(&judged).filter(|_| has_passed);
-        run_pool::discard(&judged);
-        Some(Outcome::Passed { exposure_ns: exposure_ns(&record?, None) })
-    }
-
-    /// The occurrence of the finding in a run.
-    fn example(&self, plan: &Plan, text: &str, judged: &Judged) -> Option<Example> {
-        let search = self.searching.search;
-        let record = run_files::record(judged).filter(|_| judged.checks.iter().any(Check::is_unexpected))?;
-        let occurrences =
-            Violated { subject: search.subject, plan, judged, record: &record }.occurrences(0.0);
-        // A busy host can delay a recovery, too.
-        let is_solid =
-            |one: &Finding| one.main_check() != Some(RECOVERS) || judge::is_outage_confirmed(&record);
-        let mut finding = occurrences
-            .into_iter()
-            .filter(is_solid)
-            .find(|one| one.cause.as_ref().is_some_and(|cause| self.is_alike(cause)))?;
-        let violated = judged.checks.iter().filter(|check| check.is_unexpected());
-        let violated_at = violated.filter_map(|check| replay::time_of(check, Some(&record))).min();
-        let named = self.searching.with_stalled_places(&plan.suite, &record);
-        finding.suite = named.map_or_else(|| text.to_owned(), |episode| episode.text);
-        Some(Example { finding, exposure_ns: exposure_ns(&record, violated_at), lines: record.stalled_lines })
+    /// The fewest of these classes of faults that any run has needed. A race also shows without its stall now and then, so that stays.
+    pub(super) fn fewest_needs(&self, classes: &BTreeSet<String>) -> BTreeSet<String> {
+        let failures = self.failures.borrow();
+        let causes = failures.values().filter_map(|failure| failure.cause.as_ref()).chain([self.cause]);
+        let fewest = causes
+            .map(|cause| &cause.needs)
+            .filter(|needs| needs.is_subset(classes))
+            .min_by_key(|needs| needs.len());
+        fewest.unwrap_or(classes).iter().chain(classes.get(FaultClass::STALL.id)).cloned().collect()
     }
 
     fn is_alike(&self, cause: &Cause) -> bool {
-        let search = self.searching.search;
-        let is_known = |kept: &found::KeptSuite| {
-            found::id_of(kept.file.as_ref()) == cause.id && cause.id != self.cause.id
-        };
-        let Some(accepted) = search.keep_going else {
-            return cause.has_symptom_of(self.cause) && !search.kept.iter().any(is_known);
-        };
-        // A hunt that lists all bugs must not trade a lost write for a stale read after other faults.
-        let has_other_faults = cause
-            .needs
-            .iter()
-            .any(|class| !self.cause.fault_classes.contains_key(class) && class != FaultClass::STALL.id)
-            || FaultClass::RARE
-                .iter()
-                .any(|rare| self.cause.needs.contains(rare.id) && !cause.needs.contains(rare.id));
+        let search = self.hunt.search;
+        // A hunt that keeps going tries only fewer faults. If that leads to a known id, the finding is the known one.
+        let is_known =
+            |kept: &KeptSuite| found::id_of(kept.file.as_ref()) == cause.id && cause.id != self.cause.id;
         cause.has_symptom_of(self.cause)
-            && !search.kept.iter().any(is_known)
-            && accepted.decide(cause, &[]).reason.is_none()
-            && !(self.cause.has_lost_data() && !cause.has_lost_data() && has_other_faults)
+            && (!self.cause.has_lost_data() || cause.anomaly >= self.cause.anomaly)
+            && (search.keep_going.is_some() || !search.kept.iter().any(is_known))
+    }
+}
+
+impl Sought for SameFinding<'_, '_> {
+    fn job(&self, draft: &Draft, _: Purpose) -> Result<Job, Failure> {
+        let Episode { suite, text } = Episode::of(&draft.suite, self.hunt.search.subject)?;
+        let runs = &mut self.hunt.state().investigations[self.number].runs;
+        *runs += 1;
+        let mut plan = run_pool::plan(suite, self.finding.seed.wrapping_add(*runs))?;
+        plan.demands.may_lack_audit = true;
+        // A fault that has no effect without another one shows that the other one is needed.
+        plan.suite.thresholds.retain(|bound| bound.measure != "faults_installed");
+        let symptom = symptom_of(self.finding.main_check().unwrap_or_default()).to_owned();
+        // Only the final reads tell a lost write from a stale read.
+        let needs_final_reads = self.cause.has_lost_data();
+        Ok(Job::new(plan, text).ending_at(move |check| {
+            let is_own =
+                symptom_of(&check.name) == symptom && !(needs_final_reads && is_read_check(&check.name));
+            check.is_unexpected() && (is_own || check.name == NODES_STAY_UP)
+        }))
+    }
+
+    fn outcome(&self, run: Run, lacks_example: bool) -> Outcome {
+        let purpose = outcome::Purpose::Search(Strategy::Findings);
+        let is_solid = !outcome::is_unconfirmed_outage(&run);
+        let (alike, others): (Vec<_>, Vec<_>) = (self.hunt.occurrences_in(&run, &purpose).into_iter())
+            .filter(|_| is_solid)
+            .partition(|occurrence| occurrence.cause.as_ref().is_some_and(|cause| self.is_alike(cause)));
+        if self.hunt.search.keep_going.is_some() && alike.is_empty() {
+            self.hunt.add_occurrences(&run, others);
+        }
+        let violated = run.judged.checks.iter().filter(|check| check.is_unexpected());
+        let ends = violated.filter_map(|check| replay::time_of(check, run.record.as_ref()));
+        let end = ends.chain(run.start_of(Phase::Healing)).min().unwrap_or(0);
+        let exposure_ns = end.saturating_sub(run.start_of(Phase::Faults).unwrap_or(0));
+        let Some(failure) = alike.into_iter().next() else {
+            // A run without the finding must have judged the same things. Otherwise it does not show that a fault was needed.
+            let required = self.finding.required.as_ref().map(Required::of_checks_alone).unwrap_or_default();
+            let rate = Rate::requiring(|_| false, &required.fitted_to(&run.plan.suite), [&run.judged]);
+            return Outcome { rate, exposure_ns, ..Outcome::default() };
+        };
+        if lacks_example {
+            self.hunt.state().investigations[self.number].held_runs.push(failure.directory.clone());
+            self.hunt.writer.borrow_mut().add_run(&run);
+        }
+        let lines = |place| run.record.as_ref().and_then(|record| record.stalled_lines.get(place).cloned());
+        let places = failure.cause.iter().flat_map(|cause| &cause.stalled_places);
+        let stalls = places.map(|place| (place.clone(), lines(place).unwrap_or_default())).collect();
+        self.failures.borrow_mut().insert(run.judged.directory.clone(), failure);
+        let (rate, example) = (
+            Rate { runs: 1, failed: 1, ..Rate::default() },
+            lacks_example.then(|| run.judged.directory.clone()),
+        );
+        Outcome { rate, exposure_ns, example, stalls, ..Outcome::default() }
     }
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use episodes::subject::FaultSource;
+use episodes::workers::Run;
 use rundir::audit::START_FILES;
 use rundir::layout;
 use shrink::{stalls, suite_file};
@@ -18,6 +19,7 @@ use crate::dedup;
 use crate::finding::Finding;
 use crate::found::{self, Header};
 use crate::results::ResultFile;
+use crate::state::State;
 use crate::summary::Summary;
 
 /// The most run directories of findings that a hunt keeps. The suites of all findings stay.
@@ -41,8 +43,10 @@ impl<'a> Writer<'a> {
         Self { search, result, saved: Summary::default(), suites: BTreeMap::new(), runs: BTreeSet::new() }
     }
 
-    pub(super) fn add_run(&mut self, directory: &str) {
-        self.runs.insert(directory.to_owned());
+    /// Takes over the directory of a failing run. It is removed as soon as no finding and no investigation needs it.
+    pub(super) fn add_run(&mut self, run: &Run) {
+        run.keep();
+        self.runs.insert(util::files::shown(&run.judged.directory));
     }
 
     /// The failing findings whose suites this hunt has written.
@@ -52,13 +56,9 @@ impl<'a> Writer<'a> {
         self.saved.findings.iter().flat_map(Finding::members).filter(is_new).cloned().collect()
     }
 
-    pub(super) fn new_suites(&self) -> usize {
-        self.suites.len().min(self.saved.findings.iter().flat_map(Finding::members).count())
-    }
-
     /// Sets the accepted findings aside, merges the others, writes everything, and removes what is not needed any more.
-    /// `occurrences` are all occurrences of the findings.
-    pub(super) fn save(&mut self, summary: &mut Summary, occurrences: &[Finding]) {
+    pub(super) fn save(&mut self, summary: &mut Summary, state: &State) {
+        self.saved.fingerprint.clone_from(&summary.fingerprint);
         let decisions = self.decide(summary);
         if let Some(kept_going) = &mut summary.kept_going {
             kept_going.accepted =
@@ -84,8 +84,7 @@ impl<'a> Writer<'a> {
             let id = finding.id();
             finding.also.iter_mut().for_each(|member| keep(member, Some(id.clone())));
         }
-        summary.spare_runs =
-            if summary.unfinished { self.spare_runs(summary, occurrences) } else { Vec::new() };
+        summary.spare_runs = if summary.unfinished { self.spare_runs(summary, state) } else { Vec::new() };
         if let Some(result) = &mut self.result {
             result.write(summary);
         }
@@ -116,12 +115,13 @@ impl<'a> Writer<'a> {
         decisions
     }
 
-    fn spare_runs(&self, summary: &Summary, occurrences: &[Finding]) -> Vec<String> {
+    fn spare_runs(&self, summary: &Summary, state: &State) -> Vec<String> {
         let is_spare = |run: &&String| {
             self.runs.contains(*run) && summary.all_findings().all(|one| one.directory != **run)
         };
-        let possible = dedup::possible_examples(occurrences).into_iter().map(|one| &one.directory);
-        possible.filter(is_spare).take(SPARE_RUNS_MAX).cloned().collect()
+        let possible = dedup::possible_examples(&state.occurrences).into_iter().map(|one| &one.directory);
+        let held = state.investigations.iter().flat_map(|investigation| &investigation.held_runs);
+        held.filter(is_spare).chain(possible.filter(is_spare).take(SPARE_RUNS_MAX)).cloned().collect()
     }
 
     fn remove_runs(&mut self, summary: &Summary) {
@@ -182,7 +182,7 @@ impl<'a> Writer<'a> {
     }
 
     /// The suite that is kept for a finding.
-    pub(super) fn suite_of(&self, finding: &Finding) -> io::Result<Suite> {
+    fn suite_of(&self, finding: &Finding) -> io::Result<Suite> {
         let store = &self.search.subject.store;
         // The text of a kept suite names its store by a relative path.
         let kept = self.search.kept.iter().find(|kept| finding.file.as_ref() == Some(&kept.file));
@@ -199,7 +199,7 @@ impl<'a> Writer<'a> {
 
     fn header(&self, finding: &Finding, decision: &Decision) -> Header {
         let mut header = Header {
-            store: Some(self.search.retests.store().to_owned()),
+            store: self.saved.fingerprint.clone(),
             title: Some(finding.title()),
             rate: finding.rate,
             required: finding.required.clone(),

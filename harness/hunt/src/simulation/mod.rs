@@ -1,207 +1,163 @@
-//! Runs the search against a simulated store, without processes or time. The scheduler, the coverage and the deduplication are the real ones.
+//! Runs a whole search on a scripted store and a simulated clock, without processes. Only the executor is replaced.
 
-mod ablation;
 mod store;
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, VecDeque};
+use std::path::PathBuf;
+use std::time::Duration;
 
-use episodes::coverage::{ArmedPoints, Coverage};
-use episodes::crash_points::CrashPointChoice;
-use episodes::method::Method;
-use episodes::options::SearchOptions;
-use episodes::situations::choice::Offer;
-use episodes::subject::Subject;
-use nemesis::settings;
-use rand::SeedableRng;
-use rand_chacha::ChaCha12Rng;
-use rundir::{CrashEffect, CrashPointHitRecord, Side, Stage};
-use runs::part::Part;
-use shrink::class_of;
-use suite::{FaultPlan, FaultStep, FaultUse, Suite};
+use episodes::workers::{Executor, HostLoad, Job, News, Run};
+use judge::Check;
+use rundir::plan::Plan;
+use rundir::{Phase, RunEvent};
+use runs::Control;
 
-use self::store::{Bug, Fault, SimulatedStore};
-use crate::finding::Finding;
-use crate::keep_going_tests::finding;
-use crate::schedule::{Scheduler, Source};
-use crate::state::State;
+use self::store::{Fault, Recording, Store};
 
-fn subject(store: &str) -> Subject {
-    Subject { failover_ns: 120_000_000, ..Subject::of_store(store, &[], &suite::vocabulary()).unwrap() }
+const TICK: Duration = Duration::from_millis(500);
+const FOR_EVER: Duration = Duration::from_secs(3600);
+
+struct Simulation {
+    store: Store,
+    out: PathBuf,
+    now: Duration,
+    interrupted_at: Duration,
+    running: BTreeMap<u64, Cluster>,
+    ended: Vec<Cluster>,
+    /// The number of clusters in each tick.
+    busy: Vec<usize>,
 }
 
-/// A hunt that keeps going.
-struct Simulation<'a> {
-    subject: &'a Subject,
-    store: &'a SimulatedStore,
-    options: &'a SearchOptions,
-    /// The bugs that end an episode.
-    bugs: Vec<Bug>,
-    /// Whether episodes are drawn as whole suites. That takes nearly all the time, and crash points do not need it.
-    draws_suites: bool,
-    seed: u64,
+struct Cluster {
+    plan: Plan,
+    text: String,
+    is_sought: Box<dyn Fn(&Check) -> bool + Send>,
+    began: Duration,
+    control: Control,
+    pending: VecDeque<Fault>,
+    recording: Recording,
+    /// The wall-clock time of its next step, since `began`.
+    next_step: Duration,
 }
 
-/// The result of a simulated hunt.
-struct Hunted {
-    /// The faults of each episode, in order.
-    episodes: Vec<Vec<Fault>>,
-    state: State,
-}
-
-impl Hunted {
-    /// The number of the first episode that triggers the bug, counted from 1.
-    fn episodes_until(&self, bug: &Bug) -> Option<usize> {
-        let index = self.episodes.iter().position(|faults| bug.triggered_at(faults).is_some())?;
-        Some(index + 1)
-    }
-}
-
-impl<'a> Simulation<'a> {
-    fn new(subject: &'a Subject, store: &'a SimulatedStore, options: &'a SearchOptions, seed: u64) -> Self {
-        Self {
-            subject,
-            store,
-            options,
-            bugs: Vec::new(),
-            draws_suites: false,
-            // Hunts with neighbouring seeds would share most of their episodes.
-            seed: seed * 1_000_003,
-        }
+impl Cluster {
+    fn phase(&self) -> Phase {
+        self.recording.phases.last().map_or(Phase::Starting, |(phase, _)| *phase)
     }
 
-    fn run(&self, episodes: usize) -> Hunted {
-        let Self { subject, options, seed, .. } = *self;
-        let limit = std::time::Duration::from_secs(600);
-        let offer = &if self.draws_suites { Offer::of(subject) } else { Offer::default() };
-        let scheduler = Scheduler { subject, offer, options, kept: &[], seed, part: Part::WHOLE, limit };
-        let mut state = State::default();
-        let mut random = ChaCha12Rng::seed_from_u64(!seed);
-        let episodes = (0..episodes)
-            .map(|number| {
-                self.run_episode(&scheduler, &mut state, number as f64 / episodes as f64, &mut random)
-            })
-            .collect();
-        Hunted { episodes, state }
-    }
-
-    fn run_episode(
-        &self,
-        scheduler: &Scheduler<'_>,
-        state: &mut State,
-        time_used: f64,
-        random: &mut ChaCha12Rng,
-    ) -> Vec<Fault> {
-        let scheduled = scheduler.next(state, time_used);
-        let (suite, armed) = match scheduled.source {
-            Source::Draw { guide, .. } if !self.draws_suites => {
-                (self.subject.suite().clone(), guide.crash_points)
+    /// Takes one step. Each fault lasts until the failover, or else until the step that waits for one gives up.
+    fn step(&mut self, store: &Store, number: u64) -> Vec<RunEvent> {
+        let suite = &self.plan.suite;
+        let at = (self.next_step * suite.system.speed).as_nanos() as u64;
+        let is_over = |began: u64| at - began >= suite.duration_ns || self.control == Control::EndFaults;
+        let (phase, lasts) = match self.recording.phases.last() {
+            None if store.hangs_in == Some(Phase::WarmUp)
+                && self.pending.iter().any(|fault| fault.point.is_some()) =>
+            {
+                self.recording.faults.extend(self.pending.drain(..));
+                (Phase::WarmUp, FOR_EVER)
             }
-            source => {
-                let suite = source.into_episode(self.subject, scheduled.seed, self.options).unwrap().suite;
-                let armed = suite.faults.iter().flat_map(FaultPlan::uses).find_map(crash_points_of);
-                (suite, armed)
+            None => (Phase::Faults, Duration::from_micros(1)),
+            Some(&(Phase::Faults, began)) => {
+                let mut events = vec![RunEvent::Fault { at, text: String::new() }];
+                match self.pending.pop_front().filter(|_| !is_over(began)) {
+                    Some(mut fault) => {
+                        fault.at = at;
+                        self.recording.faults.push(fault);
+                        let within = Duration::from_nanos(
+                            suite.faults.as_ref().and_then(|plan| plan.within_ns).unwrap_or(0),
+                        );
+                        self.next_step += store.failover.unwrap_or(within) / suite.system.speed;
+                        self.trigger_bugs(store, number, at);
+                    }
+                    None => events.push(self.enter(Phase::Healing, at)),
+                }
+                return events;
             }
+            Some((Phase::Healing, _)) if self.recording.faults.is_empty() => (Phase::Recovery, TICK),
+            Some((Phase::Healing, _)) => (Phase::Recovery, store.recovery),
+            Some(_) if store.hangs_in == Some(Phase::FinalReads) && !self.recording.faults.is_empty() => {
+                (Phase::FinalReads, FOR_EVER)
+            }
+            Some(_) => (Phase::Stopping, Duration::ZERO),
         };
-        let mut coverage = Coverage::default();
-        let mut faults = Vec::new();
-        if scheduled.records_points || armed.is_some() {
-            let passes = self.store.passes(random);
-            coverage.note_passes(&passes);
-            faults.extend(armed.iter().flat_map(|armed| self.store.injections(armed, &passes)));
-        }
-        let injections = faults.len();
-        faults.extend(steps_of(&suite));
+        self.next_step += lasts;
+        self.trigger_bugs(store, number, at);
+        vec![self.enter(phase, at)]
+    }
 
-        let triggered =
-            self.bugs.iter().enumerate().filter_map(|(bug, one)| Some((one.triggered_at(&faults)?, bug)));
-        let first_triggered = triggered.min();
-        if let Some((last_fault, _)) = first_triggered {
-            faults.truncate(last_fault + 1);
+    fn trigger_bugs(&mut self, store: &Store, number: u64, at: u64) {
+        for bug in store.bugs.iter().filter(|bug| (bug.is_in)(&self.plan, number)) {
+            self.recording.trigger(bug, at + 1);
         }
-        if let Some(armed) = &armed {
-            note_injections(&mut coverage, armed, &faults);
-        }
-        if let Some(plan) = &suite.faults {
-            let played = faults.len().saturating_sub(injections) + usize::from(armed.is_some());
-            coverage.note_pairs(plan, |_, id| id < played as u64);
-        }
-        state.summary.episodes += 1;
-        state.add_coverage(coverage);
-        if let Some((_, bug)) = first_triggered {
-            let finding = finding_of(bug, &faults, state.summary.episodes);
-            state.add_occurrence(finding, &suite, self.subject, &self.options.findings);
-        }
-        faults
+    }
+
+    fn enter(&mut self, phase: Phase, at: u64) -> RunEvent {
+        self.recording.phases.push((phase, at));
+        RunEvent::Phase { at, phase }
+    }
+
+    fn has_ended(&self) -> bool {
+        self.phase() == Phase::Stopping
+            || self.control >= Control::Stop
+            || self.recording.violations.iter().any(&self.is_sought)
     }
 }
 
-/// Reads back the `crash-at` of a drawn suite.
-fn crash_points_of(used: &FaultUse) -> Option<CrashPointChoice> {
-    if !nemesis::faults::strikes_at_files(&used.fault, &used.settings) {
-        return None;
+impl Executor for Simulation {
+    fn now(&self) -> Duration {
+        self.now
     }
-    let armed = ArmedPoints::of(&used.settings);
-    let word = |name| settings::text(&used.settings, name).unwrap();
-    let method = Method {
-        effect: CrashEffect::ALL.into_iter().find(|effect| effect.word() == word("how")).unwrap(),
-        side: if word("side") == Side::After.word() { Side::After } else { Side::Before },
-        is_together: armed.is_together,
-    };
-    Some(CrashPointChoice {
-        stage: Stage::ALL.into_iter().find(|stage| stage.word() == armed.stage).unwrap(),
-        method,
-        points: armed.points.iter().map(|point| (*point).to_owned()).collect(),
-        injections: settings::count(&used.settings, "strikes").unwrap() as usize,
-    })
-}
 
-/// The faults of a suite other than its crash points. The simulated store reaches every moment.
-fn steps_of(suite: &Suite) -> Vec<Fault> {
-    let mut faults = Vec::new();
-    let mut moment = None;
-    for step in suite.faults.iter().flat_map(FaultPlan::all_steps) {
-        match step {
-            FaultStep::Wait(awaited) | FaultStep::After(awaited) => moment = Some(awaited.name()),
-            FaultStep::Fault(used) if crash_points_of(used).is_none() => {
-                faults.push(Fault::Step { name: used.fault.clone(), class: class_of(used), moment });
+    fn is_interrupted(&self) -> bool {
+        self.now >= self.interrupted_at
+    }
+
+    fn load(&mut self) -> HostLoad {
+        let speeds: u32 = self.running.values().map(|cluster| cluster.plan.suite.system.speed).sum();
+        HostLoad { busy_share: (self.store.load * f64::from(speeds)).min(1.0), free_ram_share: 1.0 }
+    }
+
+    fn start(&mut self, id: u64, Job { prepare, is_sought, .. }: Job) {
+        let (plan, text) = prepare().unwrap();
+        let pending = store::faults_of(&plan).into();
+        let (began, next_step, control) = (self.now, self.store.start, Control::Continue);
+        self.running.insert(
+            id,
+            Cluster {
+                plan,
+                text,
+                is_sought,
+                began,
+                control,
+                pending,
+                recording: Recording::default(),
+                next_step,
+            },
+        );
+    }
+
+    fn control(&mut self, id: u64, control: Control) {
+        self.running.entry(id).and_modify(|cluster| cluster.control = control);
+    }
+
+    fn wait(&mut self) -> Vec<(u64, News)> {
+        self.now += TICK;
+        assert!(self.now < FOR_EVER, "the hunt does not end");
+        self.busy.push(self.running.len());
+        let mut news = Vec::new();
+        for (&id, cluster) in &mut self.running {
+            while !cluster.has_ended() && cluster.began + cluster.next_step <= self.now {
+                news.extend(cluster.step(&self.store, id).into_iter().map(|event| (id, News::Event(event))));
             }
-            _ => {}
         }
+        for (id, cluster) in self.running.extract_if(.., |_, cluster| cluster.has_ended()) {
+            let Cluster { plan, text, recording, .. } = &cluster;
+            let judged = recording.write(&self.out, plan, text, cluster.phase() == Phase::Stopping);
+            news.push((id, News::Ended(Box::new(Ok(Run::new(plan.clone(), text.clone(), judged))))));
+            self.ended.push(cluster);
+        }
+        news
     }
-    faults
-}
-
-fn note_injections(coverage: &mut Coverage, armed: &CrashPointChoice, faults: &[Fault]) {
-    let Method { effect, side, is_together } = armed.method;
-    let record = |point: &str| CrashPointHitRecord {
-        at: 0,
-        point: point.to_owned(),
-        stage: armed.stage,
-        nodes: Vec::new(),
-        how: effect,
-        side,
-    };
-    let records: Vec<CrashPointHitRecord> = faults.iter().filter_map(Fault::point).map(record).collect();
-    let points = armed.points.iter().map(String::as_str).collect();
-    coverage.note_injections(&ArmedPoints { stage: armed.stage.word(), points, is_together }, &records);
-}
-
-/// Each bug crashes a node with a message of its own.
-fn finding_of(bug: usize, faults: &[Fault], episode: u64) -> Finding {
-    let classes: BTreeSet<&str> = faults
-        .iter()
-        .map(|fault| match fault {
-            Fault::Injection { method, .. } => nemesis::traits::timed_fault(method.effect),
-            Fault::Step { class, .. } => class,
-        })
-        .collect();
-    let mut finding = finding(&format!("bug {bug}"), &Vec::from_iter(classes), "register");
-    finding.directory = format!("run-{episode}");
-    finding.after_seconds = episode as f64;
-    let cause = finding.cause.as_mut().unwrap();
-    cause.faults = faults.len() as u64;
-    cause.suspects = faults.iter().rev().filter_map(Fault::point).map(str::to_owned).collect();
-    cause.point = cause.suspects.first().cloned();
-    finding
 }

@@ -1,188 +1,207 @@
-//! A simulated store: the crash points that its nodes pass, and the bugs that it may have.
-//!
-//! Invariant: nothing here favours a factor of the search. The name of a point, how often it is passed and whether it has a bug are
-//! independent, and a bug is as likely to need one method of injection as another.
+//! A scripted store: how long its clusters take, which crash points they pass, and which faults trigger its bugs.
 
-use episodes::crash_points::CrashPointChoice;
-use episodes::method::Method;
-use episodes::options::SearchOptions;
-use rand::seq::IndexedRandom;
-use rand::{RngExt, SeedableRng};
-use rand_chacha::ChaCha12Rng;
-use rundir::{CrashEffect, PointRecord, Side, Stage};
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
 
-/// A crash point in one stage.
+use checker::verdict::{Counterexample, Evidence, Verdict};
+use episodes::coverage::ArmedPoints;
+use judge::{Check, Exercised, Expected, Judged};
+use nemesis::traits;
+use rundir::layout::RunDir;
+use rundir::plan::Plan;
+use rundir::{CrashEffect, CrashPointHitRecord, EndRecord, Phase, PointRecord, RunRecord, Side, Stage};
+use serde_json::json;
+use util::exit::Exit;
+
+pub(super) const POINTS: [&str; 4] =
+    ["sync wal following write", "create snap.tmp", "rename snap.tmp", "remove wal"];
+
 #[derive(Clone)]
-pub(super) struct Site {
-    pub(super) point: String,
-    pub(super) stage: Stage,
-    /// How often the nodes pass it in an average episode.
-    pub(super) rate: f64,
+pub(super) struct Store {
+    pub(super) start: Duration,
+    /// `None`: no node ever replaces the leader.
+    pub(super) failover: Option<Duration>,
+    /// The time from the final healing until a write is acknowledged.
+    pub(super) recovery: Duration,
+    /// Where a cluster hangs without serving: in its warm-up after a crash point, or in its final reads after any fault.
+    pub(super) hangs_in: Option<Phase>,
+    /// The share of the processors that one cluster takes at 1x.
+    pub(super) load: f64,
+    pub(super) bugs: Vec<Bug>,
 }
 
-#[derive(Default)]
-pub(super) struct SimulatedStore {
-    pub(super) sites: Vec<Site>,
-    /// The injections that fit into one episode. Each takes the time of a restart.
-    pub(super) injections_max: usize,
-}
-
-impl SimulatedStore {
-    /// A store with this many points. The rates and the number of injections are about those of real hunts.
-    /// Each is passed in one or two of the stages, from once in 10 episodes to 100 times in each.
-    pub(super) fn random(points: usize, stages: &[Stage], seed: u64) -> Self {
-        const OPERATIONS: [(&str, &str); 8] = [
-            ("create", ""),
-            ("rename", ""),
-            ("remove", ""),
-            ("write", " following create"),
-            ("write", " following write"),
-            ("write", " following sync"),
-            ("sync", " following write"),
-            ("sync", " following open"),
-        ];
-        let random = &mut ChaCha12Rng::seed_from_u64(seed);
-        let mut sites = Vec::new();
-        for file in 0..points {
-            let (operation, following) = OPERATIONS.choose(random).unwrap();
-            let point = format!("{operation} file-{file}{following}");
-            let mut own_stages = vec![*stages.choose(random).unwrap(), *stages.choose(random).unwrap()];
-            own_stages.dedup();
-            for stage in own_stages {
-                let rate = 0.1 * 1000_f64.powf(random.random());
-                sites.push(Site { point: point.clone(), stage, rate });
-            }
-        }
-        Self { sites, injections_max: *[2, 4, 8, 16].choose(random).unwrap() }
-    }
-
-    /// A node that is still recovering sometimes passes a point of its normal work.
-    fn stray_sites(&self) -> impl Iterator<Item = Site> {
-        const STRAY_SHARE: f64 = 0.01;
-        let is_in_recovery =
-            |point: &str| self.sites.iter().any(|site| site.stage == Stage::Recovery && site.point == point);
-        let of_run =
-            self.sites.iter().filter(move |site| site.stage == Stage::Run && !is_in_recovery(&site.point));
-        of_run.map(|site| Site { stage: Stage::Recovery, rate: site.rate * STRAY_SHARE, ..site.clone() })
-    }
-
-    /// The points that the nodes pass in one episode, in the order in which they first reach them. Passes are a Poisson process.
-    pub(super) fn passes(&self, random: &mut ChaCha12Rng) -> Vec<PointRecord> {
-        let mut reached = Vec::new();
-        for site in self.sites.iter().cloned().chain(self.stray_sites()) {
-            let first_at = -random.random::<f64>().ln() / site.rate;
-            if first_at < 1.0 {
-                let passes = 1 + (site.rate * (1.0 - first_at)) as u64;
-                reached.push((first_at, PointRecord { point: site.point, stage: site.stage, passes }));
-            }
-        }
-        reached.sort_by(|one, other| one.0.total_cmp(&other.0));
-        reached.into_iter().map(|(_, record)| record).collect()
-    }
-
-    /// For each site, a bug that any injection at its point triggers.
-    pub(super) fn shallow_bugs(&self) -> Vec<Bug> {
-        self.sites
-            .iter()
-            .map(|site| Bug::AtPoint(PointBug { point: site.point.clone(), ..PointBug::default() }))
-            .collect()
-    }
-
-    /// A bug at any site. It depends on each of the stage, the effect, the side and the number of nodes with a chance of one half.
-    pub(super) fn random_bug(&self, random: &mut ChaCha12Rng) -> Bug {
-        let site = self.sites.choose(random).unwrap();
-        let (method, _) = *SearchOptions::TUNED.points.methods.choose(random).unwrap();
-        Bug::AtPoint(PointBug {
-            point: site.point.clone(),
-            stage: random.random_bool(0.5).then_some(site.stage),
-            effect: random.random_bool(0.5).then_some(method.effect),
-            side: random.random_bool(0.5).then_some(method.side),
-            needs_all_nodes: random.random_bool(0.5) && method.is_together,
-        })
-    }
-
-    /// The armed points that are reached first get the fault.
-    pub(super) fn injections(&self, armed: &CrashPointChoice, passes: &[PointRecord]) -> Vec<Fault> {
-        let hit = passes
-            .iter()
-            .filter(|passed| passed.stage == armed.stage && armed.points.contains(&passed.point));
-        hit.take(armed.injections.min(self.injections_max))
-            .map(|passed| Fault::Injection {
-                point: passed.point.clone(),
-                stage: armed.stage,
-                method: armed.method,
-            })
-            .collect()
-    }
-}
-
-/// A fault that took effect in an episode.
-pub(super) enum Fault {
-    Injection { point: String, stage: Stage, method: Method },
-    Step { name: String, class: String, moment: Option<&'static str> },
-}
-
-impl Fault {
-    pub(super) fn point(&self) -> Option<&str> {
-        match self {
-            Fault::Injection { point, .. } => Some(point),
-            Fault::Step { .. } => None,
-        }
-    }
-
-    pub(super) fn name(&self) -> Option<&str> {
-        match self {
-            Fault::Injection { .. } => None,
-            Fault::Step { name, .. } => Some(name),
-        }
-    }
-}
-
-#[derive(Clone, Debug)]
-pub(super) enum Bug {
-    AtPoint(PointBug),
-    /// It needs all of these faults in one episode.
-    Combination(Vec<&'static str>),
-    /// It needs a fault right after a moment.
-    AtMoment {
-        moment: &'static str,
-        fault: &'static str,
-    },
-}
-
-/// `None` means that any value triggers the bug.
-#[derive(Clone, Debug, Default)]
-pub(super) struct PointBug {
-    pub(super) point: String,
-    pub(super) stage: Option<Stage>,
-    pub(super) effect: Option<CrashEffect>,
-    pub(super) side: Option<Side>,
-    pub(super) needs_all_nodes: bool,
+#[derive(Clone, Copy)]
+pub(super) struct Bug {
+    pub(super) check: &'static str,
+    /// The classes of faults and the crash points that must all come before it.
+    pub(super) needs: &'static [&'static str],
+    /// Whether it can show in the run of this plan and this number.
+    pub(super) is_in: fn(&Plan, u64) -> bool,
 }
 
 impl Bug {
-    /// The position of the fault that triggers it.
-    pub(super) fn triggered_at(&self, faults: &[Fault]) -> Option<usize> {
-        match self {
-            Bug::AtPoint(bug) => faults.iter().position(|fault| bug.is_triggered_by(fault)),
-            Bug::Combination(names) => names.iter().try_fold(0, |last, name| {
-                let position = faults.iter().position(|fault| fault.name() == Some(name))?;
-                Some(position.max(last))
-            }),
-            Bug::AtMoment { moment: needed, fault } => faults.iter().position(
-                |one| matches!(one, Fault::Step { name, moment, .. } if name == fault && *moment == Some(needed)),
-            ),
-        }
+    pub(super) const fn new(check: &'static str, needs: &'static [&'static str]) -> Self {
+        Self { check, needs, is_in: |_, _| true }
     }
 }
 
-impl PointBug {
-    fn is_triggered_by(&self, fault: &Fault) -> bool {
-        let Fault::Injection { point, stage, method } = fault else { return false };
-        *point == self.point
-            && self.stage.is_none_or(|needed| needed == *stage)
-            && self.effect.is_none_or(|needed| needed == method.effect)
-            && self.side.is_none_or(|needed| needed == method.side)
-            && (method.is_together || !self.needs_all_nodes)
+/// A fault that a run has injected. Times are by the clock of the run.
+pub(super) struct Fault {
+    pub(super) at: u64,
+    id: u64,
+    kind: String,
+    class: String,
+    pub(super) point: Option<String>,
+}
+
+/// What has happened in a run so far.
+#[derive(Default)]
+pub(super) struct Recording {
+    pub(super) phases: Vec<(Phase, u64)>,
+    pub(super) faults: Vec<Fault>,
+    pub(super) violations: Vec<Check>,
+}
+
+/// The faults of a plan in their order, with one for each armed crash point.
+pub(super) fn faults_of(plan: &Plan) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    for planned in &plan.faults {
+        let class = traits::class_id(&planned.kind, &planned.params);
+        let fault = |point| Fault {
+            at: 0,
+            id: planned.id.0,
+            kind: planned.kind.clone(),
+            class: class.clone(),
+            point,
+        };
+        if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) {
+            faults.extend(
+                ArmedPoints::of(&planned.params).points.iter().map(|point| fault(Some(point.to_string()))),
+            );
+        } else {
+            faults.push(fault(None));
+        }
+    }
+    faults
+}
+
+impl Recording {
+    /// Adds the violation of a bug, if the faults so far trigger it. Like a real check, it reports only the first one.
+    pub(super) fn trigger(&mut self, bug: &Bug, at: u64) {
+        let had: BTreeSet<&str> = self
+            .faults
+            .iter()
+            .flat_map(|fault| fault.point.as_deref().into_iter().chain([&*fault.class]))
+            .collect();
+        if bug.needs.iter().all(|need| had.contains(need))
+            && self.violations.iter().all(|check| check.name != bug.check)
+        {
+            let evidence =
+                vec![Evidence { start: at, end: Some(at), who: "n1".to_owned(), what: String::new() }];
+            let verdict = Verdict::Violated(Counterexample { summary: "scripted".to_owned(), evidence });
+            self.violations.push(Check {
+                name: bug.check.to_owned(),
+                expected: Expected::Holds,
+                took_ms: 0,
+                verdict,
+            });
+        }
+    }
+
+    /// Writes the files that a search reads, and returns the verdict.
+    pub(super) fn write(&self, out: &Path, plan: &Plan, text: &str, is_complete: bool) -> Judged {
+        let dir = RunDir::create_aside(out, "hunt", plan.seed).unwrap();
+        let line = |Fault { at, id, kind, .. }: &Fault| {
+            let line = json!({ "t": at, "id": id, "fault": kind, "what": "n1", "event": "installed", "requested": at, "effective": at, "proof": "" });
+            format!("{line}\n")
+        };
+        let faults: String =
+            self.faults.chunk_by(|one, next| one.id == next.id).map(|same| line(&same[0])).collect();
+        for (name, text) in [("suite.yaml", text), ("faults.jsonl", &faults), ("ledger.jsonl", "")] {
+            std::fs::write(dir.file(name), text).unwrap();
+        }
+        let exit = match is_complete {
+            _ if !self.violations.is_empty() => Exit::Differs,
+            true => Exit::AsExpected,
+            false => Exit::Interrupted,
+        };
+        let judged = Judged {
+            format: 1,
+            suite: plan.suite.name.clone(),
+            seed: plan.seed,
+            directory: dir.path().to_owned(),
+            cluster: String::new(),
+            expect: "safe".to_owned(),
+            exit,
+            headline: "scripted".to_owned(),
+            lasted: 1,
+            calls: rundir::CallCounts { ok: 1000, ..Default::default() },
+            faults: Default::default(),
+            exercised: if exit == Exit::Interrupted { Exercised::default() } else { self.exercised(plan) },
+            checks: self.violations.clone(),
+            thresholds: Vec::new(),
+            first_violation: judge::first_violation(&self.violations),
+            harness_failure: None,
+            killed_by_user: false,
+            unavailable: None,
+            lack: None,
+            missed: None,
+            steps: Vec::new(),
+            remarks: Vec::new(),
+            reproduce: String::new(),
+        };
+        dir.write_plan(plan).unwrap();
+        dir.write_record(&self.record(is_complete)).unwrap();
+        dir.write_json("verdict.json", &judged).unwrap();
+        judged
+    }
+
+    fn record(&self, is_complete: bool) -> RunRecord {
+        let hit = |fault: &Fault| {
+            let has_class = |how: &CrashEffect| {
+                traits::class_id(traits::timed_fault(*how), &Default::default()) == fault.class
+            };
+            let (point, how) = (fault.point.clone()?, CrashEffect::ALL.into_iter().find(has_class)?);
+            Some(CrashPointHitRecord {
+                at: fault.at,
+                point,
+                stage: Stage::Run,
+                nodes: Vec::new(),
+                how,
+                side: Side::Before,
+            })
+        };
+        let phase = |(phase, at): &(Phase, u64)| {
+            serde_json::from_value(json!({ "phase": phase, "at": at, "events": 0 })).unwrap()
+        };
+        RunRecord {
+            end: if is_complete { EndRecord::Complete } else { EndRecord::Interrupted },
+            recovered_after: (is_complete
+                && self.violations.iter().all(|check| check.name != judge::RECOVERS))
+            .then_some(1),
+            phases: self.phases.iter().map(phase).collect(),
+            points: POINTS
+                .map(|point| PointRecord { point: point.to_owned(), stage: Stage::Run, passes: 9 })
+                .to_vec(),
+            strikes: self.faults.iter().filter_map(hit).collect(),
+            ..RunRecord::empty()
+        }
+    }
+
+    fn exercised(&self, plan: &Plan) -> Exercised {
+        let checks =
+            plan.suite.checks.iter().map(|used| &*used.check).chain([judge::RECOVERS, judge::NODES_STAY_UP]);
+        let mut exercised = Exercised {
+            leader_changes: Some(1),
+            struck: self.faults.iter().map(|fault| (fault.kind.clone(), 1)).collect(),
+            classes: self.faults.iter().rev().map(|fault| (fault.class.clone(), fault.at)).collect(),
+            crash_points: self.faults.iter().filter_map(|fault| Some((fault.point.clone()?, 1))).collect(),
+            checks: checks.map(|name| (name.to_owned(), true)).collect(),
+            ..Exercised::default()
+        };
+        let clients = &mut exercised.clients;
+        (clients.updates_before_healing, clients.observations, clients.reads_across_crashes) = (1, 1, 1);
+        exercised
     }
 }

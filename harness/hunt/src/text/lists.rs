@@ -155,6 +155,7 @@ impl Summary {
                 unreached,
             ));
         }
+        lists.push(list(language.pick("各策略所用的时间", "Where the time went"), self.time_by_strategy()));
         lists
     }
 

@@ -1,6 +1,7 @@
 //! How much a hunt has done: the line above its verdict, and its status line.
 
 use episodes::exercised::{self, ExercisedTotals};
+use episodes::strategy::Strategy;
 use judge::localized;
 use suite::Language;
 
@@ -78,7 +79,35 @@ impl Summary {
                 "{reached} of {all} functions reached ({percent} %)"
             ));
         }
+        if let Some(percent) = self.percent_in_episodes() {
+            totals.push(localized!(
+                language,
+                "{percent}% 的时间用于新的轮次",
+                "{percent} % of the time in new episodes"
+            ));
+        }
         totals.join(language.pick("；", "; "))
+    }
+
+    /// One line for each strategy with its part of the workers' time, the largest first.
+    pub fn time_by_strategy(&self) -> Vec<String> {
+        let mut all = Vec::from_iter(&self.worker_seconds);
+        all.sort_by_key(|(_, seconds)| std::cmp::Reverse(*seconds));
+        let line = |(name, seconds): (&String, &u64)| {
+            format!("{}: {} % ({seconds} s)", checker::history::visible(name), self.percent_of_time(*seconds))
+        };
+        all.into_iter().map(line).collect()
+    }
+
+    /// `None` for the result of an older release.
+    pub fn percent_in_episodes(&self) -> Option<u64> {
+        let overhead =
+            Strategy::OVERHEAD.iter().filter_map(|strategy| self.worker_seconds.get(strategy.id()));
+        (!self.worker_seconds.is_empty()).then(|| 100 - self.percent_of_time(exercised::sum(overhead)))
+    }
+
+    fn percent_of_time(&self, seconds: u64) -> u64 {
+        (100.0 * seconds as f64 / sum(&self.worker_seconds).max(1) as f64).round() as u64
     }
 
     fn share_of_moments(&self) -> (usize, usize) {

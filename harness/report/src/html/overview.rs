@@ -58,6 +58,8 @@ pub struct Part {
     pub grid: Option<Grid>,
     pub reach: Vec<Reach>,
     pub functions: Vec<FunctionGroup>,
+    /// One line for each strategy of a hunt.
+    pub times: Vec<String>,
     pub notes: Vec<String>,
 }
 
@@ -251,6 +253,7 @@ fn part(text: &mut String, part: &Part) {
         text.push_str("</section>\n");
     }
     functions(text, &part.functions);
+    list(text, "Where the time went", &part.times);
     list(text, "Notes", &part.notes);
 }
 

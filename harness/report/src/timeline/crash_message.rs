@@ -73,6 +73,7 @@ mod tests {
             status: String::new(),
             last: format!("  the end of err.log:\n    {}\n", lines.join("\n    ")),
             words: crash_message.map(str::to_owned),
+            is_failed_start: false,
         })
     }
 

@@ -39,8 +39,8 @@ struct Saved {
 }
 
 /// The file of one cluster and one fault.
-pub(super) struct File<'a> {
-    pub(super) path: PathBuf,
+pub struct File<'a> {
+    pub path: PathBuf,
     may_reuse: bool,
     runner: &'a Runner,
     system: &'a SystemUse,
@@ -48,7 +48,7 @@ pub(super) struct File<'a> {
 
 impl Cache<'_> {
     /// The name does not depend on the fingerprint, because taking that before the first run costs a start of the cluster.
-    pub(super) fn file<'a>(self, runner: &'a Runner, run: &RunRequest<'a>, fault: &str) -> File<'a> {
+    pub fn file<'a>(self, runner: &'a Runner, run: &RunRequest<'a>, fault: &str) -> File<'a> {
         let system = &run.suite.system;
         let name = system.described.as_ref().map_or(&system.system, |store| &store.name);
         let builds: Vec<_> =
@@ -62,8 +62,13 @@ impl Cache<'_> {
 }
 
 impl File<'_> {
+    /// Whether [`Self::read`] is worth the start of a cluster, which it needs for the fingerprint.
+    pub fn may_have_times(&self) -> bool {
+        self.may_reuse && self.path.exists()
+    }
+
     /// The saved times. That no node took over is an answer only for those who would not wait longer than `timeout_ns`.
-    pub(super) fn read(&self, timeout_ns: u64) -> Option<Vec<u64>> {
+    pub fn read(&self, timeout_ns: u64) -> Option<Vec<u64>> {
         let saved: Saved = serde_json::from_slice(&fs::read(&self.path).ok()?).ok()?;
         let holds = self.may_reuse
             && saved.format == FORMAT
@@ -74,7 +79,7 @@ impl File<'_> {
         holds.then_some(saved.samples_ns)
     }
 
-    pub(super) fn write(&self, samples_ns: &[u64], timeout_ns: u64, was_host_saturated: bool) {
+    pub fn write(&self, samples_ns: &[u64], timeout_ns: u64, was_host_saturated: bool) {
         let saved = Saved {
             format: FORMAT,
             fingerprint: self.runner.fingerprint(self.system),

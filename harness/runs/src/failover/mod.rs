@@ -3,15 +3,16 @@
 //! A measurement cuts off the leader of up to three clusters, and takes the median of the times until another node leads. Of all
 //! faults, the other nodes notice that one last. Invariant: each sample is a run like any other. One with a violation goes back to
 //! the caller, and its time is not saved.
+//!
+//! A hunt shares the suite of a sample and the cache, but takes its samples in its first episodes.
 
 mod cache;
-mod sample;
+pub mod sample;
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
 
-pub use cache::{Cache, FOLDER};
+pub use cache::{Cache, FOLDER, File};
 use events::moment::Moment;
 pub use sample::{ISOLATION, NoFailover, Sample};
 use serde::{Deserialize, Serialize};
@@ -30,8 +31,6 @@ const SAMPLES: usize = 3;
 const AGREEMENT: f64 = 1.2;
 /// A busy host adds little to a failover of this length, so one sample is enough.
 const SLOW_FAILOVER_NS: u64 = 10_000_000_000;
-/// With a deadline, the wait for a new leader takes at most this fraction of the time that is left.
-const SHARE_OF_TIME: u32 = 3;
 
 /// The failover time of a store, by the clocks of its nodes, and where it comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,8 +74,6 @@ pub struct Request<'a> {
     pub timeout_ns: u64,
     /// How many samples are taken side by side.
     pub jobs: usize,
-    /// No run goes on after it.
-    pub deadline: Option<Instant>,
 }
 
 pub struct Measurement {
@@ -85,15 +82,11 @@ pub struct Measurement {
     pub reused_from: Option<PathBuf>,
     /// The one sample whose directory is left to the caller: that with a violation, or else the one that came furthest.
     pub kept: Option<Sample>,
-    /// How many samples came to their end.
-    pub finished_samples: u32,
-    /// Whether a later deadline might have given a time.
-    pub is_cut_short: bool,
 }
 
 impl Measurement {
     pub fn without_runs(failover: Failover) -> Self {
-        Self { failover, reused_from: None, kept: None, finished_samples: 0, is_cut_short: false }
+        Self { failover, reused_from: None, kept: None }
     }
 }
 
@@ -124,7 +117,6 @@ impl<'a> Request<'a> {
             fallback: Some(sample::with_defaults("pause")),
             has_partitions: true,
             jobs: 1,
-            deadline: None,
         }
     }
 
@@ -143,7 +135,6 @@ impl<'a> Request<'a> {
         }
         let isolated = self.measure_fault(&sample::isolation(), cache)?;
         let is_final = isolated.failover != Failover::NoSuccessor
-            || isolated.is_cut_short
             || isolated.kept.as_ref().is_some_and(Sample::is_violated);
         let Some(fallback) = self.fallback.as_ref().filter(|_| !is_final) else { return Ok(isolated) };
         isolated.kept.iter().for_each(|kept| run_files::discard(&kept.judged));
@@ -151,57 +142,44 @@ impl<'a> Request<'a> {
     }
 
     fn measure_fault(&self, fault: &FaultUse, cache: Option<Cache<'_>>) -> Result<Measurement, Failure> {
-        let system = &self.run.suite.system;
         let file = cache.map(|cache| cache.file(&self.runner, &self.run, &fault.fault));
         if let Some(file) = &file
             && let Some(times) = file.read(self.timeout_ns)
-            && (self.deadline.is_some() || times.is_empty() || is_settled(&times))
+            && (times.is_empty() || is_settled(&times))
         {
             let reused_from = Some(file.path.clone());
             return Ok(Measurement { reused_from, ..Measurement::without_runs(median(&times)) });
         }
-        let share = self.deadline.map(|end| end.saturating_duration_since(Instant::now()) / SHARE_OF_TIME);
-        let share_ms = share.map_or(u128::MAX, |share| (share * system.speed).as_millis().max(1));
-        let timeout_ns = share_ms.saturating_mul(1_000_000).min(self.timeout_ns.into()) as u64;
         let load = Load::from_now();
-        let mut samples = self.take_samples(fault, timeout_ns, share)?;
+        let mut samples = self.take_samples(fault)?;
         let times = times_of(&samples);
         let has_result = !self.runner.interrupt().is_requested()
             && samples.iter().any(|one| matches!(one.failover_ns, Ok(_) | Err(NoFailover::NoSuccessor)));
-        let finished_samples = samples.iter().filter(|one| one.is_finished()).count() as u32;
-        let is_cut_short = times.is_empty() && (samples.is_empty() || timeout_ns < self.timeout_ns);
         if !self.has_partitions && fault.fault == ISOLATION {
             sample::drop_violations_after_the_fault(&mut samples);
         }
-        if let Some(file) = file.filter(|_| has_result && !is_cut_short)
+        if let Some(file) = file.filter(|_| has_result)
             && !samples.iter().any(Sample::is_violated)
         {
-            file.write(&times, timeout_ns, load.is_saturated());
+            file.write(&times, self.timeout_ns, load.is_saturated());
         }
         samples.sort_by_key(|one| (!one.is_violated(), !one.is_finished()));
         samples.iter().skip(1).for_each(|one| run_files::discard(&one.judged));
         let failover = if has_result { median(&times) } else { Failover::NotMeasurable };
         let kept = samples.into_iter().next();
-        Ok(Measurement { failover, reused_from: None, kept, finished_samples, is_cut_short })
+        Ok(Measurement { failover, reused_from: None, kept })
     }
 
-    /// No further sample is begun after a violation or a sample without a time, or when half of the `share` of the time is used up.
-    fn take_samples(
-        &self,
-        fault: &FaultUse,
-        timeout_ns: u64,
-        share: Option<Duration>,
-    ) -> Result<Vec<Sample>, Failure> {
-        let suite = sample::suite(self.run.suite, fault, timeout_ns);
+    /// No further sample is begun after a violation or a sample without a time.
+    fn take_samples(&self, fault: &FaultUse) -> Result<Vec<Sample>, Failure> {
+        let suite = sample::suite(self.run.suite, fault, self.timeout_ns);
         let text = suite::write::suite(&suite, &suite.system.word_and_vocabulary().0);
-        let begun = Instant::now();
         let samples: Mutex<Vec<Sample>> = Mutex::default();
         let lock = || samples.lock().unwrap_or_else(PoisonError::into_inner);
         let has_enough = || {
             let samples = lock();
             samples.iter().any(|one| one.failover_ns.is_err() || (one.is_violated() && self.has_partitions))
                 || is_settled(&times_of(&samples))
-                || share.is_some_and(|share| begun.elapsed() > share / 2)
         };
         let work = |number: usize, _: &(), _: &dyn Fn(String)| {
             if number >= self.jobs && has_enough() {
@@ -209,8 +187,8 @@ impl<'a> Request<'a> {
             }
             let (command, seed) = (self.run.command.clone(), self.run.seed.wrapping_add(number as u64));
             let run = RunRequest { suite: &suite, text: &text, command, seed, ..self.run };
-            let sample = Sample::take(&self.runner, &run, self.out, self.deadline)?;
-            lock().extend(sample);
+            let sample = Sample::take(&self.runner, &run, self.out)?;
+            lock().push(sample);
             Ok(())
         };
         let results = self.runner.in_order(self.jobs, &[(); SAMPLES], work, |_| ());
@@ -230,7 +208,7 @@ fn times_of(samples: &[Sample]) -> Vec<u64> {
 }
 
 /// Of two times, the shorter one counts, because a busy host only ever adds to a time.
-fn median(sorted: &[u64]) -> Failover {
+pub fn median(sorted: &[u64]) -> Failover {
     let middle = sorted.get(sorted.len().saturating_sub(1) / 2);
     middle.map_or(Failover::NoSuccessor, |ns| Failover::Measured { ns: *ns })
 }

@@ -5,7 +5,6 @@
 use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
 
 use checker::params::Param;
 use events::moment::{ACTOR, Moment};
@@ -16,14 +15,14 @@ use rundir::{FaultOutcome, Phase, RunEvent, layout};
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN};
 use util::exit::{Exit, Failure};
 
-use crate::{RunRequest, Runner, Supervision, run_files};
+use crate::{Control, RunRequest, Runner, Supervision, run_files};
 
 /// The fault that is measured first.
 pub const ISOLATION: &str = "partition";
 /// The most calls a second. The load is light, so that it does not slow the failover down.
 const RATE_MAX: f64 = 40.0;
 /// A run is given up if the store acknowledges writes for this much real time, and no node says that it leads.
-const LEADERLESS_NS_MAX: u64 = 5_000_000_000;
+pub const LEADERLESS_NS_MAX: u64 = 5_000_000_000;
 
 #[derive(Clone)]
 pub struct Sample {
@@ -47,26 +46,14 @@ pub enum NoFailover {
 }
 
 impl Sample {
-    /// Makes the run below `out`. `None` if the deadline came before its end.
-    pub fn take(
-        runner: &Runner,
-        request: &RunRequest<'_>,
-        out: &Path,
-        deadline: Option<Instant>,
-    ) -> Result<Option<Self>, Failure> {
-        let is_late = || deadline.is_some_and(|deadline| Instant::now() >= deadline);
-        if is_late() {
-            return Ok(None);
-        }
+    /// Makes the run below `out`.
+    pub fn take(runner: &Runner, request: &RunRequest<'_>, out: &Path) -> Result<Self, Failure> {
         let watch = LeaderlessWatch::new(request.suite);
         let is_hopeless = || watch.is_hopeless.load(Ordering::Relaxed);
-        let supervision = Supervision { is_cancelled: &|| is_hopeless() || is_late(), is_sought: &|_| false };
+        let control = || if is_hopeless() { Control::Kill } else { Control::Continue };
+        let supervision = Supervision { control: &control, is_sought: &|_| false };
         let plan = request.plan()?;
         let judged = runner.execute_plan(request, &plan, Some(supervision), out, &watch)?;
-        if is_late() && run_files::record(&judged).is_none() {
-            run_files::discard(&judged);
-            return Ok(None);
-        }
         let failover_ns = match failover_ns(&judged) {
             Some(ns) => Ok(ns),
             None if is_hopeless() => Err(NoFailover::NoLeader),
@@ -75,7 +62,7 @@ impl Sample {
             }
             None => Err(NoFailover::NoSuccessor),
         };
-        Ok(Some(Self { plan, text: request.text.to_owned(), judged, failover_ns }))
+        Ok(Self { plan, text: request.text.to_owned(), judged, failover_ns })
     }
 
     pub fn is_violated(&self) -> bool {
@@ -107,29 +94,33 @@ impl Sample {
 
 /// Removes the samples whose violation may need the isolation, and tells the user about it.
 pub(super) fn drop_violations_after_the_fault(samples: &mut Vec<Sample>) {
-    let follows_fault = |one: &mut Sample| {
-        let times = judge::first_violation(&one.judged.checks).zip(injected_at(&one.judged));
-        one.is_violated() && times.is_some_and(|(violated, injected)| violated > injected)
-    };
-    let dropped: Vec<Sample> = samples.extract_if(.., follows_fault).collect();
-    if let Some(check) = dropped.iter().flat_map(|one| &one.judged.checks).find(|check| check.is_unexpected())
-    {
-        terminal::note(&format!(
+    if let Some(warning) = samples.iter().find_map(|sample| warning_of_isolation(&sample.judged)) {
+        terminal::note(&warning);
+    }
+    samples
+        .extract_if(.., |sample| warning_of_isolation(&sample.judged).is_some())
+        .for_each(|sample| sample.discard());
+}
+
+/// The warning for a command that injects no partition itself, if this sample has a violation that may need the isolation.
+pub fn warning_of_isolation(judged: &Judged) -> Option<String> {
+    let check = judged.checks.iter().find(|check| check.is_unexpected())?;
+    (judge::first_violation(&judged.checks)? > injected_at(judged)?).then(|| {
+        format!(
             "warning: `{}` was violated when the leader was cut off to measure the failover time. That does not count here, because \
              this command injects no partition. The suite `partition` tests it",
             check.name
-        ));
-    }
-    dropped.iter().for_each(Sample::discard);
+        )
+    })
 }
 
-pub(super) fn with_defaults(fault: &str) -> FaultUse {
+pub fn with_defaults(fault: &str) -> FaultUse {
     let settings = suite::defaults(nemesis::faults::find(fault).map_or(&[], |kind| kind.settings));
     FaultUse { fault: fault.to_owned(), weight: 1, settings }
 }
 
 /// The leader loses its clients too. Otherwise a store with asynchronous replication would lose writes in every sample.
-pub(super) fn isolation() -> FaultUse {
+pub fn isolation() -> FaultUse {
     let mut used = with_defaults(ISOLATION);
     used.settings.0.insert("shape".to_owned(), Param::List(vec![Param::Text("isolate".to_owned())]));
     used.settings.0.insert("clients".to_owned(), Param::Text("with-majority".to_owned()));
@@ -137,7 +128,7 @@ pub(super) fn isolation() -> FaultUse {
 }
 
 /// A suite like `base` whose only fault hits the leader, and lasts until another node leads or for `timeout_ns`.
-pub(super) fn suite(base: &Suite, fault: &FaultUse, timeout_ns: u64) -> Suite {
+pub fn suite(base: &Suite, fault: &FaultUse, timeout_ns: u64) -> Suite {
     let mut fault = FaultUse { weight: 1, ..fault.clone() };
     fault.settings.0.retain(|name, _| name != "for" && name != WHEN);
     fault.settings.0.insert("target".to_owned(), Param::Text(ACTOR.to_owned()));

@@ -100,7 +100,7 @@ impl Runner {
     }
 
     /// The fingerprint with unknown code, if only the start of a cluster can give a better one.
-    pub(crate) fn provisional_fingerprint(&self, system: &SystemUse) -> Option<String> {
+    pub fn provisional_fingerprint(&self, system: &SystemUse) -> Option<String> {
         let known = self.known(system);
         let mut known = locked(&known);
         (known.fingerprint.is_none() && !is_bundled(system))

@@ -1,7 +1,13 @@
 //! Decides which draft is tried next, and which one becomes the result.
 //!
 //! Every smaller draft gets one run before any gets a second, and one that has failed gets its next runs at once. So the best result
-//! so far is at hand whenever the time ends. Invariant: no result has more faults, more turns or a longer duration than the run had.
+//! so far is at hand whenever the time ends. Invariant: no result of [`shrink`] has more faults, more turns or a longer duration than
+//! the run had. A hunt may add turns and stalls, because it wants the suite that fails most often: see `reliable`.
+
+mod races;
+mod reliable;
+#[cfg(test)]
+mod reliable_tests;
 
 use std::collections::BTreeSet;
 
@@ -10,6 +16,8 @@ use episodes::run_pool::Rate;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
+use self::reliable::Goal;
+pub use self::reliable::{Reliable, make_reliable};
 use super::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use super::draft::Draft;
 use super::recorded_faults::RecordedFaults;
@@ -77,21 +85,21 @@ pub(super) fn clean_runs_to_refuse(share: f64) -> u32 {
 }
 
 /// Shrinks the faults of a recorded run. It is a failure if no run shows the violation again.
-pub fn shrink(
+pub async fn shrink(
     recorded_faults: &RecordedFaults,
     trials: &mut dyn Trials,
     listener: &dyn Listener,
     limits: Limits,
 ) -> Result<Shrunk, Failure> {
-    let mut table = CandidateTable::new(trials, listener, limits, recorded_faults.took);
-    table.hits.clone_from(&recorded_faults.hits);
-    let current = table.number("the injected faults", recorded_faults.start.clone());
-    let mut search =
-        Search { recorded_faults, table, current, earlier: Vec::new(), visited: [current].into() };
-    search.drop_faults()?;
-    search.simplify()?;
+    let mut search = Search::new(
+        recorded_faults,
+        CandidateTable::new(trials, listener, limits, recorded_faults.took),
+        None,
+    );
+    search.drop_faults().await?;
+    search.simplify().await?;
     let is_complete = search.table.has_time(Purpose::Search);
-    search.finish(is_complete)
+    search.finish(is_complete).await
 }
 
 struct Search<'a> {
@@ -102,9 +110,21 @@ struct Search<'a> {
     earlier: Vec<usize>,
     /// No draft is taken twice.
     visited: BTreeSet<usize>,
+    /// What a hunt wants. Without it, the search wants the smallest suite.
+    goal: Option<Goal<'a>>,
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(
+        recorded_faults: &'a RecordedFaults,
+        mut table: CandidateTable<'a>,
+        goal: Option<Goal<'a>>,
+    ) -> Self {
+        table.hits.clone_from(&recorded_faults.hits);
+        let current = table.number("the injected faults", recorded_faults.start.clone());
+        Self { recorded_faults, table, current, earlier: Vec::new(), visited: [current].into(), goal }
+    }
+
     fn candidate(&self) -> &Candidate {
         &self.table.candidates[self.current]
     }
@@ -114,17 +134,21 @@ impl Search<'_> {
         f64::from(self.candidate().rate.failed + 1) / f64::from(self.candidate().rate.runs + 1)
     }
 
-    /// One failure may be luck, but a slow store leaves no time for more.
+    /// One failure may be luck, but a slow store leaves no time for more, and nor does a hunt with other work.
     fn failures_needed(&self) -> u32 {
+        if self.goal.as_ref().is_some_and(|goal| !goal.forms.is_only_finding) {
+            return 1;
+        }
         1 + AFFORDABLE_RUNS.iter().filter(|runs| self.table.affordable() >= **runs).count() as u32
     }
 
-    fn drop_faults(&mut self) -> Result<(), Failure> {
+    async fn drop_faults(&mut self) -> Result<(), Failure> {
         let mut misses_max = 1;
         while self.table.has_time(Purpose::Search) && !self.candidate().is_refused {
-            if self.improve(misses_max)? {
+            if self.improve(misses_max).await? {
                 misses_max = 1;
-            } else if misses_max >= clean_runs_to_refuse(self.share()) {
+            } else if misses_max >= clean_runs_to_refuse(if self.goal.is_some() { 1.0 } else { self.share() })
+            {
                 break;
             } else {
                 misses_max += 1;
@@ -133,13 +157,8 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Gives each change up to `misses_max` clean runs. Returns whether the best draft has changed.
-    fn improve(&mut self, misses_max: u32) -> Result<bool, Failure> {
-        let smaller = |search: &Self| Threshold {
-            failures: search.failures_needed(),
-            share: KEPT_BY_SMALLER * search.share(),
-            misses_max,
-        };
+    /// The changes that leave out most at once, the boldest first.
+    fn guesses(&self) -> Vec<(String, Draft)> {
         let mut guesses = self.candidate().draft.guesses();
         if self.earlier.is_empty()
             && guesses.len() > 1
@@ -147,30 +166,46 @@ impl Search<'_> {
         {
             guesses.insert(1, ("the last fault alone".to_owned(), last));
         }
+        if let Some(goal) = &self.goal {
+            return goal.guesses(&self.candidate().draft, guesses);
+        }
         if self.earlier.is_empty() && self.candidate().draft.scenario.is_none() {
             let plainest = simplify::plainest(&self.candidate().draft.suite).into_iter();
             // They follow "no fault".
             let at = guesses.len().min(1);
             guesses.splice(at..at, plainest.map(|(words, suite)| (words, suite.into())));
         }
-        if self.race(guesses, &smaller)? {
+        guesses
+    }
+
+    /// Gives each change up to `misses_max` clean runs. Returns whether the best draft has changed.
+    async fn improve(&mut self, misses_max: u32) -> Result<bool, Failure> {
+        let smaller = |search: &Self| Threshold {
+            failures: search.failures_needed(),
+            share: KEPT_BY_SMALLER * search.share(),
+            misses_max,
+        };
+        if self.race(self.guesses(), &smaller).await? {
             return Ok(true);
         }
         if self.candidate().rate.failed == 0 {
-            self.measure(self.current, misses_max + 1)?;
+            self.measure(self.current, misses_max + 1).await?;
         }
         if self.candidate().rate.failed == 0 {
-            return self.strengthen(misses_max);
+            return self.strengthen(misses_max).await;
         }
-        if self.race(self.candidate().draft.pieces(), &smaller)? {
+        let draft = &self.candidate().draft;
+        let pieces = self.goal.as_ref().map_or_else(|| draft.pieces(), |goal| goal.pieces(draft));
+        if self.race(pieces, &smaller).await? {
             return Ok(true);
         }
-        self.measure(self.current, self.failures_needed() + misses_max + 1)?;
-        Ok(self.candidate().rate.share() < GOOD_RATE && (self.strengthen(misses_max)? || self.go_back()?))
+        self.measure(self.current, self.failures_needed() + misses_max + 1).await?;
+        Ok(self.candidate().rate.share() < GOOD_RATE
+            && (self.strengthen(misses_max).await? || self.go_back().await?))
     }
 
     /// Looks for a draft that fails more often: with a crash point in the place of a kill, with more time, or as the run was given.
-    fn strengthen(&mut self, misses_max: u32) -> Result<bool, Failure> {
+    async fn strengthen(&mut self, misses_max: u32) -> Result<bool, Failure> {
         let RecordedFaults { whole, turns_max, played_max, .. } = self.recorded_faults;
         let draft = &self.candidate().draft;
         let mut stronger: Vec<(String, Draft)> = Vec::new();
@@ -184,7 +219,9 @@ impl Search<'_> {
         let turns = (*turns_max).min((played_max / draft.faults().max(1)) as u32);
         let is_timed =
             |used: &suite::FaultUse| !nemesis::faults::strikes_first_start(&used.fault, &used.settings);
-        if turns > draft.turns() && faults::uses(&draft.suite).any(is_timed) {
+        if let Some(goal) = &self.goal {
+            stronger.extend(goal.stronger(draft, whole));
+        } else if turns > draft.turns() && faults::uses(&draft.suite).any(is_timed) {
             let longer = faults::with_plan(&draft.suite, |plan| plan.repeat = turns);
             stronger.push((counted(turns.into(), "turns"), longer.into()));
         } else if draft.suite.faults.is_none() && draft.scenario.is_none() {
@@ -203,15 +240,16 @@ impl Search<'_> {
             };
             Threshold { failures, share: rate.share() + RATE_GAIN_MIN, misses_max }
         })
+        .await
     }
 
     /// Takes the last step back if it has cost half of the rate.
-    fn go_back(&mut self) -> Result<bool, Failure> {
+    async fn go_back(&mut self) -> Result<bool, Failure> {
         let Some(&before) = self.earlier.last() else { return Ok(false) };
         if RATE_LOSS_FACTOR * self.candidate().rate.share() > 1.0 {
             return Ok(false);
         }
-        self.measure(before, self.candidate().rate.runs)?;
+        self.measure(before, self.candidate().rate.runs).await?;
         let rate = &self.table.candidates[before].rate;
         let was_luck = rate.runs >= *ROW_RUNS.start()
             && rate.share() >= RATE_LOSS_FACTOR * self.candidate().rate.share();
@@ -224,10 +262,11 @@ impl Search<'_> {
     fn step_back(&mut self, rate: &Rate) {
         self.table.log(&format!("that fails in only {rate} runs, so the suite before it stays"));
         self.current = self.earlier.pop().unwrap_or(self.current);
+        self.report();
     }
 
     /// Tries the changes that only help the reader.
-    fn simplify(&mut self) -> Result<(), Failure> {
+    async fn simplify(&mut self) -> Result<(), Failure> {
         let mut refused = BTreeSet::new();
         for changes in simplify::CHANGES {
             while self.candidate().rate.failed > 0 && self.candidate().draft.scenario.is_none() {
@@ -239,11 +278,13 @@ impl Search<'_> {
                 );
                 drafts.retain(|(words, _)| !refused.contains(words));
                 let known = self.table.candidates.len();
-                let is_simpler = self.race(drafts, &|search| Threshold {
-                    failures: search.failures_needed() + 1,
-                    share: KEPT_BY_SIMPLER * search.candidate().rate.share(),
-                    misses_max: 1,
-                })?;
+                let is_simpler = self
+                    .race(drafts, &|search| Threshold {
+                        failures: search.failures_needed() + 1,
+                        share: KEPT_BY_SIMPLER * search.candidate().rate.share(),
+                        misses_max: 1,
+                    })
+                    .await?;
                 let missed = self.table.candidates[known..].iter().filter(|candidate| candidate.misses() > 0);
                 refused.extend(missed.map(|candidate| candidate.words.clone()));
                 if !is_simpler {
@@ -255,7 +296,7 @@ impl Search<'_> {
     }
 
     /// Runs the drafts in their order, and takes the first one that passes the threshold.
-    fn race(
+    async fn race(
         &mut self,
         drafts: Vec<(String, Draft)>,
         threshold: &dyn Fn(&Self) -> Threshold,
@@ -268,41 +309,47 @@ impl Search<'_> {
         let winner = |candidates: &[Candidate]| {
             numbers.iter().copied().find(|number| threshold.is_passed(&candidates[*number]))
         };
-        self.table.run_until_done(Purpose::Search, &[&numbers[..], &[current]].concat(), &|candidates| {
-            let wanting = numbers.iter().copied().filter(|number| threshold.wanted(&candidates[*number]) > 0);
-            let next =
-                wanting.min_by_key(|number| (candidates[*number].rate.failed == 0, candidates[*number].open));
-            // A processor that would be idle measures the best draft. The next question may need that.
-            let is_little_known =
-                candidates[current].begun() <= threshold.failures && !candidates[current].is_refused;
-            match next {
-                _ if winner(candidates).is_some() => Next::Done,
-                Some(number) => Next::Run(number),
-                None if numbers.iter().all(|number| candidates[*number].open == 0) => Next::Done,
-                None if is_little_known => Next::Run(current),
-                None => Next::Wait,
-            }
-        })?;
-        let Some(winner) = winner(&self.table.candidates) else { return Ok(false) };
-        self.take(winner);
-        Ok(true)
+        self.table
+            .run_until_done(Purpose::Search, &[&numbers[..], &[current]].concat(), &|candidates| {
+                let wanting =
+                    numbers.iter().copied().filter(|number| threshold.wanted(&candidates[*number]) > 0);
+                let next = wanting
+                    .min_by_key(|number| (candidates[*number].rate.failed == 0, candidates[*number].open));
+                // A processor that would be idle measures the best draft. The next question may need that.
+                let is_little_known =
+                    candidates[current].begun() <= threshold.failures && !candidates[current].is_refused;
+                match next {
+                    _ if winner(candidates).is_some() => Next::Done,
+                    Some(number) => Next::Run(number),
+                    None if numbers.iter().all(|number| candidates[*number].open == 0) => Next::Done,
+                    None if is_little_known => Next::Run(current),
+                    None => Next::Wait,
+                }
+            })
+            .await?;
+        let winner = winner(&self.table.candidates);
+        match winner {
+            Some(winner) => self.take(winner),
+            None => self.report(),
+        }
+        Ok(winner.is_some())
     }
 
     fn take(&mut self, number: usize) {
         self.earlier.push(std::mem::replace(&mut self.current, number));
         self.visited.insert(number);
+        self.table.candidates[number].rate_when_taken = self.candidate().rate.clone();
+        self.report();
         let Candidate { draft, words, rate, .. } = self.candidate();
         self.table
             .log(&format!("{words}: {rate} runs fail, {} left", counted(draft.faults() as u64, "faults")));
     }
 
     /// Gives a draft this many runs in all.
-    fn measure(&mut self, number: usize, runs: u32) -> Result<(), Failure> {
-        self.table.run_until_done(Purpose::Search, &[number], &|candidates| match &candidates[number] {
-            candidate if candidate.is_refused || candidate.rate.runs >= runs => Next::Done,
-            candidate if candidate.begun() < runs => Next::Run(number),
-            _ => Next::Wait,
-        })
+    async fn measure(&mut self, number: usize, runs: u32) -> Result<(), Failure> {
+        self.table.sample(Purpose::Search, &[number], runs).await?;
+        self.report();
+        Ok(())
     }
 
     /// If the best draft has never failed, takes any other one that has.
@@ -320,7 +367,7 @@ impl Search<'_> {
     }
 
     /// Measures the best draft with fresh runs, and again without each of its faults.
-    fn finish(mut self, is_complete: bool) -> Result<Shrunk, Failure> {
+    async fn finish(mut self, is_complete: bool) -> Result<Shrunk, Failure> {
         self.take_any_failure();
         let draft = self.candidate().draft.clone();
         let mut rows = Vec::new();
@@ -340,13 +387,15 @@ impl Search<'_> {
         if self.table.has_time(Purpose::Measure) {
             self.table.log("measuring the result with new runs");
         }
-        self.table.run_until_done(Purpose::Measure, &[], &|candidates| {
-            if was_luck(&candidates[result]) {
-                Next::Done
-            } else {
-                next_measurement(candidates, result, &numbers, runs)
-            }
-        })?;
+        self.table
+            .run_until_done(Purpose::Measure, &[], &|candidates| {
+                if was_luck(&candidates[result]) {
+                    Next::Done
+                } else {
+                    next_measurement(candidates, result, &numbers, runs)
+                }
+            })
+            .await?;
         let measured = &self.table.candidates[result];
         let rate = measured.rate.clone();
         let example = measured.example.clone().or(self.candidate().example.clone());
@@ -357,7 +406,7 @@ impl Search<'_> {
                 .iter_mut()
                 .filter(|candidate| candidate.draft == draft)
                 .for_each(|candidate| candidate.rate = rate.clone());
-            return self.finish(false);
+            return Box::pin(self.finish(false)).await;
         }
         let without = rows
             .into_iter()

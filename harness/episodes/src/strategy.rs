@@ -1,0 +1,49 @@
+//! The kinds of work among which a hunt divides its time.
+
+/// Each run belongs to one strategy, and its seconds are charged to that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Strategy {
+    /// The runs that measure the store.
+    Calibration,
+    /// The runs of kept suites that come before the search.
+    Retests,
+    /// Confirming, reducing and rating new findings, and the later runs of kept suites.
+    Findings,
+    /// The faults that `--with` adds.
+    Requested,
+    Rounds,
+    CrashPoints,
+    /// Fault patterns. A hunt of a suite has all its episodes here.
+    Patterns,
+    /// Clusters with thousands of keys, or with the files of an earlier episode.
+    GrownClusters,
+    /// A leader that is stuck or was replaced, and does not know it.
+    StaleLeaders,
+    /// Planned restarts, a member that leaves for good, and new addresses.
+    Operations,
+    Stalls,
+    Leaks,
+}
+
+impl Strategy {
+    /// The name in stored results.
+    pub fn id(self) -> &'static str {
+        match self {
+            Self::Calibration => "calibration",
+            Self::Retests => "retests",
+            Self::Findings => "findings",
+            Self::Requested => "requested-faults",
+            Self::Rounds => "rounds",
+            Self::CrashPoints => "crash-points",
+            Self::Patterns => "patterns",
+            Self::GrownClusters => "grown-clusters",
+            Self::StaleLeaders => "stale-leaders",
+            Self::Operations => "operations",
+            Self::Stalls => "stalls",
+            Self::Leaks => "leaks",
+        }
+    }
+
+    /// The strategies whose runs are no new episodes.
+    pub const OVERHEAD: [Self; 3] = [Self::Calibration, Self::Retests, Self::Findings];
+}

@@ -1,0 +1,152 @@
+//! Chooses what the next episode of a strategy is about, from what the hunt has covered and found. It starts no run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use episodes::crash_points::{CrashPointChoice, CrashPointChooser};
+use episodes::episode::Guide;
+use episodes::fault_patterns;
+use episodes::grown::Start;
+use episodes::maintenance::Maintenance;
+use episodes::method::Method;
+use episodes::situations::PairCounts;
+use episodes::situations::choice::PairChooser;
+use episodes::strategy::Strategy;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha12Rng;
+use rundir::Stage;
+
+use super::Hunt;
+use crate::steering;
+
+/// Keeps the random numbers of the guide apart from those of the episode.
+const GUIDE_SEED: u64 = 0x67_7569_6465;
+
+/// The choices so far.
+#[derive(Default)]
+pub(super) struct Choices {
+    /// How many episodes each strategy has begun.
+    begun: BTreeMap<Strategy, usize>,
+    has_sized_values: bool,
+    /// How many rounds have aimed at each pair.
+    aimed_pairs: PairCounts,
+    /// The stage and the method of each running episode with crash points, by its seed.
+    pub(super) armed: BTreeMap<u64, (Stage, Method)>,
+}
+
+impl Choices {
+    pub(super) fn episodes(&self) -> u64 {
+        self.begun.values().sum::<usize>() as u64
+    }
+}
+
+impl Hunt<'_> {
+    /// The seed and the guide of a new episode. `None` if this strategy has nothing to try.
+    pub(super) fn choose(&self, strategy: Strategy) -> Option<(u64, Guide)> {
+        // The parts of a hunt take the seeds in turn.
+        let (first_of_turn, part) = (self.state().summary.next_seed, self.search.part);
+        let seed = first_of_turn.wrapping_add(part.index() - 1);
+        let guide = self.guide(strategy, &mut ChaCha12Rng::seed_from_u64(seed ^ GUIDE_SEED))?;
+        self.state().summary.next_seed = first_of_turn.wrapping_add(part.count());
+        let mut choices = self.choices.borrow_mut();
+        *choices.begun.entry(strategy).or_default() += 1;
+        choices.has_sized_values |= guide.has_sized_values;
+        choices.armed.extend(guide.crash_points.iter().map(|choice| (seed, (choice.stage, choice.method))));
+        Some((seed, guide))
+    }
+
+    fn guide(&self, strategy: Strategy, random: &mut ChaCha12Rng) -> Option<Guide> {
+        let (subject, options) = (self.subject(), self.search.options);
+        let turn = self.choices.borrow().begun.get(&strategy).copied().unwrap_or(0);
+        let state = self.state();
+        let (findings, episodes) = (&state.summary.findings, state.summary.episodes);
+        let avoided = steering::avoid(findings, &state.occurrences, episodes, &options.findings, random);
+        let banned = [state.left_out(&subject), avoided.faults].concat();
+        drop(state);
+        let mut guide = Guide { banned, avoided: avoided.workloads, ..Guide::default() };
+        match strategy {
+            Strategy::Rounds => {
+                // The first kind of workload is the usual one, and needs no introduction.
+                let kind = subject.workload_kinds().into_iter().nth(turn).filter(|_| turn > 0);
+                guide.introduced_workload = kind.map(str::to_owned);
+                self.add_rounds(&mut guide, random);
+            }
+            Strategy::CrashPoints => {
+                guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?)
+            }
+            Strategy::Patterns => {
+                // The parts of a hunt begin at evenly spaced patterns.
+                let part = self.search.part;
+                let first = fault_patterns::turns_of_a_round() * (part.index() - 1) / part.count();
+                guide.pattern_turn = Some(self.search.seed.wrapping_add(first + turn as u64));
+                guide.tried_pairs = self.state().coverage.tried_pairs(options.misses_max);
+                // One early episode has values of all sizes. The others get them by chance.
+                guide.has_sized_values =
+                    subject.value_range != Default::default() && !self.choices.borrow().has_sized_values;
+            }
+            Strategy::GrownClusters => {
+                guide.start = Start::grown(turn, &self.state().reuse, &subject)?;
+                match random.random_range(0..5) {
+                    0 | 1 => guide.crash_points = self.crash_points(&guide, &avoided.points, random),
+                    2 | 3 => self.add_rounds(&mut guide, random),
+                    _ => guide.maintenance = Some(Maintenance::Restarts),
+                }
+            }
+            Strategy::Leaks => {
+                let topic =
+                    Maintenance::of_leak_check(turn, &subject, self.time_for_faults(), &options.maintenance);
+                guide.maintenance = Some(topic?);
+            }
+            _ => {
+                let topics = Maintenance::topics(strategy, &subject);
+                guide.maintenance = Some(topics[turn.checked_rem(topics.len())?]);
+            }
+        }
+        Some(guide)
+    }
+
+    fn crash_points(
+        &self,
+        guide: &Guide,
+        avoided: &BTreeSet<String>,
+        random: &mut ChaCha12Rng,
+    ) -> Option<CrashPointChoice> {
+        // If a store has a special command for its first start, nobody knows which command is right after a crash in it. A store
+        // with `repair` is known to wait for its operator after such a crash.
+        let facts = self.search.subject.suite().system.facts();
+        let has_first_start = guide.start.is_new() && !facts.has_first_command && !facts.has_repair;
+        let state = self.state();
+        let chooser = CrashPointChooser {
+            options: &self.search.options.points,
+            all_hunts: &state.coverage,
+            this_hunt: &state.summary.coverage,
+            stages: if has_first_start { &Stage::ALL } else { &[Stage::Recovery, Stage::Run] },
+            banned: &guide.banned,
+            avoided,
+            in_progress: &Vec::from_iter(self.choices.borrow().armed.values().copied()),
+        };
+        chooser.choose(random)
+    }
+
+    fn add_rounds(&self, guide: &mut Guide, random: &mut ChaCha12Rng) {
+        let (subject, options, state) = (self.subject(), self.search.options, self.state());
+        let largest = subject.sizes.iter().copied().max().unwrap_or(1);
+        let chooser = PairChooser {
+            options: &options.rounds,
+            offer: &self.offer,
+            all_hunts: &state.coverage.situations,
+            this_hunt: &state.summary.coverage.situations,
+            banned: &guide.banned,
+            nodes_max: if let Start::Saved(saved) = &guide.start { saved.nodes } else { largest },
+        };
+        // The restart of all nodes takes the place of one round.
+        let count = match guide.introduced_workload {
+            Some(_) => options.rounds.per_episode - 1,
+            None if subject.starts_slowly() => {
+                options.rounds.per_episode * options.episode.slow_start_factor as usize
+            }
+            None => options.rounds.per_episode,
+        };
+        let aimed = &mut self.choices.borrow_mut().aimed_pairs;
+        guide.rounds = (0..count).filter_map(|_| chooser.choose(aimed, random)).collect();
+    }
+}
