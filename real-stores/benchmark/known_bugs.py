@@ -28,6 +28,8 @@ class Group:
     directory: str
     # The id of the finding that the hunt has merged it into, or else its own.
     reported_as: str
+    # The strategy whose episode showed it first. Older releases do not say.
+    strategy: str
 
     @staticmethod
     def of(finding: dict[str, Any], merged_into: dict[str, Any] | None = None) -> "Group":
@@ -43,6 +45,7 @@ class Group:
             seconds=float(cause["first_after_seconds"]),
             directory=finding["directory"],
             reported_as=(merged_into or finding)["cause"]["id"],
+            strategy=cause.get("found_by", "unknown"),
         )
 
 
@@ -70,6 +73,7 @@ class Subject:
     packages: list[str]
     program: str = ""
     current: bool = False
+    scored: bool = False
 
     @property
     def name(self) -> str:
@@ -78,7 +82,7 @@ class Subject:
     @property
     def selectors(self) -> set[str]:
         """The names by which --only selects it."""
-        return {self.name, self.store, "current" if self.current else "old"}
+        return {self.name, self.store, "current" if self.current else "old", *(["scored"] if self.scored else [])}
 
 
 @dataclass(frozen=True)
@@ -98,6 +102,7 @@ class Bug:
 class Catalogue:
     subjects: list[Subject]
     bugs: list[Bug]
+    floor: int = 0
 
     def bug_of(self, subject: Subject, group: Group) -> Bug | None:
         """The first bug that matches, so that one group never counts as two bugs."""
@@ -122,6 +127,7 @@ def parse(text: str) -> Catalogue:
     document = tomllib.loads(text)
     try:
         subjects = [Subject(**table) for table in document["subject"]]
+        floor = int(document.get("floor", 0))
         bugs = []
         for table in document["bug"]:
             matchers = [parse_matcher(matcher) for matcher in table.pop("match", [])]
@@ -140,7 +146,7 @@ def parse(text: str) -> Catalogue:
         for version in filter(None, (*bug.versions, bug.mended)):
             if f"{bug.store}-{version}" not in names:
                 raise ValueError(f"{bug.store} {version} is no subject, but a bug names it: {bug.what}")
-    return Catalogue(subjects, bugs)
+    return Catalogue(subjects, bugs, floor)
 
 
 def load(file: Path = BUGS) -> Catalogue:

@@ -2,7 +2,8 @@
 """Scores `raftcheck hunt` on the real bugs of bugs.toml, and prints a table in Markdown.
 
 Each hunt is blind: it gets the shipped store file and the program to test, and nothing about a bug.
-The exit code is 1 if a fixed version shows its bug. With --install-only, it is 1 if a subject cannot be installed.
+The exit code is 1 if the score is below the floor, or if a fixed version shows its bug.
+With --install-only, it is 1 if a subject cannot be installed.
 """
 
 import argparse
@@ -114,7 +115,8 @@ def read(folder: Path) -> Result:
             return Result(problem=notes.get("problem") or "no result", warning=warning)
         result = json.loads(result_file.read_text())
         groups = [Group.of(one, merged) for merged in result["findings"] for one in [merged, *merged.get("also", [])]]
-        return Result(groups, result["episodes"], result["seconds"], warning=warning)
+        faults, times = sum(result.get("faults", {}).values()), result.get("worker_seconds", {})
+        return Result(groups, result["episodes"], result["seconds"], warning=warning, faults=faults, worker_seconds=times)
     except (OSError, ValueError, KeyError, TypeError) as error:
         return Result(problem=f"the result in {folder} cannot be read ({type(error).__name__}: {error})")
 
@@ -125,8 +127,9 @@ def parser() -> argparse.ArgumentParser:
     add("--raftcheck", default="raftcheck", metavar="PATH", help="the program that hunts (default: %(default)s)")
     add("--for", dest="time", default="10m", help="how long to hunt each subject (default: %(default)s)")
     add("--jobs", type=int, help="how many episodes run in parallel (default: that of raftcheck)")
-    only = "`current`, `old`, stores or subjects, such as nats or nats-2.9.10"
+    only = "`current`, `old`, stores or subjects, such as nats or nats-2.9.10 (default: `scored`)"
     add("--only", nargs="+", action="extend", metavar="NAME", help=only)
+    add("--floor", type=int, help="the fewest bugs for exit code 0 (default: that of the catalogue, or 0 with --only)")
     add("--catalogue", type=Path, default=known_bugs.BUGS, metavar="FILE", help="subjects and bugs (default: bugs.toml)")
     work = "where programs and results go (default: %(default)s)"
     add("--work", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=work)
@@ -148,6 +151,10 @@ def main(arguments: list[str]) -> int:
             usage.error(f"{name} is no subject. Choose from {', '.join(subject.name for subject in known.subjects)}")
     if not (options.install_only or options.results_only or shutil.which(options.raftcheck)):
         usage.error(f"{options.raftcheck} is no program. Name one with --raftcheck")
+
+    floor = options.floor if options.floor is not None else 0 if options.only else known.floor
+    if not options.only and any(subject.scored for subject in known.subjects):
+        options.only = ["scored"]
 
     work = options.work.resolve()
     results = {}
@@ -172,6 +179,9 @@ def main(arguments: list[str]) -> int:
         return 1 if results else 0
     score = Score(known, results)
     print(score.markdown())
+    if len(score.found()) < floor:
+        print(f"The score is {len(score.found())}, which is below the floor of {floor}.", file=sys.stderr)
+        return 1
     return 1 if score.still_there() else 0
 
 

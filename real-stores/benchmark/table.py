@@ -1,11 +1,12 @@
 """Turns the results of the hunts into Markdown."""
 
 import re
+from collections import Counter
 from dataclasses import dataclass, field
 
 from known_bugs import Bug, Catalogue, Group
 
-HEAD = """| store | bug | its example came after | first found after | fixed version | report |
+HEAD = """| store | bug | its example came after | first found after, and by | fixed version | report |
 |---|---|---|---|---|---|"""
 
 
@@ -18,6 +19,8 @@ class Result:
     seconds: float = 0
     problem: str = ""
     warning: str = ""
+    faults: int = 0
+    worker_seconds: dict[str, int] = field(default_factory=dict)
 
 
 def duration(seconds: float) -> str:
@@ -91,7 +94,8 @@ class Score:
     def row(self, bug: Bug) -> str:
         """For a bug that a hunt has shown, if only in the fixed version."""
         versions = self.sought(bug)
-        times = {v: duration(groups[0].seconds) for v in versions if (groups := self.groups(bug, v))}
+        firsts = {v: groups[0] for v in versions if (groups := self.groups(bug, v))}
+        times = {version: f"{duration(first.seconds)}, {first.strategy}" for version, first in firsts.items()}
         if not times:
             time = "not found" if versions else "not hunted"
         elif len(versions) == 1:
@@ -118,15 +122,28 @@ class Score:
     def hunts(self) -> list[str]:
         lines = []
         for name, result in self.results.items():
-            sizes = f"{counted(result.episodes, 'episode')}, {counted(findings(result.groups), 'finding')}"
+            counts = {"episode": result.episodes, "fault": result.faults, "finding": findings(result.groups)}
+            sizes = ", ".join(counted(number, noun) for noun, number in counts.items())
             words = result.problem or f"hunted for {duration(result.seconds)}, {sizes}"
             lines.append(f"* {name}: {words}" + (f" ({result.warning})" if result.warning else ""))
         return lines
 
+    def found(self) -> list[Bug]:
+        """The bugs that count for the score."""
+        return [bug for bug in self.bugs if not bug.by_design and self.groups(bug, *bug.versions)]
+
+    def strategies(self) -> list[str]:
+        """For each strategy, its mean share of the hunts' time, and the bugs that it was the first to show."""
+        times = [result.worker_seconds for result in self.results.values() if sum(result.worker_seconds.values())]
+        names = sorted({name for time in times for name in time})
+        shares = {name: sum(time.get(name, 0) / sum(time.values()) for time in times) / len(times) for name in names}
+        bugs = Counter(self.groups(bug, *bug.versions)[0].strategy for bug in self.found())
+        names.sort(key=lambda name: -shares[name])
+        return [f"* {name}: {counted(bugs[name], 'bug')} in {100 * shares[name]:.0f} % of the time" for name in names]
+
     def totals(self) -> list[str]:
-        real = [bug for bug in self.bugs if not bug.by_design]
-        sought = [bug for bug in real if self.sought(bug)]
-        found = [bug for bug in sought if self.groups(bug, *bug.versions)]
+        sought = [bug for bug in self.bugs if not bug.by_design and self.sought(bug)]
+        found = self.found()
         wrong = [bug for bug in found if any(g.weight == "wrong-answer" for g in self.groups(bug, *bug.versions))]
         stores = counted(len({bug.store for bug in found}), "store")
         most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
@@ -144,6 +161,7 @@ class Score:
             ("Not found", [self.missed(bug) for bug in self.bugs if bug not in shown]),
             ("Not traced", self.untraced()),
             ("Hunts", self.hunts()),
+            ("Strategies", self.strategies()),
             ("Totals", self.totals()),
         ]:
             if lines:

@@ -51,6 +51,7 @@ KNOWN = known_bugs.parse(TEXT)
 
 def finding(**changes: object) -> dict[str, Any]:
     cause = {"id": "lost", "weight": "wrong-answer", "symptom": "lost-commits", "needs": ["kill"], "point": "write log"}
+    cause["found_by"] = "rounds"
     return {"directory": "runs/1", "cause": {**cause, "workloads": ["set", "cas"], "first_after_seconds": 75, **changes}}
 
 
@@ -100,16 +101,19 @@ class Table(unittest.TestCase):
     def test_rows_and_totals(self) -> None:
         merged = Group.of(finding(id="merged"), finding())
         groups = [group(), merged, group(id="again", first_after_seconds=90), group(id="odd", needs=[], point=None)]
-        old, new = Result(groups, 40, 600), Result([group(point=None, first_after_seconds=3)], 1, 30)
+        old = Result(groups, 40, 600, faults=9, worker_seconds={"rounds": 30, "leaks": 10})
+        new = Result([group(point=None, first_after_seconds=3)], 1, 30)
         scored = Score(KNOWN, {"kv-1": old, "kv-2": new})
         self.assertFalse(scored.still_there())
         for line in [
-            "| kv 1 | Lost. | kill at `write log` | 1 min 15 s | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
-            "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s | - | by design |",
+            "| kv 1 | Lost. | kill at `write log` | 1 min 15 s, rounds | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
+            "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s, rounds | - | by design |",
             "### Not found",
             "* kv 1: Hidden. (no report known, [draft](../real-stores/reports/hidden.md))",
             "* kv-1: `odd` (wrong-answer; no fault), in `runs/1`",
-            "* kv-1: hunted for 10 min, 40 episodes, 3 findings",
+            "* kv-1: hunted for 10 min, 40 episodes, 9 faults, 3 findings",
+            "* rounds: 1 bug in 75 % of the time",
+            "* leaks: 0 bugs in 25 % of the time",
             "* Bugs found that are not by design: 1 of 2, in 1 store",
             "* Wrong answers or lost writes among them: 1",
             "* With an upstream report: 1",
@@ -150,7 +154,15 @@ class Command(unittest.TestCase):
         self.run_score("--only", "kv-1")
         code, text = self.run_score("--results-only")
         self.assertEqual(code, 0)
-        self.assertIn("* kv-1: hunted for 5 s, 2 episodes, 1 finding (kv is 1.1, not 1)\n* kv-2: no result", text)
+        self.assertIn("* kv-1: hunted for 5 s, 2 episodes, 0 faults, 1 finding (kv is 1.1, not 1)\n* kv-2: no result", text)
+
+    def test_the_scored_subjects_are_the_default_and_fail_below_the_floor(self):
+        scored = TEXT.replace('version = "1"', 'version = "1", scored = true', 1)
+        for floor, arguments, expected in [(1, [], 0), (2, [], 1), (2, ["--only", "kv-1"], 0), (1, ["--floor", "2"], 1)]:
+            with mock.patch("known_bugs.load", return_value=known_bugs.parse(f"floor = {floor}\n{scored}")):
+                code, text = self.run_score(*arguments)
+            self.assertEqual(code, expected, (floor, arguments))
+            self.assertNotIn("kv-2", text)
 
     def test_current_and_old_versions_are_scored_apart(self) -> None:
         for selector, hunted, left_out in [("current", "kv-2", "kv-1"), ("old", "kv-1", "kv-2")]:
