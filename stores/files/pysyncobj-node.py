@@ -13,7 +13,7 @@ NO_EFFECT = {FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER, FAIL_REASON.NOT
 
 
 class Values(SyncObj):
-    """The methods return a status and a text."""
+    """The methods that read or write return an HTTP status and a text."""
 
     def __init__(self):
         settings = SyncObjConf(
@@ -28,6 +28,10 @@ class Values(SyncObj):
         super().__init__(f"{ADDRESS}:7000", [f"{other}:7000" for other in OTHERS.split(",") if other], settings)
         # Only fields that are set after the constructor of SyncObj are part of a snapshot.
         self.values = {}
+
+    def status(self) -> dict:
+        """Call it only between ticks. Within one, a deposed leader has the new term before it gives up its role."""
+        return {"leads": self._isLeader(), "term": self._getTerm(), "commit": self.raftCommitIndex}
 
     def read_local(self, key):
         return (200, self.values[key]) if key in self.values else (404, "")
@@ -58,9 +62,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         store = self.server.store
         if self.path == "/status":
-            status = store.getStatus()
-            numbers = {"term": status["raft_term"], "commit": status["commit_idx"]}
-            self.answer(200, json.dumps({"leads": status["state"] == 2, **numbers}))
+            self.answer(200, json.dumps(self.server.status))
         elif READS == "local" or self.path.endswith("?local"):
             self.answer(*store.read_local(self.path.removesuffix("?local")))
         else:
@@ -88,9 +90,11 @@ class Server(ThreadingTCPServer):
 def main():
     server = Server((ADDRESS, 8000), Handler)
     server.store = Values()
+    server.status = server.store.status()
     threading.Thread(target=server.serve_forever, daemon=True).start()
     while True:
         server.store.doTick(0.02)
+        server.status = server.store.status()
 
 
 main()
