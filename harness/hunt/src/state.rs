@@ -34,8 +34,14 @@ pub(super) struct Investigation {
     pub(super) is_decisive: bool,
     /// The failing runs that the reducer may still make the example.
     pub(super) held_runs: Vec<String>,
-    /// What the reducer is doing, for the status line.
-    pub(super) step: Option<String>,
+    pub(super) step: Option<ReducerStep>,
+}
+
+/// What the reducer is doing, for the status line. The times count from the start of the hunt.
+pub(super) struct ReducerStep {
+    pub(super) text: String,
+    pub(super) since: Duration,
+    pub(super) deadline: Duration,
 }
 
 #[derive(Default)]

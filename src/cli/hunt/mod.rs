@@ -10,6 +10,7 @@ pub(super) mod shrink;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use checker::verdict::counted;
 use judge::localized;
 
 use self::live::LiveView;
@@ -244,11 +245,13 @@ fn search(
     let accepted = args.keep_going.then(|| accepted(&folder, key, &args.common.out)).transpose()?;
     let kept = if args.no_found { Vec::new() } else { kept(&folder, accepted.as_ref())? };
     let pool = args.common.pool(subject.suite())?;
-    let (limit, jobs) = (units::duration_text(args.limit.as_nanos() as u64), pool.jobs);
+    let capacity = Capacity::of_host(pool.jobs, args.common.jobs.is_some());
+    let (limit, jobs) = (units::duration_text(args.limit.as_nanos() as u64), capacity.most);
+    let clusters = counted(jobs as u64, "clusters");
     note(&localized!(
         args.lang,
-        "正在搜索 {key}，时长 {limit}，起始种子 {seed}，--jobs {jobs}",
-        "hunting {key} for {limit} from seed {seed}, with --jobs {jobs}"
+        "正在搜索 {key}，时长 {limit}，起始种子 {seed}，最多同时运行 {jobs} 个集群",
+        "hunting {key} for {limit} from seed {seed}, with up to {clusters} at a time"
     ));
     if env!("OPT_LEVEL") == "0" {
         note("note: this build is not optimised, so it hunts slowly. Build it with --release");
@@ -268,7 +271,7 @@ fn search(
         keep_in: Some(folder),
         keep_going: accepted.as_ref(),
         coverage,
-        capacity: Capacity::of_host(pool.jobs, args.common.jobs.is_some()),
+        capacity,
         speed: args.speed,
         cache: Some(runs::failover::Cache { out: &pool.out, may_reuse: !args.forget }),
         // `shrink` replaces the suite.

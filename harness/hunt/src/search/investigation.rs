@@ -24,7 +24,7 @@ use crate::cause::Cause;
 use crate::finding::Finding;
 use crate::found;
 use crate::lifecycle::FailureRate;
-use crate::state::Investigation;
+use crate::state::{Investigation, ReducerStep};
 use crate::text::progress;
 
 /// The most time for the finding of a hunt that ends with it.
@@ -44,7 +44,8 @@ impl Listener for Open<'_, '_> {
     fn log(&self, _: &str) {}
 
     fn show(&self, time_left: Duration, line: &str) {
-        let step = progress::reducing(line, time_left, self.hunt.search.language);
+        let now = self.hunt.workers.now();
+        let step = ReducerStep { text: line.to_owned(), since: now, deadline: now + time_left };
         self.hunt.state().investigations[self.number].step = Some(step);
     }
 }

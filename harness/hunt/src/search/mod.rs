@@ -318,7 +318,15 @@ impl<'a> Hunt<'a> {
         if !self.has_begun.get() {
             return Some(progress::calibrating(self.subject().start_ns > 0, self.search.language).to_owned());
         }
-        self.state().investigations.iter().find_map(|investigation| investigation.step.clone())
+        // The findings take turns, so an older step may be waiting for a worker.
+        let state = self.state();
+        let step =
+            state.investigations.iter().filter_map(|one| one.step.as_ref()).max_by_key(|step| step.since)?;
+        Some(progress::reducing(
+            &step.text,
+            step.deadline.saturating_sub(self.workers.now()),
+            self.search.language,
+        ))
     }
 
     fn conclude(&self) -> Result<Summary, Failure> {
