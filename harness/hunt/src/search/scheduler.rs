@@ -55,8 +55,8 @@ const STRATEGIES: [Strategy; 12] = [
     Leaks,
 ];
 
-/// The share of a strategy. Those of a default search add up to 100, and follow the bugs that each has found: `docs/search.md` has
-/// the evidence, and the commands that measure it again.
+/// The share of a strategy. Those of a default search add up to 100. `docs/search.md` counts the bugs that each finds, and has the
+/// commands that count them again. One that finds none there has a small share.
 fn share(strategy: Strategy, subject: &Subject) -> f64 {
     match strategy {
         // It has a handful of runs, and the search depends on them.
