@@ -44,7 +44,7 @@ impl Hunt<'_> {
         let plan = Plan { demands, ..run_pool::plan(suite, plan.seed)? };
         let job = Job::new(plan, text);
         let long = match subject.fails_on_leaks {
-            true => self.run_until_deadline(Strategy::Leaks, job).await?,
+            true => self.run_until_deadline(Strategy::Findings, job).await?,
             false => self.measure(Strategy::Findings, job).await?,
         };
         let Some(long) = long else { return Ok(()) };
