@@ -152,7 +152,7 @@ fn probe_steps(sizes: &[u64], timeout_ns: u64) -> String {
 
 /// What a run of the probe has shown.
 pub enum Probed {
-    /// It was cut off before its first answers, so the next hunt tries again.
+    /// The probe of value sizes ended before its first answers, so the next hunt probes again.
     Nothing,
     Crash,
     Sizes {

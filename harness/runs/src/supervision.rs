@@ -32,7 +32,7 @@ pub enum Control {
 /// The wishes of a command that searches for violations. Its runs get a page only if they are violated.
 #[derive(Clone, Copy)]
 pub struct Supervision<'a> {
-    /// It is polled a few times a second.
+    /// Decides whether the run continues, ends its faults, stops or is killed. The supervisor calls it a few times a second.
     pub control: &'a (dyn Fn() -> Control + Sync),
     /// Whether a check shows the violation that the command looks for.
     pub is_sought: &'a dyn Fn(&Check) -> bool,

@@ -54,7 +54,7 @@ impl RecordedFaults {
         Self { start: whole.clone(), whole, last: None, turns_max, played_max, hits: Vec::new(), took }
     }
 
-    /// The same faults with the name, the checks and all other settings of `suite`.
+    /// Moves the recorded faults into `suite`, which supplies the name, the checks and all other settings.
     pub fn in_suite(self, suite: Suite) -> Self {
         let moved = |draft: Draft| {
             let Suite { faults, duration_ns, .. } = draft.suite;

@@ -21,7 +21,7 @@ const STARTING_PER_CORE_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Capacity {
-    /// This many runs always have room.
+    /// The number of parallel runs that is allowed however busy the host is.
     pub least: usize,
     pub most: usize,
     /// The moving average of the busy share of the processors.

@@ -32,7 +32,7 @@ pub struct Processes<'a> {
 }
 
 impl<'a> Processes<'a> {
-    /// Its clock counts from `start`.
+    /// Creates an executor that runs jobs in `pool`, with a clock that counts from `start`.
     pub fn new(pool: &'a RunPool, start: Instant) -> Self {
         let (sender, receiver) = mpsc::channel();
         Self { pool, start, load: Load::from_now(), controls: BTreeMap::new(), sender, receiver }

@@ -172,7 +172,7 @@ impl Hunt<'_> {
             .is_some()
     }
 
-    /// By how much a cluster is late that has not served since a fault in its first start. `None` if a start may well take so long.
+    /// How long a cluster is overdue after a fault in its first start. `None` if a normal start could still be in progress.
     fn delay_of_first_start(&self, run: &Run) -> Option<Duration> {
         let last_fault =
             Duration::from_nanos(run.record.as_ref()?.strikes.last()?.at) / run.plan.suite.system.speed;

@@ -31,7 +31,7 @@ use crate::text::progress;
 const TIME_FOR_ONLY_FINDING: Duration = Duration::from_secs(120);
 /// The findings take turns of this many runs, the worst first. Otherwise a rare one could use up the time of all others.
 const RUNS_PER_TURN: u64 = 6;
-/// So many episodes without a class of faults must have passed, before they show that a finding needs it.
+/// The minimum number of passing episodes without a class of faults that shows that a finding needs this class.
 const PASSES_WITHOUT_MIN: usize = 3;
 
 /// An investigation while its task lives. It shows the progress, and releases the directories of its runs at the end.

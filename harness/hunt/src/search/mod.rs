@@ -110,7 +110,7 @@ struct Hunt<'a> {
     /// Whether the store is identified, and measured well enough for episodes.
     has_begun: Cell<bool>,
     measurements: RefCell<Measurements>,
-    /// It notes the code that the measurements load, so that they are not reused after a change of that code.
+    /// The runner of the calibration. It records which code the store loads, so that a change of that code invalidates the cache.
     measuring_runner: Runner,
     choices: RefCell<Choices>,
     known: KnownSymptoms,

@@ -14,7 +14,7 @@ use super::{Hunt, Search};
 pub(super) const SPEED_MAX: u32 = 5;
 /// The failover time must stay this long on the wall clock, because processes need their time to start and to work.
 const FAILOVER_NS_MIN: u64 = 400_000_000;
-/// This many episodes of rounds should fit into `--for` one after another, so that the later ones can learn from the earlier ones.
+/// The number of consecutive episodes of rounds that should fit into `--for`, so that later ones can use the coverage of earlier ones.
 const GENERATIONS: f64 = 6.0;
 /// Below this busy share of the processors, even twice the load would fit.
 pub(super) const IDLE_SHARE: f64 = 0.4;

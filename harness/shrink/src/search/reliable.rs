@@ -84,7 +84,7 @@ impl Goal<'_> {
         (classes, draft.parts().iter().filter(|part| part.is_point).count())
     }
 
-    /// Those of the `usual` guesses that a hunt tries, after one of its own.
+    /// Returns the smaller drafts that a hunt tries first. `usual` has the drafts that `shrink` would try, and only some are kept.
     pub(super) fn guesses(&self, draft: &Draft, mut usual: Vec<(String, Draft)>) -> Vec<(String, Draft)> {
         let keeps_stalls = |guess: &Draft| !self.needs_stalls || has_stalls(guess);
         let mut kinds = BTreeSet::new();
