@@ -53,7 +53,8 @@ pub struct Guide {
     pub maintenance: Option<Maintenance>,
     /// If there are any, the episode has one round for each of these pairs.
     pub rounds: Vec<Pair>,
-    /// The workload whose first episode this is. All nodes restart after its rounds, because each kind of data has its own code for that.
+    /// The workload whose first episode this is. The store's actions come before its rounds, and all nodes restart after them,
+    /// because a store has separate code to compact and to recover each kind of data.
     pub introduced_workload: Option<String>,
     /// Whether it must have a workload with values from empty to large, if there is one.
     pub has_sized_values: bool,

@@ -162,6 +162,7 @@ pattern:
   - "wait: <leader|ack|write>; $bad-disk; wait: healed; $short-delay; $power-failure-many"
   - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $power-failure-all"
   - "wait: <write|commit|snapshot>; $crash-many; <$fault-at-moment|>"
+  - "wait: write; $torn-writes"
   # Old messages arrive under a new leader.
   - "wait: leader; $late-messages; wait: 0.1..0.5T; $leader-failure; <$fault-at-moment|>"
   - "$bad-entries; wait: leader; $leader-failure; wait: <elected|healed>; <$fault|>"
@@ -362,10 +363,12 @@ member-change: ["change-members: { target: actor, how: <remove|remove|[remove, a
 rejoin: ["remove-member: { target: <actor|neighbour>, for: 1..2T }"]
 store-action: ["action: { name: compact }"]
 action-after-write: ["wait: write; $store-action; wait: 0.1..0.3T"]
+# Actions such as a compaction run on a timer in production, so they meet every state of the data.
+periodic-actions:
+  - "$action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write"
 with-action:
   - "wait: <write|leader>; $store-action; $short-delay; $store-action"
-  # Actions such as a compaction run on a timer in production, so they meet every state of the data.
-  - "$action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write"
+  - $periodic-actions
   - "wait: <write|leader>; $store-action; $short-delay; $fault"
   - "wait: <write|leader>; $fall-behind; wait: 0.3..1T; $store-action; wait: healed"
 

@@ -56,6 +56,9 @@ impl Draft<'_> {
             return None;
         }
         if guide.introduced_workload.is_some() {
+            if self.facts.actions().next().is_some() {
+                steps.splice(..0, self.expand("$periodic-actions").unwrap_or_default());
+            }
             steps.extend(self.stop_of_cluster().unwrap_or_default());
         }
         self.suite.duration_ns = self.failovers(options.failovers_max);

@@ -132,9 +132,12 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         // Half of the next run counts too. Otherwise each small share would get a run before any large one gets its second.
         let seconds =
             |strategy| (*spent.get(&strategy).unwrap_or(&Duration::ZERO) + usual_run / 2).as_secs_f64();
-        let served = |strategy: &Strategy| seconds(*strategy) / share(*strategy, &subject);
-        let mut strategies =
-            Vec::from_iter(STRATEGIES.into_iter().filter(|strategy| share(*strategy, &subject) > 0.0));
+        // A strategy without a share begins no episode. It comes first, because a task that waits for it would starve otherwise.
+        let served = |strategy: &Strategy| match share(*strategy, &subject) {
+            0.0 => 0.0,
+            share => seconds(*strategy) / share,
+        };
+        let mut strategies = STRATEGIES.to_vec();
         strategies.sort_by(|one, other| served(one).total_cmp(&served(other)));
         strategies
     }
@@ -144,7 +147,8 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         let hunt = self.hunt;
         hunt.workers.offer(strategy, || {
             self.poll();
-            if hunt.workers.is_offered(strategy) && hunt.may_begin_episode() {
+            let has_share = share(strategy, &hunt.subject()) > 0.0;
+            if has_share && hunt.workers.is_offered(strategy) && hunt.may_begin_episode() {
                 self.episodes.push(Box::pin(hunt.episode(strategy)));
                 self.poll();
             }
