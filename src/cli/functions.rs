@@ -4,6 +4,7 @@ use std::path::Path;
 
 use checker::history::visible;
 use cluster::code::Program;
+use report::terminal::note;
 use util::exit::Failure;
 
 /// One line for each function of the store in this program. A name without a slash may also be that of a program on the `PATH`.
@@ -16,5 +17,11 @@ pub(super) fn list(program: Option<&str>) -> Result<String, Failure> {
         let other = "Without functions, `stall-thread` holds threads at system calls";
         Failure::usage(format!("`{}` {why}. {other}", visible(name)))
     })?;
+    if program.is_stripped() {
+        note(&format!(
+            "note: `{}` is stripped, so these are only the functions that it exports",
+            visible(name)
+        ));
+    }
     Ok(program.own_functions().map(|function| visible(function.name()).into_owned() + "\n").collect())
 }

@@ -34,7 +34,8 @@ impl WatchedCoverage {
     pub fn note_servers(&self) -> Result<(), String> {
         let found =
             Vec::from_iter(self.nodes.iter().map(|node| node.stalls.note_servers(&processes_of(node))));
-        if found.iter().all(|node| node.programs.is_empty()) { Err(obstacle(&found)) } else { Ok(()) }
+        let mut programs = found.iter().flat_map(|node| &node.programs);
+        if programs.all(|program| program.is_stripped()) { Err(obstacle(&found)) } else { Ok(()) }
     }
 
     pub fn result(&self) -> FunctionCoverage {
@@ -93,7 +94,7 @@ pub(super) fn obstacle(nodes: &[Armed]) -> String {
 pub(super) fn find(name: &str, nodes: &[Armed]) -> Result<(), String> {
     let programs = || nodes.iter().flat_map(|node| &node.programs).map(Arc::as_ref);
     let shown = name.escape_debug();
-    if programs().next().is_none() {
+    if programs().all(|program| program.is_stripped() && program.named(name).next().is_none()) {
         return Err(format!("the function `{shown}` cannot be found: {}", obstacle(nodes)));
     }
     if programs()

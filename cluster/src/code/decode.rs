@@ -8,6 +8,12 @@ use std::ops::Range;
 use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, OpKind};
 use object::{Object, ObjectSection, SectionKind};
 
+use super::operations::{Operation, Operations};
+use super::{Site, SiteKind};
+
+/// A stub or a wrapper jumps to its function within this many bytes.
+const STUB_BYTES: u64 = 16;
+
 /// The executable sections of a program, each with its address.
 #[derive(Debug)]
 pub(super) struct Text(Vec<(u64, Vec<u8>)>);
@@ -37,14 +43,49 @@ impl Text {
         })
     }
 
-    /// The entry of a body, its calls and its atomic operations. Locks that are not calls consist of those.
-    pub(super) fn sites(&self, body: &Range<u64>) -> Vec<u64> {
-        let is_site = |one: &Instruction| {
-            let swaps_memory = one.mnemonic() == Mnemonic::Xchg && one.op0_kind() == OpKind::Memory;
-            let is_entry = one.ip() == body.start && one.mnemonic() != Mnemonic::Int3;
-            is_entry || one.mnemonic() == Mnemonic::Call || one.has_lock_prefix() || swaps_memory
-        };
-        self.instructions(body).iter().filter(|one| is_site(one)).map(Instruction::ip).collect()
+    /// The entry of a body, its calls, its atomic operations, and the instructions after its unlocks and writes.
+    pub(super) fn sites(&self, body: &Range<u64>, operations: &Operations) -> Vec<Site> {
+        let mut sites = Vec::new();
+        // The order of the code stands in for the order of execution.
+        let mut has_unlocked = false;
+        let mut published_at = None;
+        for one in self.instructions(body).iter().filter(|one| one.mnemonic() != Mnemonic::Int3) {
+            let operation = operations.of_instruction(one, self);
+            let is_site = one.ip() == body.start
+                || one.mnemonic() == Mnemonic::Call
+                || one.has_lock_prefix()
+                || operation.is_some();
+            let kind = match operation {
+                Some(Operation::Lock) if has_unlocked => SiteKind::BetweenLocks,
+                _ if operation == Some(Operation::Lock) || published_at.is_some() => {
+                    SiteKind::NearLockOrWrite
+                }
+                _ => SiteKind::Other,
+            };
+            if let Some(source_address) = is_site.then_some(one.ip()).or(published_at) {
+                sites.push(Site { address: one.ip(), source_address, kind, line: None, inlined_into: None });
+            }
+            published_at = operation.filter(|operation| *operation != Operation::Lock).map(|_| one.ip());
+            if operation.is_some_and(|operation| operation != Operation::Publish) {
+                has_unlocked = operation == Some(Operation::Unlock);
+            }
+        }
+        sites
+    }
+
+    /// Whether a body begins with an instruction that can take a breakpoint.
+    pub(super) fn has_entry(&self, body: &Range<u64>) -> bool {
+        self.instructions(body).first().is_some_and(|first| first.mnemonic() != Mnemonic::Int3)
+    }
+
+    /// The jump with which the code at this address hands over to another function, if it only loads registers before that.
+    pub(super) fn first_jump(&self, address: u64) -> Option<Instruction> {
+        let bytes =
+            (1..=STUB_BYTES).rev().find_map(|length| self.bytes(&(address..address.checked_add(length)?)))?;
+        let is_preparation =
+            |one: &Instruction| matches!(one.mnemonic(), Mnemonic::Endbr64 | Mnemonic::Mov | Mnemonic::Lea);
+        let mut all = Decoder::with_ip(64, bytes, address, DecoderOptions::NONE).into_iter();
+        all.find(|one| !is_preparation(one)).filter(|one| one.mnemonic() == Mnemonic::Jmp)
     }
 
     /// The addresses that a body calls directly.
@@ -64,7 +105,7 @@ impl Text {
     }
 }
 
-fn branch_target(instruction: &Instruction) -> Option<u64> {
+pub(super) fn branch_target(instruction: &Instruction) -> Option<u64> {
     (instruction.op0_kind() == OpKind::NearBranch64).then(|| instruction.near_branch_target())
 }
 
@@ -72,15 +113,32 @@ fn branch_target(instruction: &Instruction) -> Option<u64> {
 mod tests {
     use super::*;
 
+    fn kinds(code: &[u8]) -> Vec<(u64, SiteKind)> {
+        let text = Text::new(vec![(100, code.to_vec())]);
+        let sites = text.sites(&(100..100 + code.len() as u64), &Operations::default());
+        sites.into_iter().map(|site| (site.address, site.kind)).collect()
+    }
+
     fn sites(code: &[u8]) -> Vec<u64> {
-        Text::new(vec![(100, code.to_vec())]).sites(&(100..100 + code.len() as u64))
+        kinds(code).into_iter().map(|(address, _)| address).collect()
+    }
+
+    #[test]
+    fn a_lock_after_an_unlock_is_the_likeliest_site_of_a_race() {
+        use SiteKind::*;
+        // lock cmpxchg [rdi], ecx; xchg [rdi], eax; nop; nop; lock cmpxchg [rdi], ecx; ret
+        let code = b"\xf0\x0f\xb1\x0f\x87\x07\x90\x90\xf0\x0f\xb1\x0f\xc3";
+        assert_eq!(
+            kinds(code),
+            [(100, NearLockOrWrite), (104, Other), (106, NearLockOrWrite), (108, BetweenLocks)]
+        );
     }
 
     #[test]
     fn the_entry_calls_and_atomic_operations_are_sites() {
         // push rbp; mov eax, 0xe8e8e8e8; call; lock inc [rdi]; xchg [rdi], eax; xchg ax, ax; ret
         let code = b"\x55\xb8\xe8\xe8\xe8\xe8\xe8\x00\x10\x00\x00\xf0\xff\x07\x87\x07\x66\x90\xc3";
-        assert_eq!(sites(code), [100, 106, 111, 114]);
+        assert_eq!(sites(code), [100, 106, 111, 114, 116]);
     }
 
     #[test]

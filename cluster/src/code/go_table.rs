@@ -1,4 +1,4 @@
-//! The functions of a stripped Go program. Its runtime needs their names for tracebacks, so they stay in a table of its own.
+//! The functions of a Go program, and their source files. Its runtime needs both for tracebacks, so stripping leaves them in.
 //!
 //! Invariant: the table is used only if the calls in the code agree with it. Reference: `pcHeader` and `functab` in Go's
 //! `runtime/symtab.go`, from Go 1.18 on.
@@ -9,11 +9,13 @@ use std::ops::Range;
 use object::{Object, ObjectSection};
 
 use super::decode::Text;
-use super::{Bodies, add_body};
+use super::symbols::Symbol;
 
-/// The second name is that in a position-independent program.
-const SECTIONS: [&str; 2] = [".gopclntab", ".data.rel.ro.gopclntab"];
-/// Those of Go 1.18, and of Go 1.20 and later.
+/// A position-independent program has the table in the second section, which an external linker merges into the third one.
+const SECTIONS: [&str; 3] = [".gopclntab", ".data.rel.ro.gopclntab", ".data.rel.ro"];
+/// The header of a table for x86-64, from the second byte of its magic number on.
+const HEADER: &[u8] = b"\xff\xff\xff\x00\x00\x01\x08";
+/// The first words of the tables of Go 1.18, and of Go 1.20 and later.
 const MAGIC_NUMBERS: [u32; 2] = [0xffff_fff0, 0xffff_fff1];
 /// The calls of this many functions are compared with the table.
 const SAMPLE: usize = 100;
@@ -23,13 +25,17 @@ const MODULE_TEXT: usize = 22 * 8;
 const FOREIGN_BYTES_MAX: u64 = 8192;
 const ALIGNMENT: usize = 16;
 
-type Function<'a> = (&'a str, Range<u64>);
+/// The name, the code and the source file.
+type Function<'a> = (&'a str, Range<u64>, &'a str);
 
-pub(super) fn bodies<'a>(file: &impl Object<'a>, text: &Text) -> Bodies {
+/// The functions in the order of their addresses. The list is empty if the program has no table.
+pub(super) fn symbols<'a>(file: &impl Object<'a>, text: &Text) -> Vec<Symbol<'a>> {
     let data = |name: &str| file.section_by_name(name)?.data().ok();
-    let mut bodies = Bodies::new();
-    let Some((stated_start, functions)) = SECTIONS.into_iter().find_map(data).and_then(read) else {
-        return bodies;
+    let table_in = |section: &'a [u8]| {
+        memchr::memmem::find_iter(section, HEADER).find_map(|at| read(&section[at.checked_sub(1)?..]))
+    };
+    let Some((stated_start, functions)) = SECTIONS.into_iter().filter_map(data).find_map(table_in) else {
+        return Vec::new();
     };
     // From Go 1.26 on, the table leaves the start of the code to the runtime's `moduledata`. In a position-independent program, only the
     // loader fills that in. A linker of C puts some code of its own first.
@@ -38,10 +44,12 @@ pub(super) fn bodies<'a>(file: &impl Object<'a>, text: &Text) -> Bodies {
     let section = file.section_by_name(".text").map_or(0, |section| section.address());
     let guesses = (0..FOREIGN_BYTES_MAX).step_by(ALIGNMENT).map(|offset| section.wrapping_add(offset));
     let mut starts = [stated_start].into_iter().chain(of_module).chain(guesses);
-    if let Some(start) = starts.find(|start| agrees_with_calls(&functions, *start, text)) {
-        functions.iter().for_each(|(name, body)| add_body(&mut bodies, name, moved(body, start)));
-    }
-    bodies
+    let Some(start) = starts.find(|start| agrees_with_calls(&functions, *start, text)) else {
+        return Vec::new();
+    };
+    let symbol =
+        |(name, body, file)| Symbol { go_file: Some(file), ..Symbol::new(name, moved(&body, start)) };
+    functions.into_iter().map(symbol).collect()
 }
 
 fn moved(body: &Range<u64>, start: u64) -> Range<u64> {
@@ -58,21 +66,35 @@ fn read(table: &[u8]) -> Option<(u64, Vec<Function<'_>>)> {
     let inside = |offset: u64| usize::try_from(offset).ok().filter(|offset| *offset <= table.len());
     let (count, names, entries) = (inside(field(0)?)?, inside(field(3)?)?, inside(field(7)?)?);
     let address = |index: usize| small(entries + 8 * index).map(u64::from);
+    let text_at = |at: usize| CStr::from_bytes_until_nul(table.get(at..)?).ok()?.to_str().ok();
+    let (units, files, values) = (inside(field(4)?)?, inside(field(5)?)?, inside(field(6)?)?);
+    // `pcfile` of a record leads to the number of the file in its compilation unit, and `cuOffset` to the files of that unit.
+    let file = |record: usize| {
+        let number = first_value(table.get(values + small(record + 20)? as usize..)?)?;
+        text_at(files + small(units + 4 * (small(record + 32)? as usize + number))? as usize)
+    };
     let function = |index: usize| {
         let record = entries + small(entries + 8 * index + 4)? as usize;
-        let name = CStr::from_bytes_until_nul(table.get(names + small(record + 4)? as usize..)?).ok()?;
+        let name = text_at(names + small(record + 4)? as usize)?;
         let body = Some(address(index)?..address(index + 1)?).filter(|body| body.start <= body.end)?;
-        Some((name.to_str().ok()?, body))
+        Some((name, body, file(record).unwrap_or_default()))
     };
     field(2).zip((0..count).map(function).collect())
+}
+
+/// The value that a table has for the entry of its function. It is stored as the difference from -1, in a zigzag varint.
+fn first_value(table: &[u8]) -> Option<usize> {
+    let last = table.iter().take(5).position(|byte| byte & 0x80 == 0)?;
+    let zigzag = table[..=last].iter().rev().fold(0, |value, byte| value << 7 | usize::from(byte & 0x7f));
+    (zigzag / 2).checked_sub(1)
 }
 
 /// With a wrong start of the code, few calls would lead to the entry of a function. With the right one, nearly all do.
 fn agrees_with_calls(functions: &[Function<'_>], start: u64, text: &Text) -> bool {
     let sample = functions.iter().step_by(functions.len() / SAMPLE + 1);
-    let callees: Vec<u64> = sample.flat_map(|(_, body)| text.callees(&moved(body, start))).collect();
+    let callees: Vec<u64> = sample.flat_map(|(_, body, _)| text.callees(&moved(body, start))).collect();
     let is_entry = |callee: &&u64| {
-        functions.binary_search_by_key(&callee.wrapping_sub(start), |(_, body)| body.start).is_ok()
+        functions.binary_search_by_key(&callee.wrapping_sub(start), |(_, body, _)| body.start).is_ok()
     };
     let hits = callees.iter().filter(is_entry).count();
     // Misplaced bodies seldom decode at all, so a few calls prove nothing.
@@ -95,7 +117,7 @@ mod tests {
         let text = Text::new(vec![(96, b"\x90\x90\x90\x90\xe8\x01\x00\x00\x00\xc3\xc3".to_vec())]);
         let table = table(100);
         let (start, functions) = read(&table).unwrap();
-        assert_eq!((start, &functions[..]), (100, &[("main.a", 0..6), ("main.b", 6..7)][..]));
+        assert_eq!((start, &functions[..]), (100, &[("main.a", 0..6, ""), ("main.b", 6..7, "")][..]));
         assert!(agrees_with_calls(&functions, 100, &text));
         assert!(!agrees_with_calls(&functions, 96, &text));
         assert!((0..table.len()).all(|length| read(&table[..length]).is_none()));

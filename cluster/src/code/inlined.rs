@@ -1,78 +1,151 @@
 //! Gives each site to the function in whose source it stands, by the debug information.
 //!
-//! A compiler inlines other functions in each build, so a name that a suite keeps must not depend on that. A function of one line, such
-//! as a wrapper of a lock, is an exception: its sites belong to its callers, because only they tell one use from another.
+//! A compiler inlines other functions in each build, so a name that a suite keeps must not depend on that. It also inlines the
+//! store's functions into the generic code of libraries, such as the code that starts a thread. A function of one line, such as a
+//! wrapper of a lock, is an exception: its sites belong to its callers, because only they tell one use from another.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::path::Path;
 
 use addr2line::Context;
 use addr2line::gimli::{Dwarf, EndianSlice, LittleEndian};
 use object::{CompressionFormat, Object, ObjectSection};
 
-use super::decode::Text;
-use super::{Site, names};
+use super::origin::{self, Origin, Origins};
+use super::{Elf, Site, names};
 
-type Debug<'a> = Context<EndianSlice<'a, LittleEndian>>;
+type Reader<'a> = EndianSlice<'a, LittleEndian>;
 
-/// A function that a site lies in, and the line in that function.
-struct Frame {
+/// The name that the debug information gives an inlined lambda of C++.
+const LAMBDA: &str = "operator()";
+
+/// The debug information of a program. It is empty if the program has none, or only a compressed one.
+#[derive(Default)]
+pub(super) struct DebugInfo<'a> {
+    dwarf: Option<Dwarf<Reader<'a>>>,
+    /// The source file of each compilation unit.
+    units: Vec<String>,
+    /// The code of the units in the order of its addresses, each piece with the position of its unit.
+    ranges: Vec<(Range<u64>, usize)>,
+}
+
+/// A function that a site lies in, and the position in that function.
+struct Frame<'a> {
     function: String,
-    line: Option<String>,
+    line: Option<(&'a str, u32)>,
 }
 
-/// The sites of these bodies, by the names of the functions of the source. `None` without debug information.
-pub(super) fn sites<'a>(
-    file: &impl Object<'a>,
-    text: &Text,
-    bodies: &[(&String, &Range<u64>)],
-) -> Option<BTreeMap<String, Vec<Site>>> {
-    let debug = debug_information(file)?;
-    let mut stacks: Vec<(u64, Vec<Frame>)> = Vec::new();
-    for (name, body) in bodies {
-        let addresses = text.sites(body).into_iter();
-        stacks.extend(addresses.map(|address| (address, frames(&debug, address, name))));
-    }
-    let mut lines: BTreeMap<&str, BTreeSet<&Option<String>>> = BTreeMap::new();
-    for frame in stacks.iter().flat_map(|(_, frames)| frames) {
-        lines.entry(&frame.function).or_default().insert(&frame.line);
-    }
-    let is_telling =
-        |frame: &&Frame| names::is_own(&frame.function) && lines[frame.function.as_str()].len() > 1;
-    let mut sites: BTreeMap<String, Vec<Site>> = BTreeMap::new();
-    for (address, frames) in &stacks {
-        let mut telling = frames.iter().filter(is_telling).chain(frames.last());
-        let frame = telling.next()?;
-        let inlined_into =
-            telling.find(|outer| outer.function != frame.function).map(|outer| outer.function.clone());
-        let site = Site { address: *address, line: frame.line.clone(), inlined_into };
-        sites.entry(frame.function.clone()).or_default().push(site);
-    }
-    Some(sites)
+/// A site and the functions that it lies in, the innermost one first.
+type Stack<'a> = (Site, Vec<Frame<'a>>);
+
+/// What the debug information says about a function.
+pub(super) struct Resolved {
+    pub(super) origin: Origin,
+    /// Empty unless the function is the store's own.
+    pub(super) sites: Vec<Site>,
 }
 
-fn debug_information<'a>(file: &impl Object<'a>) -> Option<Debug<'a>> {
-    let plain = |name: &str| {
-        let data = file.section_by_name(name)?.compressed_data().ok()?;
-        (data.format == CompressionFormat::None).then_some(data.data)
-    };
-    plain(".debug_info")?;
-    let dwarf =
-        Dwarf::load(|id| Ok::<_, ()>(EndianSlice::new(plain(id.name()).unwrap_or_default(), LittleEndian)));
-    Context::from_dwarf(dwarf.ok()?).ok()
+impl<'a> DebugInfo<'a> {
+    /// Reads only the headers of the compilation units, which is quick even in a large program.
+    pub(super) fn of(file: &Elf<'a>) -> Self {
+        let plain = |name: &str| {
+            let data = file.section_by_name(name)?.compressed_data().ok()?;
+            (data.format == CompressionFormat::None).then_some(data.data)
+        };
+        let section = |name| EndianSlice::new(plain(name).unwrap_or_default(), LittleEndian);
+        let Ok(dwarf) = Dwarf::load(|id| Ok::<_, ()>(section(id.name()))) else { return Self::default() };
+        let (mut units, mut ranges, mut headers) = (Vec::new(), Vec::new(), dwarf.units());
+        while let Ok(Some(header)) = headers.next() {
+            let Ok(unit) = dwarf.unit(header) else { continue };
+            let Ok(mut own) = dwarf.unit_ranges(&unit) else { continue };
+            while let Ok(Some(range)) = own.next() {
+                ranges.push((range.begin..range.end, units.len()));
+            }
+            let [folder, name] = [unit.comp_dir, unit.name]
+                .map(|text| text.map(|text| text.to_string_lossy()).unwrap_or_default());
+            units.push(Path::new(&*folder).join(&*name).to_string_lossy().into_owned());
+        }
+        // The linker gives the address 0 to code that it has dropped.
+        ranges.retain(|(range, _)| range.start > 0);
+        ranges.sort_by_key(|(range, _)| range.start);
+        Self { dwarf: Some(dwarf), units, ranges }
+    }
+
+    /// The source file of the compilation unit that has this address.
+    pub(super) fn unit_at(&self, address: u64) -> Option<&str> {
+        let (range, unit) =
+            self.ranges[..self.ranges.partition_point(|(range, _)| range.start <= address)].last()?;
+        range.contains(&address).then(|| self.units[*unit].as_str())
+    }
+
+    /// Sorts sites by the functions of the source. Each comes with the name of the symbol in whose code it lies.
+    pub(super) fn resolve(self, sites: Vec<(&str, Site)>, origins: &Origins) -> BTreeMap<String, Resolved> {
+        let context =
+            self.dwarf.filter(|_| !sites.is_empty()).and_then(|dwarf| Context::from_dwarf(dwarf).ok());
+        let Some(context) = context else { return BTreeMap::new() };
+        let with_frames = |(symbol, site): (&str, Site)| {
+            let frames = frames(&context, site.source_address, symbol);
+            (site, frames)
+        };
+        let mut stacks = Vec::from_iter(sites.into_iter().map(with_frames));
+        name_lambdas(&mut stacks);
+        let mut lines: BTreeMap<&str, BTreeSet<(&str, u32)>> = BTreeMap::new();
+        for frame in stacks.iter().flat_map(|(_, frames)| frames) {
+            lines.entry(&frame.function).or_default().extend(frame.line);
+        }
+        let mut functions = BTreeMap::new();
+        for (name, lines) in lines.iter().filter(|(name, _)| !origin::is_reserved(name)) {
+            let origin = lines.iter().map(|(file, _)| origins.of_file(file)).min();
+            functions
+                .extend(origin.map(|origin| ((*name).to_owned(), Resolved { origin, sites: Vec::new() })));
+        }
+        for (site, frames) in &stacks {
+            let is_own =
+                |frame: &&Frame<'_>| functions.get(&frame.function).is_some_and(|one| one.origin.is_own());
+            let own = Vec::from_iter(frames.iter().filter(is_own));
+            let mut telling =
+                own.iter().filter(|frame| lines[frame.function.as_str()].len() > 1).chain(own.last());
+            let Some(frame) = telling.next() else { continue };
+            let site = Site {
+                line: frame
+                    .line
+                    .map(|(file, line)| format!("{}:{line}", file.rsplit('/').next().unwrap_or(file))),
+                inlined_into: telling
+                    .map(|outer| &outer.function)
+                    .find(|outer| **outer != frame.function)
+                    .cloned(),
+                ..site.clone()
+            };
+            functions.entry(frame.function.clone()).and_modify(|function| function.sites.push(site));
+        }
+        functions
+    }
+}
+
+/// Names each inlined lambda after the function in which it is written: the last one that begins before it in its file.
+fn name_lambdas(stacks: &mut [Stack<'_>]) {
+    let named = stacks.iter().flat_map(|(_, frames)| frames).filter(|frame| frame.function != LAMBDA);
+    let functions =
+        BTreeMap::from_iter(named.filter_map(|frame| Some((frame.line?, frame.function.clone()))));
+    for frame in stacks.iter_mut().flat_map(|(_, frames)| frames).filter(|frame| frame.function == LAMBDA) {
+        let before =
+            frame.line.and_then(|(file, line)| functions.range((file, 0)..=(file, line)).next_back());
+        if let Some((_, function)) = before {
+            frame.function.clone_from(function);
+        }
+    }
 }
 
 /// The innermost frame comes first, and the last one is that of `symbol`.
-fn frames(debug: &Debug<'_>, address: u64, symbol: &str) -> Vec<Frame> {
+fn frames<'c>(context: &'c Context<Reader<'_>>, address: u64, symbol: &str) -> Vec<Frame<'c>> {
     let mut frames = Vec::new();
-    if let Ok(mut found) = debug.find_frames(address).skip_all_loads() {
+    if let Ok(mut found) = context.find_frames(address).skip_all_loads() {
         while let Ok(Some(frame)) = found.next() {
             let name = frame.function.as_ref().and_then(|function| function.raw_name().ok());
-            let line =
-                frame.location.and_then(|at| Some(format!("{}:{}", at.file?.rsplit('/').next()?, at.line?)));
             frames.push(Frame {
                 function: name.map_or(symbol.to_owned(), |name| names::of_symbol(&name)),
-                line,
+                line: frame.location.and_then(|at| at.file.zip(at.line)),
             });
         }
     }

@@ -2,13 +2,13 @@
 //!
 //! A server may load dozens of the system's libraries, whose functions would bury its own.
 
-use super::names;
+use super::origin::names_consensus;
 
 /// The libraries that installations outside the system's folders commonly bring along, by the beginnings of their names.
 const COMMON: &str = "absl asan atomic brotli bz2 c++ cares com_err crypt curl edit event expat ffi gcc gflags glog gomp grpc gssapi \
     iconv icu jemalloc k5crypto keyutils krb5 lber ldap lua lz4 lzma mimalloc ncurses nghttp numa pcre protobuf pthread re2 readline \
     resolv sasl snappy sqlite ssl stdc++ systemd tcmalloc tinfo tsan unwind uring util uuid xml xslt yaml zstd";
-/// The same for names that are too short to be a beginning.
+/// The common libraries whose names are so short that they must match as a whole.
 const COMMON_SHORT: [&str; 6] = ["c", "dl", "m", "rt", "uv", "z"];
 const SYSTEM_FOLDERS: [&str; 3] = ["/usr/lib/", "/usr/lib64/", "-linux-gnu/"];
 /// A shorter name would be in that of some program by chance.
@@ -17,7 +17,6 @@ const SHARED_LETTERS_MIN: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FileRole {
     Program,
-    Interpreter,
     /// A library that is a part of the store.
     Library,
     Loader,
@@ -31,14 +30,14 @@ pub(crate) fn role_of(path: &str, all: &[&str]) -> FileRole {
         return FileRole::Loader;
     }
     if !is_library(name) {
-        return if names::is_interpreter(name) { FileRole::Interpreter } else { FileRole::Program };
+        return FileRole::Program;
     }
     let stem = name.strip_prefix("lib").unwrap_or(name).split(['.', '-']).next().unwrap_or_default();
     let mut programs = all.iter().map(|path| file_name(path)).filter(|name| !is_library(name));
     let is_named_alike = stem.len() >= SHARED_LETTERS_MIN && programs.any(|program| program.contains(stem));
     let is_common = COMMON_SHORT.contains(&stem) || COMMON.split(' ').any(|common| stem.starts_with(common));
     let is_of_system = path.starts_with("/lib") || SYSTEM_FOLDERS.iter().any(|folder| path.contains(folder));
-    if is_named_alike || stem.contains("raft") || !(is_common || is_of_system) {
+    if is_named_alike || names_consensus(stem) || !(is_common || is_of_system) {
         FileRole::Library
     } else {
         FileRole::Other
@@ -61,7 +60,6 @@ mod tests {
     fn a_library_belongs_to_the_store_by_its_name_or_by_its_folder() {
         let files = [
             ("/usr/bin/dqlite-demo", FileRole::Program),
-            ("/usr/bin/python3.11", FileRole::Interpreter),
             ("/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2", FileRole::Loader),
             ("/usr/lib/x86_64-linux-gnu/libdqlite.so.0.0.1", FileRole::Library),
             ("/usr/lib/libraft.so.3", FileRole::Library),

@@ -16,7 +16,7 @@ const RETURN: u8 = 0xc3;
 /// `ret`, `rep ret`, and `endbr64` before `ret`.
 const EMPTY_BODIES: [&[u8]; 3] = [b"\xc3", b"\xf3\xc3", b"\xf3\x0f\x1e\xfa\xc3"];
 
-/// Both addresses count from the beginning of the loader's file in memory.
+/// Both addresses are offsets in the loader's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LoaderHook {
     pub(crate) entry: u64,

@@ -1,39 +1,55 @@
 //! The functions of a native program, and the instructions in them at which a thread can be stalled.
 //!
+//! `symbols` lists the code of a file, and `names` gives each piece a name that survives a rebuild. `origin` decides which pieces
+//! are the store's own. `decode` finds the *sites* in them, the instructions that can take a breakpoint, and rates each by the locks
+//! and writes that `operations` sees next to it. With debug information, `inlined` moves each site to the function of its source.
+//!
 //! Invariant: a site is the first byte of an instruction, because a breakpoint anywhere else would change what the program does.
 //! All addresses are those of the file. Deliberately not read: debug information in other files.
 
 mod decode;
 mod go_table;
 mod inlined;
+mod interpreters;
 mod libraries;
 mod loader;
 mod names;
+mod operations;
+mod origin;
+mod rust_names;
+mod symbols;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;
 
 use object::read::elf::ElfFile64;
-use object::{Architecture, Endianness, Object, ObjectSegment, ObjectSymbol, SymbolKind};
+use object::{Architecture, Endianness, Object, ObjectSection, SectionKind};
 
 use decode::Text;
+use inlined::{DebugInfo, Resolved};
 pub(crate) use libraries::{FileRole, role_of};
 pub(crate) use loader::LoaderHook;
+use operations::Operations;
+use origin::{Origin, Origins};
+use symbols::Symbol;
 
 /// The debug information of a program with more code of its own is not read. The fault would have to wait for a look-up of each site.
 const RESOLVED_BYTES_MAX: u64 = 1 << 20;
+/// The store's functions are looked for in the generic code that it takes from libraries, if that is no larger than this.
+const GENERIC_BYTES_MAX: u64 = 4 << 20;
 const SUGGESTIONS: usize = 3;
 const DIRECT_CALL_BYTES: u64 = 5;
 
 /// A native program or library with names for its functions.
 #[derive(Debug)]
 pub struct Program {
-    /// The address of the first byte of its file.
+    /// The difference between the addresses of its code and their offsets in the file.
     base: u64,
     text: Text,
-    /// Whether its functions are those of Go's table, which has nothing but code.
-    has_go_table: bool,
+    operations: Operations,
+    /// Whether it is stripped, so that only the functions that it exports are known.
+    is_stripped: bool,
     /// Sorted by name.
     functions: Vec<Function>,
 }
@@ -42,6 +58,7 @@ pub struct Program {
 #[derive(Debug)]
 pub struct Function {
     name: String,
+    origin: Origin,
     /// Empty if it was inlined everywhere.
     bodies: Vec<Body>,
     /// Its sites by the debug information. Without that, the bodies are decoded when they are needed.
@@ -53,12 +70,28 @@ pub struct Function {
 struct Body {
     range: Range<u64>,
     kind: names::BodyKind,
+    /// Whether it is from Go's table, which has nothing but code.
+    is_of_go: bool,
 }
 
-/// The entry of a function, a call, or an atomic operation.
+/// How likely a stall at a site is to open the window of a race, the least likely kind first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SiteKind {
+    /// The entry of a function, a call, or an atomic operation.
+    Other,
+    /// The instruction before a lock, or the one after an unlock, a write, a sync, or a message to another thread.
+    NearLockOrWrite,
+    /// The instruction before a lock that follows an unlock in the same function.
+    BetweenLocks,
+}
+
+/// An instruction at which a thread can be stalled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Site {
     pub(crate) address: u64,
+    /// The instruction whose line it has. The site after an unlock has the line of that unlock.
+    source_address: u64,
+    pub(crate) kind: SiteKind,
     /// Such as "kv.c:57".
     pub(crate) line: Option<String>,
     /// The function into which that of the site was inlined there.
@@ -81,20 +114,21 @@ pub enum NoFunctions {
     Stripped,
 }
 
-type Bodies = BTreeMap<String, Vec<Body>>;
+type Elf<'a> = ElfFile64<'a, Endianness>;
 
 impl Program {
     /// Reads a program. The path may be a link such as `/proc/PID/exe`.
     pub fn read(path: &Path) -> Result<Self, NoFunctions> {
-        let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        if target.file_name().is_some_and(|name| names::is_interpreter(&name.to_string_lossy())) {
-            return Err(NoFunctions::Interpreted);
-        }
         let unreadable = |error: std::io::Error| NoFunctions::Unreadable(error.to_string());
         if !path.metadata().map_err(unreadable)?.is_file() {
             return Err(NoFunctions::Unreadable("it is no regular file".to_owned()));
         }
-        Self::parse(&std::fs::read(path).map_err(unreadable)?)
+        let bytes = std::fs::read(path).map_err(unreadable)?;
+        let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        if interpreters::is_interpreter(&target.file_name().unwrap_or_default().to_string_lossy(), &bytes) {
+            return Err(NoFunctions::Interpreted);
+        }
+        Self::parse(&bytes)
     }
 
     fn parse(bytes: &[u8]) -> Result<Self, NoFunctions> {
@@ -103,45 +137,83 @@ impl Program {
         }
         let file = elf(bytes).ok_or(NoFunctions::OtherProcessor)?;
         let text = Text::of(&file);
-        let mut bodies = bodies_of_symbols(file.symbols());
-        let mut has_go_table = false;
-        if bodies.is_empty() {
-            bodies = go_table::bodies(&file, &text);
-            has_go_table = !bodies.is_empty();
+        let mut symbols = symbols::all(&file, &text);
+        let is_stripped = symbols.is_empty();
+        if is_stripped {
+            symbols = symbols::exported(&file);
         }
-        if bodies.is_empty() {
-            bodies = bodies_of_symbols(file.dynamic_symbols());
-        }
-        let own = bodies.iter().filter(|(name, _)| names::is_own(name));
-        let own = Vec::from_iter(own.flat_map(|(name, all)| all.iter().map(move |body| (name, &body.range))));
-        let own_bytes: u64 = own.iter().map(|(_, body)| body.end - body.start).fold(0, u64::saturating_add);
-        if own_bytes == 0 {
+        let operations = Operations::of(&file, &symbols);
+        let mut program = Self { base: base_of(&file), text, operations, is_stripped, functions: Vec::new() };
+        program.functions = program.functions_of(&file, &symbols);
+        if program.functions.iter().all(|function| function.origin == Origin::Runtime) {
             return Err(NoFunctions::Stripped);
         }
-        let resolved = (own_bytes <= RESOLVED_BYTES_MAX).then(|| inlined::sites(&file, &text, &own));
-        let mut resolved = resolved.flatten().unwrap_or_default();
-        for name in resolved.keys() {
-            bodies.entry(name.clone()).or_default();
+        Ok(program)
+    }
+
+    fn functions_of(&self, file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Vec<Function> {
+        let debug = DebugInfo::of(file);
+        let origins = Origins::of(file, symbols, &debug);
+        let mut functions: BTreeMap<String, Function> = BTreeMap::new();
+        // These have debug information: the store's own code, and the code of libraries that was compiled together with it.
+        let (mut own, mut generic) = (Vec::new(), Vec::new());
+        for symbol in symbols {
+            let unit = debug.unit_at(symbol.range.start);
+            let origin = origins.of_symbol(symbol, unit);
+            match unit {
+                Some(_) if origin.is_own() => own.push(symbol),
+                Some(unit) if !symbol.is_of_libc && origins.of_file(unit).is_own() => generic.push(symbol),
+                _ => {}
+            }
+            let function =
+                functions.entry(symbol.name.clone()).or_insert_with_key(|name| Function::new(name));
+            function.origin = origin.min(function.origin.clone());
+            let (kind, is_of_go) = (names::body_kind(symbol.mangled), symbol.go_file.is_some());
+            function.bodies.push(Body { range: symbol.range.clone(), kind, is_of_go });
         }
-        let function = |(name, bodies)| Function { resolved: resolved.remove(&name), name, bodies };
-        Ok(Self {
-            base: base_of(&file),
-            has_go_table,
-            functions: bodies.into_iter().map(function).collect(),
-            text,
-        })
+        if size_of_code(&own) > RESOLVED_BYTES_MAX {
+            return functions.into_values().collect();
+        }
+        if size_of_code(&generic) <= GENERIC_BYTES_MAX {
+            own.extend(generic);
+        }
+        let sites = own.iter().flat_map(|symbol| {
+            self.text
+                .sites(&symbol.range, &self.operations)
+                .into_iter()
+                .map(|site| (symbol.name.as_str(), site))
+        });
+        for (name, Resolved { origin, sites }) in debug.resolve(sites.collect(), &origins) {
+            if !sites.is_empty() || functions.contains_key(&name) {
+                let function = functions.entry(name).or_insert_with_key(|name| Function::new(name));
+                function.origin = origin;
+                function.resolved = Some(sites).filter(|sites| !sites.is_empty());
+            }
+        }
+        functions.into_values().collect()
     }
 
-    /// The functions of the store itself, without those of its runtime and of common libraries.
+    /// Whether only the functions that it exports are known. They may be a small part of its code.
+    pub fn is_stripped(&self) -> bool {
+        self.is_stripped
+    }
+
+    /// The functions of the store itself, without those of its runtime and its dependencies.
     pub fn own_functions(&self) -> impl Iterator<Item = &Function> {
-        self.functions.iter().filter(|function| names::is_own(&function.name))
+        self.functions.iter().filter(|function| function.origin.is_own())
     }
 
-    /// The functions of this name. It may lack the beginning of the package or the module.
-    pub(crate) fn named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Function> {
-        let has_exact = self.functions.iter().any(|function| function.name == name);
-        let fits = move |full: &str| full == name || (!has_exact && names::ends_with(full, name));
-        self.functions.iter().filter(move |function| fits(&function.name))
+    /// The functions that a name in a suite stands for. It may lack the beginning of the package or the module.
+    pub(crate) fn named(&self, written: &str) -> impl Iterator<Item = &Function> + use<'_> {
+        let name = names::of_written(written);
+        let rules: [&dyn Fn(&str) -> bool; 3] = [
+            &|full| full == written || full == name,
+            &|full| names::ends_with(full, written) || names::ends_with(full, &name),
+            &|full| names::is_same_method(full, &name),
+        ];
+        let mut found =
+            rules.into_iter().map(|fits| Vec::from_iter(self.functions.iter().filter(|one| fits(&one.name))));
+        found.find(|functions| !functions.is_empty()).into_iter().flatten()
     }
 
     /// The sites of a line of the source, such as `kv.c:57`.
@@ -152,8 +224,7 @@ impl Program {
 
     pub(crate) fn sites(&self, function: &Function) -> Vec<Site> {
         function.resolved.clone().unwrap_or_else(|| {
-            let addresses = function.bodies.iter().flat_map(|body| self.text.sites(&body.range));
-            addresses.map(|address| Site { address, line: None, inlined_into: None }).collect()
+            function.bodies.iter().flat_map(|body| self.text.sites(&body.range, &self.operations)).collect()
         })
     }
 
@@ -183,16 +254,16 @@ impl Program {
         // The body of an async function of Rust is a closure, and the function around it is often gone.
         let kind = function.bodies.iter().map(|body| body.kind).min();
         let entered = function.bodies.iter().filter(|body| Some(body.kind) == kind);
-        let is_code = |body: &&Body| {
-            self.has_go_table || self.text.sites(&body.range).first() == Some(&body.range.start)
-        };
-        let sites = function.resolved.iter().flatten().map(|site| site.address);
-        let inlined =
-            sites.filter(|address| function.bodies.iter().all(|body| !body.range.contains(address)));
+        let is_code = |body: &&Body| body.is_of_go || self.text.has_entry(&body.range);
+        // The instruction after an unlock may belong to the caller already.
+        let sites = function.resolved.iter().flatten().map(|site| site.source_address);
+        let inlined = BTreeSet::from_iter(
+            sites.filter(|address| function.bodies.iter().all(|body| !body.range.contains(address))),
+        );
         entered.filter(is_code).map(|body| body.range.start).chain(inlined).collect()
     }
 
-    /// The address at which its file begins, if the loader does not move it.
+    /// The difference between the addresses of its code and their offsets in the file.
     pub(crate) fn base(&self) -> u64 {
         self.base
     }
@@ -203,6 +274,18 @@ impl Program {
 }
 
 impl Function {
+    fn new(name: &str) -> Self {
+        Self { name: name.to_owned(), origin: Origin::Runtime, bodies: Vec::new(), resolved: None }
+    }
+
+    /// Its module, if it counts as the store's own only because that module implements consensus.
+    pub(crate) fn library(&self) -> Option<&str> {
+        match &self.origin {
+            Origin::ConsensusLibrary(module) => Some(module),
+            _ => None,
+        }
+    }
+
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -232,28 +315,19 @@ pub(crate) fn is_line(place: &str) -> bool {
     place.rsplit_once(':').is_some_and(|(_, number)| number.parse::<u32>().is_ok())
 }
 
-fn elf(bytes: &[u8]) -> Option<ElfFile64<'_, Endianness>> {
+fn elf(bytes: &[u8]) -> Option<Elf<'_>> {
     ElfFile64::parse(bytes).ok().filter(|file| file.architecture() == Architecture::X86_64)
 }
 
-fn base_of(file: &ElfFile64<'_, Endianness>) -> u64 {
-    file.segments().next().map_or(0, |first| first.address().wrapping_sub(first.file_range().0))
+/// The address of the code minus its offset in the file. With lld and mold, the other segments have other differences.
+fn base_of(file: &Elf<'_>) -> u64 {
+    let code = file.sections().filter(|section| section.kind() == SectionKind::Text);
+    let first = code.min_by_key(ObjectSection::address);
+    first.and_then(|code| Some(code.address().wrapping_sub(code.file_range()?.0))).unwrap_or(0)
 }
 
-fn add_body(bodies: &mut Bodies, symbol: &str, range: Range<u64>) {
-    bodies.entry(names::of_symbol(symbol)).or_default().push(Body { range, kind: names::body_kind(symbol) });
-}
-
-fn bodies_of_symbols<'a>(symbols: impl Iterator<Item = impl ObjectSymbol<'a>>) -> Bodies {
-    let mut bodies = Bodies::new();
-    for symbol in
-        symbols.filter(|one| one.kind() == SymbolKind::Text && one.is_definition() && one.size() > 0)
-    {
-        if let (Ok(name), Some(end)) = (symbol.name(), symbol.address().checked_add(symbol.size())) {
-            add_body(&mut bodies, name, symbol.address()..end);
-        }
-    }
-    bodies
+fn size_of_code(symbols: &[&Symbol<'_>]) -> u64 {
+    symbols.iter().map(|symbol| symbol.range.end - symbol.range.start).fold(0, u64::saturating_add)
 }
 
 #[cfg(all(test, target_arch = "x86_64"))]

@@ -1,70 +1,11 @@
-//! The names of functions as suites write them, and which of them belong to the store.
+//! The names of functions as suites write them.
 //!
-//! Invariant: a name has nothing that changes with a build, such as a hash, the number of a closure, or the suffix of an optimisation.
+//! Invariant: a name has nothing that changes with a build, such as a hash, a generic argument, the number of a closure, or the
+//! suffix of an optimisation.
 
 use cpp_demangle::{DemangleOptions, Symbol};
 
-/// The programs whose own functions say nothing about the store that they run. A version may follow the name.
-const INTERPRETERS: [&str; 19] = [
-    "ash", "bash", "beam.smp", "bun", "busybox", "dash", "deno", "dotnet", "java", "lua", "luajit", "node",
-    "nodejs", "perl", "php", "pypy", "python", "ruby", "sh",
-];
-
-/// The first parts of the names in runtimes and in common libraries of Rust and C++.
-const LIBRARY_MODULES: [&str; 32] = [
-    "absl",
-    "addr2line",
-    "alloc",
-    "axum",
-    "boost",
-    "bytes",
-    "clap",
-    "clap_builder",
-    "compiler_builtins",
-    "core",
-    "fmt",
-    "futures_util",
-    "gimli",
-    "google",
-    "grpc",
-    "grpc_core",
-    "h2",
-    "hashbrown",
-    "http",
-    "hyper",
-    "itoa",
-    "log",
-    "mio",
-    "regex_automata",
-    "rustls",
-    "serde",
-    "serde_core",
-    "serde_json",
-    "std",
-    "tokio",
-    "tonic",
-    "tracing",
-];
-
-/// The beginnings of the paths of common libraries of Go.
-const LIBRARY_PACKAGES: [&str; 16] = [
-    "github.com/beorn7/",
-    "github.com/gogo/",
-    "github.com/golang/",
-    "github.com/google/",
-    "github.com/grpc-ecosystem/",
-    "github.com/json-iterator/",
-    "github.com/modern-go/",
-    "github.com/prometheus/",
-    "github.com/sirupsen/",
-    "github.com/spf13/",
-    "go.opentelemetry.io/",
-    "go.uber.org/",
-    "golang.org/",
-    "google.golang.org/",
-    "gopkg.in/",
-    "sigs.k8s.io/",
-];
+use super::rust_names;
 
 /// The parts after a dot that compilers add for a copy or a closure of a function. A number may follow.
 const SUFFIXES: [&str; 11] =
@@ -105,28 +46,68 @@ pub(super) fn split_package(name: &str) -> Option<(&str, &str)> {
         let end = before_type.or_else(|| ends.by_ref().last())?;
         return Some((&path[..end], if path.len() == name.len() { &path[end + 2..] } else { name }));
     }
-    // The arguments of a generic function of Go have paths of their own.
-    let path_start = name.split(['(', '[']).next()?.rfind('/').unwrap_or(0);
+    let path_start = name.split('(').next()?.rfind('/').unwrap_or(0);
     let end = path_start + name[path_start..].find('.')?;
     Some((&name[..end], &name[end + 1..]))
 }
 
-pub(super) fn is_interpreter(file_name: &str) -> bool {
-    INTERPRETERS
-        .contains(&file_name.trim_end_matches(|sign: char| sign.is_ascii_digit() || ".-".contains(sign)))
+/// The crate or the outermost namespace of a name of Rust or C++, also behind a reference, as in `&mut kv::Log`.
+pub(super) fn first_module(name: &str) -> Option<&str> {
+    name.split_once("::")?.0.rsplit([' ', '&', '<', '(', '[']).next()
+}
+
+/// Whether the first part of a Rust path is a built-in type, as in `str::trim`, or the end of one, as in `[T]::sort`.
+pub(super) fn is_primitive_type(module: &str) -> bool {
+    let is_number =
+        module.strip_prefix(['f', 'i', 'u']).is_some_and(|bits| bits == "size" || bits.parse::<u8>().is_ok());
+    is_number || ["bool", "char", "str", "T"].contains(&module) || module.ends_with([']', ')'])
+}
+
+/// The three parts of a name such as `<kv::Log as kv::Storage>::append`.
+pub(super) fn trait_method(name: &str) -> Option<(&str, &str, &str)> {
+    let (block, method) = name.strip_prefix('<')?.rsplit_once(">::")?;
+    block.rsplit_once(" as ").map(|(of_type, of_trait)| (of_type, of_trait, method))
+}
+
+/// The demangler of Rust also takes the symbols of variables in C++, but not those of functions.
+pub(super) fn is_of_rust(symbol: &str) -> bool {
+    rustc_demangle::try_demangle(symbol).is_ok()
+}
+
+/// The name for one that a suite has. Earlier releases kept generic arguments, and users copy names from backtraces.
+pub(super) fn of_written(name: &str) -> String {
+    if name.contains("::") { rust_names::plain(name) } else { plain_go_name(name) }
 }
 
 pub(super) fn of_symbol(symbol: &str) -> String {
     let symbol = without_suffixes(symbol);
     if let Ok(of_rust) = rustc_demangle::try_demangle(symbol) {
-        let name = format!("{of_rust:#}");
-        return Vec::from_iter(name.split("::").filter(|part| !part.starts_with('{'))).join("::");
+        return rust_names::plain(&format!("{of_rust:#}"));
     }
     let options = DemangleOptions::new().no_params().no_return_type();
     // Without that beginning, the name of a function in C could be taken for a type.
     let of_cpp =
         symbol.starts_with("_Z").then(|| Symbol::new(symbol).ok()?.demangle_with_options(&options).ok());
-    of_cpp.flatten().map_or_else(|| without_module_version(symbol), |name| plain_cpp_name(&name))
+    match of_cpp.flatten() {
+        Some(name) => plain_cpp_name(&name),
+        // The debug information has no symbol for a static template, and calls it `commit<int>`.
+        None if symbol.ends_with('>') => plain_cpp_name(symbol),
+        None => plain_go_name(symbol),
+    }
+}
+
+/// The name without the type arguments of a generic function or type, as in `main.(*Log[go.shape.int]).Append`.
+fn plain_go_name(symbol: &str) -> String {
+    let (mut plain, mut depth) = (String::new(), 0u32);
+    for sign in symbol.chars() {
+        match sign {
+            '[' => depth += 1,
+            ']' => depth = depth.saturating_sub(1),
+            _ if depth == 0 => plain.push(sign),
+            _ => {}
+        }
+    }
+    without_module_version(without_suffixes(&plain))
 }
 
 /// The name without its arguments of templates and functions, and without the lambdas in it.
@@ -135,7 +116,7 @@ fn plain_cpp_name(name: &str) -> String {
     let (mut plain, mut depth) = (String::new(), 0u32);
     for (at, sign) in name.char_indices() {
         match sign {
-            '{' if depth == 0 => break,
+            '{' | '$' if depth == 0 => break,
             _ if depth == 0 && plain.rsplit(':').next() == Some("operator") => return plain + &name[at..],
             '<' | '(' | '[' => depth += 1,
             '>' | ')' | ']' => depth = depth.saturating_sub(1),
@@ -168,36 +149,27 @@ fn without_module_version(symbol: &str) -> String {
     name
 }
 
-pub(super) fn is_own(name: &str) -> bool {
-    if let Some((module, _)) = name.trim_start_matches(['<', '&']).split_once("::") {
-        // `<usize as core::fmt::Display>::fmt` has a blank in its first part.
-        return !module.contains(' ') && !module.starts_with('_') && !LIBRARY_MODULES.contains(&module);
-    }
-    match name.split_once('/') {
-        // The path of a package of Go begins with a host, unless it is in the standard library.
-        Some((first, _)) if first.contains('.') && !first.contains([':', '[', '(', ' ']) => {
-            !first.starts_with("type.") && !LIBRARY_PACKAGES.iter().any(|library| name.starts_with(library))
-        }
-        Some((first, _)) => !is_standard_package(first),
-        None => match name.split_once('.') {
-            Some((package, _)) => !is_standard_package(package) && !package.starts_with('_'),
-            None => !name.starts_with('_') && !name.starts_with("x_cgo") && !name.starts_with("crosscall"),
-        },
-    }
-}
-
-/// Whether this first part of a path is one of Go's standard library, or of its compiler.
-fn is_standard_package(first: &str) -> bool {
-    const STANDARD: &str = "archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag \
-        fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv \
-        strings sync syscall testing text time type unicode unique vendor weak";
-    let package = first.split(['.', ':']).next().unwrap_or_default();
-    STANDARD.split(' ').any(|standard| standard == package)
-}
-
 /// Whether `name` is `full` without some of its packages, modules or types.
 pub(super) fn ends_with(full: &str, name: &str) -> bool {
     full.strip_suffix(name).is_some_and(|before| before.ends_with(['/', '.', ':']))
+}
+
+/// Whether two names can stand for one method of a trait.
+///
+/// The legacy mangling of Rust names a default method `kv::Storage::append`, and one of a blanket implementation
+/// `<T as kv::Storage>::append`. With v0, each has its concrete type. Users also write `Log::append` for the method of one type.
+pub(super) fn is_same_method(full: &str, name: &str) -> bool {
+    let is_parameter = |of_type: &str| of_type.starts_with(char::is_uppercase) && !of_type.contains("::");
+    match (trait_method(full), trait_method(name)) {
+        (Some((one, of_trait, method)), Some((other, other_trait, other_method))) => {
+            (of_trait, method) == (other_trait, other_method) && (is_parameter(one) || is_parameter(other))
+        }
+        (Some((of_type, of_trait, method)), None) => {
+            [of_type, of_trait].iter().any(|owner| ends_with(&format!("::{owner}::{method}"), name))
+        }
+        (None, Some((_, of_trait, method))) => full == format!("{of_trait}::{method}"),
+        (None, None) => false,
+    }
 }
 
 /// How many edits turn `name` into `full`, or into a shorter form of it.
@@ -215,6 +187,8 @@ mod tests {
         for (symbol, name) in [
             ("commit.constprop.0.cold", "commit"),
             ("i", "i"),
+            ("main.(*Log[go.shape.[]uint8_0]).Append.func1", "main.(*Log).Append"),
+            ("main.commit[...]", "main.commit"),
             ("_ZN2kv4node4step28_$u7b$$u7b$closure$u7d$$u7d$17h0123456789abcdefE.llvm.123", "kv::node::step"),
             ("_ZN2kv4Node6AppendEiPKc", "kv::Node::Append"),
             ("_ZN2kv5StoreIiE3casEi", "kv::Store::cas"),
@@ -236,7 +210,6 @@ mod tests {
             ("commit", None),
             ("main.serve", Some(("main", "serve"))),
             ("go.etcd.io/raft.(*raft).Step", Some(("go.etcd.io/raft", "(*raft).Step"))),
-            ("kv/set.Of[a.io/b.C]", Some(("kv/set", "Of[a.io/b.C]"))),
             ("kv::log::Log::append", Some(("kv::log", "Log::append"))),
             ("kv::log::open", Some(("kv::log", "open"))),
             ("<kv::Log as core::ops::Drop>::drop", Some(("kv", "<kv::Log as core::ops::Drop>::drop"))),
@@ -251,29 +224,12 @@ mod tests {
     }
 
     #[test]
-    fn runtimes_and_common_libraries_are_not_the_store() {
-        let own = [
-            "commit",
-            "main.serve",
-            "kv/store.Put",
-            "kv::step",
-            "<kv::Log as core::ops::Drop>::drop",
-            "go.etcd.io/raft.Start",
-        ];
-        let others = [
-            "_start",
-            "runtime.mallocgc",
-            "net/http.Serve",
-            "sync/atomic.(*Pointer[go.shape.int]).Load",
-            "type..eq.go.etcd.io/raft.Peer",
-            "type:.eq.go.etcd.io/raft.Peer",
-            "go.struct { net/http.Hijacker }.Hijack",
-            "google.golang.org/grpc.Dial",
-            "std::vector<int>::push_back",
-            "<usize as core::fmt::Display>::fmt",
-        ];
-        assert_eq!(own.map(is_own), [true; 6]);
-        assert_eq!(others.map(is_own), [false; 10]);
-        assert!(is_interpreter("python3.11") && !is_interpreter("shard") && !is_interpreter("nodes"));
+    fn the_method_of_a_trait_is_found_in_both_manglings() {
+        let concrete = "<kv::Log as kv::Storage>::append";
+        for general in ["kv::Storage::append", "<T as kv::Storage>::append"] {
+            assert!(is_same_method(concrete, general) && is_same_method(general, concrete), "{general}");
+        }
+        assert!(is_same_method(concrete, "Log::append"));
+        assert!(!is_same_method(concrete, "<kv::Cache as kv::Storage>::append"));
     }
 }

@@ -77,12 +77,15 @@ struct WatchedFile {
     is_of_server: bool,
     /// The files of the processes that have loaded it. A plugin may be gone whenever somebody looks.
     loaded_by: BTreeSet<FileId>,
+    /// The consensus libraries in it of which this run or an earlier one has reached a function. A program may link one that it never runs.
+    used_libraries: BTreeSet<String>,
 }
 
 #[derive(Debug)]
 struct WatchedFunction {
     group: String,
     name: String,
+    library: Option<String>,
     entries: Vec<u64>,
     is_reached: bool,
 }
@@ -109,10 +112,13 @@ impl CoverageWatch {
     /// A thread has come to this address. Returns the entries of its functions, which need no breakpoints any more.
     pub(super) fn note(&self, file: FileId, address: u64) -> Vec<u64> {
         let mut files = self.files();
-        let Some(WatchedFile { functions, by_entry, .. }) = files.get_mut(&file) else { return Vec::new() };
+        let Some(WatchedFile { functions, by_entry, used_libraries, .. }) = files.get_mut(&file) else {
+            return Vec::new();
+        };
         let mut closed = Vec::new();
         for at in by_entry.get(&address).into_iter().flatten() {
             functions[*at].is_reached = true;
+            used_libraries.extend(functions[*at].library.clone());
             closed.extend(&functions[*at].entries);
         }
         closed
@@ -134,7 +140,10 @@ impl CoverageWatch {
         let is_server = |id: &FileId| files.get(id).is_some_and(|file| file.is_of_server);
         for file in files.values().filter(|file| file.is_of_server || file.loaded_by.iter().any(is_server)) {
             let mut of_file = FunctionCoverage::default();
-            for WatchedFunction { group, name, is_reached, .. } in &file.functions {
+            let is_used = |one: &&WatchedFunction| {
+                one.library.as_ref().is_none_or(|name| file.used_libraries.contains(name))
+            };
+            for WatchedFunction { group, name, is_reached, .. } in file.functions.iter().filter(is_used) {
                 let group = of_file.0.entry(group.clone()).or_default();
                 if *is_reached { &mut group.reached } else { &mut group.unreached }.insert(name.clone());
             }
@@ -145,21 +154,24 @@ impl CoverageWatch {
 
     fn watched(&self, image: &Image) -> WatchedFile {
         let mut file = WatchedFile::default();
-        // Nearly all functions of raftcheck belong to the harness, and not to its bundled stores.
-        if process::is_own_program(image.file) {
+        // Nearly all functions of raftcheck belong to the harness, and not to its bundled stores. The exported functions of a
+        // stripped file would give a share that says nothing about its code.
+        if process::is_own_program(image.file) || image.program.is_stripped() {
             return file;
         }
         for function in image.program.own_functions() {
             let (group, name) = function.group_and_name();
             let group = group.unwrap_or(&image.name);
             let is_known = self.earlier.0.get(group).is_some_and(|group| group.reached.contains(name));
+            let library = function.library().map(str::to_owned);
+            file.used_libraries.extend(library.clone().filter(|_| is_known));
             let entries = if is_known { Vec::new() } else { image.program.entries(function) };
             if !entries.is_empty() {
                 entries
                     .iter()
                     .for_each(|entry| file.by_entry.entry(*entry).or_default().push(file.functions.len()));
                 let (group, name) = (group.to_owned(), name.to_owned());
-                file.functions.push(WatchedFunction { group, name, entries, is_reached: false });
+                file.functions.push(WatchedFunction { group, name, library, entries, is_reached: false });
             }
         }
         file

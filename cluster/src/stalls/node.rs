@@ -160,11 +160,11 @@ impl NodeStalls {
         self.state().breakpoints.stalling.clone()
     }
 
-    /// Whether the process of this thread can have breakpoints. `None` if it is no process of the store.
+    /// Whether breakpoints can reach all code in the process of this thread. `None` if it is no process of the store.
     pub(super) fn is_native(&self, thread: i32) -> Option<bool> {
         match self.state().breakpoints.process(thread) {
             Err(NoImage::Absent) => None,
-            process => Some(process.is_ok_and(|process| !process.images.is_empty())),
+            process => Some(process.is_ok_and(|process| process.has_known_functions())),
         }
     }
 
@@ -279,10 +279,18 @@ impl NodeStalls {
         state.life.held.retain(|other| other.strong_count() > 0);
         state.life.held.push(Arc::downgrade(&hold));
         let mut tasks = Vec::new();
-        if let Some((stalling, PlacedSite { place, site })) = state.breakpoints.stalled_site(&image, address)
+        if let Some((stalling, PlacedSite { place, place_kind, site })) =
+            state.breakpoints.stalled_site(&image, address)
         {
-            let arrival =
-                Arrival { node: self.node, place: &place, site: address, line: site.line.as_deref(), at };
+            let arrival = Arrival {
+                node: self.node,
+                place: &place,
+                place_kind,
+                site: address,
+                kind: site.kind,
+                line: site.line.as_deref(),
+                at,
+            };
             let Decision { resume, again } = stalling.schedule().decide(&arrival);
             state.life.was_stalled |= resume > at;
             tasks.push((resume, Task::EndStall(Arc::clone(&hold))));

@@ -22,7 +22,7 @@ pub(super) struct Process {
     /// An address that has memory for as long as this program runs.
     anchor: u64,
     pub(super) images: Vec<Arc<Image>>,
-    /// Why its program is not among them.
+    /// Why the functions of its program are not known, or only those that it exports.
     pub(super) obstacle: Option<NoImage>,
     /// The address of the breakpoint in the loader, and the one at which a thread goes on from there.
     hook: Option<(u64, u64)>,
@@ -43,9 +43,9 @@ pub(super) enum NoImage {
 }
 
 /// Where a file lies in a process.
-#[derive(Default)]
 struct Mapping {
-    start: Option<u64>,
+    /// The address of its code, minus the offset of that code in the file.
+    start: u64,
     code: Vec<Range<u64>>,
 }
 
@@ -80,6 +80,13 @@ impl Process {
         self.memory.byte_at(self.anchor).is_some()
     }
 
+    /// Whether breakpoints can reach all of the store's code in it.
+    pub(super) fn has_known_functions(&self) -> bool {
+        self.obstacle.is_none()
+            && !self.images.is_empty()
+            && self.images.iter().all(|image| !image.program.is_stripped())
+    }
+
     /// Where a thread goes on, if this is the address of the breakpoint in the loader.
     pub(super) fn after_hook(&self, address: u64) -> Option<u64> {
         self.hook.filter(|(entry, _)| *entry == address).map(|(_, exit)| exit)
@@ -90,7 +97,13 @@ impl Process {
         let (mappings, executed) = (mappings(thread), program_path(thread));
         let paths = Vec::from_iter(mappings.keys().map(String::as_str));
         let before = std::mem::take(&mut self.images);
-        let interpreter = paths.iter().find(|path| role_of(path, &paths) == FileRole::Interpreter);
+        // The file of the program stays reachable after it was replaced. The name of any other then ends in "(deleted)".
+        let reachable = |path: &str| match path == executed {
+            true => format!("/proc/{thread}/exe"),
+            false => format!("/proc/{thread}/root{path}"),
+        };
+        let mut programs = paths.iter().filter(|path| role_of(path, &paths) == FileRole::Program);
+        let interpreter = programs.find(|path| is_interpreter(&reachable(path)));
         self.obstacle = interpreter.map(|path| NoImage::Unnamed(file_name(path), NoFunctions::Interpreted));
         // If the loader has started the interpreter, it has its breakpoint already, and each fork must recognise that.
         if interpreter.is_some_and(|path| **path == executed) {
@@ -98,27 +111,21 @@ impl Process {
         }
         let mut new = Vec::new();
         for (path, Mapping { start, code }) in &mappings {
-            // The file of the program stays reachable after it was replaced. The name of any other then ends in "(deleted)".
-            let reachable = if *path == executed {
-                format!("/proc/{thread}/exe")
-            } else {
-                format!("/proc/{thread}/root{path}")
-            };
-            let (role, name) = (role_of(path, &paths), file_name(path));
-            let Some((start, file)) = start
-                .filter(|_| role != FileRole::Other)
-                .and_then(|start| Some((start, file_id(&reachable)?)))
-            else {
+            let (role, name, reachable) = (role_of(path, &paths), file_name(path), reachable(path));
+            let Some(file) = (role != FileRole::Other).then(|| file_id(&reachable)).flatten() else {
                 continue;
             };
             if role == FileRole::Loader {
-                self.set_hook(start, &reachable);
+                self.set_hook(*start, &reachable);
             }
             if role == FileRole::Loader || interpreter.is_some() {
                 continue;
             }
             match read_once(file, &reachable) {
                 Ok(program) => {
+                    if program.is_stripped() && role == FileRole::Program {
+                        self.obstacle = Some(NoImage::Unnamed(name.clone(), NoFunctions::Stripped));
+                    }
                     let bias = start.wrapping_sub(program.base());
                     let known =
                         before.iter().find(|one| (one.file, one.bias, &one.code) == (file, bias, code));
@@ -153,15 +160,12 @@ fn mappings(thread: i32) -> BTreeMap<String, Mapping> {
     let mut files: BTreeMap<String, Mapping> = BTreeMap::new();
     for line in String::from_utf8_lossy(&maps).lines() {
         let Some((range, access, offset, path)) = fields(line) else { continue };
-        let file = files.entry(path.to_owned()).or_default();
-        // A program may map its own file once more to read it. The copy that runs is the one just before the code.
-        if offset == 0 && file.code.is_empty() {
-            file.start = Some(range.start);
-        }
         // A write to a shared mapping would change the file.
-        file.code.extend(access.ends_with("xp").then_some(range));
+        if access.ends_with("xp") {
+            let first = Mapping { start: range.start.wrapping_sub(offset), code: Vec::new() };
+            files.entry(path.to_owned()).or_insert(first).code.push(range);
+        }
     }
-    files.retain(|_, file| !file.code.is_empty());
     files
 }
 
@@ -203,6 +207,10 @@ fn is_helper(thread: i32, file: FileId) -> bool {
         line.split(|byte| *byte == 0).nth(1).is_some_and(|command| OWN_STORES.contains(&command))
     };
     is_own_program(file) && !is_store()
+}
+
+fn is_interpreter(path: &str) -> bool {
+    file_id(path).is_some_and(|file| matches!(read_once(file, path), Err(NoFunctions::Interpreted)))
 }
 
 /// All nodes of a run share what is known of a program.

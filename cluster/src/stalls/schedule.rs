@@ -1,15 +1,21 @@
 //! Decides which arrivals at a site are stalled, and for how long. It reads no clock.
 //!
 //! A race needs other threads to pass the place while one is held, and it needs a store that still makes progress. So a site rests after
-//! each stall. Invariant: all sites of a node together hold a thread for about half of the time at most.
+//! each stall, and the sites next to locks and writes rest least.
+//!
+//! Without named places, a few are drawn among those that threads reach. Each place gets a random rank, which tends to be higher if
+//! it has likely sites. The best of the frequent places are taken. A place that first runs later, as in an election, is taken if its
+//! rank is about as good, so that the first functions to run do not always use up the room.
+//!
+//! Invariant: all sites of a node together hold a thread for about half of the time at most.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rand::seq::IteratorRandom;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 
+use crate::code::SiteKind;
 use crate::system::NodeId;
 
 /// A place that a thread reaches within this time after the first arrival is frequent. Nothing is stalled meanwhile.
@@ -17,12 +23,14 @@ const SURVEY: Duration = Duration::from_millis(100);
 /// How many of the frequent places are drawn, and how many of the others. Those are elections, snapshots and recoveries.
 const FREQUENT_PLACES: usize = 3;
 const RARE_PLACES: usize = 3;
+/// The factor for the weight of a place that runs seldom. Such code is tested least, and its stalls cost little.
+const RARE_WEIGHT: f64 = 2.0;
 /// The shortest stall is the longest one divided by this.
 const SPREAD: f64 = 20.0;
 const RARE_SPREAD: f64 = 2.0;
-/// A site rests for this multiple of its stall, for each site of its node that has had one.
+/// A site rests for this multiple of its stall, for each equally likely site of its node that has had one.
 const REST: f64 = 2.0;
-/// A site does not count for that any more once its rest has been over for this multiple of the longest stall.
+/// A site no longer lengthens the rests of the others once its rest has been over for this multiple of the longest stall.
 const RECENT: u32 = 10;
 
 /// The stalls at one place.
@@ -39,8 +47,11 @@ pub struct StalledPlace {
 pub(super) struct Arrival<'a> {
     pub(super) node: NodeId,
     pub(super) place: &'a str,
+    /// The likeliest kind among the sites of the place.
+    pub(super) place_kind: SiteKind,
     /// The address of the instruction, or the number of the system call.
     pub(super) site: u64,
+    pub(super) kind: SiteKind,
     pub(super) line: Option<&'a str>,
     pub(super) at: Instant,
 }
@@ -60,41 +71,58 @@ pub(super) struct Schedule {
     /// `None` if the places are named.
     draw: Option<Draw>,
     /// Until when each site rests. The processes of a node share that, although each has a breakpoint of its own.
-    rests: BTreeMap<(NodeId, u64), Instant>,
+    rests: BTreeMap<(NodeId, u64), (Instant, SiteKind)>,
     stalled: BTreeMap<String, StalledPlace>,
 }
 
 #[derive(Debug, Default)]
 struct Draw {
     survey_end: Option<Instant>,
-    frequent: BTreeSet<String>,
+    /// The rank of each place that a thread has reached.
+    ranks: BTreeMap<String, f64>,
     /// `None` during the survey.
     chosen: Option<BTreeSet<String>>,
+    /// The rank of the best frequent place that was not taken.
+    rank_to_beat: f64,
     rare: usize,
+}
+
+fn weight(kind: SiteKind) -> f64 {
+    match kind {
+        SiteKind::Other => 1.0,
+        SiteKind::NearLockOrWrite => 3.0,
+        SiteKind::BetweenLocks => 9.0,
+    }
 }
 
 impl Draw {
     fn may_choose(&self, place: &str) -> bool {
-        let has_room = self.rare < RARE_PLACES && !self.frequent.contains(place);
+        let has_room = self.rare < RARE_PLACES && !self.ranks.contains_key(place);
         self.chosen.as_ref().is_none_or(|chosen| has_room || chosen.contains(place))
     }
 
     /// `Err` has the decision for an arrival that is not stalled.
-    fn admit(&mut self, place: &str, at: Instant, random: &mut ChaCha12Rng) -> Result<(), Decision> {
+    fn admit(&mut self, arrival: &Arrival<'_>, random: &mut ChaCha12Rng) -> Result<(), Decision> {
+        let Arrival { place, place_kind, at, .. } = *arrival;
+        // The highest of such ranks are a weighted sample without replacement.
+        let mut rank = |factor: f64| random.random::<f64>().powf(1.0 / (factor * weight(place_kind)));
         let survey_end = *self.survey_end.get_or_insert(at + SURVEY);
         if at < survey_end {
-            self.frequent.insert(place.to_owned());
+            self.ranks.entry(place.to_owned()).or_insert_with(|| rank(1.0));
             return Err(Decision { resume: at, again: Some(survey_end) });
         }
-        if self.chosen.is_none() {
-            self.chosen =
-                Some(self.frequent.iter().cloned().sample(random, FREQUENT_PLACES).into_iter().collect());
+        let chosen = self.chosen.get_or_insert_with(|| {
+            let mut frequent = Vec::from_iter(&self.ranks);
+            frequent.sort_by(|one, other| other.1.total_cmp(one.1));
+            self.rank_to_beat = frequent.get(FREQUENT_PLACES).map_or(0.0, |(_, rank)| **rank);
+            frequent.into_iter().take(FREQUENT_PLACES).map(|(place, _)| place.clone()).collect()
+        });
+        if self.rare < RARE_PLACES && !self.ranks.contains_key(place) {
+            let rank = rank(RARE_WEIGHT);
+            self.ranks.insert(place.to_owned(), rank);
+            self.rare += usize::from(rank >= self.rank_to_beat && chosen.insert(place.to_owned()));
         }
-        if !self.may_choose(place) {
-            return Err(Decision { resume: at, again: None });
-        }
-        self.rare += usize::from(self.chosen.get_or_insert_default().insert(place.to_owned()));
-        Ok(())
+        if chosen.contains(place) { Ok(()) } else { Err(Decision { resume: at, again: None }) }
     }
 }
 
@@ -115,11 +143,11 @@ impl Schedule {
     }
 
     pub(super) fn decide(&mut self, arrival: &Arrival<'_>) -> Decision {
-        let Arrival { node, place, site, line, at } = *arrival;
-        if let Some(Err(passed)) = self.draw.as_mut().map(|draw| draw.admit(place, at, &mut self.random)) {
+        let Arrival { node, place, site, kind, line, at, .. } = *arrival;
+        if let Some(Err(passed)) = self.draw.as_mut().map(|draw| draw.admit(arrival, &mut self.random)) {
             return passed;
         }
-        if let Some(until) = self.rests.get(&(node, site)).filter(|until| at < **until) {
+        if let Some((until, _)) = self.rests.get(&(node, site)).filter(|(until, _)| at < *until) {
             return Decision { resume: at, again: Some(*until) };
         }
         let first = || StalledPlace { place: place.to_owned(), lines: Vec::new(), count: 0, first: at };
@@ -129,15 +157,16 @@ impl Schedule {
             stalled.lines.push(line.to_owned());
             stalled.lines.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
         }
-        self.rests.retain(|_, until| at.saturating_duration_since(*until) < self.longest * RECENT);
-        let sites = 1 + self.rests.keys().filter(|(of, other)| *of == node && *other != site).count();
+        self.rests.retain(|_, (until, _)| at.saturating_duration_since(*until) < self.longest * RECENT);
+        let others = self.rests.iter().filter(|((of, other), _)| *of == node && *other != site);
+        let sites = 1.0 + others.map(|(_, (_, kind))| weight(*kind)).sum::<f64>() / weight(kind);
         // Windows of races differ by orders of magnitude, so the length is uniform on a logarithmic scale.
         // A site that threads seldom pass has few chances, so it gets only long stalls.
-        let is_rare = self.rests.get(&(node, site)).is_none_or(|until| at > *until + self.longest);
+        let is_rare = self.rests.get(&(node, site)).is_none_or(|(until, _)| at > *until + self.longest);
         let spread = if is_rare { RARE_SPREAD } else { SPREAD };
         let length = self.longest.div_f64(spread.powf(self.random.random()));
-        let rest = length.mul_f64(REST * sites as f64 * self.random.random_range(0.5..1.5));
-        self.rests.insert((node, site), at + length + rest);
+        let rest = length.mul_f64(REST * sites * self.random.random_range(0.5..1.5));
+        self.rests.insert((node, site), (at + length + rest, kind));
         Decision { resume: at + length, again: Some(at + length + rest) }
     }
 
@@ -153,7 +182,15 @@ mod tests {
     const LONGEST: Duration = Duration::from_millis(40);
 
     fn arrival(place: &str, site: u64, at: Instant) -> Arrival<'_> {
-        Arrival { node: NodeId(1), place, site, line: None, at }
+        Arrival {
+            node: NodeId(1),
+            place,
+            place_kind: SiteKind::Other,
+            site,
+            kind: SiteKind::Other,
+            line: None,
+            at,
+        }
     }
 
     #[test]
@@ -182,23 +219,25 @@ mod tests {
     }
 
     #[test]
-    fn a_few_frequent_places_are_drawn_and_the_first_rare_ones() {
-        let names = ["a", "b", "c", "d", "e", "f", "elect", "snapshot", "recover", "late"];
-        let mut drawn = BTreeSet::new();
-        for seed in 0..20 {
+    fn a_few_places_are_drawn_and_one_between_two_locks_most_often() {
+        let names = ["apply", "b", "c", "d", "e", "f", "g", "h", "elect", "snapshot", "recover", "late"];
+        let mut drawn: BTreeMap<String, u32> = BTreeMap::new();
+        for seed in 0..200 {
             let (mut schedule, start) = (Schedule::new(LONGEST, true, seed), Instant::now());
-            for name in &names[..6] {
+            for name in &names[..8] {
+                let place_kind = if *name == "apply" { SiteKind::BetweenLocks } else { SiteKind::Other };
                 let passed = Decision { resume: start, again: Some(start + SURVEY) };
-                assert_eq!(schedule.decide(&arrival(name, 0, start)), passed);
+                assert_eq!(schedule.decide(&Arrival { place_kind, ..arrival(name, 0, start) }), passed);
             }
             for (site, name) in (0..).zip(names) {
                 schedule.decide(&arrival(name, site, start + SURVEY));
             }
             let stalled: Vec<String> = schedule.stalled().into_iter().map(|one| one.place).collect();
-            assert_eq!(stalled.len(), FREQUENT_PLACES + RARE_PLACES);
-            assert!(schedule.wants("recover") && !schedule.wants("late"));
-            drawn.extend(stalled);
+            assert!((FREQUENT_PLACES..=FREQUENT_PLACES + RARE_PLACES).contains(&stalled.len()));
+            assert_eq!(names.iter().filter(|name| schedule.wants(name)).count(), stalled.len());
+            stalled.into_iter().for_each(|place| *drawn.entry(place).or_default() += 1);
         }
-        assert_eq!(drawn.len(), names.len() - 1);
+        assert_eq!(drawn.len(), names.len());
+        assert!(drawn["apply"] > 2 * drawn["b"], "{drawn:?}");
     }
 }

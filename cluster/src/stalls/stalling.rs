@@ -12,11 +12,13 @@ use serde::{Deserialize, Serialize};
 use super::image::FileId;
 use super::schedule::{Schedule, StalledPlace};
 use super::system_calls::system_call_of;
-use crate::code::{self, Program, Site};
+use crate::code::{self, Program, Site, SiteKind};
 use crate::system::NodeId;
 
-/// Without named places, the functions of a program are drawn until they have this many sites. Each costs a write at each start.
-const DRAWN_SITES_MAX: usize = 5000;
+/// Without named places, functions with a lock or a write are drawn until they have this many sites. Each costs a write at each start.
+const LIKELY_SITES_MAX: usize = 4000;
+/// The most sites in the other drawn functions. A race may also come from a lock that is missing altogether.
+const OTHER_SITES_MAX: usize = 1000;
 
 /// Describes where the threads of which nodes are stalled.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +54,8 @@ pub(crate) struct Stalling {
 #[derive(Clone, Debug)]
 pub(super) struct PlacedSite {
     pub(super) place: Arc<str>,
+    /// The likeliest kind among the sites of the place.
+    pub(super) place_kind: SiteKind,
     pub(super) site: Site,
 }
 
@@ -119,32 +123,44 @@ impl Stalling {
     }
 
     fn choose_sites(&self, program: &Program) -> Vec<PlacedSite> {
-        let mut all = Vec::new();
-        let mut add = |place: &str, sites: Vec<Site>| {
-            let place: Arc<str> = place.into();
-            all.extend(sites.into_iter().map(|site| PlacedSite { place: Arc::clone(&place), site }));
-            all.len()
-        };
-        for name in self.functions() {
-            if code::is_line(name) {
-                add(name, program.sites_at_line(name));
-            }
-            for function in program.named(name) {
-                add(name, program.sites(function));
-                if self.stall.has_callees {
-                    add(name, program.sites_of_callees(function));
-                }
-            }
-        }
         if self.stall.places.is_empty() {
-            let mut functions = Vec::from_iter(program.own_functions());
-            functions.shuffle(&mut ChaCha12Rng::seed_from_u64(self.stall.seed));
-            for function in functions {
-                if add(function.name(), program.sites(function)) >= DRAWN_SITES_MAX {
-                    break;
+            return drawn_sites(program, self.stall.seed);
+        }
+        let sites_of = |name| {
+            let mut sites = if code::is_line(name) { program.sites_at_line(name) } else { Vec::new() };
+            for function in program.named(name) {
+                sites.extend(program.sites(function));
+                if self.stall.has_callees {
+                    sites.extend(program.sites_of_callees(function));
                 }
             }
-        }
-        all
+            placed(name, sites)
+        };
+        self.functions().flat_map(sites_of).collect()
     }
+}
+
+/// The sites among which the schedule draws. A function with locks or writes has only the sites next to those.
+fn drawn_sites(program: &Program, seed: u64) -> Vec<PlacedSite> {
+    let mut functions = Vec::from_iter(program.own_functions());
+    functions.shuffle(&mut ChaCha12Rng::seed_from_u64(seed));
+    let (mut likely, mut others) = (Vec::new(), Vec::new());
+    for function in functions {
+        let (near, rest): (Vec<_>, _) =
+            program.sites(function).into_iter().partition(|site| site.kind > SiteKind::Other);
+        if near.is_empty() && others.len() < OTHER_SITES_MAX {
+            others.extend(placed(function.name(), rest));
+        }
+        likely.extend(placed(function.name(), near));
+        if likely.len() >= LIKELY_SITES_MAX {
+            break;
+        }
+    }
+    [likely, others].concat()
+}
+
+fn placed(place: &str, sites: Vec<Site>) -> Vec<PlacedSite> {
+    let place: Arc<str> = place.into();
+    let place_kind = sites.iter().map(|site| site.kind).max().unwrap_or(SiteKind::Other);
+    sites.into_iter().map(|site| PlacedSite { place: Arc::clone(&place), place_kind, site }).collect()
 }

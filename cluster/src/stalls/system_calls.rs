@@ -10,6 +10,7 @@ use std::time::Instant;
 use super::node::NodeStalls;
 use super::schedule::{Arrival, Decision};
 use super::stalling::Stalling;
+use crate::code::SiteKind;
 use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
 
 const PREFIX: &str = "syscall ";
@@ -85,7 +86,16 @@ impl CallStaller {
         if !(places.contains(&place) || (places.is_empty() && self.lacks_breakpoints(node, thread))) {
             return None;
         }
-        let arrival = Arrival { node: node.node, place: &place, site: mark.into(), line: None, at };
+        let kind = SiteKind::NearLockOrWrite;
+        let arrival = Arrival {
+            node: node.node,
+            place: &place,
+            place_kind: kind,
+            site: mark.into(),
+            kind,
+            line: None,
+            at,
+        };
         let Decision { resume, again } = stalling.schedule().decide(&arrival);
         self.rests.insert(name, again);
         Some(resume)

@@ -247,12 +247,9 @@ after-damage: ["wait: 0.5..1T; <wait: leader; $leader-failure|wait: leader; $lea
 
 # Stalled threads. The other steps make the rare code run, and show what a race has left on the disk.
 stall-thread: ["stall-thread: { target: all, hold: <0.02..0.08|0.02..0.08|0.1..0.3>T }"]
-under-stalls:
-  - "wait: write; wait: 0.3..0.7T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"
-  - "wait: write; wait: 0.3..0.7T; kill: { target: all, limit: none, for: 0.01T }; wait: restart"
-  - $activity
-  - $activity-with-actions
-  - "$activity; $restart"
+# A node has a stalled thread for about half of the time, so these crashes often come in the middle of a stall.
+crash-under-stalls: [$plain-restart, $plain-restart, $plain-restart, $plain-failover, "$activity; $restart", "$action-after-write; $restart-all"]
+calm-under-stalls: [$plain-calm, $activity, $activity-with-actions]
 
 # One turn of the plainest suites, which a hunt tries for each finding, and the stalls that it adds to an unreliable one.
 plain-calm: ["wait: write; wait: 0.5T"]

@@ -47,8 +47,9 @@ impl Subject {
             && self.store.read_steps("remove-member: { back: false }", &system).is_ok()
     }
 
-    /// Whether episodes may stall threads. The bundled stores need `--with`, because their program is mostly the harness.
-    pub fn draws_stalls(&self) -> bool {
+    /// Whether the reducer may stall threads to bring a finding back. The bundled stores need `--with` for that, because their
+    /// program is mostly the harness.
+    pub fn allows_stalls(&self) -> bool {
         let is_left_out = self.without.iter().any(|name| name == OptionalFault::StallThread.name());
         let is_wanted = self.store.has_file() || self.with.contains(&OptionalFault::StallThread);
         self.faults == FaultSource::Patterns && is_wanted && !is_left_out
@@ -99,7 +100,6 @@ impl Maintenance {
                 (Self::DeposedLeader, subject.fails_over),
                 (Self::StuckLeader, subject.bases.iter().any(has_leases)),
             ],
-            Strategy::Stalls => vec![(Self::Fault(OptionalFault::StallThread), subject.draws_stalls())],
             Strategy::Requested => subject.with.iter().map(|fault| (Self::Fault(*fault), true)).collect(),
             _ => Vec::new(),
         };
@@ -163,12 +163,11 @@ mod tests {
     }
 
     #[test]
-    fn a_store_file_gets_stalls_unless_they_are_left_out() {
-        let count = |subject: &Subject| Maintenance::topics(Strategy::Stalls, subject).len();
+    fn a_finding_of_a_store_file_gets_stalls_unless_they_are_left_out() {
         let mut etcd = subject("etcd-gateway");
-        assert_eq!(count(&etcd), 1);
+        assert!(etcd.allows_stalls());
         etcd.leave_out(&["stall-thread".to_owned()]).unwrap();
-        assert_eq!((count(&etcd), count(&subject("raftkv"))), (0, 0));
+        assert!(!etcd.allows_stalls() && !subject("raftkv").allows_stalls());
     }
 
     fn drawn(subject: &Subject, topic: Maintenance, seed: u64) -> Suite {

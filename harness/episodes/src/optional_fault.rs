@@ -6,7 +6,7 @@ use suite::{FaultPlan, Suite};
 use util::suggest::one_of;
 
 /// A fault that a hunt draws on request, because consensus does not promise to survive it, or because it may be unfair to the store.
-/// A store file gets stalls anyway, and more of them on request.
+/// Stalls are optional because other faults find more in the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OptionalFault {
     BitRot,

@@ -21,7 +21,6 @@ pub enum Strategy {
     StaleLeaders,
     /// Planned restarts, a member that leaves for good, and new addresses.
     Operations,
-    Stalls,
     Leaks,
 }
 
@@ -39,7 +38,6 @@ impl Strategy {
             Self::GrownClusters => "grown-clusters",
             Self::StaleLeaders => "stale-leaders",
             Self::Operations => "operations",
-            Self::Stalls => "stalls",
             Self::Leaks => "leaks",
         }
     }

@@ -62,8 +62,9 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
     let subject =
         Subject { failover_ns: 200_000_000, ..Subject::of_store("store.yaml", &[], &vocabulary).unwrap() };
     // Each pattern has several alternatives, so one draw of it may lack any given step.
-    let texts: Vec<String> =
-        (0..8 * fault_patterns::turns_of_a_round()).map(|seed| drawn_without(&subject, seed, &[]).text).collect();
+    let texts: Vec<String> = (0..8 * fault_patterns::turns_of_a_round())
+        .map(|seed| drawn_without(&subject, seed, &[]).text)
+        .collect();
     for step in ["hold-traffic", "wait: vote"] {
         assert!(texts.iter().any(|text| text.contains(step)), "{step}");
     }

@@ -172,7 +172,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         do_calls_fail: vacuous.is_some() && exercised.call_success.failing().is_some(),
     };
     let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
-    headline.extend((exit == Exit::AsExpected).then(|| caveats(missed_aim.as_deref(), &recorded)));
+    headline.extend((exit == Exit::AsExpected).then(|| caveats(&plan, &exercised, &recorded)));
     let counts = recorded.history.counts().all();
     let mut judged = Judged {
         format: rundir::layout::FORMAT,
@@ -204,7 +204,10 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
 }
 
 /// What qualifies a pass. It belongs in the headline, because a list of runs shows nothing else.
-fn caveats(missed_aim: Option<&str>, recorded: &RecordedRun) -> String {
+fn caveats(plan: &Plan, exercised: &Exercised, recorded: &RecordedRun) -> String {
+    let missed_stall = || exercised.omission_of(&Item::Fault(nemesis::faults::STALL_THREAD.to_owned()));
+    let missed_aim =
+        exercised.missed_aim().cloned().or_else(missed_stall).filter(|_| plan.demands.is_kept_suite);
     let mut caveats = missed_aim.map(|why| format!(", but {why}")).unwrap_or_default();
     if recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
         caveats.push_str(", after the cluster was repaired");

@@ -12,7 +12,7 @@ use crate::{Draft, class_of, stalls};
 /// A repeated suite has this many times the turns, and may take this many times as long.
 const MORE_TURNS: u32 = 4;
 const MORE_TIME: u64 = 2;
-const TURNS_MAX: u32 = 200;
+pub(super) const TURNS_MAX: u32 = 200;
 /// An early episode reaches hundreds of functions for the first time, which says nothing about its finding.
 const NEW_FUNCTIONS_MAX: usize = 20;
 
@@ -60,7 +60,8 @@ impl Forms<'_> {
         for plan in forms.iter_mut().filter_map(|form| form.faults.as_mut()) {
             plan.steps.splice(..0, stalls.clone().take(1).cloned());
         }
-        forms
+        let has_named_place = crate::faults::uses(suite).any(|used| stalls::named_places(used).is_some());
+        if has_named_place { forms.iter().map(stalls::prolonged).collect() } else { forms }
     }
 
     /// The draft without one class of faults. A varied setting counts as a class of its own.

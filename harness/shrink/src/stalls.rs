@@ -1,12 +1,18 @@
-//! Names the places of the faults that stall threads. Pure.
+//! Names the places of the faults that stall threads, and gives them more chances. Pure.
 //!
 //! A fault with `at: any` draws other places in each run. With their names, it stalls there every time, also after a rebuild.
 
 use checker::params::Param;
-use nemesis::faults::{STALL_CALLEES, STALL_PLACES, stall_means, stalled_places};
+use nemesis::faults::{STALL_CALLEES, STALL_PLACES, STALL_THREAD, stall_means, stalled_places};
 use suite::{FaultStep, FaultUse, Suite};
 
 use super::faults;
+use super::forms::TURNS_MAX;
+
+/// A race shows in a small share of the stalls, so a suite needs hundreds of them, however short the failover time of its store is.
+pub(super) const DURATION_NS_MIN: u64 = 12_000_000_000;
+/// The factor for longer stalls. On a busy host, the calls that must overtake a stalled thread take longer than the usual stall.
+const LONGER_HOLD: u64 = 3;
 
 /// The places that a fault names. `None` if it draws them, or stalls nothing.
 pub(super) fn named_places(used: &FaultUse) -> Option<Vec<&str>> {
@@ -40,6 +46,29 @@ pub fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
     faults::rebuilt(suite, &mut |_, used| match stalled_places(&used.fault, &used.settings) {
         Some(_) => at_places(used, places),
         None => Some(used.clone()),
+    })
+}
+
+/// The suite with enough turns and time for a race to show in nearly every run.
+pub(super) fn prolonged(suite: &Suite) -> Suite {
+    let factor = DURATION_NS_MIN.div_ceil(suite.duration_ns.max(1));
+    let mut longer = Suite { duration_ns: suite.duration_ns.max(DURATION_NS_MIN), ..suite.clone() };
+    if let Some(plan) = &mut longer.faults {
+        plan.repeat =
+            (u64::from(plan.repeat).saturating_mul(factor).min(TURNS_MAX.into()) as u32).max(plan.repeat);
+    }
+    longer
+}
+
+/// The suite whose threads are held for longer, but not for so long that a stall would cause a failover.
+pub(super) fn with_longer_hold(suite: &Suite) -> Suite {
+    let hold_max = episodes::fault_patterns::round(0.3 * crate::replay::failover_ns(suite) as f64);
+    faults::rebuilt(suite, &mut |_, used| {
+        let mut used = used.clone();
+        if let (STALL_THREAD, Some(Param::Duration(hold))) = (&*used.fault, used.settings.0.get_mut("hold")) {
+            *hold = hold.saturating_mul(LONGER_HOLD).min(hold_max).max(*hold);
+        }
+        Some(used)
     })
 }
 

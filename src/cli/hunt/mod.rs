@@ -50,7 +50,7 @@ pub(super) struct Args {
     /// Leave out these faults or actions, such as power-failure,clock
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     without: Vec<String>,
-    /// Also draw these faults: new-address, bit-rot and lost-files on one node, or more of stall-thread
+    /// Also draw these faults: stall-thread for races between threads, new-address, and bit-rot and lost-files on one node
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     with: Vec<OptionalFault>,
     /// Fail if the file descriptors, threads or memory of the nodes grow steadily. By default that is only reported

@@ -1,5 +1,6 @@
 //! Stalled threads, and faults at functions, in programs that know nothing of them. `cell.c` is position-independent, and a shell starts it.
 
+mod builds;
 mod functions;
 mod hunts;
 mod runtimes;
@@ -27,8 +28,8 @@ client:
   cas: { put: "/{key}/{new}/{expected}", mismatch: 412 }
 "#;
 
-/// A folder with the store, built with this option. `None` if this host cannot build it.
-fn place(option: &str) -> Option<Place> {
+/// A folder with the store, built with these options. `None` if this host cannot build it.
+fn place(options: &str) -> Option<Place> {
     if !cfg!(target_arch = "x86_64") {
         testkit::unsupported("breakpoints need x86-64");
         return None;
@@ -40,7 +41,9 @@ fn place(option: &str) -> Option<Place> {
     place.write("cell.c", include_str!("cell.c"));
     place.write("cell.yaml", STORE);
     let mut compiler = Command::new("cc");
-    compiler.args(["-O2", "-w", "-pthread", "-fPIE", "-pie", option, "cell.c", "-o", "cell"]);
+    compiler
+        .args(["-O2", "-w", "-pthread", "-fPIE", "-pie", "cell.c", "-o", "cell"])
+        .args(options.split(' '));
     finish(compiler.current_dir(place.path())).exits(0);
     Some(place)
 }
@@ -158,6 +161,29 @@ fn a_program_without_names_is_stalled_at_its_system_calls() {
     finish(raftcheck(&["list", "functions", "cell"]).current_dir(place.path()))
         .exits(64)
         .complains("without `strip`");
+}
+
+#[test]
+fn a_stripped_program_that_exports_functions_is_stalled_at_its_system_calls_too() {
+    let Some(place) = place("-s -rdynamic") else { return };
+    force_race(&place, "any").exits(1);
+    assert!(faults(&place).contains("in `syscall write`"));
+}
+
+#[test]
+fn a_kept_suite_whose_function_is_gone_says_so_in_its_verdict() {
+    let Some(place) = place("-g") else { return };
+    let steps = plan(
+        "stall-thread: { at: swop }, wait: write, pause: { target: n1, for: 10ms, limit: none }, wait: healed",
+    );
+    let suite = format!(
+        "version: 1\nname: race\nsystem: {{ use: ../../cell.yaml, nodes: 1 }}\nquiesce: 60s\n{steps}\n"
+    );
+    place.write("raftcheck-found/cell/wrong-value+pause+stall-thread.yaml", suite);
+    place
+        .typed("run raftcheck-found --out runs")
+        .exits(0)
+        .prints("PASS no violation found, but no `stall-thread` took effect");
 }
 
 #[test]

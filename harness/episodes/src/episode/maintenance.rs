@@ -27,7 +27,7 @@ impl Draft<'_> {
             Maintenance::Restarts => self.of_restarts(options),
             Maintenance::LastingRemoval => self.of_lasting_removal(options),
             Maintenance::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
-            Maintenance::Fault(OptionalFault::StallThread) => self.of_stalls(),
+            Maintenance::Fault(OptionalFault::StallThread) => self.of_stalls(options),
             Maintenance::Fault(damage) => self.of_damage(damage),
             Maintenance::StuckLeader if self.lease_times.is_none() => None,
             Maintenance::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
@@ -82,13 +82,26 @@ impl Draft<'_> {
     }
 
     /// The stalls begin in the first turn, and last until the final healing.
-    fn of_stalls(&mut self) -> Option<FaultPlan> {
-        let steps =
-            [self.expand("$stall-thread")?, self.expand("$under-stalls").or_else(|| self.expand("$idle"))?]
-                .concat();
+    ///
+    /// A race either leaves damage on the disk, which shows after a crash, or gives a wrong answer at once. The first kind needs
+    /// writes that nobody overwrites. The second needs calls on the same key, but many clients can also hide it: the next write may
+    /// repair the damage, or make each read wait for the stalled thread.
+    fn of_stalls(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+        let stalls = self.expand("$stall-thread")?;
+        let crashes = if self.random.random() { self.expand("$crash-under-stalls") } else { None };
+        let has_crashes = crashes.is_some();
+        let steps = crashes.or_else(|| self.expand("$calm-under-stalls"))?;
         self.suite.duration_ns = self.failovers(self.options.stalls_failovers);
         self.let_clients_race();
-        Some(self.in_turns(FaultPlan::of_steps(steps), self.options.stalls_turns))
+        if self.lease_times.is_none() && self.random.random_ratio(2, 3) {
+            let workload = &mut self.suite.workload;
+            match workload.settings.0.get_mut("write-once") {
+                Some(share) if has_crashes => *share = Param::Number(options.write_once_share),
+                Some(share) => (*share, workload.clients) = (Param::Number(0.0), workload.clients.min(3)),
+                None => {}
+            }
+        }
+        Some(self.in_turns(FaultPlan::of_steps([stalls, steps].concat()), self.options.stalls_turns))
     }
 
     /// A race needs other calls on the same data while a thread is stalled, and a write that it loses must not be overwritten at once.

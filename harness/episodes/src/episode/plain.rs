@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use nemesis::faults::STALL_THREAD;
 use nemesis::traits::{self, ACTION};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
@@ -23,8 +24,12 @@ fn draft<'a>(subject: &'a Subject, suite: &Suite, banned: &'a [String]) -> Draft
     if let Some(audit) = &mut suite.audit {
         (audit.from, audit.keys) = (None, audit.keys.min(options.audit.keys));
     }
+    // An episode with stalls has drawn its clients for races already, and its finding may need just those.
+    let has_stalls = suite.faults.iter().flat_map(FaultPlan::uses).any(|used| used.fault == STALL_THREAD);
     let mut draft = Draft::new(subject, suite, &options.episode, banned, ChaCha12Rng::seed_from_u64(0));
-    draft.let_clients_race();
+    if !has_stalls {
+        draft.let_clients_race();
+    }
     draft
 }
 
@@ -55,7 +60,7 @@ fn actions(suite: &Suite) -> Vec<&FaultUse> {
 /// The suite with threads that stall at random places from its beginning on.
 pub fn with_stalls(subject: &Subject, suite: &Suite, banned: &[String]) -> Option<Suite> {
     let mut draft = draft(subject, suite, banned);
-    let stalls = draft.expand("$plain-stalls").filter(|_| subject.draws_stalls())?;
+    let stalls = draft.expand("$plain-stalls").filter(|_| subject.allows_stalls())?;
     let mut suite = match suite.faults {
         Some(_) => suite.clone(),
         None => draft.expand("$plain-calm").map(|steps| draft.in_all_turns(steps))?,

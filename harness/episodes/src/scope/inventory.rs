@@ -84,7 +84,7 @@ impl Scope {
             self.leave_out(Topic::Faults, "change-address", add_option("--with new-address"));
         }
         self.count(Topic::Faults, OptionalFault::StallThread.name(), 0);
-        if !subject.draws_stalls() {
+        if !subject.with.contains(&OptionalFault::StallThread) {
             self.leave_out(
                 Topic::Faults,
                 OptionalFault::StallThread.name(),

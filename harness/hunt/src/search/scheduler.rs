@@ -40,7 +40,7 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 12] = [
+const STRATEGIES: [Strategy; 11] = [
     Calibration,
     Retests,
     Findings,
@@ -51,7 +51,6 @@ const STRATEGIES: [Strategy; 12] = [
     GrownClusters,
     StaleLeaders,
     Operations,
-    Stalls,
     Leaks,
 ];
 
@@ -78,9 +77,8 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         CrashPoints => 34.0,
         Patterns => 14.0,
         GrownClusters => 7.0,
-        StaleLeaders => 7.0,
+        StaleLeaders => 9.0,
         Operations => 4.0,
-        Stalls => 2.0,
         Leaks => 2.0,
     }
 }

@@ -168,7 +168,11 @@ fn stall(cause: &Cause, language: Language) -> String {
             "线程在 `{place}`{line} 处停顿时，",
             " when a thread stalled in `{place}`{line}"
         ),
-        _ => localized!(language, "线程停顿时，", " when threads stalled"),
+        [] => localized!(language, "线程停顿时，", " when threads stalled"),
+        several => {
+            let places = several.join("`, `");
+            localized!(language, "线程在 `{places}` 处停顿时，", " when threads stalled in `{places}`")
+        }
     }
 }
 

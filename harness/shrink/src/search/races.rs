@@ -73,10 +73,14 @@ impl Search<'_> {
         }
         let places = Vec::from_iter(places.iter().map(String::as_str).take(PLACES_MAX));
         let finalists = self.screen(suite, &places, SCREENING_RUNS).await?.into_iter().take(FINALISTS);
+        let suite = &stalls::prolonged(suite);
         let mut suites = Vec::from_iter(finalists.map(|place| stalls::moved_to(suite, &[place])));
         if suites.is_empty() {
             // Some races need a thread at each of two places.
             suites.push(stalls::moved_to(suite, &places));
+        }
+        if let [only] = &suites[..] {
+            suites.push(stalls::with_longer_hold(only));
         }
         let without = self.table.fresh("no stalls", forms.without_stalls(suite).into());
         let with = self.enter("stalls at the best place", suites);

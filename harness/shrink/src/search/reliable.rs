@@ -16,7 +16,7 @@ use util::exit::Failure;
 use super::{FIRST_RUNS, ROW_RUNS, Search};
 use crate::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use crate::trials::{Purpose, Trials};
-use crate::{Draft, Forms, RecordedFaults, faults};
+use crate::{Draft, Forms, RecordedFaults, faults, stalls};
 
 pub(super) const STALL: &str = FaultClass::STALL.id;
 
@@ -131,7 +131,8 @@ impl Goal<'_> {
     /// The drafts that may fail more often without a new class of faults. `whole` is the suite of the recorded run.
     pub(super) fn stronger(&self, draft: &Draft, whole: &Draft) -> Vec<(String, Draft)> {
         let mut stronger = Vec::new();
-        if draft.suite.duration_ns <= whole.suite.duration_ns {
+        let prolonged_ns = if has_stalls(draft) { stalls::DURATION_NS_MIN } else { 0 };
+        if draft.suite.duration_ns <= whole.suite.duration_ns.max(prolonged_ns) {
             stronger.push(("more turns".to_owned(), self.forms.repeated(&draft.suite).into()));
         }
         // The only finding of a hunt has had the plain suites already.
