@@ -24,6 +24,11 @@ impl Cluster {
         self.stallings().iter().flat_map(|stalling| stalling.stalled()).collect()
     }
 
+    /// Whether a fault has had breakpoints in a file that names only its exported functions.
+    pub fn has_stalls_in_stripped_file(&self) -> bool {
+        self.stallings().iter().any(|stalling| stalling.is_in_stripped_file())
+    }
+
     /// Says which node may have failed because of a breakpoint, and what to do. Such a run proves nothing about the store.
     pub fn breakpoint_doubt(&self) -> Option<String> {
         self.nodes.iter().find_map(|node| node.stalls.doubt())

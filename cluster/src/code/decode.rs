@@ -51,8 +51,11 @@ impl Text {
         let mut published_at = None;
         for one in self.instructions(body).iter().filter(|one| one.mnemonic() != Mnemonic::Int3) {
             let operation = operations.of_instruction(one, self);
+            let is_tail_call =
+                one.mnemonic() == Mnemonic::Jmp && destination(one).is_some_and(|to| !body.contains(&to));
             let is_site = one.ip() == body.start
                 || one.mnemonic() == Mnemonic::Call
+                || is_tail_call
                 || one.has_lock_prefix()
                 || operation.is_some();
             let kind = match operation {
@@ -80,12 +83,16 @@ impl Text {
 
     /// The jump with which the code at this address hands over to another function, if it only loads registers before that.
     pub(super) fn first_jump(&self, address: u64) -> Option<Instruction> {
-        let bytes =
-            (1..=STUB_BYTES).rev().find_map(|length| self.bytes(&(address..address.checked_add(length)?)))?;
         let is_preparation =
             |one: &Instruction| matches!(one.mnemonic(), Mnemonic::Endbr64 | Mnemonic::Mov | Mnemonic::Lea);
-        let mut all = Decoder::with_ip(64, bytes, address, DecoderOptions::NONE).into_iter();
-        all.find(|one| !is_preparation(one)).filter(|one| one.mnemonic() == Mnemonic::Jmp)
+        self.decode_at(address).find(|one| !is_preparation(one)).filter(|one| one.mnemonic() == Mnemonic::Jmp)
+    }
+
+    /// The first few instructions from an address on.
+    pub(super) fn decode_at(&self, address: u64) -> impl Iterator<Item = Instruction> {
+        let bytes =
+            (1..=STUB_BYTES).rev().find_map(|length| self.bytes(&(address..address.checked_add(length)?)));
+        Decoder::with_ip(64, bytes.unwrap_or_default(), address, DecoderOptions::NONE).into_iter()
     }
 
     /// The addresses that a body calls directly.
@@ -105,7 +112,14 @@ impl Text {
     }
 }
 
-pub(super) fn branch_target(instruction: &Instruction) -> Option<u64> {
+/// The target of a direct call or jump, or the address of the pointer that an indirect one reads.
+pub(super) fn destination(branch: &Instruction) -> Option<u64> {
+    let is_indirect =
+        matches!(branch.mnemonic(), Mnemonic::Call | Mnemonic::Jmp) && branch.is_ip_rel_memory_operand();
+    branch_target(branch).or(is_indirect.then(|| branch.ip_rel_memory_address()))
+}
+
+fn branch_target(instruction: &Instruction) -> Option<u64> {
     (instruction.op0_kind() == OpKind::NearBranch64).then(|| instruction.near_branch_target())
 }
 

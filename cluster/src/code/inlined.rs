@@ -44,6 +44,8 @@ pub(super) struct Resolved {
     pub(super) origin: Origin,
     /// Empty unless the function is the store's own.
     pub(super) sites: Vec<Site>,
+    /// For a function of one line, the sites in it that belong to its callers or its callees.
+    pub(super) shared_sites: Vec<Site>,
 }
 
 impl<'a> DebugInfo<'a> {
@@ -97,15 +99,16 @@ impl<'a> DebugInfo<'a> {
         let mut functions = BTreeMap::new();
         for (name, lines) in lines.iter().filter(|(name, _)| !origin::is_reserved(name)) {
             let origin = lines.iter().map(|(file, _)| origins.of_file(file)).min();
-            functions
-                .extend(origin.map(|origin| ((*name).to_owned(), Resolved { origin, sites: Vec::new() })));
+            functions.extend(origin.map(|origin| {
+                ((*name).to_owned(), Resolved { origin, sites: Vec::new(), shared_sites: Vec::new() })
+            }));
         }
         for (site, frames) in &stacks {
             let is_own =
                 |frame: &&Frame<'_>| functions.get(&frame.function).is_some_and(|one| one.origin.is_own());
             let own = Vec::from_iter(frames.iter().filter(is_own));
-            let mut telling =
-                own.iter().filter(|frame| lines[frame.function.as_str()].len() > 1).chain(own.last());
+            let has_one_line = |frame: &Frame<'_>| lines[frame.function.as_str()].len() == 1;
+            let mut telling = own.iter().filter(|frame| !has_one_line(frame)).chain(own.last());
             let Some(frame) = telling.next() else { continue };
             let site = Site {
                 line: frame
@@ -117,6 +120,12 @@ impl<'a> DebugInfo<'a> {
                     .cloned(),
                 ..site.clone()
             };
+            for wrapper in own.iter().filter(|other| has_one_line(other) && other.function != frame.function)
+            {
+                functions
+                    .entry(wrapper.function.clone())
+                    .and_modify(|function| function.shared_sites.push(site.clone()));
+            }
             functions.entry(frame.function.clone()).and_modify(|function| function.sites.push(site));
         }
         functions

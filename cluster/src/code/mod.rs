@@ -39,7 +39,6 @@ const RESOLVED_BYTES_MAX: u64 = 1 << 20;
 /// The store's functions are looked for in the generic code that it takes from libraries, if that is no larger than this.
 const GENERIC_BYTES_MAX: u64 = 4 << 20;
 const SUGGESTIONS: usize = 3;
-const DIRECT_CALL_BYTES: u64 = 5;
 
 /// A native program or library with names for its functions.
 #[derive(Debug)]
@@ -63,6 +62,8 @@ pub struct Function {
     bodies: Vec<Body>,
     /// Its sites by the debug information. Without that, the bodies are decoded when they are needed.
     resolved: Option<Vec<Site>>,
+    /// If it has only one line, the sites in it that belong to other functions. They count only if a suite names it.
+    shared_sites: Vec<Site>,
 }
 
 /// The code of one symbol.
@@ -183,10 +184,11 @@ impl Program {
                 .into_iter()
                 .map(|site| (symbol.name.as_str(), site))
         });
-        for (name, Resolved { origin, sites }) in debug.resolve(sites.collect(), &origins) {
-            if !sites.is_empty() || functions.contains_key(&name) {
+        for (name, Resolved { origin, sites, shared_sites }) in debug.resolve(sites.collect(), &origins) {
+            if !sites.is_empty() || !shared_sites.is_empty() || functions.contains_key(&name) {
                 let function = functions.entry(name).or_insert_with_key(|name| Function::new(name));
                 function.origin = origin;
+                function.shared_sites = shared_sites;
                 function.resolved = Some(sites).filter(|sites| !sites.is_empty());
             }
         }
@@ -200,7 +202,8 @@ impl Program {
 
     /// The functions of the store itself, without those of its runtime and its dependencies.
     pub fn own_functions(&self) -> impl Iterator<Item = &Function> {
-        self.functions.iter().filter(|function| function.origin.is_own())
+        let has_own_code = |function: &&Function| !function.bodies.is_empty() || function.resolved.is_some();
+        self.functions.iter().filter(|function| function.origin.is_own()).filter(has_own_code)
     }
 
     /// The functions that a name in a suite stands for. It may lack the beginning of the package or the module.
@@ -228,13 +231,18 @@ impl Program {
         })
     }
 
+    /// The sites of a function that a suite names.
+    pub(crate) fn sites_by_name(&self, function: &Function) -> Vec<Site> {
+        [self.sites(function), function.shared_sites.clone()].concat()
+    }
+
     /// The sites of the store's own functions that this one calls directly.
     pub(crate) fn sites_of_callees(&self, function: &Function) -> Vec<Site> {
         let calls = self
-            .sites(function)
+            .sites_by_name(function)
             .into_iter()
-            .map(|site| site.address..site.address.saturating_add(DIRECT_CALL_BYTES));
-        let targets = Vec::from_iter(calls.flat_map(|call| self.text.callees(&call)));
+            .filter_map(|site| self.text.decode_at(site.address).next());
+        let targets = Vec::from_iter(calls.flat_map(|call| self.operations.route(call, &self.text)));
         let sites_of = |other: &Function| match other
             .bodies
             .iter()
@@ -275,7 +283,13 @@ impl Program {
 
 impl Function {
     fn new(name: &str) -> Self {
-        Self { name: name.to_owned(), origin: Origin::Runtime, bodies: Vec::new(), resolved: None }
+        Self {
+            name: name.to_owned(),
+            origin: Origin::Runtime,
+            bodies: Vec::new(),
+            resolved: None,
+            shared_sites: Vec::new(),
+        }
     }
 
     /// Its module, if it counts as the store's own only because that module implements consensus.

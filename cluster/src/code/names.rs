@@ -51,6 +51,11 @@ pub(super) fn split_package(name: &str) -> Option<(&str, &str)> {
     Some((&name[..end], &name[end + 1..]))
 }
 
+/// Whether a name has neither a package nor a namespace.
+pub(super) fn is_of_c(name: &str) -> bool {
+    !name.contains([':', '.'])
+}
+
 /// The crate or the outermost namespace of a name of Rust or C++, also behind a reference, as in `&mut kv::Log`.
 pub(super) fn first_module(name: &str) -> Option<&str> {
     name.split_once("::")?.0.rsplit([' ', '&', '<', '(', '[']).next()
@@ -117,7 +122,9 @@ fn plain_cpp_name(name: &str) -> String {
     for (at, sign) in name.char_indices() {
         match sign {
             '{' | '$' if depth == 0 => break,
-            _ if depth == 0 && plain.rsplit(':').next() == Some("operator") => return plain + &name[at..],
+            _ if depth == 0 && plain.rsplit(':').next() == Some("operator") => {
+                return plain + plain_operator(&name[at..]);
+            }
             '<' | '(' | '[' => depth += 1,
             '>' | ')' | ']' => depth = depth.saturating_sub(1),
             _ if depth == 0 => plain.push(sign),
@@ -125,6 +132,14 @@ fn plain_cpp_name(name: &str) -> String {
         }
     }
     plain.trim_end_matches(':').trim_end_matches(" const").to_owned()
+}
+
+/// The sign of an operator without its template arguments, such as `>` for `><int>`.
+fn plain_operator(rest: &str) -> &str {
+    let is_argument = |at: &usize| {
+        *at > 0 && rest[at + 1..].starts_with(|sign: char| sign.is_alphanumeric() || sign == '_')
+    };
+    rest.match_indices('<').map(|(at, _)| at).find(is_argument).map_or(rest, |at| rest[..at].trim_end())
 }
 
 fn without_suffixes(mut symbol: &str) -> &str {
@@ -187,6 +202,7 @@ mod tests {
         for (symbol, name) in [
             ("commit.constprop.0.cold", "commit"),
             ("i", "i"),
+            ("_ZN2kvgtIiEEbT_S1_", "kv::operator>"),
             ("main.(*Log[go.shape.[]uint8_0]).Append.func1", "main.(*Log).Append"),
             ("main.commit[...]", "main.commit"),
             ("_ZN2kv4node4step28_$u7b$$u7b$closure$u7d$$u7d$17h0123456789abcdefE.llvm.123", "kv::node::step"),

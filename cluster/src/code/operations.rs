@@ -5,9 +5,9 @@
 use std::collections::HashMap;
 
 use iced_x86::{Instruction, Mnemonic, OpKind};
-use object::{Object, ObjectSymbol, ObjectSymbolTable, RelocationTarget};
+use object::{Object, ObjectSection, ObjectSymbol, ObjectSymbolTable, RelocationTarget};
 
-use super::decode::{Text, branch_target};
+use super::decode::{Text, destination};
 use super::symbols::Symbol;
 use super::{Elf, names};
 
@@ -15,8 +15,8 @@ const WRITES: [&str; 5] = ["write", "writev", "pwrite", "pwrite64", "write_all"]
 /// The beginnings of the names of functions that make data durable, or wake another thread.
 const PUBLISHING: &str =
     "fsync fdatasync sync flush save persist commit rename chansend selectgo broadcast signal notify";
-/// A call can reach its function through a wrapper that ends in a jump, and then through a stub of the linker.
-const JUMPS_MAX: usize = 2;
+/// The longest route of a call: a wrapper that ends in a jump, a stub of the linker, its pointer, and the function.
+const ROUTE_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Operation {
@@ -26,25 +26,48 @@ pub(super) enum Operation {
     Publish,
 }
 
-/// The operations of a program's callees, by the addresses of the functions and of the pointers that the loader sets to them.
+/// What the calls in a program lead to.
 #[derive(Debug, Default)]
-pub(super) struct Operations(HashMap<u64, Operation>);
+pub(super) struct Operations {
+    /// By the address of a function, or of the pointer that the loader sets to it.
+    by_address: HashMap<u64, Operation>,
+    /// The pointers in the global offset table that lead into this file, each with its value.
+    pointers: HashMap<u64, u64>,
+}
 
 impl Operations {
     pub(super) fn of(file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Self {
-        let mut known = HashMap::new();
-        known.extend(symbols.iter().filter_map(|one| Some((one.range.start, of_name(&one.name)?))));
-        let imported = |index| file.dynamic_symbol_table()?.symbol_by_index(index).ok()?.name().ok();
-        for (pointer, relocation) in file.dynamic_relocations().into_iter().flatten() {
-            let operation = match relocation.target() {
-                RelocationTarget::Symbol(index) => {
-                    imported(index).and_then(|name| of_name(&names::of_symbol(name)))
-                }
-                _ => known.get(&relocation.addend().cast_unsigned()).copied(),
+        let mut known = Self::default();
+        known
+            .by_address
+            .extend(symbols.iter().filter_map(|one| Some((one.range.start, of_name(&one.name)?))));
+        let tables = [".got", ".got.plt"].into_iter().filter_map(|name| file.section_by_name(name));
+        let tables =
+            Vec::from_iter(tables.map(|one| one.address()..one.address().saturating_add(one.size())));
+        let relocations = file.dynamic_relocations().into_iter().flatten();
+        for (pointer, relocation) in
+            relocations.filter(|(at, _)| tables.iter().any(|table| table.contains(at)))
+        {
+            let RelocationTarget::Symbol(index) = relocation.target() else {
+                known.pointers.insert(pointer, relocation.addend().cast_unsigned());
+                continue;
             };
-            known.extend(operation.map(|operation| (pointer, operation)));
+            if let Some(symbol) =
+                file.dynamic_symbol_table().and_then(|table| table.symbol_by_index(index).ok())
+            {
+                let operation = of_name(&names::of_symbol(symbol.name().unwrap_or_default()));
+                known.by_address.extend(operation.map(|operation| (pointer, operation)));
+                known.pointers.extend(symbol.is_definition().then(|| (pointer, symbol.address())));
+            }
         }
-        Self(known)
+        known
+    }
+
+    /// The addresses that a call or a jump goes through until it reaches its function.
+    pub(super) fn route(&self, branch: Instruction, text: &Text) -> impl Iterator<Item = u64> {
+        let next =
+            move |at: &u64| self.pointers.get(at).copied().or_else(|| destination(&text.first_jump(*at)?));
+        std::iter::successors(destination(&branch), next).take(ROUTE_MAX)
     }
 
     /// Go and Rust inline their mutexes. Both lock with a compare-and-swap. Go unlocks with an addition, and Rust with a swap.
@@ -53,19 +76,10 @@ impl Operations {
             Mnemonic::Cmpxchg if instruction.has_lock_prefix() => Some(Operation::Lock),
             Mnemonic::Xadd if instruction.has_lock_prefix() => Some(Operation::Unlock),
             Mnemonic::Xchg if instruction.op0_kind() == OpKind::Memory => Some(Operation::Unlock),
-            Mnemonic::Call => {
-                let next = |address: &u64| destination(&text.first_jump(*address)?);
-                let mut route = std::iter::successors(destination(instruction), next).take(1 + JUMPS_MAX);
-                route.find_map(|address| self.0.get(&address).copied())
-            }
+            Mnemonic::Call => self.route(*instruction, text).find_map(|at| self.by_address.get(&at).copied()),
             _ => None,
         }
     }
-}
-
-/// The target of a direct call or jump, or the address of the pointer that an indirect one reads.
-fn destination(branch: &Instruction) -> Option<u64> {
-    branch_target(branch).or(branch.is_ip_rel_memory_operand().then(|| branch.ip_rel_memory_address()))
 }
 
 fn of_name(function: &str) -> Option<Operation> {

@@ -109,8 +109,8 @@ impl Origins {
 
     /// `unit` is the source file of its compilation unit, which also contains the generic code that it takes from libraries.
     pub(super) fn of_symbol(&self, symbol: &Symbol<'_>, unit: Option<&str>) -> Origin {
-        let is_c_in_other_language = (self.go_root.is_some() || self.rust_dependencies.is_some())
-            && names::split_package(&symbol.name).is_none();
+        let is_c_in_other_language =
+            (self.go_root.is_some() || self.rust_dependencies.is_some()) && names::is_of_c(&symbol.name);
         match (symbol.go_file, unit) {
             (Some(file), _) => self.of_file(file),
             _ if symbol.is_of_libc => Origin::Runtime,

@@ -48,7 +48,7 @@ pub(super) fn all<'a>(file: &Elf<'a>, text: &Text) -> Vec<Symbol<'a>> {
         };
         let is_of_libc = own_code.as_ref().is_some_and(|own| {
             function.name != "main"
-                && names::split_package(&function.name).is_none()
+                && names::is_of_c(&function.name)
                 && (!own.contains(&symbol.address()) || (is_in_stripped_object && symbol.is_local()))
         });
         all.push(Symbol { is_of_libc, ..function });

@@ -1,6 +1,7 @@
 //! One fault that stalls threads: its description, and its sites in each program.
 
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -48,6 +49,7 @@ pub(crate) struct Stalling {
     pub(crate) stall: Stall,
     schedule: Mutex<Schedule>,
     sites: Mutex<HashMap<FileId, Arc<[PlacedSite]>>>,
+    is_in_stripped_file: AtomicBool,
 }
 
 /// A site, and the name of its place.
@@ -86,7 +88,12 @@ impl Stalling {
     pub(crate) fn new(stall: Stall) -> Arc<Self> {
         let schedule =
             Schedule::new(Duration::from_micros(stall.hold_us), stall.places.is_empty(), stall.seed);
-        Arc::new(Self { stall, schedule: Mutex::new(schedule), sites: Mutex::default() })
+        Arc::new(Self {
+            stall,
+            schedule: Mutex::new(schedule),
+            sites: Mutex::default(),
+            is_in_stripped_file: AtomicBool::new(false),
+        })
     }
 
     /// The places at which a thread has been stalled.
@@ -119,7 +126,13 @@ impl Stalling {
 
     pub(super) fn sites_in(&self, file: FileId, program: &Program) -> Arc<[PlacedSite]> {
         let mut known = self.sites.lock().unwrap_or_else(PoisonError::into_inner);
-        Arc::clone(known.entry(file).or_insert_with(|| self.choose_sites(program).into()))
+        let sites = known.entry(file).or_insert_with(|| self.choose_sites(program).into());
+        self.is_in_stripped_file.fetch_or(program.is_stripped() && !sites.is_empty(), Ordering::Relaxed);
+        Arc::clone(sites)
+    }
+
+    pub(crate) fn is_in_stripped_file(&self) -> bool {
+        self.is_in_stripped_file.load(Ordering::Relaxed)
     }
 
     fn choose_sites(&self, program: &Program) -> Vec<PlacedSite> {
@@ -129,7 +142,7 @@ impl Stalling {
         let sites_of = |name| {
             let mut sites = if code::is_line(name) { program.sites_at_line(name) } else { Vec::new() };
             for function in program.named(name) {
-                sites.extend(program.sites(function));
+                sites.extend(program.sites_by_name(function));
                 if self.stall.has_callees {
                     sites.extend(program.sites_of_callees(function));
                 }

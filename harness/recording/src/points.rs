@@ -47,6 +47,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         unreached_data: cluster.unreached_data(),
         is_reach_unknown: cluster.is_reach_unknown(),
         stalled_places: stalled.collect(),
+        has_stalls_in_stripped_file: cluster.has_stalls_in_stripped_file(),
         ..RunRecord::empty()
     }
 }

@@ -146,6 +146,9 @@ pub struct RunRecord {
     /// The lines of the source at which that was, for each place that has debug information.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_lines: BTreeMap<String, Vec<String>>,
+    /// Whether a fault has had breakpoints for stalls in a file that names only its exported functions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_stalls_in_stripped_file: bool,
     /// How many lines of the nodes' logs were compared with patterns.
     #[serde(default)]
     pub log_lines: u64,
@@ -257,6 +260,7 @@ impl RunRecord {
             breakpoint_doubt: None,
             stalled_places: BTreeMap::new(),
             stalled_lines: BTreeMap::new(),
+            has_stalls_in_stripped_file: false,
             log_lines: 0,
             catch_up: None,
             points: Vec::new(),

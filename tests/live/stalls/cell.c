@@ -82,6 +82,11 @@ static __attribute__((noinline)) int answer(const char *path, char *body) {
     return parts == 2 || body[0] ? 200 : 404;
 }
 
+#ifdef TAIL_CALL
+static __attribute__((noinline)) int dispatch(const char *path, char *body) { return answer(path, body); }
+#define answer dispatch
+#endif
+
 static void *serve(void *socket) {
     FILE *requests = fdopen((long)socket, "r");
     char line[256], path[256], body[TEXT], reply[256];

@@ -133,6 +133,18 @@ fn a_stall_with_callees_reaches_a_helper_that_is_not_inlined() {
     assert!(lines.contains(&format!("cell.c:{in_answer}")), "{lines}");
 }
 
+#[test]
+fn a_stall_with_callees_follows_a_tail_call() {
+    let Some(place) = place("-DTAIL_CALL") else { return };
+    force_race(&place, "dispatch, callees: true").exits(1).prints("linearizable");
+}
+
+#[test]
+fn an_inlined_function_of_one_line_can_be_named() {
+    let Some(place) = place("-g") else { return };
+    force_race(&place, "leave").exits(1).prints("linearizable");
+}
+
 #[cases]
 fn a_correct_store_survives_stalls() -> Vec<Case> {
     let rows = [

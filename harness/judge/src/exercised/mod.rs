@@ -7,6 +7,7 @@ pub(crate) mod faults;
 mod not_tested;
 mod omission;
 mod required;
+mod stalls;
 mod success;
 pub(crate) mod unchecked;
 pub(crate) mod vacuity;
@@ -22,6 +23,7 @@ pub use required::{Covered, Required};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos, without_numbers};
 use serde::{Deserialize, Serialize};
+use stalls::SymbolLevel;
 use stores::system::NodeId;
 pub use success::{CallSuccess, FailingCalls};
 
@@ -62,6 +64,9 @@ pub struct Exercised {
     /// How often a fault was injected at each crash point that a node has passed.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub crash_points: BTreeMap<String, u64>,
+    /// What the program has revealed about the functions in which threads were stalled.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub symbol_level: Option<SymbolLevel>,
     /// The moments that happened.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub moments: BTreeSet<String>,
@@ -126,6 +131,7 @@ impl Exercised {
             classes: faults::classes(plan, recorded),
             crash_points: recorded.record.as_ref().map(faults::crash_points).unwrap_or_default(),
             moments: recorded.record.iter().flat_map(|record| record.moments.keys().cloned()).collect(),
+            symbol_level: recorded.record.as_ref().and_then(SymbolLevel::from_run),
             checks: required::judged_checks(&plan.suite, checks).collect(),
             clients: ClientAnswers::of(recorded),
             call_success: CallSuccess::from_run(&plan.suite, recorded),

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use stores::described::{DIGEST, LOCAL_READ};
 use suite::{AUDIT, FaultPlan, FaultStep, FaultUse, Language, Suite};
 
+use super::stalls::{self, SymbolLevel};
 use super::{Exercised, Item, Omission, clients, faults};
 use crate::audit::AuditCoverage;
 use crate::judged::{Check, Judged};
@@ -44,6 +45,9 @@ pub struct Required {
     crash_point: Option<String>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     moments: BTreeSet<String>,
+    /// The stalls must have reached as much of their functions.
+    #[serde(skip_serializing_if = "is_default")]
+    symbol_level: Option<SymbolLevel>,
     /// There must have been something to lose, and an answer that would have shown the loss.
     #[serde(skip_serializing_if = "is_default")]
     update: bool,
@@ -156,6 +160,7 @@ impl Required {
                 .map(|(class, _)| class.clone())
                 .collect(),
             moments: moments.clone(),
+            symbol_level: judged.exercised.symbol_level,
             read_across_crash: clients.reads_across_crashes > 0
                 && checks.iter().any(|check| is_of_history(&check.name)),
             update: clients.updates_before_healing > 0,
@@ -225,6 +230,7 @@ impl Required {
             moments.any(|moment| moment.name() == name && faults::can_be_removed(moment))
         };
         self.moments.retain(awaited);
+        self.symbol_level.take_if(|_| !stalls::names_a_function(suite));
         if !suite.workload.settings.0.contains_key("value-size") {
             self.value_bytes = 0;
         }
@@ -291,6 +297,12 @@ impl Exercised {
                 Item::Fault(class.clone()),
                 format!("no `{}` took effect", visible(class)),
             ));
+        }
+        if let Some(level) =
+            required.symbol_level.filter(|level| self.symbol_level.is_some_and(|own| own < *level))
+        {
+            let item = Item::Fault(nemesis::faults::STALL_THREAD.to_owned());
+            return Some(Omission::no_effect(item, level.why_needed()));
         }
         let point = required.crash_point.as_ref().and_then(|point| match self.crash_points.get(point) {
             None => Some(faults::unreached_point(&visible(point))),

@@ -186,3 +186,16 @@ fn an_older_finding_of_the_audit_needs_digests_if_its_store_has_them() {
     assert!(compared.covers(&with_digest).is_ok());
     assert!(uncompared.covers(&required("")).is_ok(), "the failing run could not compare replicas either");
 }
+
+#[test]
+fn a_build_that_reveals_less_of_a_stalled_function_shows_no_fix() {
+    use SymbolLevel::*;
+    let counts = |at: &str, failing, passing| {
+        let required = Required { symbol_level: Some(failing), ..Required::default() };
+        let run = Exercised { symbol_level: Some(passing), ..thorough() };
+        run.covers(&required.fitted_to(&suite(&format!("stall-thread: {{ at: {at} }}")))).is_ok()
+    };
+    assert!(counts("commit", Symbols, Symbols) && counts("commit", Symbols, DebugInformation));
+    assert!(!counts("commit", DebugInformation, Symbols) && !counts("commit", Symbols, Exports));
+    assert!(counts("syscall write", DebugInformation, Symbols));
+}
