@@ -226,10 +226,10 @@ fn of_json(line: &str) -> Option<String> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Alarm {
     None,
-    /// It speaks of an error or a failure.
+    /// The message mentions an error or a failure.
     Error,
     Fatal,
-    /// It begins with the name of an exception.
+    /// The message begins with the name of an exception.
     Exception,
     /// A panic or a failed assertion.
     Panic,

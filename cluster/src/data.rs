@@ -137,7 +137,8 @@ fn restore_file(paths: &EditPaths, name: &str, pattern: &str) -> Result<String, 
     Ok(format!("put {file} of {name} back; {what}"))
 }
 
-/// Both may be mounts, so the files go through a third place.
+/// Exchanges the contents of two nodes' data directories. Both may be mount points, so the files are copied
+/// through a third directory.
 fn swap(paths: &EditPaths) -> Result<String, DataError> {
     let one = &paths.data;
     let aside = paths.copies.join(".swap");

@@ -114,7 +114,7 @@ impl Shaping {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Connections {
-    /// They go on.
+    /// Existing connections continue.
     #[default]
     Pass,
     /// Nothing of them gets through, and neither end is notified.

@@ -33,9 +33,9 @@ static WATCH: OnceLock<LoadWatch> = OnceLock::new();
 #[non_exhaustive]
 pub enum Access {
     Executed = b'x' as isize,
-    /// It has opened a file or a folder for reading.
+    /// The process has opened the file or folder for reading.
     Opened = b'o' as isize,
-    /// Its command line names the file.
+    /// The command line of the process names the file.
     Argument = b'a' as isize,
     /// The file or folder is on a search path such as `PYTHONPATH`, or on a class path.
     SearchPath = b's' as isize,

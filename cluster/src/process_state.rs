@@ -20,11 +20,11 @@ pub enum NodeSignal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProcessState {
-    /// It runs (as far as the kernel knows).
+    /// The process is running, as far as the kernel knows.
     Running,
-    /// It is stopped by SIGSTOP.
+    /// The process is stopped by `SIGSTOP`.
     Paused,
-    /// It does not exist.
+    /// The process does not exist.
     Down,
 }
 

@@ -34,7 +34,7 @@ pub enum Entered {
 /// How the process inside the sandbox ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SandboxExit {
-    /// It exited with this code.
+    /// The process exited with this code.
     Exited(u8),
     /// This signal killed it, which no run ever asks for.
     Killed(i32),

@@ -43,9 +43,9 @@ pub struct Twin {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TwinData {
-    /// It uses the data directory of the node itself.
+    /// The twin uses the data directory of the original node.
     Shared,
-    /// It has that of its host, which may hold a copy.
+    /// The twin uses the data directory of its own host, which may hold a copy of the node's data.
     #[default]
     Own,
 }
@@ -65,6 +65,6 @@ pub enum StartOutcome {
         /// The last lines that it printed at this start.
         said: String,
     },
-    /// It runs and has not answered yet.
+    /// The process is running and has not answered yet.
     Silent,
 }

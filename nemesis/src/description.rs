@@ -51,7 +51,7 @@ impl Overrides {
 pub struct FaultClass {
     /// A part of the ids of findings. Users keep those in files, so it never changes.
     pub id: &'static str,
-    /// Its name in a sentence.
+    /// The name of the class as used in a sentence, such as "a power failure".
     pub phrase: &'static str,
 }
 
@@ -74,14 +74,14 @@ impl FaultClass {
 /// How a node falls silent. The order is that of the time until its peers notice, the longest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Silence {
-    /// Its packets are dropped.
+    /// The node's packets are dropped.
     CutOff,
-    /// Its connections stay open, but it does not answer.
+    /// The node's connections stay open, but it does not answer.
     Frozen,
-    /// It disappears without closing its connections.
+    /// The node disappears without closing its connections.
     PoweredOff,
     /// The kernel closes its connections.
     Killed,
-    /// It can tell its peers before it exits.
+    /// The node shuts down gracefully, so it can tell its peers before it exits.
     ShutDown,
 }

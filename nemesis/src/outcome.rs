@@ -11,7 +11,8 @@ pub enum Injection {
     Installed(Installed),
     /// Nothing at all was changed, for this reason.
     Skipped(String),
-    /// It may be in place, or in part: what is known of it. It is undone like an installed one.
+    /// The fault may be in place, wholly or in part, and the text says what is known. It is undone like an
+    /// installed fault.
     Indeterminate(String),
 }
 

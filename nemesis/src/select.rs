@@ -23,9 +23,9 @@ pub enum Selector {
     Follower,
     /// One node.
     Any,
-    /// As many nodes as make a majority.
+    /// The smallest number of nodes that make a majority.
     Majority,
-    /// As many nodes as a majority can spare.
+    /// The largest number of nodes whose loss still leaves a majority.
     Minority,
     All,
     /// The node that another fault has let go last.

@@ -111,7 +111,7 @@ pub fn groups(groups: &[Vec<NodeId>], nodes: &[NodeId]) -> PartitionPlan {
     PartitionPlan { what: format!("groups: {}", names.join(" | ")), cut: cut.collect() }
 }
 
-/// These nodes and the clients lose one another.
+/// A partition that cuts the links between the `chosen` nodes and the clients, in both directions.
 pub fn clients(chosen: &[NodeId]) -> PartitionPlan {
     PartitionPlan { what: format!("clients: cut from {}", list(chosen)), cut: client_links(chosen) }
 }
@@ -123,7 +123,7 @@ pub fn without_majority(cut: &BTreeSet<Link>, nodes: &[NodeId]) -> Vec<NodeId> {
     nodes.iter().copied().filter(|node| seen(*node) < majority(nodes.len())).collect()
 }
 
-/// Both directions between the clients and each of these nodes.
+/// The links between the clients and each of `nodes`, in both directions.
 pub fn client_links(nodes: &[NodeId]) -> BTreeSet<Link> {
     let inward = nodes.iter().map(|node| Link { from: Endpoint::Clients, to: Endpoint::Node(*node) });
     inward.flat_map(|link| [link, reverse(link)]).collect()
@@ -151,7 +151,7 @@ fn links(from: &[NodeId], to: &[NodeId]) -> BTreeSet<Link> {
     pairs.filter(|(a, b)| a != b).map(|(a, b)| node_link(a, b)).collect()
 }
 
-/// Both directions between the two sides.
+/// The links between the nodes of `one` and the nodes of `other`, in both directions.
 fn between(one: &[NodeId], other: &[NodeId]) -> BTreeSet<Link> {
     links(one, other).into_iter().flat_map(|link| [link, reverse(link)]).collect()
 }

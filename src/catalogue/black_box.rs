@@ -48,7 +48,7 @@ pub enum Concern {
 pub struct DecidingRow {
     /// `scenario/cell`.
     pub id: String,
-    /// Its situation in the closing sentence, such as "the leader crashed".
+    /// The words for the row's situation in the closing sentence, such as "the leader crashed".
     pub when: Bilingual,
 }
 

@@ -158,12 +158,12 @@ pub(crate) struct FileCall {
 /// The file that a call needs in order to change anything.
 #[derive(Clone, Copy)]
 enum Target {
-    /// It is open, or the call creates it without a name.
+    /// The file is already open, or the call creates it without a name.
     Open,
     Existing,
     /// The call makes a new name.
     Absent,
-    /// It is opened with these flags.
+    /// The call opens the file with these flags.
     Opened(i32),
 }
 
@@ -240,7 +240,8 @@ impl FileCall {
         (0..count.min(SUBMITTED_MAX)).filter_map(one).collect()
     }
 
-    /// Its path with the links among its directories resolved. `None` if that is the same path.
+    /// The path of the call, with the symbolic links among its directories resolved. `None` if that is the
+    /// same path.
     pub(super) fn resolved(&self) -> Option<PathBuf> {
         match self.target {
             Target::Open if self.operation != Operation::Create => None,

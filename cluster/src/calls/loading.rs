@@ -50,7 +50,7 @@ pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter
 /// A call that is about to execute a file, or to open it for reading.
 pub(crate) struct LoadCall {
     pub(crate) thread: i32,
-    /// It is absolute, and may have links and `..` in it.
+    /// The absolute path of the file, which may contain symbolic links and `..`.
     pub(crate) path: PathBuf,
     pub(crate) is_exec: bool,
 }

@@ -15,9 +15,10 @@ const HAND_OVER: libc::sock_filter = op(RETURN, libc::SECCOMP_RET_TRACE);
 /// A condition on the argument with this index.
 #[derive(Clone, Copy)]
 enum Test {
-    /// It points to something.
+    /// The argument is a pointer that is not null.
     Pointer(u32),
-    /// It is 1 or more. As milliseconds, 0 does not wait, and -1 waits forever.
+    /// The argument is 1 or more. A timeout in milliseconds does not wait if it is 0, and waits forever if it
+    /// is -1.
     Positive(u32),
     /// Under this mask, it is one of these.
     OneOf(u32, u32, &'static [i32]),

@@ -20,7 +20,7 @@ pub(super) struct PatchData {
 /// Why a program keeps the host's clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PatchError {
-    /// It was killed meanwhile.
+    /// The process was killed before the patch was complete.
     Gone,
     /// This step failed with this error number.
     Step(PatchStep, i32),

@@ -21,7 +21,8 @@ pub(super) const TIMED_FUTEXES: [i32; 5] = [
 ];
 /// SO_RCVTIMEO and SO_SNDTIMEO, by their old and their new numbers.
 const SOCKET_TIMEOUTS: [i32; 4] = [20, 21, 66, 67];
-/// Those, and SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING by both their numbers.
+/// The socket options that involve time: `SO_RCVTIMEO`, `SO_SNDTIMEO`, `SO_TIMESTAMP`, `SO_TIMESTAMPNS` and
+/// `SO_TIMESTAMPING`, each by its old and its new number.
 pub(super) const SOCKET_OPTIONS: [i32; 10] = [20, 21, 66, 67, 29, 35, 37, 63, 64, 65];
 
 /// How a system call says until when it waits. A number is the record of a clock.

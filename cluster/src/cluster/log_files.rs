@@ -37,7 +37,7 @@ pub(super) struct LogFiles {
 
 #[derive(Default)]
 struct LogFile {
-    /// Its latest name. A file on a [`Disk`] needs none.
+    /// The latest path of the log file. A file on a [`Disk`] needs none.
     path: PathBuf,
     handle: Option<File>,
     cursor: Cursor,

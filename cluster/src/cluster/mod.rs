@@ -144,7 +144,7 @@ pub enum DiskFaultScope {
 pub enum DiskHistory {
     #[default]
     Forgotten,
-    /// It remembers the states of the last 30 s.
+    /// The disk remembers its states of the last 30 s.
     Remembered,
 }
 

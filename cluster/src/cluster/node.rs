@@ -280,7 +280,8 @@ impl NodeHost {
         starts.len() - 1
     }
 
-    /// Its two streams, each with the part that one life has printed. `None` is the latest life.
+    /// The files with the node's standard output and standard error, each with the range of bytes that one
+    /// life of its process has printed. A `life` of `None` means the latest one.
     fn streams(&self, life: Option<usize>) -> [(&Path, Range<u64>); 2] {
         let starts = self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
         let life = life.unwrap_or(starts.len().saturating_sub(1));

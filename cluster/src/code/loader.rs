@@ -16,7 +16,8 @@ const RETURN: u8 = 0xc3;
 /// `ret`, `rep ret`, and `endbr64` before `ret`.
 const EMPTY_BODIES: [&[u8]; 3] = [b"\xc3", b"\xf3\xc3", b"\xf3\x0f\x1e\xfa\xc3"];
 
-/// Both addresses are offsets in the loader's file.
+/// The empty function that the dynamic loader calls to notify a debugger when it loads or removes libraries.
+/// `entry` and `exit` are offsets in the loader's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LoaderHook {
     pub(crate) entry: u64,

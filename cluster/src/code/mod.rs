@@ -60,7 +60,8 @@ pub struct Function {
     origin: Origin,
     /// Empty if it was inlined everywhere.
     bodies: Vec<Body>,
-    /// Its sites by the debug information. Without that, the bodies are decoded when they are needed.
+    /// The function's sites according to the debug information. If that gives none, the bodies are decoded
+    /// when the sites are needed.
     resolved: Option<Vec<Site>>,
     /// If it has only one line, the sites in it that belong to other functions. They count only if a suite names it.
     shared_sites: Vec<Site>,
@@ -292,7 +293,8 @@ impl Function {
         }
     }
 
-    /// Its module, if it counts as the store's own only because that module implements consensus.
+    /// The function's module, if the function counts as the store's own only because that module implements
+    /// consensus.
     pub(crate) fn library(&self) -> Option<&str> {
         match &self.origin {
             Origin::ConsensusLibrary(module) => Some(module),
@@ -304,7 +306,7 @@ impl Function {
         &self.name
     }
 
-    /// Its package, module or source file, if that is known, and its name within that.
+    /// The function's package, module or source file, if that is known, and the function's name within it.
     pub(crate) fn group_and_name(&self) -> (Option<&str>, &str) {
         let line = || self.resolved.iter().flatten().find_map(|site| site.line.as_deref());
         match names::split_package(&self.name) {

@@ -21,7 +21,7 @@ const CHUNK: usize = 256 * 1024;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct WrittenFile {
-    /// Its path below the data directory.
+    /// The path of the file, relative to the data directory.
     pub name: String,
     pub path: PathBuf,
     pub length: u64,

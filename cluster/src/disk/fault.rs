@@ -15,7 +15,7 @@ pub enum Wait {
     /// As long as it takes.
     #[default]
     None,
-    /// This many microseconds longer.
+    /// The operation is delayed by this many microseconds.
     For(u32),
     /// Until the fault ends.
     Held,

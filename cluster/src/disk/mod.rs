@@ -412,7 +412,7 @@ impl Disk {
 /// Why a disk was not edited.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum DiskEditError {
-    /// It is no disk that can be edited.
+    /// The node's storage is not a disk that can be edited, for this reason.
     #[error("{0}")]
     NoDisk(&'static str),
     /// There was nothing that this could have changed.

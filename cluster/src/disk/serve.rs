@@ -71,9 +71,9 @@ type Result<T> = std::result::Result<T, Errno>;
 /// The way to release a waiting request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReleaseMode {
-    /// It is carried out.
+    /// The request is carried out.
     Succeeding,
-    /// It fails with EIO.
+    /// The request fails with `EIO`.
     Failing,
 }
 

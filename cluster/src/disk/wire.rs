@@ -279,7 +279,7 @@ impl FuseReply {
 /// An entry of a directory: its name, its number and its type as in a mode.
 pub(crate) type DirEntry = (OsString, u64, u32);
 
-/// As many entries from `offset` on as fit into `limit` bytes.
+/// A reply that lists the directory entries from `offset` on, as many as fit into `limit` bytes.
 pub(crate) fn entries(all: &[DirEntry], offset: u64, limit: usize) -> FuseReply {
     let mut reply = FuseReply::default();
     for (position, (name, number, kind)) in all.iter().enumerate().skip(offset as usize) {

@@ -117,14 +117,14 @@ impl Shared {
 }
 
 impl State {
-    /// It has been stopped. Returns since when it is.
+    /// Records that the process has been stopped, and returns the time of the stop.
     fn stop(&mut self) -> Instant {
         let now = Instant::now();
         self.turns.ran += self.runs_since.take().map_or(Duration::ZERO, |since| now - since);
         now
     }
 
-    /// It is about to go on, and has stood still since then.
+    /// Records that the process is about to resume, after being stopped since `stopped_since`.
     fn go(&mut self, stopped_since: Instant) {
         let now = Instant::now();
         self.turns.stops += 1;

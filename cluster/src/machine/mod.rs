@@ -68,7 +68,8 @@ impl Site {
 pub struct Machine {
     site: Arc<Site>,
     host: NodeId,
-    /// It is emptied rather than replaced at a reboot, because the control page of the clocks lives in it.
+    /// The machine's IPC namespace. It is emptied rather than replaced at a reboot, because the control page
+    /// of the clocks lives in it.
     ipc: IpcNamespace,
     clock: Option<NodeClock>,
     state: Mutex<State>,
@@ -111,7 +112,7 @@ impl Machine {
         Ok(self)
     }
 
-    /// Its clocks, if it does not use the host's.
+    /// The machine's own clocks, or `None` if it uses the host's.
     pub(crate) fn clock(&self) -> Option<&NodeClock> {
         self.clock.as_ref()
     }

@@ -50,7 +50,8 @@ impl NeededPaths {
         Self { run_dir: run_dir.to_owned(), paths }
     }
 
-    /// These paths, with the files and search paths that a command names. Any other directory may be meant for data.
+    /// The needed paths, plus the files and search paths that `command` names. Any other directory that it
+    /// names is left out, because it may be meant for data.
     pub(super) fn with_those_of(&self, command: &Command) -> Vec<PathBuf> {
         let mut paths = Vec::new();
         let mut words: Vec<&OsStr> = command.get_args().chain([command.get_program()]).collect();
@@ -78,7 +79,7 @@ fn absolute_paths_in(word: &OsStr) -> impl Iterator<Item = &Path> {
     whole.chain(parts).filter(|part| part.starts_with(b"/")).map(|part| Path::new(OsStr::from_bytes(part)))
 }
 
-/// Those of the paths that exist, each also with its links resolved.
+/// Keeps the paths that exist, and returns each both as given and with its symbolic links resolved.
 fn with_resolved(paths: Vec<PathBuf>) -> Vec<PathBuf> {
     let both = |path: PathBuf| Some([path.canonicalize().ok()?, path]);
     paths.into_iter().filter_map(both).flatten().collect()

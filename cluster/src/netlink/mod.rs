@@ -103,7 +103,7 @@ impl Socket {
 /// The kernel's answer to a request.
 #[derive(Debug, PartialEq, Eq)]
 enum Answer<'a> {
-    /// It was carried out.
+    /// The request was carried out.
     Done,
     /// This, after the header.
     Content(&'a [u8]),

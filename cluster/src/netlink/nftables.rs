@@ -96,11 +96,11 @@ pub(crate) fn link_key(from: u32, to: u32) -> LinkKey {
 #[derive(Clone, Copy, Debug)]
 #[repr(u8)]
 pub(crate) enum NftTable {
-    /// It sees the frames of a bridge.
+    /// The table that sees the frames of a bridge.
     Bridge = libc::NFPROTO_BRIDGE as u8,
-    /// It sees the frames of single interfaces.
+    /// The table that sees the frames of single interfaces.
     Netdev = libc::NFPROTO_NETDEV as u8,
-    /// It sees the IPv4 packets of a host.
+    /// The table that sees the IPv4 packets of a host.
     Ip = libc::NFPROTO_IPV4 as u8,
 }
 

@@ -5,7 +5,7 @@
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 
-/// This many bytes before the offset must be unchanged for the file to count as the same.
+/// The number of bytes before the cursor's offset that must be unchanged for the file to count as the same.
 const ANCHOR_BYTES: usize = 256;
 
 #[derive(Debug, Default)]
@@ -24,7 +24,7 @@ pub(crate) struct Growth {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// They follow the bytes that were read before.
+    /// The new bytes follow those that were read before.
     Appended,
     /// The file was emptied or rewritten, and they are all of it.
     Rewritten,

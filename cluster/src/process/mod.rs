@@ -53,7 +53,7 @@ pub(crate) const LATE_EXIT: Duration = Duration::from_secs(5);
 /// The layers between a node and the kernel.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Interposers<'a> {
-    /// Its host name, `/dev/shm` and IPC objects, instead of the sandbox's.
+    /// The machine whose host name, `/dev/shm` and IPC objects the node uses instead of the sandbox's.
     pub machine: Option<&'a Machine>,
     /// The receiver of its standard output and error, if that outlives this start.
     pub output: Option<&'a NodeOutput>,
@@ -61,7 +61,7 @@ pub struct Interposers<'a> {
     pub clock: Option<&'a NodeClock>,
     /// The node's data directory, if what it does there is watched.
     pub watched: Option<&'a Arc<WatchedDirectory>>,
-    /// Its crash points, if they are watched.
+    /// The watcher of the node's crash points, if they are watched.
     pub points: Option<&'a LifeWatch>,
     /// The follower of the files that it opens, if there is one.
     pub writes: Option<&'a WriteWatch>,
@@ -143,10 +143,10 @@ struct Inner {
 /// The state that a throttle requests for a process. A pause overrides it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ThrottleState {
-    /// It runs, unless it is paused.
+    /// The process runs, unless it is paused.
     #[default]
     Going,
-    /// It is stopped for a moment, and counts as running.
+    /// The process is stopped for a moment, but still counts as running.
     Stopped,
 }
 

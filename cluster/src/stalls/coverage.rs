@@ -63,7 +63,7 @@ impl FunctionCoverage {
 /// The coverage of one run while it goes on. The nodes share it.
 #[derive(Debug)]
 pub(crate) struct CoverageWatch {
-    /// These functions get no breakpoints.
+    /// The coverage of earlier runs. The functions that they have reached get no breakpoints.
     earlier: FunctionCoverage,
     files: Mutex<HashMap<FileId, WatchedFile>>,
 }

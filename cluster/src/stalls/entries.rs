@@ -26,7 +26,8 @@ impl FunctionEntry {
 /// The interest in one function. The nodes share it.
 pub(crate) struct EntryWatch {
     function: String,
-    /// It must not wait, because the other threads of the node are not served meanwhile.
+    /// The callback for a thread that enters the function. It must not block, because the other threads of
+    /// the node are not served meanwhile.
     report: Box<dyn Fn(FunctionEntry) + Send + Sync>,
     entries: Mutex<HashMap<FileId, Arc<[u64]>>>,
 }

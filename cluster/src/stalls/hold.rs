@@ -69,7 +69,8 @@ impl Departure {
     }
 }
 
-/// They change when the thread gets a processor. `None` if the kernel does not count.
+/// The scheduler's statistics for a thread, which change when the thread gets a processor. `None` if the
+/// kernel does not keep them.
 fn scheduler_counts(thread: i32) -> Option<Vec<u8>> {
     fs::read(format!("/proc/{thread}/schedstat")).ok().filter(|counts| !counts.starts_with(b"0 0 0"))
 }

@@ -36,7 +36,8 @@ impl Memory {
     }
 }
 
-/// Its methods take the addresses of the file.
+/// A program or library that is loaded in a running process. The methods take addresses as the file gives
+/// them, without the load bias.
 #[derive(Debug)]
 pub(super) struct Image {
     pub(super) file: FileId,

@@ -31,7 +31,7 @@ pub(super) struct Process {
 /// Why a process gets no breakpoints.
 #[derive(Clone, Debug, thiserror::Error)]
 pub(super) enum NoImage {
-    /// It has exited, is in the middle of an exec, or belongs to the harness.
+    /// The process has exited, is in the middle of an `exec`, or belongs to the harness.
     #[error("no program of the node is running")]
     Absent,
     #[error("`{0}` {1}")]

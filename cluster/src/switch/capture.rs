@@ -38,17 +38,17 @@ const OPTION_USER_APPLICATION: u16 = 4;
 /// The fate of a frame, as a note for people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Note {
-    /// It was delivered at once, as it was.
+    /// The frame was delivered at once and unchanged.
     None,
-    /// It was lost, by a cut or link shaping.
+    /// The frame was lost to a cut link or to link shaping.
     Lost,
-    /// It was lost because its link was cut while it was on its way.
+    /// The frame was lost because its link was cut while it was in flight.
     LostOnTheWay,
-    /// It was lost, and both ends were told that there is no connection.
+    /// The frame was lost, and both ends of its connection were sent a TCP reset.
     Reset,
     /// The switch made it up: a reset.
     MadeUp,
-    /// It was delivered later than it was sent.
+    /// The frame was delivered after a delay.
     Late,
     /// A bit of it may have been changed.
     Corrupt,
@@ -82,7 +82,7 @@ pub(super) struct Capture<W: Write = BufWriter<File>> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Writing,
-    /// It is full, or could not be written.
+    /// The capture has ended, because its file is full or could not be written.
     Over,
 }
 

@@ -77,15 +77,15 @@ impl Frame {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameDecision {
-    /// It leaves at once through this port.
+    /// The frame leaves at once through this port.
     Pass(usize),
-    /// It is gone.
+    /// The frame is dropped.
     Drop,
-    /// It leaves through this port with the shaping of its link.
+    /// The frame leaves through this port with the shaping of its link.
     Shaped(usize, Delivery),
-    /// It waits until its link is released.
+    /// The frame waits until its link is released.
     Held(Delivery),
-    /// It is gone, and both ends of its connection are told that there is none.
+    /// The frame is dropped, and both ends of its connection are sent a TCP reset.
     Reset(Segment),
 }
 

@@ -110,7 +110,8 @@ impl Tracer {
         self.exits.take()
     }
 
-    /// Its process id, and the threads that wait for the harness. There is one receiver.
+    /// Takes the tracer's process id and the receiver that reports the threads that wait for the harness.
+    /// There is only one receiver, so later calls return `None`.
     pub(crate) fn take_stops(&mut self) -> Option<(i32, Stops)> {
         Some(self.pid).zip(self.stops.take())
     }

@@ -85,7 +85,7 @@ pub enum FinalReadMode {
 /// When one planned fault is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultTime {
-    /// Its number in the plan.
+    /// The number of the fault in the plan.
     pub id: u64,
     /// From the start of the fault phase.
     pub at: Nanos,

@@ -13,7 +13,7 @@ pub(super) enum Interruption {
     Heal,
     /// Nothing to undo.
     Stop,
-    /// It is ending anyway.
+    /// The run is already ending.
     AlreadyEnding,
 }
 

@@ -26,7 +26,7 @@ pub(super) type NodeClient = (NodeId, Arc<dyn Client>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fit {
     Right,
-    /// It was true earlier. The call may be repeated.
+    /// The answer is stale: it was true earlier. The call may be repeated.
     Behind,
     Wrong,
 }
@@ -105,7 +105,7 @@ impl Clients {
 
 /// The calls of one group at one node.
 pub(super) struct Round<'a> {
-    /// It makes the keys and values new.
+    /// The number of the round. Keys and values are derived from it, so that each round uses new ones.
     pub(super) number: i64,
     pub(super) clients: &'a Clients,
     /// The client that is asked first.

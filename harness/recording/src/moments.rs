@@ -19,7 +19,7 @@ use super::watch::NodeWatch;
 
 /// How often the events are read while a step of a scenario waits for a moment, or a fault for one of a trace.
 const WATCH_OFTEN: Duration = Duration::from_millis(1);
-/// The same while a fault waits for a line of a log, or for traffic.
+/// How often the events are read while a fault waits for a line of a log, or for traffic.
 const WATCH_LOGS: Duration = Duration::from_millis(3);
 /// How often they are read at other times.
 const WATCH_SELDOM: Duration = Duration::from_millis(20);

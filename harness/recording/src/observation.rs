@@ -15,7 +15,8 @@ use super::clock::RunClock;
 const TIMEOUT: Duration = Duration::from_millis(300);
 /// The usual time between two rounds, by the clock of the nodes.
 pub(super) const USUAL: Duration = Duration::from_millis(100);
-/// The same in true time, at least. A node answers no sooner because its clock is fast.
+/// The lower limit, in real time, of the usual interval between two rounds of status requests. A fast clock
+/// does not make a node answer sooner.
 const USUAL_MIN: Duration = Duration::from_millis(60);
 /// The time between two rounds while the run waits for a change.
 const OFTEN: Duration = Duration::from_millis(20);
@@ -77,7 +78,7 @@ impl AwaitedNodes {
         Self { slows_down: suite.system.facts().may_be_slow, waits: BTreeMap::new() }
     }
 
-    /// Those of `awaited` that are to be asked now.
+    /// The nodes in `awaited` that are due to be asked for their status now.
     pub(super) fn due(
         &mut self,
         clock: &RunClock,

@@ -70,7 +70,7 @@ pub(super) enum Incoming {
     Observed {
         node: NodeId,
         asked: Instant,
-        /// Its life when it was asked.
+        /// The life of the node's process when the node was asked.
         life: Option<Life>,
         view: Option<Box<View>>,
         process: ProcessState,
@@ -124,7 +124,8 @@ pub(super) struct Timeline {
     pub(super) earlier_runs: u64,
     pub(super) homes: Vec<NodeId>,
     pub(super) op_timeout: Duration,
-    /// They fall silent with the clients. Empty without an audit.
+    /// The tasks that write for the audit. They stop with the clients, when the settling phase begins. The
+    /// set is empty without an audit.
     pub(super) audit_writers: JoinSet<()>,
     /// How long a node may take to report its status.
     pub(super) view_timeout: Duration,

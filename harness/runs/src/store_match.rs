@@ -11,7 +11,8 @@ const UNKNOWN_CODE: &str = "unknown";
 pub enum StoreMatch {
     Same,
     Different,
-    /// They cannot be compared, so neither a fix nor a reuse may rest on them.
+    /// The fingerprints cannot be compared, so they justify neither the claim of a fix nor the reuse of a
+    /// result.
     Unknown,
 }
 

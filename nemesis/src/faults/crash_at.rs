@@ -151,7 +151,8 @@ pub(crate) fn timed_fault(effect: CrashEffect) -> &'static str {
 struct CrashAt {
     selector: Selector,
     limit: Limit,
-    /// It has no nodes yet. Failpoints use only its `points` and its `skip`.
+    /// The crash point to arm, without its nodes, which are filled in when the target is chosen. Failpoints
+    /// use only its `points` and its `skip`.
     armed: ArmedCrashPoint,
     is_at_files: bool,
 }

@@ -87,7 +87,7 @@ pub fn stall_means(fault: &str, params: &Params) -> StallMeans {
 
 struct StallThread {
     selector: Selector,
-    /// It has no nodes and no seed yet.
+    /// The stall to inject, without its nodes and its seed, which are filled in when the target is chosen.
     stall: Stall,
 }
 

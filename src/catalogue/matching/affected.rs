@@ -17,7 +17,7 @@ const FILLERS: &str = "the my our of 的 个 台";
 /// The nodes that a fault hits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Affected {
-    /// This many, of a cluster whose size the text may tell.
+    /// The fault hits `nodes` nodes. `of` is the size of the cluster, if the text gives it.
     Count { nodes: u32, of: Option<u32> },
     /// All but this many.
     Survivors { nodes: u32, of: Option<u32> },

@@ -24,7 +24,7 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) words: BTreeMap<String, String>,
     /// The meanings that say what happens to a node.
     pub(in crate::catalogue) faults: Vec<String>,
-    /// Those of them that may also be the effect of a fault, as in "does it hang".
+    /// The meanings in `faults` that may also be the effect of a fault, as in "does it hang".
     pub(in crate::catalogue) effects: Vec<String>,
     /// A fault does not count if one of these phrases stands right before it, and one of `contrasts` follows.
     pub(in crate::catalogue) negations: Vec<String>,
@@ -33,7 +33,8 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) unanswered: Vec<Vec<String>>,
     /// Each is a scenario, followed by the meanings that must all occur. `no MEANING` must not occur.
     pub(in crate::catalogue) cues: Vec<Vec<String>>,
-    /// The same for broad questions.
+    /// The cues for broad questions. Each is the id of a question, followed by the meanings that must all
+    /// occur. A meaning written as `no MEANING` must not occur.
     pub(in crate::catalogue) broad: Vec<Vec<String>>,
 }
 

@@ -32,7 +32,8 @@ pub struct Heading {
     pub group: char,
     zh: &'static str,
     en: &'static str,
-    /// It answers numbers that are no questions. So it is not listed, and words do not find it.
+    /// Whether the entry is a note, which answers numbered items that are not questions. A note is therefore
+    /// not listed, and a search by words does not find it.
     pub is_note: bool,
     /// The share of lost nodes that it is about.
     pub share: Option<Share>,

@@ -39,9 +39,10 @@ pub enum QueryResult {
     /// The name of an entry, or a number.
     Named(&'static str),
     Words(Understood),
-    /// It looks like a name, and there is none such. These have similar names.
+    /// The query looks like a name, but no entry has that name. These entries have similar names.
     Near(Vec<&'static Heading>),
-    /// It has the form of a number, and there is none such: the first and the last of its source, if there is that.
+    /// The query has the form of a question number, but there is no such number. The pair is the first and
+    /// the last number of the query's source, if that source exists.
     NoNumber(Option<(&'static str, &'static str)>),
 }
 

@@ -17,7 +17,8 @@ use crate::catalogue::black_box::{BlackBoxIndex, Mismatch, Relation};
 const NOT_MEASURABLE: f32 = 0.85;
 /// A cue decides only if the wordings give its scenario this share of the best score.
 const CUED_SHARE_MIN: f32 = 0.5;
-/// It then leads the best other entry by this factor, which makes it clear.
+/// The factor by which the scenario of a cue leads the best other entry. This makes it a clear match, provided
+/// that it has reached `CUED_SHARE_MIN`.
 const CUED_LEAD: f32 = 1.3;
 /// The lead that an experiment needs if no cue confirms it.
 const UNCUED_LEAD_MIN: f32 = 1.4;

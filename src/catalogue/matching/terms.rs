@@ -53,7 +53,8 @@ pub(super) fn rarity(holders: u32, texts: u32) -> f32 {
     (1.0 + texts as f32 / (holders + 1) as f32).ln()
 }
 
-/// It is the same for texts that differ only in case, punctuation and the endings of words.
+/// A hash of `text` that is the same for texts that differ only in case, punctuation and the endings of
+/// words.
 pub(super) fn fingerprint(text: &str) -> u64 {
     hash(&words(text).iter().map(|word| stem(word)).collect::<Vec<_>>())
 }

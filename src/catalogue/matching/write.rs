@@ -14,7 +14,8 @@ use super::terms::{Terms, fingerprint, rarity, terms};
 
 /// The name above the wordings that are about other subjects.
 const ELSEWHERE: &str = "-";
-/// This many wordings of an entry must have a share, before the other share counts against the entry.
+/// The fewest wordings of an entry that must agree on the share of lost nodes, before a query about the
+/// opposite share counts against the entry.
 const LEANING_MIN: usize = 3;
 
 /// What the files say about an entry.
@@ -23,7 +24,7 @@ struct Entry {
     id: String,
     group: char,
     is_note: bool,
-    /// Its question in Chinese and in English, then its answers.
+    /// The entry's question in Chinese and in English, followed by its answers.
     prose: Vec<String>,
     /// The questions with a number that it answers best.
     asked: Vec<String>,

@@ -14,7 +14,7 @@ use checker::history::{Key, Op, Operation, Reply, Value};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum SearchEnd {
     Decided,
-    /// It took more than it was given.
+    /// The search exceeded its time limit or its memory limit.
     GaveUp,
 }
 

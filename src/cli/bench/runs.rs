@@ -34,7 +34,7 @@ checks: [linearizable, lost-commits, election-safety, log-matching, leader-compl
 expect: safe
 ";
 
-/// As many operations as come back.
+/// The suite that measures throughput: its clients send operations as fast as the answers come back.
 const LOAD: &str = "\
 version: 1
 name: bench-load

@@ -11,7 +11,7 @@ use util::exit::Failure;
 
 use super::encoding;
 
-/// This many bytes are enough to detect the format of a history.
+/// The most bytes that are read to detect the format of a history. Detection needs no more.
 const HEAD: u64 = 1 << 20;
 
 /// An opened history.

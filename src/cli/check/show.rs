@@ -250,7 +250,7 @@ pub(super) fn verdict(property: &str, verdict: &Verdict, clock: Clock) -> String
     text
 }
 
-/// As many operations as a person looks at.
+/// The most operations of a counterexample that are shown, because a person does not read more.
 const SHOWN: usize = 40;
 
 /// The verdict with the last operations of its evidence, where the contradiction comes out, and how many are left out.

@@ -84,7 +84,7 @@ pub(super) async fn try_all(cluster: &Arc<Cluster>, report: &dyn Fn(&Diagnosis))
 enum Attempt {
     /// The proof of what the fault did.
     Worked(String),
-    /// It was not injected, or its effect is unknown, for this reason. Nothing of it is left.
+    /// The fault was not injected, or its effect is unknown, for this reason. Nothing of the fault remains.
     Missed(String),
 }
 

@@ -94,7 +94,7 @@ fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> O
     }
 }
 
-/// Those that fail the hunt, the worst first, and then the accepted ones.
+/// The findings of a hunt: those that make it fail, the worst first, and then the accepted ones.
 fn findings(summary: &Summary) -> impl Iterator<Item = &Finding> {
     let mut failing: Vec<&Finding> = summary.findings.iter().collect();
     failing.sort_by_key(|finding| {

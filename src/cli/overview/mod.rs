@@ -46,7 +46,8 @@ enum Format {
     Markdown,
 }
 
-/// Its exit code does not depend on the verdicts.
+/// Writes the HTML page for a run or a folder of results, or prints the draft of a bug report. The exit code
+/// does not depend on the verdicts.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let path = &match &args.path {
         Some(path) if *path != args.out => super::finding::run_of(path, &args.out)?,

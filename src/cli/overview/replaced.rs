@@ -18,7 +18,8 @@ use super::folder::StoredRun;
 #[derive(Deserialize)]
 pub(super) struct Environment {
     started: String,
-    /// The same for all runs of one process. Older releases recorded only its arguments.
+    /// An identifier of the invocation that started the run, which all runs of that invocation share. Older
+    /// releases recorded only the arguments.
     #[serde(default)]
     invocation: Option<String>,
     arguments: Vec<String>,

@@ -105,7 +105,7 @@ pub enum ActionStatus {
     NotDone,
     /// A fault found no target, so nothing was done or recorded.
     Unaimed,
-    /// It failed, or nobody knows.
+    /// The action failed, or its outcome is unknown.
     Failed,
 }
 

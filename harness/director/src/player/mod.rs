@@ -45,13 +45,13 @@ pub enum ScriptEvent {
         asked: Nanos,
         /// The state that the node reported, if it answered.
         view: Option<Box<View>>,
-        /// Its process when it was asked.
+        /// The state of the node's process when the node was asked.
         process: ProcessState,
     },
     /// The process of a node has changed.
     Process {
         node: NodeId,
-        /// Its process now.
+        /// The new state of the node's process.
         process: ProcessState,
     },
     /// A node has reported the shard that it belongs to.
@@ -146,7 +146,7 @@ pub struct Player {
 struct NamedClient {
     /// Under which process it calls; a new one is due where there is none.
     process: Option<ProcessId>,
-    /// Its open operation.
+    /// The number of the client's open operation, if it has one.
     open: Option<u64>,
     /// The session of its writes.
     session: u64,

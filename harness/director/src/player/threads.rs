@@ -39,15 +39,15 @@ pub(super) struct Thread {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ThreadState {
-    /// Its instruction has not been looked at.
+    /// The thread has not yet attempted its current instruction.
     Fresh,
-    /// Its instruction waits for what is known to change.
+    /// The thread's current instruction waits for the known state of the run to change.
     Looking,
     /// An action is being done.
     Doing(u64),
     /// An operation is open.
     Calling(u64),
-    /// This many of the threads that it started are still running.
+    /// The thread waits for the threads that it started, of which this many are still running.
     Joining(usize),
     Over,
 }

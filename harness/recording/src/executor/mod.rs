@@ -52,7 +52,8 @@ struct ActiveFaults {
     /// The ledger's entries of each node that a step has taken down, or that may exit because of a step. A node has several only after a
     /// fault whose outcome is unknown.
     nodes: BTreeMap<NodeId, Vec<FaultId>>,
-    /// Those of `nodes` whose process is proven to have ended. The others may run while their entry stands.
+    /// The nodes in `nodes` whose process is proven to have exited. The others may be running while they
+    /// still have an entry in the ledger.
     ended: BTreeSet<NodeId>,
     /// Cuts, oldest first.
     cuts: Vec<ActiveCut>,
@@ -78,9 +79,11 @@ struct Ongoing {
 
 enum OngoingState {
     LastsUntilHealed,
-    /// It only keeps its nodes down or paused, so it is over once steps have all of them running again.
+    /// The fault only keeps its nodes down or paused, so it is over once steps have all of them running
+    /// again.
     LastsUntilRunning,
-    /// That has happened, and it was undone like this. A later `heal` has nothing left to do.
+    /// The fault is over, because steps got all of its nodes running again. The text says how it was undone.
+    /// A later `heal` has nothing left to do.
     Ended(String),
 }
 

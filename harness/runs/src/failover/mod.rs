@@ -60,9 +60,9 @@ impl Failover {
 
 /// What a command wants to have measured.
 pub struct Request<'a> {
-    /// It notes the code that the samples load.
+    /// The runner for the samples, which also records the code that they load.
     pub runner: Runner,
-    /// Its suite gives the samples their name, cluster, workload and checks.
+    /// The run request whose suite gives the samples their name, cluster, workload and checks.
     pub run: RunRequest<'a>,
     /// The folder for the run directories.
     pub out: &'a Path,

@@ -140,7 +140,7 @@ pub(super) fn on_bundled_node(
 struct Session<'a> {
     args: &'a Args,
     subject: &'a Subject,
-    /// It has the questions whose general answers are shown.
+    /// The part of the catalogue with the questions whose general answers are shown.
     catalogue: &'a Catalogue,
     /// The words before each question.
     opening: &'a str,

@@ -18,7 +18,7 @@ const ADOPTED_SIZE_MAX: u16 = 7;
 /// A question, and the rows that are run for it.
 #[derive(Clone)]
 pub(super) struct Question {
-    /// Its name in the catalogue.
+    /// The name of the question in the catalogue.
     pub(super) id: String,
     pub(super) relation: Relation,
     pub(super) rows: Vec<Row>,
