@@ -92,7 +92,7 @@ pub struct Answer {
     pub fault_evidence: Vec<String>,
     /// Further observations, and the limits of this answer.
     pub notes: Vec<Bilingual>,
-    /// Those of the notes that belong into the cell of a table, in a few words.
+    /// The notes that belong in the cell of a table, each in a few words.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub brief_notes: Vec<Bilingual>,
     pub run: Option<PathBuf>,
@@ -250,7 +250,7 @@ pub struct NodeReport {
     /// Whether its process still ran then, so that more time might have helped.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_running: bool,
-    /// Its crash message or its last error, or else its last answer.
+    /// The node's crash message or its last error, or else its last answer.
     pub message: Option<String>,
     /// `None` unless it served nothing when its time for recovery was over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -275,7 +275,7 @@ pub struct Violation {
     pub check: String,
     /// The summary of the counterexample, in English.
     pub proof: String,
-    /// The same in Chinese, if the proof consists of calls.
+    /// The summary of the counterexample in Chinese, if the proof consists of calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof_zh: Option<String>,
     /// The page of the run that shows it.

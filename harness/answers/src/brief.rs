@@ -17,9 +17,9 @@ const READS_LONGER_MS: u64 = 1000;
 /// The tested runs of the case that has decided a row.
 pub(crate) struct Tally {
     pub(crate) runs: usize,
-    /// Those with the result of the row.
+    /// The number of runs that have the same result as the row.
     pub(crate) alike: usize,
-    /// Those with an outage over the limit, in a row whose verdict does not tell of that.
+    /// The number of runs with an outage over the limit, in a row whose verdict does not report that outage.
     pub(crate) stalled: usize,
     pub(crate) longest_stall_ms: u64,
 }

@@ -21,7 +21,8 @@ pub struct HostCheck {
 }
 
 impl HostCheck {
-    /// It starts no node, and fails if the host cannot run any cluster.
+    /// Finds the rows that cannot be tested on this host, without starting a node. Fails if the host cannot
+    /// run any cluster.
     pub fn of(runner: &Runner, subject: &Subject, rows: &[&Row]) -> Result<Self, Failure> {
         let check = |_, row: &&Row, _: &dyn Fn(String)| {
             let Ok(fitted) = subject.fit(row, Case::Worst, None)? else { return Ok(None) };

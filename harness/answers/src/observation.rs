@@ -26,7 +26,8 @@ pub(crate) const LINEARIZABLE: &str = "linearizable";
 const CONVERGES: &str = "converges";
 /// A violation of this check means that a node is stuck, not that an answer was wrong.
 const COMMIT_ADVANCES: &str = "commit-advances";
-/// These checks only relay a store's own complaints. A store may rightly complain about the very error that was injected.
+/// The checks that only relay a store's own complaints. A store may rightly complain about the very error
+/// that was injected.
 const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 
 #[derive(Clone, Debug)]

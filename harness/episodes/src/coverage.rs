@@ -67,7 +67,7 @@ struct Pair {
     moment: &'static str,
     /// The number of the fault in the plan.
     fault_id: u64,
-    /// Its key in [`Coverage::pairs`].
+    /// The key of this pair in [`Coverage::pairs`].
     name: String,
 }
 

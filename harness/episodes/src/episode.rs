@@ -292,7 +292,7 @@ impl<'a> Draft<'a> {
         self.random.random_bool(share)
     }
 
-    /// This many failover times, in nanoseconds.
+    /// Converts a multiple of the failover time to nanoseconds.
     fn failovers(&self, failovers: f64) -> u64 {
         round(failovers * self.failover_ns as f64)
     }
@@ -475,7 +475,8 @@ impl<'a> Draft<'a> {
         self.expand_with(text, Vec::new(), *self.options.faults.end())
     }
 
-    /// The same, with `own` alternatives for some names.
+    /// Expands `text` by the grammar into steps that the store can take, with at most `faults_max` faults.
+    /// `own` gives the caller's alternatives for some names.
     fn expand_with(
         &mut self,
         text: &str,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// A pass needs this many drawn episodes, because each has only one or two fault patterns.
 pub const DRAWN_EPISODES_MIN: u64 = 3;
-/// This many answered calls are enough for an episode, whatever its rate.
+/// The number of answered calls that is enough for an episode, whatever its rate.
 const CALLS_ENOUGH: u64 = 100;
 /// Faults cost many calls. Below this share of the planned ones, little is left but the warm-up and the final reads.
 const ANSWERED_SHARE_MIN: f64 = 0.125;

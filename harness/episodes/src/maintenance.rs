@@ -79,9 +79,9 @@ pub enum Maintenance {
     StuckLeader,
     /// Clients read at a leader that cannot know yet that it was replaced.
     DeposedLeader,
-    /// This many elections in a row, without a restart.
+    /// The given number of elections in a row, without a restart.
     Elections(u32),
-    /// This many cycles of any one fault.
+    /// The given number of cycles of any one fault.
     Cycles(u32),
 }
 

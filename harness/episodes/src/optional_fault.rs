@@ -17,7 +17,7 @@ pub enum OptionalFault {
 
 impl OptionalFault {
     const ALL: [Self; 4] = [Self::BitRot, Self::LostFiles, Self::NewAddress, Self::StallThread];
-    /// Those that damage files, and the fault that injects them.
+    /// The optional faults that damage files. `DAMAGING_FAULT` names the fault that injects them.
     pub(super) const DAMAGE: [Self; 2] = [Self::BitRot, Self::LostFiles];
     pub(super) const DAMAGING_FAULT: &str = "data-damage";
 
@@ -32,7 +32,7 @@ impl OptionalFault {
         }
     }
 
-    /// Its name on the command line, and in the grammar.
+    /// The name of the fault on the command line and in the grammar.
     pub fn name(self) -> &'static str {
         match self {
             Self::BitRot => "bit-rot",

@@ -19,7 +19,8 @@ pub struct SearchOptions {
     pub misses_max: u64,
     /// Whether episodes take the fault patterns in turn, so that a short hunt misses none by chance.
     pub takes_patterns_in_turn: bool,
-    /// This many episodes are drawn, and the one with the most untried pairs of a moment and a fault is run.
+    /// The number of candidate episodes that are drawn. The one with the most untried pairs of a moment and a
+    /// fault is run.
     pub candidates: u64,
     pub rounds: RoundOptions,
     pub points: PointOptions,
@@ -41,7 +42,8 @@ pub struct RoundOptions {
     pub new_fault_factor: f64,
     /// After n tries, the weight of a pair is divided by (1 + n) to this power.
     pub pair_decay: i32,
-    /// The same for a situation that has had n rounds more than the rarest one. The root of its faults so far counts as rounds.
+    /// If a situation has had n rounds more than the rarest one, the weight of its pairs is divided by (1 +
+    /// n) to this power. The square root of the number of its faults so far counts as rounds.
     pub situation_decay: i32,
 }
 
@@ -148,7 +150,8 @@ pub struct PointOptions {
     pub known_finding_factor: f64,
     /// After n hits with one method, the score for that method is divided by (1 + n) to this power.
     pub hit_decay: i32,
-    /// The same for the episodes that have waited for the point in vain.
+    /// After n episodes have waited for a point in vain, its score is divided by (1 + n / (2 + hits)) to this
+    /// power.
     pub miss_decay: i32,
     /// A point is armed only if it has this share of the best score. Otherwise frequent points would use up the injections.
     pub score_share_min: f64,
@@ -254,7 +257,7 @@ pub struct LeaseOptions {
     pub ttl_failovers_min: f64,
     /// A TTL is at least this many times what the store may round it by. Otherwise the allowance would hide an early expiry.
     pub ttl_resolutions_min: u64,
-    /// This many calls can time out within a TTL.
+    /// The number of calls that can time out, one after another, within a TTL.
     pub timeouts_per_ttl: u64,
     /// The calm end of an episode waits at most this many TTLs for a store that removes keys late.
     pub calm_ttls_max: u64,

@@ -44,9 +44,9 @@ struct Entry {
 /// The findings that had one old id in the past.
 #[derive(Clone, Debug, Default)]
 struct Origin {
-    /// Their symptoms, from the files of release 0.1.1.
+    /// The symptoms of the findings, from the files of release 0.1.1.
     symptoms: BTreeSet<String>,
-    /// Their whole messages, from later files.
+    /// The whole messages of the findings, from the files of releases after 0.1.1.
     messages: BTreeSet<String>,
 }
 

@@ -110,8 +110,8 @@ pub struct Cause {
     pub fault_classes: BTreeMap<String, String>,
     /// The classes that all occurrences have in common. They are a part of the id.
     pub needs: BTreeSet<String>,
-    /// Those of them without which its suite has passed. The title names no others. `None` for a suite that runs as it is, and in
-    /// the results of older releases.
+    /// The fault classes in `needs` without which the finding's suite has passed. The title names no others.
+    /// `None` for a suite that runs as it is, and in the results of older releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proven_needs: Option<BTreeSet<String>>,
     /// How many faults and injections at crash points the example had before its violation.
@@ -405,7 +405,7 @@ impl Violated<'_> {
         }
     }
 
-    /// Those of these faults that were not injected at crash points, sorted by the number of their nodes.
+    /// The faults in `spans` that were not injected at crash points, sorted by the number of their nodes.
     fn timed_faults(&self, spans: &[FaultSpan]) -> Vec<TimedFault> {
         let ledger =
             RunDir::open(&self.judged.directory).and_then(|dir| dir.ledger_entries()).unwrap_or_default();

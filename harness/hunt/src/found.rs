@@ -270,7 +270,7 @@ pub fn save(path: &Path, lines: &[String], text: &dyn Fn(&str) -> String, store:
     files::replace(path, (comment(lines) + &text(&store.word_in(folder))).as_bytes())
 }
 
-/// These lines as a comment of YAML.
+/// Formats `lines` as a YAML comment.
 pub fn comment(lines: &[String]) -> String {
     lines.iter().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect()
 }

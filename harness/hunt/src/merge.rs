@@ -22,7 +22,7 @@ impl Stored {
         record.is_closed(&self.summary.subject, &finding.id(), self.summary.fingerprint.as_deref())
     }
 
-    /// Its findings, without the closed ones. None of them is merged.
+    /// The findings of this result that are not closed. Merged findings are split into their members.
     fn open_findings(&self, record: &Record) -> Vec<Finding> {
         let mut findings = same_cause::split(self.summary.findings.clone());
         findings.retain(|finding| !self.is_closed(finding, record));

@@ -78,7 +78,9 @@ fn breaks_rule(finding: &Finding, rule: &Cause) -> bool {
     rule.severity == Severity::BrokenRule && also_violates(finding, &rule.symptom, rule)
 }
 
-/// The same for a wrong replica. A crash in the same run is another bug as often as not.
+/// Whether `damage` is a wrong replica that needs a fault of the same class as `finding`, and the run of
+/// `finding` also failed the audit. A finding with a crash message never counts, because a crash in the same
+/// run is another bug as often as not.
 fn damages_replica(finding: &Finding, damage: &Cause) -> bool {
     damage.anomaly == Some(Anomaly::WrongReplica)
         && finding.cause.as_ref().is_some_and(|cause| cause.message.is_none())

@@ -132,7 +132,7 @@ pub struct Problem {
 pub struct KeptGoing {
     /// The findings that the file accepts. They fail nothing.
     pub accepted: Vec<Finding>,
-    /// That file, and the ids in it.
+    /// The file that lists the accepted findings. `ids` holds the ids in it.
     pub file: String,
     pub ids: Vec<String>,
 }

@@ -38,9 +38,9 @@ pub struct TrueSpeed {
 
 /// Whether a violation is an effect of the speed.
 pub(super) enum SpeedVerdict {
-    /// It is, so it is no finding.
+    /// The violation is an effect of the speed, so it is not a finding.
     Blamed(TrueSpeed),
-    /// It may be a real bug, so the finding stands.
+    /// The violation may be a real bug, so the finding stands.
     Stands(TrueSpeed),
 }
 

@@ -23,7 +23,7 @@ pub(super) enum Interrupted {
 pub(super) struct RunContext<'a> {
     /// The harness failed, for this reason.
     pub(super) harness: Option<&'a str>,
-    /// That failure is a store that did not come up.
+    /// Whether the failure in `harness` is a store that did not come up.
     pub(super) is_setup_error: bool,
     /// The host cannot run it, for this reason.
     pub(super) unavailable: Option<&'a str>,

@@ -12,7 +12,7 @@ use suite::ProgressKind;
 
 use super::{JudgeLimits, RecordedRun, claims};
 
-/// The same as the default timeout of a check.
+/// The time limit for counting the anomalies of a run. It equals the default timeout of a check.
 const COUNTING_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl RecordedRun {

@@ -138,11 +138,11 @@ impl Check {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Expected {
-    /// It has to hold.
+    /// The property has to hold.
     Holds,
-    /// It may be violated: at least one of those so marked has to be.
+    /// The property may be violated, and at least one of the properties with this expectation has to be.
     Violated,
-    /// It is not what the suite asks about: a violation is shown and changes nothing.
+    /// The suite does not ask about the property: a violation is shown and changes nothing.
     Tolerated,
 }
 

@@ -23,7 +23,8 @@ use super::evidence::RecordedRun;
 
 /// The cycles that are needed after the first one, which is the warm-up.
 const CYCLES_MIN: usize = 8;
-/// The same for resources that come from pools, which take long to fill.
+/// The number of cycles that are needed after the warm-up to judge resources that come from pools, which take
+/// long to fill.
 const POOLED_CYCLES_MIN: usize = 24;
 /// Each node may open a few descriptors late, such as the pipes of an event loop.
 const LATE_DESCRIPTORS: u64 = 5;
@@ -216,7 +217,7 @@ impl Lows {
 
 /// A cycle that has samples.
 struct Cycle {
-    /// Its position among the injections.
+    /// The index of the injection that began this cycle.
     number: usize,
     nodes: BTreeMap<String, Lows>,
 }

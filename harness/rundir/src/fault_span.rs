@@ -31,9 +31,9 @@ pub struct FaultSpan {
 /// The outcome of an attempt to inject a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultOutcome {
-    /// It had its whole effect from `effective` on.
+    /// The fault had its whole effect from `effective` on.
     Installed { effective: Nanos, proof: String },
-    /// It may have been active in part.
+    /// The fault may have been partly active.
     Indeterminate { why: String },
     /// Nothing was done.
     Skipped { why: String },

@@ -412,7 +412,7 @@ impl FaultLine {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 pub enum FaultEvent {
-    /// It is in force.
+    /// The fault is in force.
     Installed {
         /// When it was asked for.
         requested: Nanos,
@@ -422,15 +422,15 @@ pub enum FaultEvent {
     },
     /// Nothing was done.
     Skipped { why: String },
-    /// It may be in force in part.
+    /// The fault may be partly in force.
     Indeterminate { why: String },
-    /// It is over.
+    /// The fault is over.
     Undone {
         how: String,
         /// Whether the fault did anything while it lasted.
         effect: Effect,
     },
-    /// It could not be undone.
+    /// The fault could not be undone.
     Stuck { why: String },
 }
 
@@ -460,11 +460,11 @@ pub struct StepRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StepAction {
-    /// It edits the files of stopped nodes.
+    /// The step edits the files of stopped nodes.
     Edit,
-    /// It gives the store an order, such as the removal of a member.
+    /// The step gives the store an order, such as the removal of a member.
     Order,
-    /// It starts nodes.
+    /// The step starts nodes.
     Start,
 }
 

@@ -77,7 +77,7 @@ pub enum Silence {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "kind")]
 pub enum Intervention {
-    /// These nodes had got a disk error, and were restarted.
+    /// A restart of the `nodes` that had got a disk error.
     Restart { at: Nanos, nodes: Vec<NodeId> },
     /// The `repair` of the store file was run. Unless `were_all_down`, the nodes may only have been down in turn.
     Repair { at: Nanos, were_all_down: bool, error: Option<String> },

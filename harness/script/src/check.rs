@@ -17,7 +17,7 @@ pub struct NameScope {
     pub bindings: BTreeMap<String, Type>,
     /// Operations that have begun.
     pub operations: BTreeSet<String>,
-    /// Those of them that take a lock, with its key.
+    /// The operations that have begun and that take a lock, each with the key of its lock.
     pub locks: BTreeMap<String, String>,
     /// Orders that have begun in the background.
     pub orders: BTreeSet<String>,

@@ -18,13 +18,13 @@ use super::scene::{Group, ObservedNode, Scene};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoleValue {
-    /// It follows, or learns.
+    /// The node is a follower or a learner.
     Follower,
-    /// It rehearses an election.
+    /// The node is in the pre-vote phase of an election.
     PreCandidate,
     Candidate,
     Leader,
-    /// It has no process.
+    /// The node has no process.
     Down,
 }
 

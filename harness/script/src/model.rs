@@ -50,7 +50,7 @@ pub struct ScriptStep {
     pub text: String,
     /// The name of the moment at which it was done.
     pub label: Option<String>,
-    /// Its purpose, in the words of the author.
+    /// The purpose of the step, in the words of the author.
     pub note: Option<String>,
     /// The longest that it may take, in nanoseconds, where it says so.
     pub within_ns: Option<u64>,
@@ -84,7 +84,7 @@ pub enum Verb {
         node: Text,
         point: String,
         action: FailpointAction,
-        /// This many hits pass first.
+        /// The number of hits that pass before the action applies.
         skip: u64,
         /// Only this index.
         index: Option<Text>,
@@ -123,7 +123,7 @@ pub enum Verb {
         term: Option<Text>,
         /// Only with the entry of this index.
         index: Option<Text>,
-        /// This many pass first.
+        /// The number of matching messages that pass before the action applies.
         skip: u64,
         /// Then the action applies to this many.
         count: Option<u64>,
@@ -143,7 +143,7 @@ pub enum Verb {
         /// Whether the step ends when the order does.
         #[serde(rename = "ground")]
         run_mode: RunMode,
-        /// Its name in conditions, where it goes on in the background.
+        /// The name of the order in conditions, if the order goes on in the background.
         name: Option<String>,
     },
     /// Edits what nodes that are down have stored.
@@ -196,7 +196,7 @@ pub enum Verb {
     Parallel(Vec<Vec<ScriptStep>>),
     /// The steps of a procedure, with its arguments.
     Call {
-        /// Its parameters and what they are bound to.
+        /// The parameters of the procedure, and what they are bound to.
         with: Vec<(String, Text)>,
         steps: Vec<ScriptStep>,
     },
@@ -265,10 +265,10 @@ pub struct TwinUse {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartExpect {
-    /// It answers.
+    /// The started node answers.
     #[default]
     Up,
-    /// It exits by itself.
+    /// The started node exits by itself.
     Refused,
     Any,
 }
@@ -315,10 +315,10 @@ pub enum Heal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum HeldAction {
-    /// They go on, and later ones pass.
+    /// The held messages are delivered, and later ones pass.
     Release,
     Discard,
-    /// They come once more.
+    /// The recorded messages are delivered once more.
     Replay,
 }
 
@@ -351,7 +351,7 @@ pub enum OrderUse {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OrderExpect {
-    /// It is carried out, or begun.
+    /// The order is carried out, or begun.
     #[default]
     Done,
     Refused,

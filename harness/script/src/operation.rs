@@ -17,7 +17,7 @@ pub struct StepOperation {
     /// Without `at`: the node that is asked first.
     #[serde(default, skip_serializing_if = "Via::is_any")]
     pub via: Via,
-    /// Its name in conditions.
+    /// The name of the operation in conditions.
     pub name: Option<String>,
     /// The expected outcome of the operation; anything if empty.
     pub expect: Vec<OpExpect>,
@@ -43,10 +43,10 @@ pub struct StepOperation {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Via {
-    /// It is sent at once.
+    /// The call is sent at once.
     #[default]
     Any,
-    /// It waits for a leader that can reach a majority, and begins there.
+    /// The call waits for a leader that can reach a majority, and begins there.
     Leader,
 }
 
@@ -61,9 +61,9 @@ impl Via {
 pub enum WriteUse {
     #[default]
     Plain,
-    /// It expires after this many milliseconds. That holds for a lock too.
+    /// The written value or the lock expires after the given number of milliseconds.
     Expiring(u64),
-    /// It takes effect only while a lock is held under the token that an operation was given.
+    /// The write takes effect only while a lock is held under the token that an operation was given.
     Fenced {
         /// The key of the lock.
         lock: String,
@@ -114,12 +114,12 @@ pub enum OpFunction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OpExpect {
-    /// It takes effect.
+    /// The operation takes effect.
     Ok,
-    /// It provably has none.
+    /// The operation provably has no effect.
     Failed,
     Unknown,
-    /// It is not answered for a while, and stays open.
+    /// The operation is not answered for a while, and stays open.
     Pending,
 }
 

@@ -38,7 +38,7 @@ pub struct Scene {
 
 #[derive(Clone, Debug)]
 pub struct ObservedNode {
-    /// Its answer; `None` if it did not answer.
+    /// The state that the node reported when it was asked; `None` if it did not answer.
     pub view: Option<View>,
     /// When it was asked for that; `None` if never.
     pub asked: Option<Nanos>,
@@ -71,12 +71,13 @@ impl Default for ObservedNode {
 pub struct OperationState {
     /// How it ended; `None` while it has not.
     pub outcome: Option<Outcome>,
-    /// Its last attempt ended without a definite answer, and it can be repeated.
+    /// Whether the operation's last attempt ended without a definite answer, and the operation can be
+    /// repeated.
     pub unanswered: bool,
 }
 
 impl OperationState {
-    /// Its reply, if it took effect and answered.
+    /// The reply to the operation, if it took effect and was answered.
     pub fn reply(&self) -> Option<&Reply> {
         match &self.outcome {
             Some(Outcome::Ok(reply)) => Some(reply),

@@ -52,7 +52,7 @@ pub(super) struct Candidate {
     pub(super) exposure_ns: u64,
     /// The places of the stalls in its failing runs, each with its lines.
     pub(super) stalls: BTreeMap<String, BTreeSet<String>>,
-    /// Its runs that have not ended.
+    /// The number of the draft's runs that have not ended.
     pub(super) open: u32,
     pub(super) example: Option<PathBuf>,
     /// Whether the reader or the host has refused it.
@@ -69,7 +69,7 @@ impl Candidate {
         self.rate.runs + self.open
     }
 
-    /// Its runs that did not show the violation.
+    /// The number of the draft's runs that did not show the violation.
     pub(super) fn misses(&self) -> u32 {
         self.rate.runs - self.rate.failed
     }

@@ -17,7 +17,7 @@ use suite::{FaultStep, FaultUse, Suite};
 use super::faults::{self, length_ns, needs_actor};
 use crate::replay::failover_ns;
 
-/// This many of the last kills before a violation are looked at.
+/// The number of kills, counting back from a violation, for which the nodes' last crash points are looked up.
 const KILLS: usize = 2;
 
 /// The last point that a node had come to when a fault killed it.

@@ -17,9 +17,9 @@ use super::kills::Hit;
 /// Why a draft is run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// Its run may watch the crash points, which slows writes down.
+    /// The draft is run for the search. The run may watch the crash points, which slows writes down.
     Search,
-    /// Its run is what `raftcheck run` would do.
+    /// The draft is run for a measurement, just as `raftcheck run` would run it.
     Measure,
 }
 
@@ -31,7 +31,7 @@ pub struct Outcome {
     pub took: Duration,
     /// For how long its faults went on, until the violation if there was one.
     pub exposure_ns: u64,
-    /// Its directory, if it has failed.
+    /// The directory of the run, if the run has failed.
     pub example: Option<PathBuf>,
     pub hits: Vec<Hit>,
     /// The places at which threads were stalled before the violation, each with its lines.
@@ -75,7 +75,7 @@ pub struct WorkerTrials<'w, 'a> {
 }
 
 impl<'w, 'a> WorkerTrials<'w, 'a> {
-    /// Their time counts from `start` on the clock of the workers.
+    /// Creates trials whose elapsed time counts from `start` on the clock of the workers.
     pub fn new(workers: &'w Workers<'a>, sought: &'w dyn Sought, start: Duration) -> Self {
         Self { workers, sought, start, open: Vec::new(), with_example: Vec::new() }
     }

@@ -161,7 +161,7 @@ impl ClaimedEvent {
         })
     }
 
-    /// Its name in suite files.
+    /// The name of the event in suite files.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(_, event)| *event == self).map_or("", |(name, _)| name)
     }
@@ -175,7 +175,7 @@ impl ProgressKind {
         ("elections", ProgressKind::Elections),
     ];
 
-    /// Its name in suite files.
+    /// The name of this kind of progress in suite files.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(_, progress)| *progress == self).map_or("", |(name, _)| name)
     }

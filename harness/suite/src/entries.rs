@@ -55,9 +55,9 @@ pub struct SystemEntry {
     pub failpoints: &'static [&'static str],
     /// The functions that a condition can use on it.
     pub tells: Vec<Function>,
-    /// Its protocol rules, where it has any.
+    /// The protocol rules of the system, if it has any.
     pub rules: Option<RuleBook>,
-    /// Its own default for `quiesce`, if it has one.
+    /// The system's own default for `quiesce`, if it has one.
     pub quiesce: Option<&'static str>,
     /// Makes it from its settings and rules.
     pub build: SystemBuilder,
@@ -98,7 +98,7 @@ pub enum EvidenceSource {
     FinalReads,
     /// Evidence that every run has.
     Any,
-    /// These events, in the traces of the nodes.
+    /// The events of the given kinds in the traces of the nodes.
     Trace(EventKinds),
     /// What the nodes report in their logs, their status or their assertions. The text says what a store file needs for it.
     Reports(&'static str),

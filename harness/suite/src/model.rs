@@ -209,7 +209,7 @@ impl FaultStep {
 }
 
 impl FaultPlan {
-    /// These steps, taken once.
+    /// A plan that takes `steps` once.
     pub fn of_steps(steps: Vec<FaultStep>) -> Self {
         Self {
             every_ns: (0, 0),

@@ -66,7 +66,7 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
     })
 }
 
-/// These words, and the store of this description under the name of its file.
+/// Adds the store of `description` to `vocabulary`, under the name of its file.
 pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: Description) -> Vocabulary {
     vocabulary
         .systems

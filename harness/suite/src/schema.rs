@@ -206,7 +206,8 @@ fn text() -> Value {
     json!({ "type": ["string", "number", "boolean"] })
 }
 
-/// These words; without quotes an editor takes some of them for a boolean or a number.
+/// The schema of a value that is one of the `allowed` words. Without quotes, an editor takes some of them for
+/// a boolean or a number, so the schema allows those values too.
 fn words<'w>(allowed: impl Iterator<Item = &'w str>) -> Value {
     let mut values = Vec::new();
     for word in allowed {

@@ -25,10 +25,11 @@ pub struct Baseline(pub(super) Profile);
 #[serde(rename_all = "kebab-case")]
 pub enum ChangeKind {
     Worse,
-    /// It is worse, but was not repeated.
+    /// The result is worse than the baseline, but was not repeated.
     Unconfirmed,
     NoLongerTested,
-    /// It looks worse, but another limit, a changed scenario or noise explains that.
+    /// The result looks worse than the baseline, but another outage limit, a changed scenario or noise
+    /// explains that.
     NotCounted,
     Better,
     /// The baseline has no verdict to compare it with.
@@ -117,7 +118,8 @@ impl Baseline {
         is_doubtful && cell.earlier_attempts.len() + 1 < ATTEMPTS
     }
 
-    /// It fails if the baseline has no column for one of the profile.
+    /// Compares `profile` with the baseline. Fails if a column of the profile has no counterpart in the
+    /// baseline.
     pub fn compare(&self, profile: &Profile) -> Result<Comparison, Failure> {
         let mut comparison = Comparison { is_part: profile.part.is_some(), ..Comparison::default() };
         for column in &profile.columns {

@@ -25,7 +25,8 @@ const CONSEQUENCES: [(&[&str], &[&[&str]]); 4] = [
 
 /// The violated checks of one row of a baseline.
 pub(super) struct KnownViolations<'a> {
-    /// Those of the whole column, because it is a matter of luck which run shows them.
+    /// The checks that were violated without a fault. They come from the whole column, because it is a matter
+    /// of luck which run shows them.
     without_fault: Vec<&'a str>,
     of_row: Vec<&'a str>,
 }

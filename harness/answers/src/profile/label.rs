@@ -16,7 +16,7 @@ pub struct Label {
     pub configuration: Option<Text>,
     /// The settings that the page shows in place of those of `--set`.
     pub show: Option<Vec<String>>,
-    /// It replaces the version that the store prints.
+    /// The version to show in place of the one that the store prints.
     pub version: Option<String>,
 }
 

@@ -50,7 +50,8 @@ pub fn read_all(paths: &[PathBuf]) -> Result<Vec<Saved>, Failure> {
     Ok(saved)
 }
 
-/// It fails if parts are duplicate or do not belong together.
+/// Merges the parts of one profile, or puts whole profiles side by side. Fails if parts are duplicates or do
+/// not belong together.
 pub fn merge(saved: Vec<Saved>) -> Result<Merged, Failure> {
     let (parts, wholes): (Vec<Saved>, Vec<Saved>) =
         saved.into_iter().partition(|one| one.profile.part.is_some());

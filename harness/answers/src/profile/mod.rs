@@ -189,7 +189,8 @@ impl Profile {
         self.cells().filter(|cell| cell.answer.is_none()).count()
     }
 
-    /// It is false for a part whose command has not got as far as looking at its stores.
+    /// Whether the profile has any columns. A part has none if its command has not got as far as looking at
+    /// its stores.
     pub fn is_planned(&self) -> bool {
         !self.columns.is_empty()
     }

@@ -37,7 +37,7 @@ pub enum Situation {
 
 /// The facts about one situation.
 pub struct Description {
-    /// Its name in results, and that of its rounds in `fault_patterns.yaml`.
+    /// The name of the situation in results, and the name of its rounds in `fault_patterns.yaml`.
     pub id: &'static str,
     /// What follows "a node that".
     pub phrase: &'static str,

@@ -22,7 +22,7 @@ pub(super) struct Known {
     pub(super) reference: FindingRef,
     /// What a run of the suite must test.
     pub(super) required: Required,
-    /// Its example in the newest result that lists it.
+    /// The example of the finding in the newest result that lists it.
     pub(super) finding: Option<Finding>,
     header: Header,
 }

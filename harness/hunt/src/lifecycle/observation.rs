@@ -55,7 +55,7 @@ pub(super) struct FindingRef {
 pub(super) enum Observed {
     /// A hunt has reported the finding. Its result or the header of its suite says so.
     Reported,
-    /// It has come back this often, and the command reports it under this id.
+    /// The finding has come back `count` times, and the command reports it under the id `found_as`.
     CameBack { found_as: String, count: u64 },
     /// A run of `shrink` or `replay` has shown it again.
     Reproduced,

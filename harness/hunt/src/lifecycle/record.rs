@@ -102,7 +102,7 @@ impl Record {
         !reviews.is_empty() && reviews.iter().all(is_closed)
     }
 
-    /// Those of these runs that no longer count, because all findings that they belong to are closed.
+    /// The runs among `runs` that no longer count, because all findings that they belong to are closed.
     pub fn closed_runs<'r>(&self, runs: &'r [PathBuf]) -> BTreeSet<&'r PathBuf> {
         let names: BTreeMap<String, &PathBuf> = runs.iter().map(|run| (run_name(run), run)).collect();
         let mut verdicts: BTreeMap<&PathBuf, bool> = BTreeMap::new();

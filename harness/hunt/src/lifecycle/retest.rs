@@ -52,7 +52,7 @@ pub struct Retests {
     /// The fingerprint of the store.
     store: String,
     pub(crate) started: Timestamp,
-    /// The same moment on a clock that never jumps.
+    /// The moment of `started` on the monotonic clock, which never jumps.
     start: Option<Instant>,
     known: Vec<Known>,
     /// The observations of earlier commands, and then those of this one.

@@ -11,18 +11,18 @@ use super::{FailureRate, Timestamp};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FindingState {
-    /// It was fixed, and fails again.
+    /// The finding was fixed, and fails again.
     BackAgain,
     StillFailing,
     New,
-    /// It did not fail, but the evidence is too weak to call it fixed.
+    /// The finding did not occur again, but the evidence is too weak to call it fixed.
     NotReproduced,
     Accepted,
     Fixed,
 }
 
 impl FindingState {
-    /// Its English name, which the headers of kept suites store.
+    /// The English name of the state, which the headers of kept suites store.
     pub fn words(self) -> &'static str {
         match self {
             Self::BackAgain => "back again",
@@ -98,9 +98,10 @@ pub struct Review {
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     CameBack,
-    /// Its suite has passed on a changed store, so it fails no result any more. It takes more passes to be fixed.
+    /// The finding's suite has passed on a changed store, so the finding no longer fails a result. It takes
+    /// more passes to count as fixed.
     Gone,
-    /// It did not come back, which proves nothing.
+    /// The finding did not come back, which proves nothing.
     #[default]
     NotSeen,
 }

@@ -108,7 +108,7 @@ impl Finding {
         lines
     }
 
-    /// Its ids, its files, and the command that comes next.
+    /// The lines that give the finding's ids, its files, and the command to run next.
     fn files(&self, language: Language) -> Vec<String> {
         let mut lines =
             Vec::from_iter(self.cause.iter().map(|cause| format!("id         {}", visible(&cause.id))));

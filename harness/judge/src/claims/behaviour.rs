@@ -79,7 +79,7 @@ pub(super) fn judge(
     }
 }
 
-/// That all traces were read and none of them holds it.
+/// The evidence that all traces were read and that none of them contains the claimed event.
 fn nothing(recorded: &RecordedRun) -> Evidence {
     let end = recorded.trace.events.last().map(|event| event.time);
     let what = format!("{} events, none of them meant", recorded.trace_events);

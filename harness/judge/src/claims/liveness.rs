@@ -20,7 +20,8 @@ use crate::evidence::RecordedRun;
 /// An outage of more than [`RARE_CALLS_NS`] needs this many calls. With fewer, it may be only the pause between two rare calls.
 const ATTEMPTS_MIN: u64 = 3;
 const RARE_CALLS_NS: u64 = 1_000_000_000;
-/// This many calls of one key do not all fail by chance, even if half of the clients ask a dead node.
+/// The fewest calls that an outage of a single key needs. That many calls do not all fail by chance, even if
+/// half of the clients ask a dead node.
 const KEY_ATTEMPTS_MIN: u64 = 16;
 /// After a pause of this length, the workload has given up a key.
 const KEY_PAUSE_NS: u64 = 3_000_000_000;

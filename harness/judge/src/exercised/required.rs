@@ -28,15 +28,15 @@ const VALUE_BYTES_DIVISOR: u64 = 4;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Required {
-    /// These checks must have examined something.
+    /// The checks that must have examined something.
     checks: BTreeSet<String>,
-    /// These checks must have a verdict, even if they had nothing to examine.
+    /// The checks that must have a verdict, even if they had nothing to examine.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     decided: BTreeSet<String>,
     /// A fault of each of these kinds must have taken effect.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     faults: BTreeSet<String>,
-    /// The same for these classes of faults. Each action of a store is a class.
+    /// A fault of each of these classes must have taken effect. Each action of a store is a class.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     classes: BTreeSet<String>,
     #[serde(skip_serializing_if = "is_default")]

@@ -70,7 +70,7 @@ pub struct Assertions {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FailedAssertion {
     pub message: String,
-    /// Its file and its line, if the store reports them.
+    /// The source file and line of the assertion, if the store reports them.
     pub location: Option<String>,
 }
 

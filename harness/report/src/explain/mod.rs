@@ -20,7 +20,8 @@ pub use sketch::{OperationBar, Sketch};
 pub use text::text;
 pub(crate) use text::when;
 
-/// As many operations of a counterexample as a person looks at: the last ones, where the contradiction comes out.
+/// The most operations of a counterexample that are shown, because a reader looks at no more. They are the
+/// last ones, where the contradiction appears.
 const SHOWN: usize = 40;
 
 /// What is needed to explain a verdict, beside the verdict itself.

@@ -21,7 +21,7 @@ pub struct Grid {
     pub sections: Vec<Section>,
     pub footnotes_title: String,
     pub footnotes: Vec<Footnote>,
-    /// They stand below the table.
+    /// The lists that are shown below the table.
     pub lists: Vec<List>,
 }
 
@@ -44,14 +44,14 @@ pub struct Summary {
 
 pub struct Statement {
     pub text: String,
-    /// It stands below the text, in small print.
+    /// The detail that is shown below `text`, in small print.
     pub detail: String,
     pub is_bad: bool,
 }
 
 pub struct Column {
     pub title: String,
-    /// They stand below the title, in small print.
+    /// The lines that are shown below the title, in small print.
     pub lines: Vec<String>,
 }
 

@@ -17,7 +17,8 @@ use super::{items, steps};
 use crate::explain::Actor;
 use crate::timeline::faults;
 
-/// This many rows are drawn. They are those nearest to the counterexample.
+/// The number of rows nearest to the counterexample that the diagram draws. Up to half as many rows of faults
+/// are drawn in addition.
 const ROWS: usize = 60;
 
 /// The diagram up to the last of these actors.

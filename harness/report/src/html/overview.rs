@@ -123,7 +123,8 @@ pub struct Cell {
 
 #[derive(Clone, Debug)]
 pub struct Run {
-    /// Its page, or its directory if it has none, from the folder of the overview on.
+    /// The path of the run's page, or of its directory if it has no page, relative to the folder of the
+    /// overview.
     pub link: PathBuf,
     pub seed: u64,
     pub exit: Exit,

@@ -66,7 +66,7 @@ impl Tone {
         }
     }
 
-    /// Its class in the style sheet.
+    /// The class of this tone in the style sheet.
     pub(super) fn class(self) -> &'static str {
         match self {
             Tone::Good => "good",
@@ -169,10 +169,10 @@ pub struct Item {
 /// How a bar looks; colour alone never carries the meaning. The numbers are known to the script.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BarShape {
-    /// It took effect.
+    /// The operation took effect.
     #[default]
     Ok = 0,
-    /// It provably had no effect.
+    /// The operation provably had no effect.
     Failed = 1,
     /// Nobody knows.
     Unknown = 2,

@@ -32,7 +32,7 @@ impl Made {
         Self { ops: (0..count).map(op).collect(), outcomes: (0..count).map(outcome).collect() }
     }
 
-    /// These, over and over, until there are this many.
+    /// A recording that repeats `ops` with their `outcomes` until it has `count` operations.
     fn recording(&self, count: usize, processes: usize) -> Recording {
         let mut recorder = Recorder::default();
         for at in 0..count {

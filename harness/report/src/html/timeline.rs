@@ -19,9 +19,9 @@ const GAPS: usize = 50;
 /// How an operation ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallEnd {
-    /// It took effect.
+    /// The operation took effect.
     Ok,
-    /// It provably had no effect.
+    /// The operation provably had no effect.
     Failed,
     /// Nobody knows.
     Unknown,

@@ -13,7 +13,8 @@ use crate::Style;
 
 /// Each of these sees only some of the wrong answers that `linearizable` sees.
 const NARROWER: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
-/// This many of the checks that are only counted are named too.
+/// The most checks that the summary line of the checks that held lists by name. If there are more, or if the
+/// run has a violation, the line only counts them.
 const NAMED_MAX: usize = 2;
 /// The short form says which share of wrong answers a check would have noticed only if the share is lower than this.
 const POWER_PERCENT_MIN: u64 = 50;

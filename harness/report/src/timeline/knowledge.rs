@@ -39,9 +39,9 @@ const TERSE_SHAPES_MAX: usize = 12;
 /// A node whose state may explain the violation.
 struct Witness<'t> {
     node: &'t str,
-    /// Its last restart before the violation.
+    /// The node's last restart before the violation.
     restart: Option<Nanos>,
-    /// Its last leadership that began before the violation.
+    /// The node's last leadership that began before the violation.
     leadership: Option<&'t RoleSpan>,
     /// When the first election of the cluster was over. The nodes knew nothing in that one, so it does not count.
     formed: Nanos,

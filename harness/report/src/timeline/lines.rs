@@ -44,7 +44,7 @@ pub enum LineClass {
     /// Clean runs print it too, or it is part of a stack trace.
     Usual,
     Unusual,
-    /// It fits a pattern of `events`.
+    /// The line matches a pattern of `events`.
     Event,
     /// A warning or an error that clean runs do not print.
     Warning,

@@ -15,7 +15,7 @@ use super::{Focus, LineKind, RunTimeline, SECOND, crash_message, message};
 const BURST: Nanos = SECOND / 10;
 /// A crash message is looked for among this many of the last lines of a process.
 const CRASH_LINES_MAX: usize = 2000;
-/// This many lines after a crash message are a crash report.
+/// The fewest lines after a crash message, not counting stack frames, that make a crash report.
 const REPORT_LINES_MIN: usize = 20;
 /// The reports of this many crashes are looked for.
 const REPORTS_MAX: usize = 64;

@@ -4,7 +4,7 @@ use rundir::crash_message::Alarm;
 pub(super) use rundir::crash_message::is_frame;
 use serde_json::Value as Json;
 
-/// This many characters of a message distinguish it from others.
+/// The length in bytes of the prefix that distinguishes a message from others, once its numbers are masked.
 const SHAPE_LENGTH: usize = 90;
 /// A logger names the level within this many words.
 const HEAD_WORDS: usize = 8;

@@ -49,7 +49,8 @@ impl Relevance {
 
 /// Rows with a lower score are shown only if the reader asks for more. It lies between `Routine` and `Minor`.
 pub(super) const SHOWN_FROM: i32 = 22;
-/// This many faults, this many leaders, and this many starts and exits have no penalty for crowding.
+/// The number of rows that have no penalty for crowding. It applies separately to faults, to leaders, and to
+/// starts and exits.
 pub(super) const UNCROWDED: usize = 5;
 /// What a line gains if its node takes part in the proof.
 pub(super) const PROOF_NODE_BONUS: i32 = 4;

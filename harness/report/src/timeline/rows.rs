@@ -26,7 +26,7 @@ const PROOF_HEAD: usize = 2;
 const PROOF_TAIL: usize = 6;
 /// The row of an exit names this many of the crash points before it.
 const POINTS_MAX: usize = 2;
-/// This many of the warnings after a power failure are searched for the names of the lost files.
+/// The most warnings after a power failure that are searched for the names of the lost files.
 const WARNINGS_MAX: usize = 500;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

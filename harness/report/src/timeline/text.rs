@@ -47,7 +47,7 @@ fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
 }
 
 impl Row {
-    /// Its lines, without its time.
+    /// The lines of the row, wrapped to fit `width`, without its time.
     pub(super) fn wrapped(&self, width: usize) -> Vec<String> {
         let (sign, most) = match self.kind {
             RowKind::Fault => ("!!", 3),

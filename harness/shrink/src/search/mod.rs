@@ -56,7 +56,8 @@ const RATE_LOSS_FACTOR: f64 = 2.0;
 struct Threshold {
     failures: u32,
     share: f64,
-    /// It is given up after this many runs without the violation. Each failure earns it one more.
+    /// The number of runs without the violation after which a draft is given up. Each failing run, up to
+    /// `failures` of them, allows one more.
     misses_max: u32,
 }
 

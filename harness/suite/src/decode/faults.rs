@@ -38,7 +38,7 @@ pub(crate) struct FaultsSection {
 }
 
 impl FaultsSection {
-    /// Those of a suite that cannot have any.
+    /// The faults section of a suite that cannot have any faults.
     pub(super) fn none() -> Self {
         Self { value: Some(None), given: SectionPresence::No, every: None }
     }

@@ -15,7 +15,7 @@ use crate::tree::{MapEntry, YamlNode, YamlValue};
 
 type Programs = BTreeMap<String, ProgramUse>;
 
-/// Both keys; `None` if one of them is wrong.
+/// Reads the keys `programs` and `program`. Returns `None` if one of them is wrong.
 pub(super) fn read(
     fields: &mut Fields<'_>,
     scope: &Scope,

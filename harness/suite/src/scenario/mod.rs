@@ -90,7 +90,7 @@ pub struct Situation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub sentence: Bilingual,
-    /// The same in a few words, if it belongs into the cell of a table.
+    /// The content of `sentence` in a few words, if it belongs in the cell of a table.
     pub brief: Option<Bilingual>,
 }
 
