@@ -38,6 +38,11 @@ impl WatchedCoverage {
         if programs.all(|program| program.is_stripped()) { Err(obstacle(&found)) } else { Ok(()) }
     }
 
+    /// Whether any program of the nodes has had functions to watch, be it a server or a tool.
+    pub fn had_breakpoints(&self) -> bool {
+        self.watch.had_breakpoints()
+    }
+
     pub fn result(&self) -> FunctionCoverage {
         self.watch.result()
     }

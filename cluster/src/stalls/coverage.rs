@@ -133,6 +133,10 @@ impl CoverageWatch {
         self.files().entry(file).and_modify(|file| file.loaded_by.extend(by));
     }
 
+    pub(crate) fn had_breakpoints(&self) -> bool {
+        self.files().values().any(|file| !file.functions.is_empty())
+    }
+
     /// The functions that it has watched.
     pub(crate) fn result(&self) -> FunctionCoverage {
         let mut all = FunctionCoverage::default();

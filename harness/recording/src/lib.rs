@@ -48,7 +48,9 @@ use audit::Auditor;
 use clock::RunClock;
 pub use clock::raw_now;
 use cluster::clock::NodeClock;
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace, StartError};
+use cluster::cluster::{
+    ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace, StartError, WatchedCoverage,
+};
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
@@ -67,6 +69,7 @@ use nix::sys::time::TimeValLike;
 use prober::Prober;
 use recorder::HistoryFile;
 use rundir::audit::START_FILES;
+use rundir::functions::NoCoverage;
 use rundir::layout::RunDir;
 use rundir::loads::Watch;
 use rundir::plan::{Packets, Plan, StartCopy};
@@ -209,8 +212,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     }
     written = written.and(audit.iter().try_for_each(|audit| audit.write(dir.path())));
     if let Some((coverage, at_start)) = coverage.zip(at_start) {
-        let watched = at_start.or(coverage.note_servers()).map(|()| coverage.result());
-        written = written.and(rundir::functions::write_of_run(dir.path(), &watched));
+        written = written.and(write_coverage(&dir, &coverage, at_start));
     }
     if is_complete && args.keep_running {
         keep(&cluster, outside).await?;
@@ -228,6 +230,19 @@ async fn run(args: &Args, outside: u32) -> Result {
     warn_of_troubles(&cluster);
     output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
     Ok(())
+}
+
+/// `at_start` says whether a server with functions was running when the cluster had started.
+fn write_coverage(
+    dir: &RunDir,
+    coverage: &WatchedCoverage,
+    at_start: std::result::Result<(), String>,
+) -> std::io::Result<()> {
+    let watched = match at_start.or(coverage.note_servers()) {
+        Ok(()) => Ok(coverage.result()),
+        Err(why) => Err(NoCoverage { why, had_breakpoints: coverage.had_breakpoints() }),
+    };
+    rundir::functions::write_of_run(dir.path(), &watched)
 }
 
 fn pace(plan: &Plan, clock: RunClock) -> Pace {

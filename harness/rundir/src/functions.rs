@@ -4,12 +4,21 @@ use std::path::Path;
 use std::{fs, io};
 
 pub use cluster::stalls::{FunctionCoverage, FunctionGroup};
+use serde::{Deserialize, Serialize};
 use util::files;
 
 const FILE: &str = "functions.json";
 
 /// The coverage of a run, or why its programs have no functions.
-pub type Watched = Result<FunctionCoverage, String>;
+pub type Watched = Result<FunctionCoverage, NoCoverage>;
+
+/// A run in which no server with functions was seen.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct NoCoverage {
+    pub why: String,
+    /// Whether any function has had a breakpoint all the same, for example in a server that crashed before it was seen.
+    pub had_breakpoints: bool,
+}
 
 pub fn write_of_run(run: &Path, watched: &Watched) -> io::Result<()> {
     files::replace(&run.join(FILE), &serde_json::to_vec(watched)?)

@@ -33,10 +33,6 @@ impl FindingState {
             Self::Fixed => "fixed",
         }
     }
-
-    pub fn is_failing(self) -> bool {
-        matches!(self, Self::BackAgain | Self::StillFailing | Self::New)
-    }
 }
 
 /// A known finding, as the newest command has seen it.

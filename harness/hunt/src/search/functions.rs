@@ -121,14 +121,15 @@ impl Hunt<'_> {
         let Some((watched, file)) = watched.zip(self.breakpoints.file.as_ref()) else { return Vec::new() };
         let new = self.state().summary.functions.add(watched.clone().unwrap_or_default());
         let (_, all) = self.state().summary.functions.share();
+        let had_no_breakpoints = watched.as_ref().is_err_and(|none| !none.had_breakpoints);
         if all > FUNCTIONS_MAX
             && !are_requested(self.search)
             && self.search.subject.faults == FaultSource::Patterns
         {
             self.give_up_functions(Some(TOO_LARGE.to_owned()));
-        } else if all == 0 && !have_nodes_failed(judged) {
+        } else if all == 0 && (had_no_breakpoints || !have_nodes_failed(judged)) {
             self.breakpoints.has_none.set(true);
-            self.give_up_functions(watched.err());
+            self.give_up_functions(watched.err().map(|none| none.why));
         } else if !new.is_empty() {
             // Without the file, later episodes only have more breakpoints.
             let _ = functions::write_covered(file, &self.state().summary.functions);
