@@ -61,7 +61,11 @@ impl Forms<'_> {
             plan.steps.splice(..0, stalls.clone().take(1).cloned());
         }
         let has_named_place = crate::faults::uses(suite).any(|used| stalls::named_places(used).is_some());
-        if has_named_place { forms.iter().map(stalls::prolonged).collect() } else { forms }
+        if has_named_place {
+            forms.iter().map(|form| stalls::prolonged(form, stalls::DURATION_NS_MIN)).collect()
+        } else {
+            forms
+        }
     }
 
     /// The draft without one class of faults. A varied setting counts as a class of its own.

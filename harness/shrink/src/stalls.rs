@@ -49,13 +49,13 @@ pub fn moved_to(suite: &Suite, places: &[&str]) -> Suite {
     })
 }
 
-/// The suite with enough turns and time for a race to show in nearly every run.
-pub(super) fn prolonged(suite: &Suite) -> Suite {
-    let factor = DURATION_NS_MIN.div_ceil(suite.duration_ns.max(1));
-    let mut longer = Suite { duration_ns: suite.duration_ns.max(DURATION_NS_MIN), ..suite.clone() };
+/// The suite with enough turns and time to last this long.
+pub(super) fn prolonged(suite: &Suite, duration_ns: u64) -> Suite {
+    let mut longer = Suite { duration_ns: suite.duration_ns.max(duration_ns), ..suite.clone() };
     if let Some(plan) = &mut longer.faults {
-        plan.repeat =
-            (u64::from(plan.repeat).saturating_mul(factor).min(TURNS_MAX.into()) as u32).max(plan.repeat);
+        let delay = |step: &FaultStep| if let FaultStep::Delay(ns) = step { *ns } else { 0 };
+        let turn_ns = plan.steps.iter().map(delay).fold(1, u64::saturating_add);
+        plan.repeat = (duration_ns.div_ceil(turn_ns).min(TURNS_MAX.into()) as u32).max(plan.repeat);
     }
     longer
 }

@@ -84,8 +84,7 @@ impl Draft<'_> {
     /// The stalls begin in the first turn, and last until the final healing.
     ///
     /// A race either leaves damage on the disk, which shows after a crash, or gives a wrong answer at once. The first kind needs
-    /// writes that nobody overwrites. The second needs calls on the same key, but many clients can also hide it: the next write may
-    /// repair the damage, or make each read wait for the stalled thread.
+    /// writes that nobody overwrites. The second needs calls on the same key, of few clients or of many.
     fn of_stalls(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
         let stalls = self.expand("$stall-thread")?;
         let crashes = if self.random.random() { self.expand("$crash-under-stalls") } else { None };
@@ -93,12 +92,10 @@ impl Draft<'_> {
         let steps = crashes.or_else(|| self.expand("$calm-under-stalls"))?;
         self.suite.duration_ns = self.failovers(self.options.stalls_failovers);
         self.let_clients_race();
-        if self.lease_times.is_none() && self.random.random_ratio(2, 3) {
-            let workload = &mut self.suite.workload;
-            match workload.settings.0.get_mut("write-once") {
+        if self.random.random_ratio(2, 3) {
+            match self.suite.workload.settings.0.get_mut("write-once") {
                 Some(share) if has_crashes => *share = Param::Number(options.write_once_share),
-                Some(share) => (*share, workload.clients) = (Param::Number(0.0), workload.clients.min(3)),
-                None => {}
+                _ => self.suite = super::plain::with_few_clients(&self.suite),
             }
         }
         Some(self.in_turns(FaultPlan::of_steps([stalls, steps].concat()), self.options.stalls_turns))

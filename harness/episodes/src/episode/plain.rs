@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use checker::params::Param;
 use nemesis::faults::STALL_THREAD;
 use nemesis::traits::{self, ACTION};
 use rand::SeedableRng;
@@ -67,6 +68,19 @@ pub fn with_stalls(subject: &Subject, suite: &Suite, banned: &[String]) -> Optio
     };
     suite.faults.as_mut()?.steps.splice(..0, stalls);
     Some(suite)
+}
+
+/// The suite with two clients on one key. Many clients can hide a race: the next write may repair the damage, or make each read
+/// wait for the stalled thread. Only a workload of registers is changed.
+pub fn with_few_clients(suite: &Suite) -> Suite {
+    let mut suite = suite.clone();
+    let workload = &mut suite.workload;
+    if let Some(share) = workload.settings.0.get_mut("write-once") {
+        *share = Param::Number(0.0);
+        workload.settings.0.insert("keys".to_owned(), Param::Count(1));
+        workload.clients = workload.clients.min(2);
+    }
+    suite
 }
 
 impl Draft<'_> {

@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use episodes::episode::plain;
 use suite::Suite;
 use util::exit::Failure;
 
@@ -18,6 +19,8 @@ const RANDOM_STALL_RUNS: u32 = 4;
 /// The runs that screen one of many places, and the most places or lines that are screened.
 const SCREENING_RUNS: u32 = 2;
 const PLACES_MAX: usize = 12;
+/// The shortest run that screens a place. The recorded run may have failed early by luck.
+const SCREENING_NS: u64 = stalls::DURATION_NS_MIN / 3;
 /// A stall under a lock makes threads queue up, and so helps a race elsewhere. Few runs cannot tell that from the true place.
 const FINALISTS: usize = 2;
 /// The runs with and without stalls that show whether they are needed.
@@ -72,8 +75,9 @@ impl Search<'_> {
             return Ok(false);
         }
         let places = Vec::from_iter(places.iter().map(String::as_str).take(PLACES_MAX));
-        let finalists = self.screen(suite, &places, SCREENING_RUNS).await?.into_iter().take(FINALISTS);
-        let suite = &stalls::prolonged(suite);
+        let (suite, best) = self.screen_with_any_clients(suite, &places).await?;
+        let finalists = best.into_iter().take(FINALISTS);
+        let suite = &stalls::prolonged(&suite, stalls::DURATION_NS_MIN);
         let mut suites = Vec::from_iter(finalists.map(|place| stalls::moved_to(suite, &[place])));
         if suites.is_empty() {
             // Some races need a thread at each of two places.
@@ -105,7 +109,7 @@ impl Search<'_> {
         }
         let (suite, lines) = (draft.suite.clone(), Vec::from_iter(stalls.values().flatten().cloned()));
         let lines = Vec::from_iter(lines.iter().map(String::as_str).take(PLACES_MAX));
-        let Some(&line) = self.screen(&suite, &lines, 1).await?.first() else { return Ok(()) };
+        let Some(&line) = self.screen(&suite, &lines, 1).await?.0.first() else { return Ok(()) };
         let number = self.table.fresh("a stall at one line", stalls::moved_to(&suite, &[line]).into());
         self.table.sample(Purpose::Search, &[number], SCREENING_RUNS).await?;
         if let Some(goal) = self.goal.as_mut().filter(|_| self.table.candidates[number].rate.always_fails()) {
@@ -114,28 +118,41 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Tries each place alone. Returns those that fail most often, the one that fails soonest first.
+    /// Screens the places with the clients of the suite, and then with few clients unless a place has always failed. Returns the
+    /// better suite, and its best places.
+    async fn screen_with_any_clients<'p>(
+        &mut self,
+        suite: &Suite,
+        places: &[&'p str],
+    ) -> Result<(Suite, Vec<&'p str>), Failure> {
+        let usual = stalls::prolonged(suite, SCREENING_NS);
+        let few = plain::with_few_clients(&usual);
+        let (best, failures) = self.screen(&usual, places, SCREENING_RUNS).await?;
+        if failures < SCREENING_RUNS && few != usual {
+            let (best_with_few, failures_with_few) = self.screen(&few, places, SCREENING_RUNS).await?;
+            if failures_with_few > failures {
+                return Ok((few, best_with_few));
+            }
+        }
+        Ok((usual, best))
+    }
+
+    /// Tries each place alone. Returns those that fail most often, the one that fails soonest first, and their number of failures.
     async fn screen<'p>(
         &mut self,
         suite: &Suite,
         places: &[&'p str],
         runs: u32,
-    ) -> Result<Vec<&'p str>, Failure> {
-        if places.len() < 2 {
-            return Ok(places.to_vec());
-        }
+    ) -> Result<(Vec<&'p str>, u32), Failure> {
         let alone = places.iter().map(|place| stalls::moved_to(suite, &[place])).collect();
         let numbers = self.enter("a stall at one place", alone);
         self.table.sample(Purpose::Search, &numbers, runs).await?;
         let mut tried =
             Vec::from_iter(numbers.iter().map(|number| &self.table.candidates[*number]).zip(places));
         tried.sort_by_key(|(candidate, _)| rank(candidate));
-        let most = tried[0].0.rate.failed.max(1);
-        Ok(tried
-            .into_iter()
-            .filter(|(candidate, _)| candidate.rate.failed == most)
-            .map(|(_, place)| *place)
-            .collect())
+        let most = tried.first().map_or(0, |(best, _)| best.rate.failed);
+        tried.retain(|(candidate, _)| candidate.rate.failed == most.max(1));
+        Ok((tried.into_iter().map(|(_, place)| *place).collect(), most))
     }
 
     /// The numbers of new candidates for these suites.
