@@ -58,6 +58,9 @@ pub struct Guide {
     pub introduced_workload: Option<String>,
     /// Whether it must have a workload with values from empty to large, if there is one.
     pub has_sized_values: bool,
+    /// Whether many clients work on few keys at the full rate, at first without any fault. At the usual rate, two updates of
+    /// a key seldom overlap on a store with slow timers.
+    pub has_racing_clients: bool,
     /// Which fault pattern comes first. `None` leaves that to the seed.
     pub pattern_turn: Option<u64>,
     /// The pairs of a moment and a fault that are not new.
@@ -138,6 +141,10 @@ fn candidate(
     let mut plan = draft.faults(guide, seed, options)?;
     if matches!(guide.start, Start::ManyKeys) {
         plan.steps.splice(..0, draft.expand("$long-absence").unwrap_or_default());
+    }
+    if guide.has_racing_clients && subject.faults == FaultSource::Patterns {
+        draft.let_clients_race();
+        plan.steps.splice(..0, draft.expand("$plain-calm").unwrap_or_default());
     }
     draft.add_upgrades(&mut plan.steps);
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
@@ -337,7 +344,10 @@ impl<'a> Draft<'a> {
             .and_modify(|count| *count = Param::Count(keys));
         if self.subject.faults != FaultSource::Mix {
             let has_sizes = guide.has_sized_values || self.chance(self.options.value_sizes.share);
-            if has_sizes && guide.maintenance.is_none_or(Maintenance::takes_large_values) {
+            if has_sizes
+                && !guide.has_racing_clients
+                && guide.maintenance.is_none_or(Maintenance::takes_large_values)
+            {
                 self.subject.value_range.draw(
                     &mut self.suite,
                     self.subject,

@@ -152,6 +152,7 @@ impl Cause {
                 !self.needs.is_disjoint(&other.needs)
                     && !self.needs_more_than(other)
                     && !self.would_hide_loss(other)
+                    && !self.differs_by_a_crash(other)
             }
         };
         self.has_symptom_of(other) && (self.is_distinctive || shares_faults)
@@ -172,6 +173,21 @@ impl Cause {
                 && class != FaultClass::STALL.id
                 && !other.needs.contains(class)
         })
+    }
+
+    /// Whether only one of the two came after a crash, and each has a class of faults that the other lacks.
+    ///
+    /// Nearly every episode has a bad network or a snapshot, so one shared class says little. A bug in the recovery and a bug in
+    /// the replication would otherwise become one finding, whose id has only that class. If the shared class is in fact enough,
+    /// the two join as soon as the reducer has dropped the other classes from one of them.
+    fn differs_by_a_crash(&self, other: &Cause) -> bool {
+        let has_crash = |cause: &Cause| {
+            [FaultClass::KILL, FaultClass::POWER_FAILURE].iter().any(|class| cause.needs.contains(class.id))
+        };
+        let has_own_class = |cause: &Cause, other: &Cause| {
+            cause.needs.difference(&other.needs).any(|class| class != FaultClass::STALL.id)
+        };
+        has_crash(self) != has_crash(other) && has_own_class(self, other) && has_own_class(other, self)
     }
 
     /// Whether `other` shows a worse loss than this, after a fault that can do that by itself.

@@ -94,6 +94,18 @@ fn occurrences_are_one_finding_if_they_share_a_crash_message_or_a_fault_class() 
 }
 
 #[test]
+fn a_loss_after_a_crash_and_one_without_stay_apart_until_their_shared_class_is_enough() {
+    let after = |classes: &[&str]| finding("wrong-value", classes, "register");
+    let mut occurrences = vec![after(&["kill", "take-snapshot"]), after(&["network", "take-snapshot"])];
+    assert_eq!(
+        counts(&dedup::findings_of(occurrences.clone())),
+        ["1 wrong-value+kill+take-snapshot", "1 wrong-value+network+take-snapshot"]
+    );
+    occurrences[1] = after(&["take-snapshot"]);
+    assert_eq!(counts(&dedup::findings_of(occurrences)), ["2 wrong-value+take-snapshot"]);
+}
+
+#[test]
 fn a_star_accepts_no_crash_and_nothing_that_needs_no_fault() {
     assert!(covers("*+failover", "log-order+failover") && covers("log-order+*", "log-order+kill+pause"));
     assert!(!covers("*+failover", "log-order+kill") && !covers("log-order+*", "recovers+kill"));

@@ -20,6 +20,8 @@ use crate::steering;
 
 /// Keeps the random numbers of the guide apart from those of the episode.
 const GUIDE_SEED: u64 = 0x67_7569_6465;
+/// One in this many episodes with a fault pattern has racing clients. Their calls cost several times the usual processor time.
+const RACING_CLIENTS_EVERY: usize = 4;
 
 /// The choices so far.
 #[derive(Default)]
@@ -82,6 +84,7 @@ impl Hunt<'_> {
                 // One early episode has values of all sizes. The others get them by chance.
                 guide.has_sized_values =
                     subject.value_range != Default::default() && !self.choices.borrow().has_sized_values;
+                guide.has_racing_clients = !guide.has_sized_values && turn % RACING_CLIENTS_EVERY == 1;
             }
             Strategy::GrownClusters => {
                 guide.start = Start::grown(turn, &self.state().reuse, &subject)?;
