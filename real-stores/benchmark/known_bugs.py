@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 BUGS = Path(__file__).with_name("bugs.toml")
-PATTERNS = ("weight", "symptom", "point", "workload")
+PATTERNS = ("weight", "symptom", "point", "workload", "anomaly")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 STALL = "stall-thread"
 
@@ -24,6 +24,7 @@ class Group:
     proven_needs: tuple[str, ...]
     point: str
     workload: str
+    anomaly: str
     seconds: float
     directory: str
     # The id of the finding that the hunt has merged it into, or else its own.
@@ -42,6 +43,7 @@ class Group:
             proven_needs=tuple(cause.get("proven_needs", [])),
             point=cause.get("point") or "",
             workload="; ".join(cause["workloads"]),
+            anomaly=cause.get("anomaly") or "",
             seconds=float(cause["first_after_seconds"]),
             directory=finding["directory"],
             reported_as=(merged_into or finding)["cause"]["id"],
