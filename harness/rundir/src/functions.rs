@@ -16,7 +16,7 @@ pub type Watched = Result<FunctionCoverage, NoCoverage>;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct NoCoverage {
     pub why: String,
-    /// Whether any function has had a breakpoint all the same, for example in a server that crashed before it was seen.
+    /// Whether any function has had a breakpoint anyway, for example in a server that crashed before it was seen.
     pub had_breakpoints: bool,
 }
 

@@ -60,7 +60,7 @@ pub(super) fn prolonged(suite: &Suite, duration_ns: u64) -> Suite {
     longer
 }
 
-/// The suite whose threads are held for longer, but not for so long that a stall would cause a failover.
+/// The suite with longer stalls. They stay well below the failover time, so that none causes an election.
 pub(super) fn with_longer_hold(suite: &Suite) -> Suite {
     let hold_max = episodes::fault_patterns::round(0.3 * crate::replay::failover_ns(suite) as f64);
     faults::rebuilt(suite, &mut |_, used| {

@@ -20,7 +20,7 @@ use crate::steering;
 
 /// Keeps the random numbers of the guide apart from those of the episode.
 const GUIDE_SEED: u64 = 0x67_7569_6465;
-/// One in this many episodes with a fault pattern has racing clients. Their calls cost several times the usual processor time.
+/// One in this many episodes with a fault pattern has racing clients. More would leave less processor time for other clusters.
 const RACING_CLIENTS_EVERY: usize = 4;
 
 /// The choices so far.
