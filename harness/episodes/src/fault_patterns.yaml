@@ -34,7 +34,9 @@ unreplicated-tail:
   # The leader is frozen while it is replaced, and wakes up where only clients reach it.
   - "partition: { shape: isolate, target: actor }; wait: 0.01..0.1T; pause: { target: actor, limit: none }; after: elected; after: write; heal: pause;
     wait: 0.05..0.3T; $the-fault; $ending"
-log-repaired: ["$replace-leader; $heal-links; <wait: 0.05..0.3T|wait: 0.3..1.2T|after: truncate>; $the-fault; $ending"]
+log-repaired:
+  - "$replace-leader; $heal-links; <wait: 0.05..0.3T|wait: 0.3..1.2T|after: truncate>; $the-fault; $ending"
+  - "$repair-by-snapshot; $the-fault; $ending"
 voted:
   - "$lose-leader; wait: <vote|vote|campaign>; $the-fault; wait: 0.5..1T; $ending"
   # Two candidates cannot reach each other, so both ask the node between them.
@@ -64,6 +66,8 @@ cut-off-leader:
   - "partition: { shape: split, target: $minority }"
   - "<partition: { shape: one-way,|hold-traffic: {> target: actor, direction: outgoing }"
 replace-leader: ["$cut-off-leader; after: elected; after: write"]
+# The new leader compacts its log, so a snapshot has to replace the old leader's uncommitted entries. Stores have separate code for that.
+repair-by-snapshot: ["$replace-leader; wait: 0.3..1T; take-snapshot: { target: all }; wait: 0.2T; $heal-links; wait: 0.5..1.2T"]
 lose-leader: [$cut-off-leader, $cut-off-leader, "<kill|pause>: { target: actor, limit: none, for: 1.2..2T }"]
 until-replaced: ["wait: 0.7..1T; after: write; wait: 0.1..0.3T"]
 cut-off-node: ["<partition: { shape: isolate,|partition: { shape: isolate,|hold-traffic: { direction: incoming,> target: $node }"]
@@ -173,6 +177,7 @@ pattern:
   # Snapshots are late or come twice, and nodes crash in them.
   - "$bad-snapshots; wait: <leader|ack>; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$fault|$leader-failure>"
   - "$replayed-snapshots; wait: ack; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
+  - "$wait-for-leader; $repair-by-snapshot"
   - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: all }; wait: <0.02..0.15T|snapshot>; <$crash|$crash-many>"
   - "wait: <leader|ack>; $crash-in-snapshot; wait: 0.1T; <$fault-elsewhere|>"
   - "wait: <leader|ack>; $crash-at; <$fault-elsewhere|>"
@@ -289,6 +294,7 @@ activity:
   - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T"
   - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T; take-snapshot: { target: all }; wait: 0.3..0.6T"
   - "wait: ack; $isolate; wait: 0.5..1T; take-snapshot: { target: others }; wait: healed; wait: 0.5T"
+  - "$wait-for-leader; $repair-by-snapshot"
 operator-activity: ["wait: write; $store-action; wait: 0.3..1T"]
 restart: ["wait: <write|leader>; kill: { target: actor, limit: none, for: <0.01|0.5..2>T }; wait: restart; wait: 0.5..1T"]
 restart-all: ["wait: write; kill: { target: all, limit: none, for: 0.01T }; wait: restart; wait: 1T"]
