@@ -1,6 +1,6 @@
 //! Small replicated stores of other designs than plain Raft. Each is one file, and runs as a real process with a disk.
 //!
-//! Read `node` first. `docs/designs.md` compares them, and `tests/live/designs.rs` of the workspace tests them.
+//! Read `node` first. `docs/raft/designs.md` compares them, and `tests/live/designs.rs` of the workspace tests them.
 //! They are made for short experiments: none compacts its log or changes its members.
 
 mod byzantine;

@@ -3,7 +3,7 @@
 //! Invariant: the lines of one step are one `write(2)` to a file opened with `O_APPEND`, done before that step can be seen by
 //! anybody else, and the times of the lines never go backwards. A line that cannot be written stops the node: a trace with
 //! a hole would accuse it falsely or hide what it did.
-//! Format: docs/trace.md.
+//! Format: docs/reference/trace.md.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};

@@ -43,7 +43,7 @@ def needs(group: Group) -> str:
 
 def report(bug: Bug) -> str:
     if bug.draft and not bug.report:
-        return f"no report known, [draft](../real-stores/reports/{bug.draft}.md)"
+        return f"no report known, [draft](../../real-stores/reports/{bug.draft}.md)"
     if not bug.report:
         return "by design" if bug.by_design else "no report known"
     label = re.sub(r".*/([^/]+)/(?:issues|pull)/(\d+)$", r"\1#\2", bug.report).rsplit("/", 1)[-1]

@@ -18,7 +18,7 @@ from known_bugs import Group
 from table import Result, Score, report
 
 STORES = Path(__file__).resolve().parents[1]
-PAGE = STORES.parent / "docs/track-record.md"
+PAGE = STORES.parent / "docs/evidence/track-record.md"
 TEXT = """
 subject = [
   { store = "kv", version = "1", source = "pip", packages = ["kv"], program = "{prefix}/bin/kv" },
@@ -109,7 +109,7 @@ class Table(unittest.TestCase):
             "| kv 1 | Lost. | kill at `write log` | 1 min 15 s, rounds | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
             "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s, rounds | - | by design |",
             "### Not found",
-            "* kv 1: Hidden. (no report known, [draft](../real-stores/reports/hidden.md))",
+            "* kv 1: Hidden. (no report known, [draft](../../real-stores/reports/hidden.md))",
             "* kv-1: `odd` (wrong-answer; no fault), in `runs/1`",
             "* kv-1: hunted for 10 min, 40 episodes, 9 faults, 3 findings",
             "* rounds: 1 bug in 75 % of the time",

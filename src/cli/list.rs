@@ -171,7 +171,7 @@ fn store_keys() -> Vec<Item> {
     let item = |(name, key): (&String, &serde_json::Value)| {
         let summary = key["description"].as_str().unwrap_or_default().to_owned();
         Item {
-            page: fit(&format!("{name}\n  {summary}\n  See docs/stores.md.\n")),
+            page: fit(&format!("{name}\n  {summary}\n  See docs/start/your-store.md.\n")),
             name: name.clone(),
             summary,
         }
@@ -185,7 +185,7 @@ fn carried_suite(suite: BuiltinSuite) -> Item {
 
 /// Something of which there is no more to say than a sentence.
 fn sentence(name: &str, summary: &str) -> Item {
-    let page = fit(&format!("{name}\n  {summary}\n  See docs/steps.md.\n"));
+    let page = fit(&format!("{name}\n  {summary}\n  See docs/reference/steps.md.\n"));
     Item { name: name.to_owned(), summary: summary.to_owned(), page }
 }
 

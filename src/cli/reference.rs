@@ -1,7 +1,7 @@
 //! The reference of the faults as a Markdown page, from the files that implement them.
 //!
 //! Invariant: nothing about a single fault is written here; a fault that is added is on the page. A test compares
-//! `docs/faults-reference.md` with it.
+//! `docs/reference/fault-settings.md` with it.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

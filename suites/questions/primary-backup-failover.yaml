@@ -15,11 +15,11 @@ question:
     en: |
       Semi-synchronous replication alone is not enough. The promotion must also find the backup that has the
       write.
-      In a database, an external tool does the promotion and the fencing. Raft has both built in. docs/designs.md
+      In a database, an external tool does the promotion and the fencing. Raft has both built in. docs/raft/designs.md
       compares more faults.
     zh: |
       光有半同步还不够：提升新主时必须找到有这次写的那个副本。
-      数据库靠外部工具完成提升和隔离，Raft 把两者都放在协议里。更多故障的对比见 docs/designs.md。
+      数据库靠外部工具完成提升和隔离，Raft 把两者都放在协议里。更多故障的对比见 docs/raft/designs.md。
   sources: ["paper 5.4"]
 system: { use: "${{ store }}", nodes: 3, data: memory, rules: { election_timer: manual } }
 procedures:

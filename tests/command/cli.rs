@@ -57,7 +57,7 @@ fn every_list_has_entries_and_every_entry_a_page() {
 /// `UPDATE=1` rewrites the page.
 #[test]
 fn the_reference_of_the_faults_is_what_the_program_says() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/faults-reference.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/fault-settings.md");
     let said = typed(&["list", "faults", "--markdown"]).exits(0).stdout;
     for fault in names("faults") {
         assert!(said.contains(&format!("\n## {fault}\n")), "{fault} is missing");
@@ -66,7 +66,7 @@ fn the_reference_of_the_faults_is_what_the_program_says() {
         std::fs::write(path, said).unwrap();
     } else {
         let page = std::fs::read_to_string(path).unwrap();
-        let advice = "docs/faults-reference.md is out of date: run `UPDATE=1 cargo test --workspace --test command reference_of_the_faults`";
+        let advice = "docs/reference/fault-settings.md is out of date: run `UPDATE=1 cargo test --workspace --test command reference_of_the_faults`";
         assert!(page == said, "{advice}");
     }
     typed(&["list", "rules", "--markdown"]).exits(USAGE).complains("--markdown is for `faults`");

@@ -22,7 +22,7 @@ fn a_wrong_switch_is_refused_before_anything_starts() {
 
 #[test]
 fn the_docs_name_every_switch_and_value() {
-    let page = include_str!("../../docs/designs.md");
+    let page = include_str!("../../docs/raft/designs.md");
     for switch in designs::ALL.iter().flat_map(|design| design.switches) {
         let row = format!("`{}`: {}", switch.name, switch.values.join(", "));
         assert!(page.contains(&row), "{row}");

@@ -1,7 +1,7 @@
 //! The tests of the built program that start nodes or a browser: `cargo test --workspace --test live`.
 //!
 //! Invariant: the tests share a process and a machine. So a test changes nothing of its process, such as its environment or its
-//! signals, and knows its processes by descent or by a marker. `docs/testing.md` has the rules that keep luck out of them.
+//! signals, and knows its processes by descent or by a marker. `docs/internals/testing.md` has the rules that keep luck out of them.
 
 // This `#[test]` takes the place of the built-in one, whose runner cannot report that a test was skipped.
 #[macro_use(test, cases)]

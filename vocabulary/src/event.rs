@@ -52,7 +52,7 @@ pub struct EventKinds(u32);
 
 impl EventKinds {
     pub const NONE: Self = Self(0);
-    /// The kinds that a trace can hold (`docs/trace.md`).
+    /// The kinds that a trace can hold (`docs/reference/trace.md`).
     pub const TRACED: Self = Self((1 << EventKind::Exit as u32) - 1);
 
     pub const fn of(mut kinds: &[EventKind]) -> Self {

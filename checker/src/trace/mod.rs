@@ -1,6 +1,6 @@
 //! The nodes' own reports: the traces of all nodes of a run, merged.
 //!
-//! The lines are described in `docs/trace.md`. Invariant: the events of one node stand in the order in which it wrote
+//! The lines are described in `docs/reference/trace.md`. Invariant: the events of one node stand in the order in which it wrote
 //! them; between nodes they are merged by time, which is good enough to read, and on which no property relies.
 //! [`logs`] rebuilds from them what each node had in its log at any event. Those of a long run are [read] into a
 //! [`PackedTrace`], which is what the properties are judged from.

@@ -1,4 +1,4 @@
-//! Drive the faults of `raftcheck up` from your own tests, and record their calls. `docs/own-tests.md` has an example.
+//! Drive the faults of `raftcheck up` from your own tests, and record their calls. `docs/guides/own-tests.md` has an example.
 //!
 //! Invariant: a call is recorded before it is sent. Its outcome is unknown unless you report another one.
 

@@ -135,7 +135,7 @@ impl<N> NodeEvent<N> {
         })
     }
 
-    /// The value of a field as a condition writes it (`docs/steps.md`).
+    /// The value of a field as a condition writes it (`docs/reference/steps.md`).
     pub fn field(&self, name: &str) -> Option<String> {
         let text = |value: &Json| match value {
             Json::String(text) => text.clone(),

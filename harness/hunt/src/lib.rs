@@ -1,4 +1,4 @@
-//! Finds violations that nobody has described, and tracks them until they are fixed. See `docs/hunting.md`.
+//! Finds violations that nobody has described, and tracks them until they are fixed. See `docs/reference/hunts.md`.
 //!
 //! The crate `episodes` draws and runs the short suites of a hunt. Invariant: every result is the text of an ordinary suite, and
 //! goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.

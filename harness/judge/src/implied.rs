@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn the_page_has_the_table() {
-        let page = include_str!("../../../docs/suites.md");
+        let page = include_str!("../../../docs/reference/suites.md");
         for (first, _, with) in TABLE {
             let row = page.lines().find(|line| line.starts_with(&format!("| `{first}` |")));
             let row = row.unwrap_or_else(|| panic!("the page has no row of {first}"));

@@ -1,6 +1,6 @@
 //! The records of a run directory. The recording process writes them, and the judge and the reports read them.
 //!
-//! Invariant: these types are a stored format (`docs/compatibility.md`). A new field needs a default. Histories and traces have
+//! Invariant: these types are a stored format (`docs/reference/compatibility.md`). A new field needs a default. Histories and traces have
 //! their types in `checker`, and the ledger has its types in `nemesis`.
 
 pub mod audit;

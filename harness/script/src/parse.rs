@@ -394,7 +394,7 @@ impl Parser {
                     "read it in a step before, `- get: { key: k, as: r }`, and ask for `reply(r)`"
                 }
                 _ => {
-                    "functions are listed in docs/steps.md: `role(n1)`, `term(n1)`, `commit(n1)`, `acked(w)`..."
+                    "functions are listed in docs/reference/steps.md: `role(n1)`, `term(n1)`, `commit(n1)`, `acked(w)`..."
                 }
             };
             return Err(ParseError::new(at, format!("there is no function `{name}`"))

@@ -1,4 +1,4 @@
-//! The reference of all keys of a store file, as Markdown: `docs/store-keys.md`.
+//! The reference of all keys of a store file, as Markdown: `docs/reference/store-keys.md`.
 
 use stores::described::placeholders;
 
@@ -6,7 +6,7 @@ use super::schema::{self, Key};
 
 const HEAD: &str = "# The keys of a store file
 
-`raftcheck list store-keys --markdown` writes this page. [Your own store](stores.md) is the tutorial. Only `name`, `client` and a command
+`raftcheck list store-keys --markdown` writes this page. [Your own store](../start/your-store.md) is the tutorial. Only `name`, `client` and a command
 for the nodes are required. `raftcheck schema --store` prints a JSON schema for your editor.
 ";
 

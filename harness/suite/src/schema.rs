@@ -84,7 +84,7 @@ fn steps(description: &str) -> Value {
     json!({
         "description": description,
         "type": ["array", "null"],
-        "items": object("A verb with its arguments; see docs/steps.md.", properties, &[]),
+        "items": object("A verb with its arguments; see docs/reference/steps.md.", properties, &[]),
     })
 }
 

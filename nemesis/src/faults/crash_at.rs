@@ -7,7 +7,7 @@
 //! The hardest moments for a crash are short, so `kill` rarely hits them. In any program, a `point` is an operation on a file, such as
 //! `rename snap.tmp`. In a native one, it can also be a function, as in `enter commit`. [crash-points.md](crash-points.md) explains the names, and the settings from `how` to `during`.
 //!
-//! The bundled node also has [failpoints](raftkv.md#failpoints), at which it sends itself SIGKILL. Each time, one of them is drawn. The
+//! The bundled node also has [failpoints](../raft/raftkv.md#failpoints), at which it sends itself SIGKILL. Each time, one of them is drawn. The
 //! node is started again when the fault ends.
 //!
 //! You see which nodes were hit, and where. If none reached the point, the fault had no effect.

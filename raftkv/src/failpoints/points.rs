@@ -1,7 +1,7 @@
 //! The names of the points, and what each of them lies between.
 //!
 //! Invariant: a point's meaning is its place in the order of the node's work, not a line of code: a change that moves the code
-//! moves the call with it, and `docs/raftkv.md` describes the places in the words used here.
+//! moves the call with it, and `docs/raft/raftkv.md` describes the places in the words used here.
 //! A point concerns clients' commands, unless its name says otherwise: a leader's empty entry hits none of them.
 
 /// Defines the enum and the table of its names in one place, so that neither can lack a point.

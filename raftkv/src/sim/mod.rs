@@ -158,7 +158,7 @@ pub fn run(seed: u64, rules: &Rules, demand: Demand) -> SimReport {
     world::World::new(seed, rules).run(demand).0
 }
 
-/// Plays one cluster and keeps the trace of all its nodes, in the format of docs/trace.md.
+/// Plays one cluster and keeps the trace of all its nodes, in the format of docs/reference/trace.md.
 pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (SimReport, String) {
     let mut world = world::World::new(seed, rules);
     world.trace = trace::SimTrace::kept();

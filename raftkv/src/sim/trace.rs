@@ -1,7 +1,7 @@
 //! The traces of a simulated run, which explain the outcome of a seed.
 //!
 //! Invariant: whether it is kept changes nothing about the run.
-//! Format: docs/trace.md, one file for all nodes, in the order of virtual time.
+//! Format: docs/reference/trace.md, one file for all nodes, in the order of virtual time.
 
 use std::collections::BTreeMap;
 

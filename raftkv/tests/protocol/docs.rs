@@ -1,4 +1,4 @@
-//! The reference of the rules in `docs/rules.md` is what the program says of them. `UPDATE=1` rewrites it.
+//! The reference of the rules in `docs/raft/rules.md` is what the program says of them. `UPDATE=1` rewrites it.
 
 use std::fmt::Write;
 use std::fs;
@@ -44,7 +44,7 @@ fn reference() -> String {
 
 #[test]
 fn the_reference_of_the_rules_is_what_the_program_says() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/rules.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/raft/rules.md");
     let text = fs::read_to_string(&path).unwrap();
     let (before, rest) = text.split_once(BEGIN).expect("the reference begins with its mark");
     let (found, after) = rest.split_once(END).expect("the reference ends with its mark");
@@ -54,7 +54,7 @@ fn the_reference_of_the_rules_is_what_the_program_says() {
     } else {
         assert!(
             found == expected,
-            "docs/rules.md is out of date: run `UPDATE=1 cargo test -p raftkv --test protocol docs`"
+            "docs/raft/rules.md is out of date: run `UPDATE=1 cargo test -p raftkv --test protocol docs`"
         );
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the entries that a query means: by name, by number, or by your own words in English or Chinese.
 //!
 //! Invariant: words get an answer only if one entry stands out. Otherwise they get candidates, because the nearest entry may have the
-//! opposite answer. No suite is read for that. `docs/matching.md` has the method and its figures.
+//! opposite answer. No suite is read for that. `docs/internals/matching.md` has the method and its figures.
 
 mod affected;
 mod cues;

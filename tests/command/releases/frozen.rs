@@ -1,4 +1,4 @@
-//! The shapes of the stable types of `docs/compatibility.md`, as a program of an earlier release may rely on them.
+//! The shapes of the stable types of `docs/reference/compatibility.md`, as a program of an earlier release may rely on them.
 //!
 //! Invariant: this file stops compiling if a struct gets a field, an enum a variant, or a trait a required item. Then change the
 //! crate, never this file. It lacks the types of the fields.

@@ -1,5 +1,5 @@
 //! What the tests of all crates share: their seed, their number of rounds, and a runner that can skip a test while it runs.
-//! `docs/testing.md` describes the commands and the variables.
+//! `docs/internals/testing.md` describes the commands and the variables.
 //!
 //! Invariant: a test that this host cannot run, even in part, never counts as passed. The built-in runner cannot report that, so
 //! test programs that need something of the host use [`main`] or [`trial`].

@@ -15,7 +15,7 @@ use testkit::Case;
 use crate::support::{Done, Place, install};
 
 const READMES: [&str; 2] = [include_str!("../../../README.md"), include_str!("../../../README.zh.md")];
-const TUTORIAL: &str = include_str!("../../../docs/tutorial.md");
+const TUTORIAL: &str = include_str!("../../../docs/start/tutorial.md");
 
 /// The commands that are not run, by their first words, each with its reason.
 const EXCEPTIONS: [(&str, &str); 3] = [

@@ -54,7 +54,7 @@ const STRATEGIES: [Strategy; 11] = [
     Leaks,
 ];
 
-/// The share of a strategy. Those of a default search add up to 100. `docs/search.md` counts the bugs that each finds, and has the
+/// The share of a strategy. Those of a default search add up to 100. `docs/internals/search.md` counts the bugs that each finds, and has the
 /// commands that count them again. One that finds none there has a small share.
 fn share(strategy: Strategy, subject: &Subject) -> f64 {
     match strategy {

@@ -4,9 +4,9 @@ use script::expr::Function;
 
 use crate::{Claim, Expect, Suite, read, verbs, vocabulary};
 
-const PAGE: &str = include_str!("../../../../docs/steps.md");
-const TUTORIAL: &str = include_str!("../../../../docs/steps-tutorial.md");
-const SUITES: &str = include_str!("../../../../docs/suites.md");
+const PAGE: &str = include_str!("../../../../docs/reference/steps.md");
+const TUTORIAL: &str = include_str!("../../../../docs/guides/scenarios.md");
+const SUITES: &str = include_str!("../../../../docs/reference/suites.md");
 
 fn accept(source: &str) -> Suite {
     read("suite.yaml", source.as_bytes(), &[], &vocabulary())

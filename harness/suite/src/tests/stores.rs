@@ -260,10 +260,10 @@ fn a_role_inherits_the_probes_only_if_clients_call_it() {
 #[test]
 fn the_reference_of_the_keys_is_current() {
     let page =
-        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/store-keys.md"));
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/store-keys.md"));
     assert!(
         page.is_ok_and(|page| page == crate::store_reference()),
-        "raftcheck list store-keys --markdown > docs/store-keys.md"
+        "raftcheck list store-keys --markdown > docs/reference/store-keys.md"
     );
 }
 

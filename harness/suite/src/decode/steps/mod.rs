@@ -2,7 +2,7 @@
 //!
 //! Invariant: names are followed in the order of the text, so that nothing is used before a step could have set it; a
 //! procedure is read once for each call, with the types of its arguments, and put in its place. What a step needs of the
-//! system is checked here, before anything starts. The page for authors is docs/steps.md. Deliberately absent: doing.
+//! system is checked here, before anything starts. The page for authors is docs/reference/steps.md. Deliberately absent: doing.
 
 mod args;
 mod edits;
@@ -459,7 +459,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                             "sleep" => {
                                 "wait for the condition that the next step needs, or give a step a `label: cut` and `wait: elapsed(cut) >= 2s`"
                             }
-                            _ => "the verbs are listed in docs/steps.md, and by `raftcheck list steps`",
+                            _ => "the verbs are listed in docs/reference/steps.md, and by `raftcheck list steps`",
                         };
                         out.push(Diagnostic::new(entry.key_place.clone(), message).label(label).help(help));
                     }
