@@ -91,8 +91,8 @@ pub trait ClusterControl: Send + Sync {
         vec![OWN.to_owned()]
     }
 
-    /// Starts a node that is down otherwise than before, or a spare one, and waits until it answers, or ends, or `timeout`
-    /// is over.
+    /// Starts a stopped node or a spare host with the options in `how`. Waits until it answers or exits, at
+    /// most for `timeout`.
     fn start_as(
         &self,
         node: NodeId,

@@ -20,7 +20,7 @@ use crate::edit::DataEdit;
 
 pub(crate) struct EditPaths {
     pub(crate) data: PathBuf,
-    /// Where the copies of the node lie, whose copy it is about.
+    /// The directory of saved copies that the edit reads or writes. It may belong to another node.
     pub(crate) copies: PathBuf,
     /// The data of the other node of a swap.
     pub(crate) other: Option<PathBuf>,
@@ -98,7 +98,8 @@ fn restore(data: &Path, copy: &Path, name: &str) -> Result<String, DataError> {
     Ok(format!("replaced {replaced} files by the {copied} of {name}"))
 }
 
-/// The others stay as they are, so what they say of this one may not be true any more.
+/// Restores one file from a saved copy. The other files stay as they are, so they may be inconsistent with it
+/// afterwards.
 fn restore_file(paths: &EditPaths, name: &str, pattern: &str) -> Result<String, DataError> {
     let data = paths.data.as_path();
     let copy = copy(paths, name)?;

@@ -64,9 +64,10 @@ pub struct Shaping {
     pub corrupt_ppm: u32,
     /// How much the line carries, in kilobits a second; 0: any amount.
     pub rate_kbit: u32,
-    /// How long the line is dead, in milliseconds, again and again; 0: never.
+    /// How long each outage of a flapping link lasts, in milliseconds. 0 means that the link does not flap.
     pub down_ms: u32,
-    /// How long it lives between two deaths, in milliseconds. It begins with a life, at its first frame.
+    /// How long a flapping link is up between two outages, in milliseconds. The cycle begins at the first
+    /// frame, with the link up.
     pub up_ms: u32,
     /// The treatment of TCP connections that are older than the last change of the link's rule.
     pub connections: Connections,

@@ -31,7 +31,7 @@ pub struct StartAs {
     pub twin: Option<Twin>,
 }
 
-/// A second process that takes itself for a certain node.
+/// A second process that runs with the identity of an existing node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Twin {

@@ -105,7 +105,7 @@ pub(crate) struct TimedLog {
 }
 
 impl TimedLog {
-    /// Times count from `origin`, and go `speed` times as fast as the true clock.
+    /// Creates a log whose times count from `origin`, and run `speed` times as fast as wall-clock time.
     pub(crate) fn create(path: &Path, node: NodeId, origin: Instant, speed: u32) -> io::Result<Self> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
         Ok(Self { file, node, origin, speed })

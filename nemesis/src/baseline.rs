@@ -1,7 +1,7 @@
 //! The state of an unharmed cluster, and what differs from it.
 //!
 //! Baseline: every link between two nodes, and between a node and the clients, passes; every node's process runs; every
-//! disk is sound; no node is under a limit; every clock goes as the true one.
+//! disk is sound; no node is under a limit; every clock follows real time.
 
 use std::fmt;
 
@@ -22,7 +22,7 @@ pub enum Difference {
     Disk(NodeId, DiskFault),
     /// This node is under limits.
     Limits(NodeId, Limits),
-    /// This clock of this node does not go as the true one. A monotonic clock may be ahead or behind.
+    /// This clock of this node does not follow real time. A monotonic clock is allowed to keep an offset.
     Clock(NodeId, ClockFamily, ClockState),
 }
 

@@ -49,7 +49,7 @@ pub struct Requirements {
     pub starts: bool,
     /// The nodes must report who the members are, and one that was removed must be free to come back with what it knows.
     pub returns: bool,
-    /// The network must make lines bad, not only cut them: a bridge of the kernel does not.
+    /// The network must support link shaping, such as delay and loss. A kernel bridge can only cut links.
     pub bad_lines: bool,
     /// The cluster must have a spare host for this.
     pub spare: Option<Spare>,
@@ -59,8 +59,8 @@ pub struct Requirements {
     pub clocks: bool,
 }
 
-/// The use of a spare host. It is one or the other in a run: who was a node's twin is no new member, and peers know a member
-/// by its directory, which a twin needs for itself.
+/// What a spare host is used for. It cannot serve both purposes in one run, because peers identify a member
+/// by its data directory, and a twin needs that directory for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Spare {
@@ -149,7 +149,8 @@ impl Requirements {
 }
 
 impl FaultKind {
-    /// The reference page without its last paragraph, and that one: what shows that the fault took effect.
+    /// Splits the reference page into its body and its last paragraph, which says how to see that the fault
+    /// took effect.
     pub fn page_and_proof(&self) -> (String, String) {
         let page = self.page();
         match page.rfind("\n\nYou see") {

@@ -74,8 +74,8 @@ pub struct Nemesis {
 struct ActiveFaults {
     ledger: Ledger,
     slots: BTreeMap<FaultId, Slot>,
-    /// Ended faults of which something may still come true late: their injection was never confirmed, or what they refused may
-    /// yet bring a node down.
+    /// The targets of ended faults that may still have a delayed effect: their injection was never confirmed,
+    /// or an error that they caused may yet crash a node.
     late: Vec<Target>,
     /// The targets of the fault that ended last.
     healed: Vec<NodeId>,
@@ -101,7 +101,7 @@ enum Certainty {
     Installed,
 }
 
-/// Whether a fault still has a say in the rules of links.
+/// Whether a fault still contributes to the rules of links.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Stage {
     #[default]
@@ -346,8 +346,9 @@ impl Nemesis {
         }
     }
 
-    /// Undoes once more what may have come true late: a node that ignored SIGTERM for long may have ended since. One that is
-    /// still shutting down is awaited, because nobody would restart it after the run's last call.
+    /// Undoes the faults that may have had a delayed effect once more. For example, a node that ignored
+    /// SIGTERM for a long time may have exited since. A node that is still shutting down is awaited, because
+    /// nothing would restart it after the run's last call.
     async fn undo_late_effects(&self) {
         let late = std::mem::take(&mut self.faults().late);
         let nodes =
@@ -417,15 +418,15 @@ impl ActiveFaults {
         (slot.stage == Stage::Ending).then(|| slot.busy.clone())
     }
 
-    /// Takes the say in the rules of links from a fault that is about to be undone.
+    /// Marks a fault as being undone, so that it no longer contributes to the rules of links.
     fn ending(&mut self, id: FaultId) -> Option<(Before, Certainty)> {
         let slot = self.slots.get_mut(&id)?;
         slot.stage = Stage::Ending;
         Some((slot.before.clone(), slot.certainty))
     }
 
-    /// Forgets a fault that has no effect any more. Where the ledger cannot be written this is only said: a reader of the
-    /// file would undo the fault once more, which is harmless.
+    /// Forgets a fault that has no effect any more. A failure to write the ledger is only logged: a reader of
+    /// the file would undo the fault once more, which is harmless.
     fn end(&mut self, id: FaultId) {
         self.slots.remove(&id);
         if let Err(error) = self.ledger.end(id) {

@@ -169,7 +169,8 @@ fn pick(entries: &[MixEntry], ticket: u64) -> Option<&MixEntry> {
     })
 }
 
-/// The entry whose turn it is. Each earns its weight in every turn, and the richest one pays for all.
+/// Chooses the next entry by smooth weighted round-robin. Each entry gains its weight in credit, and the
+/// entry with the most credit is chosen and loses the sum of all weights.
 fn next_in_turn<'e>(entries: &'e [MixEntry], credits: &mut [i128]) -> Option<&'e MixEntry> {
     entries.iter().zip(&mut *credits).for_each(|(entry, credit)| *credit += i128::from(entry.weight));
     let richest = (0..entries.len()).rev().max_by_key(|at| credits[*at])?;

@@ -28,7 +28,7 @@ pub enum Selector {
     /// The largest number of nodes whose loss still leaves a majority.
     Minority,
     All,
-    /// The node that another fault has let go last.
+    /// A node that was the target of the fault that ended last.
     Healed,
     Named(NodeId),
     /// The free ones of several nodes, written `n1+n3`. Bit `i` stands for node `i`.

@@ -37,7 +37,8 @@ enum Names {
     Descriptor(usize),
     /// The first argument is an address in a mapping. Only a call that waits for the disk counts.
     Mapping,
-    /// This argument is a path. From the second on, the one before it is the directory in which the path begins.
+    /// The argument at this position is a path. Unless it is the first argument, the one before it is the
+    /// descriptor of the directory that the path is relative to.
     Path(usize),
     /// As `Path`, and the next argument has the flags of open(2).
     Opened(usize),
@@ -268,7 +269,7 @@ impl FileCall {
     }
 }
 
-/// What an open with these flags is about. `None` if it cannot change anything.
+/// The file that an `open` with these flags may create or truncate. `None` if it can do neither.
 fn opened(path: PathBuf, flags: i32) -> Option<(PathBuf, Target)> {
     if flags & TMPFILE != 0 {
         return Some((path.join(UNNAMED), Target::Open));

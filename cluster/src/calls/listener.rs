@@ -56,7 +56,7 @@ pub(super) struct CallFilter {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FilterFd(RawFd, &'static [libc::sock_filter]);
 
-/// A byte with a descriptor, as sendmsg(2) wants it.
+/// An `SCM_RIGHTS` control message that carries one descriptor, as sendmsg(2) expects it.
 #[repr(C)]
 struct Rights {
     header: libc::cmsghdr,
@@ -204,7 +204,7 @@ impl Listener {
     }
 }
 
-/// Whether a call succeeds that is made again where only a signal was in its way.
+/// Retries a system call while it fails with `EINTR`, and returns whether it succeeded.
 fn undisturbed(mut call: impl FnMut() -> libc::c_int) -> bool {
     loop {
         match call() {
@@ -236,7 +236,7 @@ impl Call {
     }
 }
 
-/// How long to wait for what is due then.
+/// The timeout for a `poll` that must return at `due`.
 pub(crate) fn timeout_until(due: Option<Instant>) -> PollTimeout {
     due.map_or(PollTimeout::NONE, |due| {
         let left = due.saturating_duration_since(Instant::now());

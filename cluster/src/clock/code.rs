@@ -1,16 +1,18 @@
 //! The machine code that stands in for the clock functions of the vDSO in a node's process.
 //!
 //! Invariant: it is position independent, touches only its own page, the control page that is mapped right after it and what
-//! the caller hands in, and never makes a system call of its own: the true time comes from the kernel's own function, whose
-//! address is written into the first word of each copy. A reading is a function of the true time and of one version of the
-//! control page ([`super::page`]); where the version changed half-way it is taken again. Not covered: CPU-time clocks and
-//! `clock_getres`, which stay the kernel's. Reference: vdso(7), System V ABI for AMD64.
+//! the caller hands in, and never makes a system call of its own: the real time comes from the kernel's own
+//! function, whose address is written into the first word of each copy. A reading is a function of the real
+//! time and of one version of the control page ([`super::page`]); where the version changed half-way it is
+//! taken again. Not covered: CPU-time clocks and `clock_getres`, which stay the kernel's. Reference: vdso(7),
+//! System V ABI for AMD64.
 
 use std::arch::global_asm;
 
-// Registers of the first function: r15 the clock id, r12 the caller's timespec, rsi the true time in nanoseconds, rdi the
-// control page, r14 its version, r13 the record's offset, rcx the record, rbx the time since its boundary, rax the time
-// since the origin of the line that holds, r10 what the clock shows at that origin, r11 its speed.
+// Registers of the first function: r15 the clock id, r12 the caller's timespec, rsi the real time in
+// nanoseconds, rdi the control page, r14 its version, r13 the record's offset, rcx the record, rbx the time
+// since its boundary, rax the time since the origin of the active segment, r10 what the clock shows at that
+// origin, r11 its speed.
 global_asm!(
     ".pushsection .rodata.raftcheck_clock, \"a\"",
     ".balign 64",
@@ -33,7 +35,8 @@ global_asm!(
     "    push r15",
     "    mov r15d, edi",
     "    mov r12, rsi",
-    // The true time is read between two reads of the version: a thread that was off the processor for longer begins again.
+    // The real time is read between two reads of the version: a thread that was off the processor for longer
+    // begins again.
     "2:  lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
     "    mov r14, qword ptr [rdi]",
     "    mov edi, r15d",

@@ -89,7 +89,7 @@ const FILE_CALLS: &[(libc::c_long, &[Test])] = &[
     (libc::SYS_utimensat, &[Test::Pointer(2)]),
 ];
 
-/// The filter for a run in true time. The first call allocates it.
+/// The filter for a run at normal speed. The first call allocates it.
 pub(super) fn filter() -> &'static [libc::sock_filter] {
     static FILTER: LazyLock<Vec<libc::sock_filter>> = LazyLock::new(|| handing_over(CALLS));
     &FILTER

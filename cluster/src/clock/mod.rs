@@ -1,14 +1,15 @@
 //! Clocks of a node's own: an offset and a speed for every process of a node, changed while they run, without root.
 //!
 //! A node that is started with a [`NodeClock`] runs under a tracer, which at each exec redirects the clock functions of the
-//! vDSO to code that reads the true clock and moves it as the control page says. After that a change is a store to memory.
+//! vDSO to code that reads the host's clock and moves it as the control page says. After that a change is a
+//! store to memory.
 //!
 //! Invariants: the host's clocks are never touched, nor those of another node; a monotonic clock never goes back; a node
 //! whose programs could not all be given clocks is never reported as having them.
 //!
-//! Not covered: the clocks of CPU time and the processor's own counter, which stay true; 32-bit programs; faults in the
-//! times of files; TCP's timers; other architectures than x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for
-//! what the kernel itself can and cannot do.
+//! Not covered: the clocks of CPU time and the processor's own counter, which are not changed; 32-bit
+//! programs; faults in the times of files; TCP's timers; other architectures than x86-64. Reference: vdso(7),
+//! ptrace(2), time_namespaces(7) for what the kernel itself can and cannot do.
 //!
 //! A seccomp filter hands the tracer the calls that read a clock, and the sleeps, timers and timeouts that it scales.
 
@@ -60,7 +61,8 @@ pub use node::NodeClock;
 pub(crate) enum RawClock {
     /// As fast as the other clocks.
     Faster,
-    /// For nodes that stamp their traces with it: the harness compares those with its own time.
+    /// The clock keeps real time. This is for nodes that stamp their traces with it, because the harness
+    /// compares those timestamps with its own clock.
     True,
 }
 
@@ -74,14 +76,14 @@ pub enum ClockFamily {
     Monotonic,
 }
 
-/// A change of one family. Whatever the clock shows at that moment is where it goes on, but for `shift`.
+/// A change to one family of clocks. Each clock continues from its current reading, adjusted by `shift`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ClockSetting {
     /// A step of what it shows.
     pub shift: ClockShift,
-    /// How fast it goes from then on, in millionths of the true speed: 1,000,000 is true, 0 stands still. At most
-    /// 100,000,000.
+    /// The speed of the clock after the change, in millionths: 1,000,000 is the normal speed, and 0 stops the
+    /// clock. The maximum is 100,000,000.
     pub speed_ppm: u32,
     /// Whether the clock jumps to and fro.
     pub strobe: Option<Strobe>,
@@ -94,17 +96,18 @@ pub enum ClockShift {
     None,
     /// By this many nanoseconds; a monotonic clock only forward.
     By(i64),
-    /// To the true time. Not for a monotonic clock, which would have to go back.
+    /// Resets the clock to real time. This is not allowed for a monotonic clock, which might have to go back.
     ToTrue,
 }
 
-/// To and fro: in every second period the clock is elsewhere. Not for a monotonic clock.
+/// Makes a clock jump back and forth, by adding an offset in every second period. This is not allowed for a
+/// monotonic clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Strobe {
-    /// How long it stays at either place, in nanoseconds, not 0.
+    /// The time between two jumps, in nanoseconds. It must not be 0.
     pub period_ns: u64,
-    /// How far the other place is, in nanoseconds.
+    /// The size of a jump, in nanoseconds.
     pub by_ns: i64,
 }
 
@@ -112,7 +115,7 @@ pub struct Strobe {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ClockState {
-    /// By how much it differs from the true time, in nanoseconds.
+    /// The clock's offset from real time, in nanoseconds.
     pub offset_ns: i64,
     /// How fast it goes, in millionths.
     pub speed_ppm: u32,
@@ -141,13 +144,14 @@ impl std::fmt::Display for ClockTrial {
 /// The longest by which the coarse clocks lag behind.
 pub(crate) const COARSE_TICK: Duration = Duration::from_millis(20);
 
-/// The speed of a true clock.
+/// The normal speed of a clock, in millionths.
 pub const TRUE_SPEED_PPM: u32 = 1_000_000;
 /// The fastest that a clock can go.
 pub const SPEED_PPM_MAX: u32 = 100 * TRUE_SPEED_PPM;
 
 impl ClockSetting {
-    /// As true as this family can be made: a wall clock goes back to the true time, a monotonic one keeps its lead.
+    /// The setting that ends a clock fault. Both families return to the normal speed. A wall clock is also
+    /// reset to real time, while a monotonic clock keeps its offset.
     pub fn healed(family: ClockFamily) -> Self {
         let shift = match family {
             ClockFamily::Wall => ClockShift::ToTrue,

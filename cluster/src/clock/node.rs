@@ -47,7 +47,7 @@ struct CurrentRecords {
 }
 
 impl NodeClock {
-    /// True clocks, for a node that is about to be started.
+    /// Creates clocks that show real time, for a node that is about to be started.
     pub fn new() -> io::Result<Self> {
         let current = CurrentRecords {
             base: [ClockRecord::TRUE; CLOCKS.len()],
@@ -93,7 +93,7 @@ impl NodeClock {
         if let Some(objection) = setting.objection(family) {
             return Err(ControlError::Unsupported(objection.to_owned()));
         }
-        // Resetting a clock to the true time is correct for any program.
+        // Resetting a clock to the real time is correct for any program.
         if *setting != ClockSetting::healed(family) {
             self.all_patched()?;
         }
@@ -130,8 +130,8 @@ impl NodeClock {
         Err(ControlError::WrongState("the host is too busy to change a clock at an exact instant".to_owned()))
     }
 
-    /// Forgets how the wall clocks went before their last change, once no reading needs it any more: should the host's clock be
-    /// set back, it would hold again.
+    /// Discards the offset and speed that the wall clocks had before their last change, once no reading needs
+    /// them. They would otherwise apply again if the host's clock were set back.
     pub(crate) fn forget_before_wall(&self) {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         let last = current.instants[ClockFamily::Wall as usize];
@@ -201,8 +201,8 @@ impl NodeClock {
         self.page.counter(TracerCounter::Waits).load(Ordering::Relaxed)
     }
 
-    /// Gives a program of this host clocks of its own and takes it away again: whether the host lets us, and if not, why
-    /// and what would.
+    /// Tests whether this host allows per-node clocks, by running a shell with them. `Err` says why it does
+    /// not.
     pub fn trial() -> Result<ClockTrial, String> {
         let begun = Instant::now();
         let clock = Self::new().map_err(|error| error.to_string())?;
@@ -265,7 +265,7 @@ fn clocks(family: ClockFamily) -> [usize; 2] {
     }
 }
 
-/// The record of a clock that changes at this true time.
+/// The record of a clock that changes at this real time.
 fn changed(record: &ClockRecord, base: &ClockRecord, boundary: u64, setting: &ClockSetting) -> ClockRecord {
     let factor = base.speed_after / SPEED_ONE;
     let after = match setting.shift {

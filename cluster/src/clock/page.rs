@@ -45,14 +45,17 @@ pub(super) const BYTES: usize = 4096;
 /// The parameters of one clock. All times are in nanoseconds of the kernel's clock with the same id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct ClockRecord {
-    /// The true time from which on the second line holds, and at which it begins.
+    /// The real time at which the latest change takes effect. The clock is a piecewise linear function of
+    /// real time, with one segment before this boundary and one after it.
     pub(super) boundary: u64,
-    /// The first line: a true time, what the clock shows then, and its speed. It is the second line of the record before, to
-    /// the bit, so that no rounding shows at a change; once the boundary has passed it is the second line itself.
+    /// `origin`, `before` and `speed_before` define the first segment: a real time, the clock's reading at
+    /// that time, and its speed. They are an exact copy of the previous record's second segment, so that a
+    /// change causes no rounding error. [`Self::without_before`] replaces them with this record's second
+    /// segment.
     pub(super) origin: u64,
     pub(super) before: u64,
     pub(super) speed_before: u64,
-    /// The second line: what the clock shows at the boundary, and its speed.
+    /// `after` and `speed_after` define the second segment: the reading at the boundary, and the speed.
     pub(super) after: u64,
     pub(super) speed_after: u64,
     /// In every second period since the boundary `strobe_by` is added; 0: never.
@@ -61,7 +64,7 @@ pub(super) struct ClockRecord {
 }
 
 impl ClockRecord {
-    /// A true clock.
+    /// A clock that shows real time.
     pub(super) const TRUE: Self = Self {
         boundary: 0,
         origin: 0,
@@ -73,17 +76,17 @@ impl ClockRecord {
         strobe_by: 0,
     };
 
-    /// This clock as if it had always gone by its second line.
+    /// A copy of this record in which the second segment also applies before the boundary.
     pub(super) fn without_before(self) -> Self {
         Self { origin: self.boundary, before: self.after, speed_before: self.speed_after, ..self }
     }
 
-    /// Whether it shows the true time from its boundary on, but for a strobe.
+    /// Whether the clock shows real time from its boundary on, ignoring any strobe.
     pub(super) fn is_true(&self) -> bool {
         self.speed_after == SPEED_ONE && self.after == self.boundary
     }
 
-    /// The reading of the clock at this true time. The machine code computes the same value.
+    /// The reading of the clock at this real time. The machine code computes the same value.
     pub(super) fn shows(&self, real: u64) -> u64 {
         let strobed = self.strobe_period != 0
             && real >= self.boundary
@@ -104,7 +107,8 @@ impl ClockRecord {
         base.wrapping_add(((i128::from(since) * i128::from(speed)) >> 32) as u64)
     }
 
-    /// The earliest true time at which the clock, going on as it goes after its boundary, shows `shown`; `None` if never.
+    /// The earliest real time at which the clock, going on as it goes after its boundary, shows `shown`;
+    /// `None` if never.
     pub(super) fn when(&self, shown: u64) -> Option<u64> {
         let ahead = i128::from(shown) - i128::from(self.after);
         if self.speed_after == 0 {
@@ -167,7 +171,7 @@ unsafe impl Send for ClockPage {}
 unsafe impl Sync for ClockPage {}
 
 impl ClockPage {
-    /// A page with true clocks.
+    /// Creates a page whose clocks all show real time.
     pub(super) fn new() -> io::Result<Self> {
         // SAFETY: a new segment, at an address that the kernel chooses. It goes with its last mapping.
         let (segment, memory) = unsafe {
@@ -236,7 +240,7 @@ impl ClockPage {
         }
     }
 
-    /// Whether all clocks show the true time.
+    /// Whether all clocks show the real time.
     pub(super) fn is_true(&self) -> bool {
         (0..CLOCKS.len()).all(|clock| self.record(clock).is_true())
     }
@@ -250,7 +254,7 @@ impl ClockPage {
         self.word(RUN_SPEED).store(speed, Ordering::Relaxed);
     }
 
-    /// Sets the true time of day from which the run goes faster.
+    /// Sets the real time of day from which the run goes faster.
     pub(super) fn set_run_origin(&self, origin: u64) {
         self.word(RUN_ORIGIN).store(origin, Ordering::Relaxed);
     }

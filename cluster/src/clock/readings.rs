@@ -1,7 +1,7 @@
 //! Readings of a clock by system call, past the vDSO. The tracer answers them in place of the kernel.
 //!
 //! Invariants: the answer is what the code in the vDSO would give ([`super::code`]); a call that the kernel's vDSO makes itself,
-//! as it does on some clock sources, gets the true time, which that code then moves; allocates nothing.
+//! as it does on some clock sources, gets the real time, which that code then moves; allocates nothing.
 
 use super::page::{ClockPage, SECOND};
 use super::patch::{set_registers, vdso_address, write};

@@ -21,7 +21,7 @@ const TIMEOUT_ABS: u32 = 1 << 0;
 const TIMEOUT_BOOTTIME: u32 = 1 << 2;
 const TIMEOUT_REALTIME: u32 = 1 << 3;
 
-/// What a node has used.
+/// A kernel feature that a node has used, and whose times cannot be translated to the node's clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unscaled {
     RingTimeout = 1,
@@ -31,7 +31,7 @@ pub(super) enum Unscaled {
 }
 
 impl Unscaled {
-    /// The first one stays.
+    /// Records this feature in the control page, unless another one has been recorded already.
     pub(super) fn note(self, page: &ClockPage) {
         let noted = page.counter(TracerCounter::Unscaled);
         let _ = noted.compare_exchange(0, self as u64, Ordering::Relaxed, Ordering::Relaxed);

@@ -8,7 +8,8 @@
 //! what outlasts a fault (the interval of a timer, the timeout of a socket) follows only the speed of the run; allocates nothing.
 //!
 //! Lacks: waits that had begun before the clock changed, which end as they would have. A clock that
-//! stands still counts as one of a hundredth of the true speed, so that a wait that begins meanwhile does end.
+//! stands still counts as one of a hundredth of the normal speed, so that a wait that begins meanwhile does
+//! end.
 //! Reference: ptrace(2), restart_syscall(2).
 
 use super::page::{ClockPage, ClockRecord, MONOTONIC, SECOND, SPEED_ONE};
@@ -58,7 +59,7 @@ enum Left {
 }
 
 impl Waits {
-    /// Room for all there will be.
+    /// Allocates the full capacity in advance, because the tracer must not allocate.
     pub(super) fn new() -> Self {
         Self { pending: Vec::with_capacity(PENDING_MAX) }
     }
@@ -171,7 +172,7 @@ fn timer(thread: i32, address: u64, until: Until, unit: Unit, page: &ClockPage) 
     (changed != [None; 2]).then(|| times.map(|time| encode(time, unit)))
 }
 
-/// The two times that a file is to get, in true time. [`super::results`] translates them back.
+/// The two times that a file is to get, in real time. [`super::results`] translates them back.
 fn file_times(thread: i32, address: u64, page: &ClockPage) -> Option<[[u8; 16]; 2]> {
     let mut times = [[0; 16]; 2];
     read(thread, address, times.as_flattened_mut()).then_some(())?;
@@ -208,23 +209,25 @@ fn in_true_time(time: u64, until: Until, page: &ClockPage) -> Option<u64> {
     }
 }
 
-/// A length by a clock of this speed, in true time, rounded up: a wait never ends early. `None` at the true speed.
+/// Converts a duration on a clock of this speed to real time. It rounds up, so that a wait never ends early.
+/// `None` at the normal speed.
 fn scaled(length: u64, speed: u64) -> Option<u64> {
     let true_length = (u128::from(length) << 32).div_ceil(moving(speed));
     (speed != SPEED_ONE).then(|| u64::try_from(true_length).unwrap_or(u64::MAX))
 }
 
-/// A true length by a clock of this speed.
+/// Converts a duration in real time to the duration on a clock of this speed.
 pub(super) fn unscaled(length: u64, speed: u64) -> u64 {
     u64::try_from((u128::from(length) * moving(speed)) >> 32).unwrap_or(u64::MAX)
 }
 
-/// See the head of this file for a clock that stands still.
+/// The speed by which waits are scaled. It is at least 1% of the normal speed, so that a wait on a stopped
+/// clock still ends.
 fn moving(speed: u64) -> u128 {
     u128::from(speed.max(SPEED_ONE / 100))
 }
 
-/// The true time at which the clock shows this; `None` if it is true itself.
+/// The real time at which the clock will read `shown`. `None` if the clock shows real time anyway.
 fn when(shown: u64, record: &ClockRecord) -> Option<u64> {
     let ahead = shown.saturating_sub(record.after);
     let by_length = || record.boundary.saturating_add(scaled(ahead, record.speed_after).unwrap_or(ahead));

@@ -116,7 +116,7 @@ impl FailingDisk {
         }
     }
 
-    /// A disk that does for both.
+    /// Combines the requirements of two faults into a disk that meets both.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         let strict = [self.metadata, other.metadata].contains(&Metadata::Strict);
@@ -129,7 +129,7 @@ impl FailingDisk {
     }
 }
 
-/// The part of a disk that can fail. Less can be had on more hosts.
+/// Which operations of a disk can fail. More hosts support `Syncs`, because it does not need `/dev/fuse`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum DiskFaultScope {
     /// Syncs alone.
@@ -154,15 +154,16 @@ pub enum ClockSource {
     /// All nodes use the clocks of the host.
     #[default]
     Host,
-    /// Each by clocks of its own, which [`crate::control::ClusterControl::set_clock`] changes. Its processes then run under a tracer.
+    /// Each node has its own clocks, which [`crate::control::ClusterControl::set_clock`] changes. Its
+    /// processes then run under a tracer.
     PerNode,
 }
 
 pub struct ClusterOptions {
     pub system: Arc<dyn System>,
     pub nodes: u16,
-    /// How many hosts beside them, on which nothing runs at first. Their numbers follow those of the nodes. A node there is no
-    /// member until the cluster adds it.
+    /// The number of spare hosts, on which nothing runs at first. Their ids follow those of the nodes. A node
+    /// on a spare host is not a member until the cluster adds it.
     pub spares: u16,
     /// Rules of single nodes, from their first start on, after those of the system.
     pub rules: Vec<(NodeId, Vec<(String, String)>)>,

@@ -82,9 +82,9 @@ pub(super) struct StartIdentity {
     pub(super) rules: Vec<(String, String)>,
     /// Whose twin it is.
     pub(super) twin: Option<Twin>,
-    /// The name of its cluster, where it is not the one of all.
+    /// The cluster name that this node is given, if it overrides the common name.
     pub(super) cluster: Option<String>,
-    /// The first members of its cluster, where they are not those of all.
+    /// The initial members that this node is given, if they override the common list.
     pub(super) members: Option<Vec<NodeId>>,
     pub(super) program: String,
 }
@@ -313,7 +313,7 @@ impl NodeHost {
         self.output.flush()
     }
 
-    /// The last lines that it printed since then.
+    /// The last lines that the node has printed after the offsets `before` in its standard output and error.
     pub(super) fn printed_since(&self, before: [u64; 2]) -> String {
         self.output.flush();
         let [stdout, stderr] = before;

@@ -11,7 +11,8 @@ const TCP_RETRY: Duration = Duration::from_millis(200);
 /// How fast time goes in a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// The clocks of all nodes go this many times as fast as the true one. More than 1 needs [`super::ClockSource::PerNode`].
+    /// The clocks of all nodes run this many times as fast as real time. More than 1 needs
+    /// [`super::ClockSource::PerNode`].
     pub speed: u32,
     /// The shortest time until TCP sends a lost segment again, by the clocks of the nodes. `None` stands for Linux's 200 ms.
     pub tcp_retry: Option<Duration>,

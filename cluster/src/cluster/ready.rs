@@ -285,6 +285,6 @@ const PREPARE_WAITS: &str = "`prepare` was not sent, because it waits for `ready
 const EARLIER_READY: &str =
     "If `ready` needs `prepare`, each start is faster with a `ready` that succeeds without it";
 
-/// The way out for a store that was given up too early.
+/// The hint for a store that may only have needed more time to start.
 const SLOW_START: &str =
     "If your store only does this while it starts, give the time that it needs: `startup: 1m`.";

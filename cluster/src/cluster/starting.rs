@@ -29,7 +29,8 @@ pub(super) const READY_INTERVAL: Duration = Duration::from_millis(5);
 const READY_ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
 impl Cluster {
-    /// Starts what the host is at present, with what is particular about this start.
+    /// Starts the process of a host with the host's current identity, and with the options of `how` that
+    /// apply to this start only.
     pub(super) fn spawn(&self, node: &NodeHost, how: &StartAs) -> Result<(), StartError> {
         let host = node.host();
         let mut spec = node.spec(&self.nodes);
@@ -151,7 +152,7 @@ impl Cluster {
         self.start_down(node, &StartAs::default()).await
     }
 
-    /// Starts a node with what is particular about this start, and waits until it answers or ends.
+    /// Starts a node with the options in `how`, and waits until it answers or exits, at most for `timeout`.
     pub(super) async fn start_otherwise(
         &self,
         id: NodeId,

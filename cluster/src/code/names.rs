@@ -79,7 +79,8 @@ pub(super) fn is_of_rust(symbol: &str) -> bool {
     rustc_demangle::try_demangle(symbol).is_ok()
 }
 
-/// The name for one that a suite has. Earlier releases kept generic arguments, and users copy names from backtraces.
+/// Normalises a function name from a suite. Earlier releases kept generic arguments, and users copy names
+/// from backtraces.
 pub(super) fn of_written(name: &str) -> String {
     if name.contains("::") { rust_names::plain(name) } else { plain_go_name(name) }
 }

@@ -35,7 +35,7 @@ pub enum Survival {
 /// The losses of a power failure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
-    /// Pages that held unsynced data, and their number that was lost whole.
+    /// The number of unsynced pages that were lost completely.
     pub pages: u64,
     /// Pages of which some sectors were lost.
     pub torn: u64,
@@ -142,7 +142,8 @@ struct Lengths {
 }
 
 impl Lengths {
-    /// Does to a content what these lengths did, one after the other: what was once cut off reads as zeros.
+    /// Applies these length changes to `content`. A range that was truncated and then extended again reads as
+    /// zeros.
     fn give(self, content: &mut FileContent) {
         content.truncate(self.shortest.min(content.size));
         content.truncate(self.last);
@@ -258,8 +259,8 @@ impl File {
         self.durable.size = self.now.size;
     }
 
-    /// A sync that failed: the pages count as written, and are not. Those of ext4 and XFS do the same, so that the next
-    /// sync succeeds without them ("fsyncgate", 2018).
+    /// Models a failed sync: the dirty pages are marked clean without becoming durable. ext4 and XFS do the
+    /// same, so the next sync succeeds without writing them ("fsyncgate", 2018).
     pub(crate) fn sync_failed(&mut self) {
         self.dirty.clear();
     }
@@ -274,7 +275,7 @@ impl File {
         }
     }
 
-    /// Goes back to what is durable, and to what survives beside it.
+    /// Reverts the file to its durable content, plus the unsynced changes that `survival` keeps.
     pub(crate) fn power_failure(&mut self, survival: Survival, rng: &mut dyn Rng, lost: &mut Lost) {
         let dirty = std::mem::take(&mut self.dirty);
         let lengths = self.lengths.take();

@@ -1,23 +1,31 @@
-//! Storage that can fail under a node's data directory: a disk in memory, each node's own, or where there can be none, a directory whose
-//! syncs wait and fail ([`storage`]).
+//! Storage that can fail, under a node's data directory.
 //!
-//! A disk in memory knows what was written and what was made durable, so that the power can fail. It is served to the kernel by a
-//! thread of the harness through `/dev/fuse`, and mounted within the sandbox alone.
+//! Killing a process loses none of its writes, because the kernel still has them. To simulate a power
+//! failure, each node therefore gets an in-memory disk that knows both what was written and what was made
+//! durable. A thread of the harness serves it through `/dev/fuse`, and it is mounted only inside the sandbox.
+//! Without FUSE, the fallback is a plain directory whose syncs can be delayed or fail.
 //!
-//! Invariant: what a program was told is durable survives every power failure, and what it was not told may or may not; no
-//! other part of the harness ever writes to the disk of a running node. Deliberately not modelled: the time that a real disk
-//! takes, the kernel's own crash (its page cache outlives a killed program, and goes only with [`DiskEdit::PowerFailure`]),
-//! and attributes that lag behind.
+//! A [`DiskFault`] acts on the requests of a running node: it delays them, fails them or corrupts them. A
+//! [`DiskEdit`], such as a power failure, changes the disk of a node that is down. The disk is unmounted for
+//! an edit and mounted again, so that the kernel cannot serve lost data from its cache. The file system
+//! itself is a plain value without IO, so it can be tested without a mount, and a snapshot for a rollback is
+//! a clone.
 //!
-//! * [`content`]: the bytes of one file, now and after a power failure. Pure.
+//! Invariants: data that a program was told is durable survives every power failure, and other data may or
+//! may not. No other part of the harness ever writes to the disk of a running node.
+//!
+//! Deliberately not modelled: the latency of a real disk, attributes that lag behind, and a crash of the
+//! kernel itself. The page cache outlives a killed program, and is lost only with [`DiskEdit::PowerFailure`].
+//!
+//! * [`content`]: the bytes of one file, before and after a power failure. Pure.
 //! * [`names`]: directories, and when names become durable. Pure.
 //! * [`store`]: a whole disk as a value. Pure.
 //! * [`layout`]: a disk under the whole directory of a node.
-//! * [`fault`]: what can be wrong with a disk in use, and its counters.
-//! * [`storage`]: one or the other, for who need not know which.
-//! * [`watched`]: a plain directory, and the calls of its node's processes.
-//! * [`wire`], [`serve`], [`server`]: the protocol, one request, the mount and its thread.
-//! * [`killed`]: letting processes die that wait.
+//! * [`fault`]: the faults of a disk in use, and its counters.
+//! * [`watched`]: the fallback, which intercepts the syncs of a node's processes.
+//! * [`storage`]: the common interface of the in-memory disk and the fallback.
+//! * [`wire`], [`serve`], [`server`]: the FUSE protocol, one request, and the mount with its thread.
+//! * [`killed`]: fails delayed requests, so that a killed process can exit.
 
 mod content;
 mod fault;
@@ -201,7 +209,7 @@ impl Disk {
         self.set_up.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The names in a directory, or in `{data}`. Like the next two, this looks past all faults.
+    /// The entries of a directory, or of `{data}` for `None`. All `peek` methods bypass the disk's faults.
     pub(crate) fn peek_entries(&self, directory: Option<u64>) -> Vec<(std::ffi::OsString, u64)> {
         let store = &lock(&self.core).store;
         directory.or(store.base().ok()).map(|directory| store.entries(directory)).unwrap_or_default()
@@ -223,7 +231,7 @@ impl Disk {
         lock(&self.core).state()
     }
 
-    /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
+    /// Replaces the current disk fault. Delayed requests are released if the new fault delays nothing.
     pub(crate) fn set_fault(&self, fault: DiskFault) -> Instant {
         let server = self.server();
         let (answers, files) = {
@@ -246,8 +254,8 @@ impl Disk {
         effective
     }
 
-    /// Fails all that waits, and all that would have to wait as long as the result lives, so that a process that was killed can
-    /// end.
+    /// Fails the delayed requests, so that a killed process can exit. Requests that would be delayed later
+    /// fail too, until the returned guard is dropped.
     pub(crate) fn fail_waiting(&self) -> FailPendingIo<'_> {
         let server = self.server();
         let (nobody_waits, answers) = FailPendingIo::for_disk(&self.core);
@@ -266,7 +274,7 @@ impl Disk {
         result
     }
 
-    /// Remembers how it is now, for [`DiskEdit::Rollback`].
+    /// Takes a snapshot of the disk, for [`DiskEdit::Rollback`].
     pub(crate) fn remember(&self) {
         let now = Instant::now();
         let store = lock(&self.core).store.clone();

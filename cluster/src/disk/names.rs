@@ -83,7 +83,8 @@ impl NameTable {
         self.settle(chosen);
     }
 
-    /// Goes back to what is durable, and to what survives beside it. Returns the lost transactions.
+    /// Reverts to the durable names, plus the pending transactions that `survival` keeps. Returns the lost
+    /// transactions.
     pub(crate) fn power_failure(
         &mut self,
         model: Metadata,

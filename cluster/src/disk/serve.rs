@@ -500,7 +500,7 @@ impl Core {
     }
 }
 
-/// Draws only where there is something to draw.
+/// Returns true with a probability of `ppm` millionths. It consumes no random number if `ppm` is 0.
 fn chance_if(ppm: u32, rng: &mut dyn Rng) -> bool {
     ppm > 0 && chance(ppm, rng)
 }

@@ -37,7 +37,7 @@ pub(super) fn lock(core: &Shared) -> MutexGuard<'_, Core> {
     core.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Opens the connection of a mount to be.
+/// Opens `/dev/fuse` for a new mount.
 pub(super) fn open_device() -> io::Result<File> {
     let flags = libc::O_CLOEXEC | libc::O_NONBLOCK;
     OpenOptions::new().read(true).write(true).custom_flags(flags).open(DEVICE)
@@ -46,7 +46,7 @@ pub(super) fn open_device() -> io::Result<File> {
 /// A mount and the thread that serves it.
 pub(super) struct Server {
     directory: PathBuf,
-    /// The thread has the other one. Both are closed before the unmount.
+    /// The FUSE connection, which the server thread shares. Both references are dropped before the unmount.
     device: Option<Arc<File>>,
     /// The thread ends when this is closed.
     lifeline: Option<OwnedFd>,

@@ -28,7 +28,7 @@ impl FaultyStorage {
         }
     }
 
-    /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
+    /// Replaces the current disk fault. Delayed requests are released if the new fault delays nothing.
     pub(crate) fn set_fault(&self, fault: DiskFault) -> Result<Instant, ControlError> {
         match self {
             FaultyStorage::Disk(disk) => Ok(disk.set_fault(fault)),
@@ -37,8 +37,8 @@ impl FaultyStorage {
         }
     }
 
-    /// Fails all that waits, and all that would have to wait as long as the result lives, so that a process that was killed can
-    /// end.
+    /// Fails the delayed requests, so that a killed process can exit. Requests that would be delayed later
+    /// fail too, until the returned guard is dropped.
     pub(crate) fn fail_waiting(&self) -> Option<FailPendingIo<'_>> {
         match self {
             FaultyStorage::Disk(disk) => Some(disk.fail_waiting()),
@@ -47,7 +47,7 @@ impl FaultyStorage {
         }
     }
 
-    /// Remembers how it is now, for [`DiskEdit::Rollback`].
+    /// Takes a snapshot of the disk, for [`DiskEdit::Rollback`].
     pub(crate) fn remember(&self) {
         if let FaultyStorage::Disk(disk) = self {
             disk.remember();
@@ -75,14 +75,14 @@ impl FaultyStorage {
         }
     }
 
-    /// Takes it away. A process that still uses a disk gets errors.
+    /// Unmounts an in-memory disk. A process that still uses it gets errors.
     pub(crate) fn unplug(&self) {
         if let FaultyStorage::Disk(disk) = self {
             disk.unplug();
         }
     }
 
-    /// Leaves what is on it in the data directory.
+    /// Writes the contents of an in-memory disk to the real data directory.
     pub(crate) fn copy_out(&self) -> io::Result<()> {
         match self {
             FaultyStorage::Disk(disk) => disk.copy_out(),
@@ -90,7 +90,7 @@ impl FaultyStorage {
         }
     }
 
-    /// The directory that its node's processes are to be watched for.
+    /// The directory whose syncs must be intercepted. `None` for an in-memory disk.
     pub(crate) fn watched(&self) -> Option<&Arc<WatchedDirectory>> {
         match self {
             FaultyStorage::Disk(_) => None,

@@ -74,7 +74,7 @@ pub(crate) struct DiskStore {
     inodes: BTreeMap<u64, Inode>,
     names: NameTable,
     next: u64,
-    /// How many pages there may be, and are.
+    /// The size of the disk in pages, which is also the unit of `used`.
     capacity: u64,
     used: u64,
     full: bool,
@@ -119,7 +119,7 @@ impl DiskStore {
         self.base.map_or(Ok(ROOT), |name| self.lookup(ROOT, name))
     }
 
-    /// Bytes that may be occupied, and that are.
+    /// The capacity and the used space, in bytes.
     pub(crate) fn space(&self) -> (u64, u64) {
         (self.capacity * PAGE, self.used * PAGE)
     }
@@ -467,7 +467,7 @@ impl DiskStore {
         self.unmounted();
     }
 
-    /// Changes a file behind everybody's back.
+    /// Changes a file without updating its modification time.
     pub(crate) fn damage<T>(&mut self, number: u64, act: impl FnOnce(&mut File) -> T) -> Result<T> {
         let now = self.inode(number)?.modified;
         self.change_file(number, now, act)

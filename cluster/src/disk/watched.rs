@@ -20,7 +20,7 @@ use stores::node_directory::DataLocation;
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
 use crate::calls::{self, Call, CallHandler, DataView, FileCall, Listener, Operation, Reply, ReplyDelivery};
 
-/// A directory, and what the processes do to it whose data it holds.
+/// A plain data directory whose syncs are intercepted, so that they can be delayed or made to fail.
 #[derive(Debug)]
 pub struct WatchedDirectory {
     state: Mutex<WatchState>,
@@ -47,7 +47,7 @@ struct HeldSync {
 }
 
 impl WatchedDirectory {
-    /// This directory, sound.
+    /// Creates the state for a directory that has no fault yet.
     pub(crate) fn of(directory: DataView, seed: u64) -> Arc<Self> {
         let state = WatchState {
             directory,
@@ -67,7 +67,7 @@ impl WatchedDirectory {
         DiskState { trouble: state.fault, stats: state.stats, waiting: state.held.len() as u64 }
     }
 
-    /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
+    /// Replaces the current disk fault. Delayed requests are released if the new fault delays nothing.
     pub(crate) fn set_fault(&self, fault: DiskFault) -> Instant {
         let mut state = self.locked();
         state.fault = fault;

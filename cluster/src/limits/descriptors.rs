@@ -15,7 +15,7 @@ pub(super) fn lower(process: &NodeProcess, spare: u32) -> Result<Lowered, LimitE
     soft::lower(process, Resource::Descriptors, wanted)
 }
 
-/// How many descriptors the node has open, and how many more the process may open that may open the fewest.
+/// The number of descriptors that the node has open, and the fewest that any of its processes may still open.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
     let mut all = 0;
     let mut left = None;

@@ -16,7 +16,7 @@ pub(super) fn lower(process: &NodeProcess, headroom: u64) -> Result<Lowered, Lim
     soft::lower(process, Resource::Data, wanted)
 }
 
-/// How many bytes the node has, and how many more the process may get that may get the fewest.
+/// The bytes that the node has allocated, and the fewest that any of its processes may still allocate.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
     let mut all = 0;
     let mut left = None;

@@ -25,8 +25,8 @@ pub(super) struct Lowered {
     before: Vec<(i32, u64)>,
 }
 
-/// Lowers the limit of each process of the node to what is wanted for it; nothing is wanted for one that has exited. One that is as
-/// low as that already stays.
+/// Lowers the soft limit of each process of the node to `wanted(pid)`, which is `None` for a process that has
+/// exited. A limit is never raised.
 pub(super) fn lower(
     process: &NodeProcess,
     resource: Resource,

@@ -41,11 +41,11 @@ pub struct LimitState {
     pub limits: Limits,
     /// How many descriptors its processes have open.
     pub open: u64,
-    /// How many more the one may open that may open the fewest; absent without a limit, or if no process is there to ask.
+    /// The fewest descriptors that any process may still open. `None` without a limit or without a process.
     pub left: Option<u64>,
     /// How many bytes of writable memory its processes have, used or not.
     pub memory: u64,
-    /// How many more the one may get that may get the fewest; absent like `left`.
+    /// The fewest bytes that any process may still allocate. `None` without a limit or without a process.
     pub memory_left: Option<u64>,
     /// How often it was stopped because of its duty.
     pub stops: u64,

@@ -74,7 +74,8 @@ impl Socket {
         if sent < 0 { Err(io::Error::last_os_error()) } else { Ok(()) }
     }
 
-    /// Reads until `found` makes something of an answer to the requests of these numbers, or one of them is refused.
+    /// Reads the answers to the requests with these sequence numbers, until `found` returns a value or the
+    /// kernel reports an error.
     fn answer_to<T>(
         &mut self,
         numbers: std::ops::RangeInclusive<u32>,
@@ -105,7 +106,7 @@ impl Socket {
 enum Answer<'a> {
     /// The request was carried out.
     Done,
-    /// This, after the header.
+    /// The payload of the answer, without its header.
     Content(&'a [u8]),
 }
 

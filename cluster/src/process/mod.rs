@@ -597,8 +597,9 @@ fn is_stopped(state: char) -> bool {
     matches!(state, 'T' | 't')
 }
 
-/// Stopped, or in the kernel where no signal gets it out: it waits for a disk, or in vfork for a child that is stopped itself.
-/// With a stop pending it executes nothing more of its program.
+/// Whether a thread in this `/proc` state counts as stopped. That includes uninterruptible sleep, in which it
+/// waits for a disk, or in vfork for a stopped child. With a stop pending, such a thread executes no more of
+/// its program.
 fn stands_still(state: char) -> bool {
     is_stopped(state) || state == 'D'
 }

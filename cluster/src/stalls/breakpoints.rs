@@ -19,11 +19,12 @@ pub(super) struct Breakpoints {
     pub(super) coverage: Option<Arc<CoverageWatch>>,
     /// Each site that has had a breakpoint.
     known: HashSet<(FileId, u64)>,
-    /// The rest belongs to one start of the node.
+    /// The process id of the tracer. This field and those below it belong to one start of the node.
     tracer: Option<i32>,
-    /// By their ids.
+    /// The node's processes, by their ids.
     processes: HashMap<i32, Process>,
-    /// Whether a fault or a moment has set one. A hunt tries those of the coverage by itself.
+    /// Whether a fault or a moment has set a breakpoint. Coverage breakpoints do not count, because a hunt
+    /// tests their effect itself.
     pub(super) had_aimed_ones: bool,
 }
 
@@ -105,7 +106,7 @@ impl Breakpoints {
         }
     }
 
-    /// Whether it is there now.
+    /// Sets a breakpoint, and returns whether one of ours is at that address afterwards.
     fn set(&mut self, image: &Image, address: u64) -> bool {
         let site = (image.file, address);
         let is_there =

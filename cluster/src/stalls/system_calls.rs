@@ -63,7 +63,7 @@ pub(crate) fn filter() -> &'static [libc::sock_filter] {
 /// What one start of a node remembers between its calls.
 #[derive(Default)]
 pub(super) struct CallStaller {
-    /// The fault that the rest belongs to.
+    /// The fault to which the other fields refer.
     stalling: Option<Arc<Stalling>>,
     /// Until when each call rests. `None` if it is not stalled any more.
     rests: HashMap<&'static str, Option<Instant>>,

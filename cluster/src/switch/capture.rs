@@ -73,7 +73,7 @@ impl Note {
 pub(super) struct Capture<W: Write = BufWriter<File>> {
     out: W,
     ports: usize,
-    /// One moment by both clocks.
+    /// One instant on both the system clock and the monotonic clock, for converting between them.
     origin: (SystemTime, Instant),
     written: u64,
     state: State,

@@ -89,7 +89,7 @@ impl Segment {
         [self.source, self.destination]
     }
 
-    /// Whether it ends one at once; answering it would have no end.
+    /// Whether the segment is a TCP reset. Answering a reset with another one would loop forever.
     pub(super) fn is_reset(&self) -> bool {
         self.flags & RST > 0
     }

@@ -1,14 +1,31 @@
-//! The switch that all hosts hang on: the tool is the network.
+//! The packet switch that connects all hosts, and injects the network faults.
 //!
-//! Invariant: a frame is judged and sent on under one lock, and rules change under the same lock. So all rules of one
-//! change hold from one instant on, and when [`Switch::set_links`] returns, no frame that an older rule let through is
-//! still on its way inside the switch: what waits on a link whose rule changes is sent at that instant, in order, or, if the
-//! link is cut, gone. Only under a rule that holds the link does it go on waiting. Frames that the thread has not read yet are judged by the old rules first.
-//! Healthy links and cut links take a shortcut in the kernel, if it has one. A link leaves the shortcut under that lock, before any frame
-//! moves by the new rules. A frame that another core has just taken through the shortcut still arrives. At the instant of healing,
-//! a frame on the shortcut may overtake one that the thread has not read yet.
-//! Deliberately lacks address learning, broadcast and ARP: every host knows every other from the start.
-//! Reference: packet(7).
+//! Each host has a veth pair whose far end is a [`Port`], an `AF_PACKET` socket. One thread polls the ports,
+//! and `matrix::decide` applies the rule of the directed link to each frame: it is forwarded, dropped,
+//! delayed, held, or answered with a TCP reset. Delayed and held frames wait in a queue that the same thread
+//! serves. The switch works on Ethernet frames, so it needs no knowledge of the store's protocol, and the
+//! nodes' TCP stacks react to a fault as they would on a real network.
+//!
+//! Copying each frame through user space costs processor time. So healthy links and cut links take a
+//! *shortcut*, if the kernel supports it: nftables forwards or drops their frames before they reach a port. A
+//! link returns to the thread when its frames must be inspected, as for shaping or a capture.
+//!
+//! Invariant: a frame is judged and forwarded under one lock, and rules change under the same lock. So all
+//! rules of one change take effect at one instant. [`Switch::set_links`] does the following under that lock:
+//!
+//! 1. It judges the frames that the thread has not read yet by the old rules.
+//! 2. It replaces the rules, and takes the changed links off the shortcut before any frame moves by the new
+//!    rules.
+//! 3. It sends the frames that wait on a changed link, in order, or drops them if the link is cut. They keep
+//!    waiting only if the new rule holds the link. No other frame that the old rule let through stays inside
+//!    the switch.
+//! 4. It hands the healthy links and the cut links to the shortcut.
+//!
+//! The shortcut leaves two races. A frame that another core has just taken through it still arrives after a
+//! cut. At the instant of healing, a frame on the shortcut may overtake one that the thread has not read yet.
+//!
+//! The switch deliberately lacks address learning, broadcast and ARP: every host knows every other from the
+//! start. Reference: packet(7).
 
 mod capture;
 mod connections;

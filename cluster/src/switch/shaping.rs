@@ -89,7 +89,7 @@ pub(super) fn fate(
     FrameFate::Goes(Delivery { due, reordered, twice, corrupted })
 }
 
-/// Whether a line that flaps is in one of its deaths.
+/// Whether a flapping link is down at this instant.
 fn is_down(shape: &Shaping, line: &mut LineState, now: Instant) -> bool {
     let since = *line.since.get_or_insert(now);
     if shape.down_ms == 0 {

@@ -21,7 +21,8 @@ pub(crate) fn trace(request: impl Into<i64>, pid: i32, address: u64, data: u64) 
     unsafe { trace_into(request, pid, address, data) }
 }
 
-/// Not by the function of the C library: a program that names it is left untraced, and raftcheck is a part of some nodes.
+/// Makes a ptrace request as a raw system call. It avoids the C library's `ptrace`, because a program that
+/// imports that symbol is left untraced, and raftcheck is a part of some nodes.
 ///
 /// # Safety
 /// If the request writes to `data`, that is the address of a value of the right type.

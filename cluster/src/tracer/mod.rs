@@ -1,11 +1,29 @@
-//! The tracer of a node: a process inside the sandbox that follows everything the node starts.
+//! The tracer of a node: a process inside the sandbox that follows, with ptrace, everything the node starts.
 //!
-//! It is forked before the node, and seizes the node's first process before that executes its program. It reports the processes that
-//! fail ([`exits`]) and the threads at breakpoints ([`stops`]), and does its [`Duties`], such as those of the clocks. Signals, stops and exits of the traced processes go on as
-//! without it.
+//! A process can have only one tracer, so this one serves all features that need ptrace:
 //!
-//! Invariants: no traced process outlives its tracer (PTRACE_O_EXITKILL), and the tracer ends with the last of them; it
-//! allocates nothing and takes no lock, because the process that it was forked from has threads.
+//! * It reports the processes that fail ([`exits`]). The harness would otherwise miss the crash of a server
+//!   whose parent is a wrapper script.
+//! * It holds threads at breakpoints and system calls until the harness resumes them ([`stops`]).
+//! * It performs its [`Duties`], such as giving each new program the node's own clocks.
+//!
+//! Each start of a node gets a new tracer, which is forked before the node. Between fork and exec, the node's
+//! first process sends its pid over a [`TracerSocket`] and waits until it has been seized, so no instruction
+//! of the store runs untraced. The kernel attaches all later threads and children. The loop in [`follow`]
+//! handles their events one at a time. Signals, stops and exits take effect as they would without a tracer.
+//!
+//! Stopping at every system call would be slow, so seccomp filters select the calls that the tracer sees.
+//! Those calls would fail without a tracer, so a process with a filter is never released. Without filters,
+//! tracing is optional: the node runs untraced if the host forbids ptrace, and programs that need ptrace
+//! themselves are released ([`exits_only`]).
+//!
+//! Invariants:
+//!
+//! * No traced process outlives its tracer (`PTRACE_O_EXITKILL`), and the tracer exits with the last of them.
+//! * The tracer allocates nothing and takes no lock. It is forked from a process with threads, one of which
+//!   may have held a lock at that moment. So its buffers are allocated before the fork, it reports through
+//!   pipes and shared atomics ([`shared`]), and the harness makes the decisions about stalls.
+//!
 //! Reference: ptrace(2).
 
 pub(crate) mod calls;
@@ -39,11 +57,13 @@ pub(crate) fn is_switched_off() -> bool {
     std::env::var_os(TRACER_VARIABLE).is_some_and(|value| value == "off")
 }
 
-/// A tracer that nobody has turned to yet, or that traces. Dropping it kills it, and with it whatever it traces.
+/// The handle of a tracer process, which may still be waiting for its node. Dropping it kills the tracer and
+/// all traced processes.
 #[derive(Debug)]
 pub(crate) struct Tracer {
     pid: i32,
-    /// The end of the socket that the node's first process turns to; closed once that has been started.
+    /// The socket on which the node's first process asks to be traced. It is closed once that process has
+    /// started.
     socket: Option<OwnedFd>,
     filters: Filters,
     state: Arc<TracerState>,
@@ -57,7 +77,7 @@ pub(crate) struct Tracer {
 pub(crate) enum Stopping {
     Nothing,
     AtBreakpoints,
-    /// Also those at the system calls that this filter marks.
+    /// The tracer stops threads at breakpoints, and at the system calls that this filter marks.
     AtCalls(&'static [libc::sock_filter]),
 }
 
@@ -100,7 +120,7 @@ impl Tracer {
         Ok(Self { pid, socket: Some(socket), filters, state, exits: Some(exits), stops, reaped: false })
     }
 
-    /// What it knows about the node.
+    /// The tracer's knowledge of the node, in shared memory.
     pub(crate) fn state(&self) -> Arc<TracerState> {
         Arc::clone(&self.state)
     }

@@ -9,7 +9,8 @@
 pub(super) fn after_signal(thread: i32) {
     use super::calls::{registers, trace};
 
-    /// The kernel repeats the call if the handler has `SA_RESTART`, and in any case. Neither number reaches a program.
+    /// The kernel restarts a call after `ERESTARTSYS` only if the handler has `SA_RESTART`, and after
+    /// `ERESTARTNOINTR` always. A program never sees either code.
     const ERESTARTSYS: i64 = -512;
     const ERESTARTNOINTR: i64 = -513;
     const RESULT: usize = std::mem::offset_of!(libc::user_regs_struct, rax);

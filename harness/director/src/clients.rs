@@ -43,7 +43,7 @@ struct FinalReads {
     reading: BTreeSet<usize>,
     /// Calls of the phases before that are still open.
     leftover: usize,
-    /// The writes between them so far.
+    /// The number of writes that have been made between final reads.
     written: i64,
     /// What the clients of `own` were answered.
     answers: ReplicaAnswers,
@@ -169,7 +169,8 @@ impl Clients {
         self.idle.push(Reverse((next, client)));
     }
 
-    /// From now on clients only read the final state, without a pace: what the workload has touched, and more.
+    /// Switches the clients to the final reads, which have no rate limit. They are the workload's final
+    /// reads, plus those in `more`.
     pub(super) fn begin_final_reads(&mut self, now: Nanos, more: Vec<Op>, mode: FinalReadMode) {
         let mut waiting: VecDeque<Op> = self.workload.final_reads().into();
         waiting.extend(more.into_iter().filter(|read| !waiting.contains(read)).collect::<Vec<_>>());
@@ -240,7 +241,8 @@ impl Clients {
         true
     }
 
-    /// Adds idle clients until there are `count`. All go on under new processes, because the step between two of them changes.
+    /// Adds idle clients until there are `count`. All clients get new process ids, because the stride between
+    /// one client's ids depends on the number of clients.
     fn add_readers(&mut self, count: usize) {
         let known = self.processes.len();
         if count <= known {

@@ -1,8 +1,33 @@
-//! Decides the next action of a run: pure, in virtual time.
+//! Decides the next action of a run, as a pure state machine in virtual time.
 //!
-//! The timeline tells the director what happened and when ([`DirectorEvent`]) and performs what comes back ([`DirectorCommand`]). The
-//! director holds no clock, socket or file, so every phase change and every pacing decision is tested with numbers.
-//! It never looks into a fault: whether and where one is installed is decided between the timeline and `nemesis`.
+//! The timeline tells [`Director::handle`] what happened and when ([`DirectorEvent`]), and carries out the
+//! commands that come back ([`DirectorCommand`]), in order. [`Director::next_due`] says when to call again if
+//! nothing happens. The director holds no clock, socket or file, so every phase change and every pacing
+//! decision can be tested with plain numbers, without a cluster.
+//!
+//! A complete run passes through these phases:
+//!
+//! 1. Warm-up: the clients work without faults, to show that the cluster can be tested at all.
+//! 2. Faults: faults begin at their planned times or when their [`Cues`] are due, or the [`player`] takes the
+//!    steps of a scenario.
+//! 3. Healing: the timeline undoes all faults.
+//! 4. Recovery: the clients work until the cluster shows progress or its time is over. Progress requires a
+//!    write, because a deposed leader can still answer a read.
+//! 5. Settling: the clients pause while the replicas catch up, so that lag is not mistaken for a lost write.
+//! 6. Final reads: the clients read the final state, and may repeat the reads at other nodes.
+//!
+//! A scenario without clients skips the warm-up, and a scenario may also end the run with its faults in
+//! place. An interruption heals any active faults, and then stops the run. After each event, the director
+//! does whatever is due: phase changes first, then faults, then calls.
+//!
+//! Invariants:
+//!
+//! * Each client has at most one call open.
+//! * The director never looks into a planned fault. The timeline and `nemesis` decide whether and where it is
+//!   installed. Its duration counts from [`DirectorEvent::Installed`], so a slow installation does not
+//!   shorten it.
+//! * The director gives no verdict. If progress or a final read is missing, the run still completes, and the
+//!   judge finds that in the recorded files.
 
 mod clients;
 mod cues;
@@ -129,7 +154,7 @@ pub enum DirectorEvent {
     Released,
     /// A time that was asked for has come.
     Due,
-    /// The user wants it to end.
+    /// The user has interrupted the run.
     Interrupted,
     /// The faults are to end now, as if their duration were over. The rest of the run goes on as usual.
     TimeIsUp,
@@ -146,8 +171,8 @@ pub enum DirectorCommand {
         process: ProcessId,
         op: Op,
     },
-    /// The cluster has acknowledged no write in its time for recovery. Help it if it has a right to that, and then say
-    /// [`DirectorEvent::Intervened`].
+    /// The cluster has acknowledged no write in its time for recovery. Restart the nodes that had disk errors
+    /// or run the store's repair, if either applies, and then report [`DirectorEvent::Intervened`].
     Intervene,
     /// Connect the clients that repeat the final reads to one node each, and then say [`DirectorEvent::Readers`].
     ChooseReaders,
@@ -255,7 +280,7 @@ impl Director {
         self.is_held = true;
     }
 
-    /// Whether the run does nothing but wait for that.
+    /// Whether the run is only waiting for [`DirectorEvent::Released`].
     pub fn is_holding(&self) -> bool {
         self.is_held && self.phases.phase() == Phase::Settling
     }
@@ -265,7 +290,7 @@ impl Director {
         self.awaits_preload = true;
     }
 
-    /// Whether the warm-up would be over without that.
+    /// Whether the warm-up is only waiting for [`DirectorEvent::Preloaded`].
     fn is_preloading(&self, now: Nanos) -> bool {
         self.awaits_preload && self.phases.phase() == Phase::WarmUp && self.phases.warm(now, &self.settings)
     }

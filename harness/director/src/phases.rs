@@ -30,7 +30,8 @@ pub(super) struct Phases {
     asked: BTreeMap<u64, Nanos>,
     /// When each fault in force has to end.
     ends: BTreeMap<u64, Nanos>,
-    /// When each fault began that the store has not got over, and whether a node was elected since.
+    /// The faults from which the store has not recovered yet, each with its start time and whether a leader
+    /// has been elected since.
     unanswered: BTreeMap<u64, (Nanos, bool)>,
 }
 

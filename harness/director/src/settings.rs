@@ -10,9 +10,9 @@ use suite::{FaultPlan, FaultStep, SCRIPTED, Suite};
 
 use super::{Background, Cue, Cues, DirectorSettings, FaultTime, FinalReadMode};
 
-/// Acknowledged calls that end the warm-up, and after healing count as progress: those of a second, up to this.
+/// The warm-up and the recovery each need one second's worth of acknowledged calls, but at most this many.
 const CALLS_MAX: u64 = 20;
-/// A cluster that has not acknowledged those by then cannot be tested.
+/// The longest warm-up. A cluster that has not acknowledged enough calls by then cannot be tested.
 const WARM_UP_LIMIT_NS: u64 = 20_000_000_000;
 /// The longest that the nodes may take to agree before the final state is read anyway.
 const SETTLE_LIMIT_NS: u64 = 2_000_000_000;

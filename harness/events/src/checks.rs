@@ -154,7 +154,7 @@ fn one_leader(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
 enum Voter {
     InLife(NodeId, (u64, u64)),
     Saved(NodeId),
-    /// By the name that those have for it who got its vote.
+    /// A voter that is known by the name under which candidates report its vote.
     Heard(String),
 }
 

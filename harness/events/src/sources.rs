@@ -59,9 +59,9 @@ pub struct ViewChanges {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sampled {
-    /// Its process has exited, and it has not answered since.
+    /// The node's process has exited, and the node has not answered since.
     Ended,
-    /// It answers, and has reported this role since its start.
+    /// The node answers, and has reported this role since its start.
     Up(Option<Role>),
 }
 

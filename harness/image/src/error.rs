@@ -9,7 +9,7 @@ pub enum UnpackError {
     /// The file is missing, or cannot be opened.
     #[error("{0}")]
     Absent(io::Error),
-    /// It has an image only for this platform.
+    /// The file only has an image for the given platform, which is not the host's.
     #[error("it is for {0}, and this host is linux/{host}", host = host_architecture())]
     OtherPlatform(String),
     #[error("the cache cannot be written: {0}")]
@@ -17,7 +17,7 @@ pub enum UnpackError {
     /// A part is missing, cut off, or not what its digest says.
     #[error("{part} is damaged: {problem}")]
     Damaged { part: String, problem: String },
-    /// It may be intact, but it does not hold exactly one image.
+    /// The file may be intact, but it does not hold exactly one image.
     #[error("{0}")]
     Unsuitable(String),
 }

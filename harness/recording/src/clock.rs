@@ -28,12 +28,12 @@ impl RunClock {
         self.span(instant.saturating_duration_since(self.origin))
     }
 
-    /// A true duration by this clock.
+    /// Converts a duration in wall-clock time to nanoseconds of this clock.
     pub(super) fn span(&self, duration: Duration) -> Nanos {
         (duration * self.speed).as_nanos() as Nanos
     }
 
-    /// How many times as fast as the true clock it goes.
+    /// How many times as fast as wall-clock time this clock runs.
     pub(super) fn speed(&self) -> u32 {
         self.speed
     }
@@ -52,7 +52,7 @@ impl RunClock {
         self.origin
     }
 
-    /// The start in the clocks of others.
+    /// The start of the run in Unix time and on `CLOCK_MONOTONIC_RAW`.
     pub(super) fn started(&self) -> Started {
         self.started
     }

@@ -88,7 +88,8 @@ impl Exits {
         exited.asked.is_some() || by_step || (!self.is_scenario && self.cluster.is_twin(exited.node))
     }
 
-    /// A scenario lets any start fail, so that it can go on. Its answer must still tell that a healthy member did not start.
+    /// Whether an undamaged member has exited during its start, and no fault explains that. A scenario
+    /// tolerates failed starts so that it can continue, but its result must still report this one.
     fn is_unexplained_refusal(&self, exited: &NodeExited) -> bool {
         let node = exited.node;
         exited.answered == Answered::Never

@@ -13,7 +13,7 @@ use stores::system::{NodeId, Role, View};
 pub(super) struct LeaderWatch {
     /// The nodes whose last view said that they lead. A store with shards has several.
     leading: BTreeSet<NodeId>,
-    /// Each node that began to lead, unless it was also the one before.
+    /// The leaders in the order in which they were seen, without consecutive repetitions.
     pub(super) seen: Vec<LeaderRecord>,
 }
 

@@ -91,7 +91,7 @@ pub const READY_TIMEOUT: Duration = Duration::from_secs(20);
 const LAST_CLIENT_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long the nodes may take to end at the end of a run.
 const STOP_GRACE: Duration = Duration::from_millis(500);
-/// How long they may take before their files are copied for other runs.
+/// How long the nodes may take to shut down before their files are copied for other runs.
 const COPY_GRACE: Duration = Duration::from_secs(10);
 
 /// The arguments of the hidden command.

@@ -16,7 +16,8 @@ use crate::recorder::LineFile;
 
 /// Between two samples.
 const EVERY: Nanos = 100_000_000;
-/// Counting takes a system call for each descriptor. So for each this many, one sample goes without the counts.
+/// Counting takes a system call for each descriptor. So the counts are left out of one sample for every this
+/// many open descriptors.
 const DESCRIPTORS_PER_SAMPLE: u64 = 500;
 
 pub(super) struct Memory {

@@ -11,7 +11,7 @@ use suite::Suite;
 
 use super::clock::RunClock;
 
-/// How long a node may usually take over the answer.
+/// The usual timeout of a status request.
 const TIMEOUT: Duration = Duration::from_millis(300);
 /// The usual time between two rounds, by the clock of the nodes.
 pub(super) const USUAL: Duration = Duration::from_millis(100);
@@ -37,8 +37,9 @@ pub(super) enum Need {
     From(Nanos),
 }
 
-/// How long a node of this suite may take over the answer. A store that may be slow gets as long as for a call, or it would never
-/// show its leader. Steps wait for the silence of nodes too, so they keep the short time.
+/// The timeout of a status request in this suite. A store that may be slow gets as long as for a call, or it
+/// would never report its leader. Scenarios keep the short timeout, because their steps also wait for nodes
+/// to stop answering.
 pub(super) fn timeout(suite: &Suite) -> Duration {
     let may_be_slow = suite.system.facts().may_be_slow && suite.script.is_none();
     if may_be_slow { suite.op_timeout().max(TIMEOUT) } else { TIMEOUT }

@@ -171,7 +171,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// An attempt has ended, and with it the operation, unless it can be sent again and this says nothing definite.
+    /// Handles the end of an attempt. The operation is recorded as complete, unless it can be retried and its
+    /// outcome is still uncertain.
     pub(super) fn answered(
         &mut self,
         now: Nanos,
@@ -216,7 +217,7 @@ impl Timeline {
     }
 }
 
-/// Nodes that may exit by themselves after this, and when.
+/// The nodes that may exit by themselves after this action, and when.
 fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Vec<NodeId>) {
     match action {
         // A twin may exit when it notices its original.
@@ -233,7 +234,7 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
     }
 }
 
-/// The nodes that may be right to serve nothing after this, even when all faults are healed.
+/// The nodes that need not serve after this action, even when all faults are healed.
 fn set_aside(action: &Action, cluster: &Cluster) -> Vec<NodeId> {
     let of_order = |(_, order): &(NodeId, Order)| match order {
         Order::Members(MemberChange::Replace { voters }) => {

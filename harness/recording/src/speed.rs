@@ -7,7 +7,8 @@ use stores::order::OrderKind;
 /// Most faults take no shorter duration, in nanoseconds.
 const SHORTEST_NS: u64 = 1_000_000;
 
-/// The settings of a fault in true time, in which the switch, the disks and the nemesis work. `grace` is a timeout, and is not scaled.
+/// The settings of a fault in wall-clock time, in which the switch, the disks and the nemesis work. `grace`
+/// is a timeout, and is not scaled.
 pub(super) fn in_true_time(fault: &FaultKind, mut settings: Params, speed: u32) -> Params {
     let needs = (fault.needs)(&settings);
     if needs.clocks || needs.order == Some(OrderKind::Messages) {

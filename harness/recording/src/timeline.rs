@@ -1,9 +1,29 @@
-//! The one event loop of a run.
+//! The event loop of a run.
 //!
-//! In come completions, faults, exits, views and the clock; out go calls and faults. Everything that comes in is stamped
-//! here and recorded here, and nowhere else is a clock read or the history written. A call is stamped before it is sent
-//! and its completion after it was received, so a delay anywhere only widens the interval of an operation: that may
-//! blur a violation, and never makes one up.
+//! The [`Director`] decides what happens next, and the timeline does the IO for it. Client calls, faults and
+//! status requests run as separate tasks, so that a node that hangs cannot block the loop. Their results
+//! arrive on one channel as [`Incoming`] events, together with the exits of nodes and the requests of guests.
+//! Each iteration of the loop does the following:
+//!
+//! 1. It waits for an event, or until the director or a periodic poll is due.
+//! 2. It stamps and records the event, passes it to the director, and carries out the commands that come
+//!    back. It repeats this for all events that have already arrived.
+//! 3. It flushes the new invocations to the history file, so that the whole batch shares one write.
+//! 4. It reads the nodes' traces and logs, and polls their status, if that is due.
+//!
+//! The timeline keeps the latest status of each node, its *view*. Views are used to aim faults at roles such
+//! as the leader, and to see when the replicas have converged. A view expires, because a node that has
+//! stopped answering may have lost its role.
+//!
+//! Invariants:
+//!
+//! * Only the timeline stamps and writes the events of the history, all with one clock. So the history is in
+//!   order without a lock or a merge.
+//! * A call is stamped before it is sent, and its completion after it was received. A delay anywhere
+//!   therefore only widens the interval of an operation. That may hide a violation, but never invents one.
+//!
+//! Other modules add methods to [`Timeline`], such as `planned` for faults, `scripted` for the steps of a
+//! scenario, and `guests`. [`Timeline::into_probes`] closes the history, so later calls are not part of it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -99,7 +119,7 @@ pub(super) enum Incoming {
     Exited(NodeExited),
     Entered(Entered),
     Guest(GuestEvent),
-    /// The user wants it to end.
+    /// The user has interrupted the run.
     Interrupted,
     /// The hunt that has started this run has no more time for its faults.
     TimeIsUp,
@@ -133,7 +153,7 @@ pub(super) struct Timeline {
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
     pub(super) state: TimelineState,
-    /// Measures from the healing on, once that is done.
+    /// Measures how late the harness's timers fire. It is reset when the recovery begins.
     pub(super) timer_delay: TimerDelay,
     /// The runner that takes the steps of a scenario; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
@@ -733,8 +753,8 @@ impl Timeline {
         self.exits.note_outstanding(next_report).await;
     }
 
-    /// Has a node started again that has ended of a fault when that was over already: a program takes its time to end. Until all faults
-    /// are healed, the steps of a scenario decide which nodes start.
+    /// Restarts a node that has exited because of a fault that was already over, since a program may take a
+    /// while to exit. In a scenario, only the steps start nodes until the healing begins.
     fn bring_back(&self, exited: NodeExited) {
         let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
         if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) && !self.state.is_intervening {

@@ -30,7 +30,7 @@ impl TimerDelay {
         *lock(&self.0) = Ticks::none();
     }
 
-    /// The mean delay since the start or the last reset, in true time.
+    /// The mean delay since the start or the last reset, in wall-clock time.
     pub(super) fn mean_ns(&self) -> Nanos {
         let ticks = lock(&self.0);
         ticks.mean_delay_ns(ticks.since.elapsed())

@@ -11,7 +11,8 @@ use stores::system::NodeId;
 use crate::error::Result;
 use crate::recorder::LineFile;
 
-/// The true time between two samples, for each link. The kernel is asked for each one, so a large cluster is sampled less often.
+/// The wall-clock time between two samples, for each link. The kernel is asked for each one, so a large
+/// cluster is sampled less often.
 const FOR_EACH_LINK: Nanos = 5_000_000;
 const EVERY_MIN: Nanos = 100_000_000;
 

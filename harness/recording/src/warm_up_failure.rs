@@ -61,7 +61,8 @@ impl CallErrors {
         }
     }
 
-    /// Whether all errors have had this outlook, or a worse one, for as long as it asks.
+    /// Whether the latest errors have all had the outlook `least` or a worse one, for longer than such errors
+    /// are tolerated.
     pub fn are_steadily(&self, least: Outlook) -> bool {
         self.steady.as_ref().is_some_and(|(outlook, times)| {
             *outlook >= least

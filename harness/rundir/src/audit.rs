@@ -35,7 +35,7 @@ pub struct AuditRecord {
     pub keys_at_start: u64,
     /// How long a wrong answer must last.
     pub patience_ns: Nanos,
-    /// Whether the store file says how long a replica may lag. That time is part of the patience.
+    /// Whether the store file says how long a replica may lag. That time is included in `patience_ns`.
     #[serde(default)]
     pub is_lag_limited: bool,
     /// From this time on, a fault may have kept writes from a replica, in a store that has not promised to send them again.

@@ -113,7 +113,8 @@ pub struct RunRecord {
     /// What became of a cluster that did not recover in time, if that was examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
-    /// For a cluster that did not recover or come up: the mean delay of the harness's timers while it waited for that, in true time.
+    /// For a cluster that did not recover or come up: the mean delay of the harness's timers while it waited
+    /// for that, in wall-clock time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timer_delay_ns: Option<Nanos>,
     /// The nodes that served nothing after the healing, although they should.

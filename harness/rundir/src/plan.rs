@@ -202,7 +202,8 @@ impl Plan {
         self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())
     }
 
-    /// A recorded target has the delays of its fault in true time. At another speed, such a fault therefore chooses its target anew.
+    /// A recorded target has the delays of its fault in wall-clock time. At another speed, such a fault
+    /// therefore chooses its target anew.
     pub fn change_speed(&mut self, speed: u32) {
         if std::mem::replace(&mut self.suite.system.speed, speed) == speed {
             return;

@@ -97,7 +97,8 @@ fn guard(words: &[String]) -> io::Result<i32> {
     }
 }
 
-/// Waits a moment for the end of the pipe. The parent never writes, so any event is that.
+/// Waits briefly, and returns whether the parent has closed the pipe. The parent never writes to it, so any
+/// event means that it is closed.
 fn parent_leaves() -> bool {
     poll(&mut [PollFd::new(io::stdin().as_fd(), PollFlags::POLLIN)], POLL_INTERVAL_MS)
         .is_ok_and(|ready| ready > 0)

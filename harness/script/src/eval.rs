@@ -109,7 +109,8 @@ impl EvalContext<'_> {
         })
     }
 
-    /// `and` with `decisive` false, `or` with true.
+    /// Evaluates `and` if `decisive` is false, and `or` if it is true. `None` if the result depends on a part
+    /// that is unknown.
     fn all(&self, parts: &[Expr], decisive: bool) -> Option<bool> {
         let values: Vec<Option<bool>> = parts.iter().map(|part| self.holds(part)).collect();
         if values.contains(&Some(decisive)) {
@@ -420,7 +421,7 @@ pub fn stored(text: &str) -> Datum {
     }
 }
 
-/// The name that stands there.
+/// The text of an expression that is a name or a quoted string.
 fn word(expr: &Expr) -> Option<&str> {
     match &expr.kind {
         ExprKind::Name(name) | ExprKind::Quoted(name) => Some(name),

@@ -247,14 +247,14 @@ pub struct StartUse {
     pub cluster: Option<String>,
     /// The initial members that they are given.
     pub members: Option<Nodes>,
-    /// For whom they take themselves.
+    /// The node whose identity the started nodes take.
     pub twin: Option<TwinUse>,
     /// The program that they run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub program: Option<String>,
 }
 
-/// A second process that takes itself for a node.
+/// A second process that runs with the identity of an existing node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct TwinUse {
@@ -281,7 +281,7 @@ pub enum LinkEnd {
     Nodes(Text),
 }
 
-/// Links between these and those.
+/// The links between two sets of endpoints.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Ends {
@@ -329,12 +329,12 @@ pub enum HeldAction {
 pub enum OrderUse {
     /// Hand leadership over.
     Transfer(Option<Text>),
-    /// Believe something of a follower.
+    /// Overwrite the leader's record of a follower's progress.
     Poke {
         of: Text,
-        /// The next index, if that.
+        /// The follower's new next index, if it is to change.
         next: Option<Text>,
-        /// The index that matches, if that.
+        /// The follower's new match index, if it is to change.
         matched: Option<Text>,
     },
     Add(Text, MemberRole),
@@ -507,14 +507,14 @@ impl Script {
         moments
     }
 
-    /// Whether a step takes what only a disk that fails can do.
+    /// Whether any step is a `power-loss`, which needs disks that can fail.
     pub fn loses_power(&self) -> bool {
         let mut loses = false;
         self.walk(&mut |step| loses |= matches!(step.verb, Verb::PowerLoss { .. }));
         loses
     }
 
-    /// Whether what an operation has written ends by itself.
+    /// Whether any step puts a value that expires.
     pub fn expires(&self) -> bool {
         self.calls(|one| {
             one.call.function == OpFunction::Put && matches!(one.write_mode, WriteUse::Expiring(_))

@@ -70,7 +70,7 @@ pub enum WriteUse {
         /// The name of the operation that took the lock.
         by: String,
     },
-    /// To apply it panics, on this node or on all.
+    /// Applying the write causes a panic on the given node, or on all nodes for `None`.
     Poison(Option<Text>),
 }
 
@@ -105,7 +105,7 @@ pub enum OpFunction {
     Add,
     Members,
     Lock,
-    /// Give it back.
+    /// Release a lock.
     Unlock,
     /// Write a key that expires.
     GrantLease,

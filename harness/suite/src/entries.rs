@@ -116,11 +116,11 @@ pub struct MeasureEntry {
     pub name: &'static str,
     /// One sentence.
     pub summary: &'static str,
-    /// The numbers that can be had of it, each with its unit.
+    /// The aggregates of the measure, such as `count` or `max`, each with its unit.
     pub aggregates: &'static [(&'static str, Unit)],
-    /// Which way a number of it is worse.
+    /// Whether a higher or a lower value is worse.
     pub direction: WorseDirection,
-    /// Whether it is had of single nodes.
+    /// Whether the measure is available for individual nodes.
     pub of_nodes: bool,
     /// The upper bound of its `count` in any run of a suite.
     pub ceiling: CountCeiling,
@@ -149,7 +149,7 @@ pub enum WorseDirection {
 /// The upper bound of a count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CountCeiling {
-    /// Nothing that the suite says.
+    /// The suite implies no upper bound.
     Open,
     /// The calls that the clients can make at their rate.
     Calls,

@@ -16,7 +16,7 @@ fn key(name: &str) -> StoreLack {
     StoreLack::Key(name.to_owned())
 }
 
-/// For a function of the clients.
+/// The key that a store file lacks if its clients cannot call this function.
 pub(crate) fn of_function(function: &str) -> StoreLack {
     StoreLack::Key(format!("client.{function}"))
 }
@@ -45,7 +45,7 @@ pub(crate) fn of_moment(moment: Moment) -> StoreLack {
     }
 }
 
-/// For the functions in an expression whose answers the store does not report.
+/// The keys that a store file lacks for the functions in an expression.
 pub(crate) fn of_expression(expr: &Expr, store: &SystemEntry) -> Vec<StoreLack> {
     let mut lacks = Vec::new();
     expr.walk(&mut |part| {
@@ -58,7 +58,7 @@ pub(crate) fn of_expression(expr: &Expr, store: &SystemEntry) -> Vec<StoreLack> 
     lacks
 }
 
-/// For a fault that was refused for the reason `why`.
+/// What a store lacks for a fault that was refused for the reason `why`.
 pub(crate) fn of_fault(
     fault: &FaultEntry,
     settings: &Params,

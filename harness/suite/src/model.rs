@@ -93,7 +93,7 @@ pub struct SystemUse {
     pub data: DataPlace,
     #[serde(default)]
     pub network: NetworkKind,
-    /// The clocks of the nodes and of the run go this many times as fast as the true one.
+    /// The clocks of the nodes and of the run go this many times as fast as real time.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub speed: u32,
     /// The shortest time until TCP sends a lost segment again; `None` for that of Linux.
@@ -370,7 +370,7 @@ impl Suite {
         Duration::from_nanos(self.quiesce_ns)
     }
 
-    /// The longest that one call may take, in true time.
+    /// The longest that one call may take, in wall-clock time.
     pub fn op_timeout(&self) -> Duration {
         Duration::from_nanos(self.workload.op_timeout_ns) / self.system.speed
     }

@@ -75,7 +75,8 @@ pub(super) fn defaults(settings: &[Setting]) -> Params {
     Params(settings.iter().filter_map(default).collect())
 }
 
-/// A default is text of a suite file as well, so it goes the same way; what is wrong with it shows at the entry.
+/// Parses the default of a setting like a value in a suite file. Any problem is reported at the entry that
+/// omits the setting.
 fn default_param(
     setting: &Setting,
     default: &str,

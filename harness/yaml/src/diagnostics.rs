@@ -116,7 +116,7 @@ impl Diagnostics {
         }
     }
 
-    /// Says something about what is accepted.
+    /// Adds a warning, unless the same one has been added already.
     pub fn warn(&mut self, warning: Diagnostic) {
         // The cells of a matrix share most of their text.
         if !self.warnings.contains(&warning) {

@@ -82,8 +82,8 @@ async fn install(moved: &Moved, control: &dyn ClusterControl) -> Injection {
     Injection::Installed(Installed { proof: readings(moved, control), effective })
 }
 
-/// Lets the clocks go at the true speed again. A wall clock jumps to the true time. A monotonic clock must not go back, so it
-/// keeps its offset.
+/// Returns the clocks to their normal speed. A wall clock jumps to real time. A monotonic clock must not go
+/// back, so it keeps its offset.
 fn undo(moved: &Moved, control: &dyn ClusterControl) -> Result<Undone, String> {
     let mut effective = None;
     let mut failed = Vec::new();

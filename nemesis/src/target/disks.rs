@@ -81,8 +81,9 @@ fn install(disks: &FaultyDisks, control: &dyn ClusterControl) -> Injection {
     Injection::Installed(Installed { proof, effective })
 }
 
-/// A node that can make nothing durable acknowledges nothing, and does right to stop. One whose disk is slow is only late; a wrong
-/// bit is noticed at the next start, if at all.
+/// Whether this fault may take a node out of service. A node that can make nothing durable acknowledges
+/// nothing, and is right to stop. A slow disk only delays it, and a flipped bit is noticed at the next start,
+/// if at all.
 fn stops_writing(fault: &DiskFault) -> bool {
     fault.gives_errors() || [fault.sync_wait, fault.read_wait].contains(&Wait::Held)
 }

@@ -46,7 +46,7 @@ impl Family for Gated {
     }
 }
 
-/// Puts the rule up.
+/// Installs the message rule at the nodes.
 async fn install(gated: &Gated, control: &dyn ClusterControl) -> Injection {
     let order = Order::Messages(MessageOrder::Arm(gated.rule.clone()));
     let asked = gated.nodes.iter().map(|node| control.order(*node, order.clone())).collect();
@@ -65,7 +65,7 @@ async fn install(gated: &Gated, control: &dyn ClusterControl) -> Injection {
     }
 }
 
-/// Takes the rule down and lets go what it holds.
+/// Removes the message rule, and releases the messages that it holds.
 async fn undo(gated: &Gated, control: &dyn ClusterControl) -> Result<Undone, String> {
     let mut done = Vec::new();
     let mut failed = Vec::new();
@@ -93,7 +93,7 @@ async fn undo(gated: &Gated, control: &dyn ClusterControl) -> Result<Undone, Str
     Ok(Undone { effect: Some(effect), ..Undone::new(done.join(", ")) })
 }
 
-/// To how many messages the rule was done at this node.
+/// The number of messages to which this node has applied the rule.
 async fn done_by(gated: &Gated, node: NodeId, control: &dyn ClusterControl) -> u64 {
     let view = control.look(node, VIEW_TIMEOUT).await;
     let rules = view.and_then(|view| view.messages).map(|messages| messages.rules).unwrap_or_default();

@@ -91,7 +91,7 @@ impl Family for Added {
     }
 }
 
-/// Has the leader remove it, and waits until that is committed.
+/// Asks the leader to remove the member, and waits until the removal is committed.
 async fn remove(removed: &Removed, control: &dyn ClusterControl) -> Injection {
     let order = Order::Members(MemberChange::Remove { node: removed.node });
     let answer = match control.order(removed.leader, order).await {
@@ -118,7 +118,7 @@ async fn remove(removed: &Removed, control: &dyn ClusterControl) -> Injection {
     }
 }
 
-/// Has the current leader add it again, until it has that committed.
+/// Asks the current leader to add the removed member again, until that change is committed.
 async fn add_again(removed: &Removed, control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
     let node = removed.node;
     let add = MemberChange::Add { node, part: MemberRole::Voter };
@@ -175,9 +175,10 @@ async fn remove_again(added: &Added, control: &dyn ClusterControl) -> Result<Und
     Ok(Undone::new(format!("{node} is no member any more, says {who}, and exited")))
 }
 
-/// Orders what is still to be done of the current leader, until nothing is left and all of it is committed. Asked again and again: there
-/// may be no leader for a while, another change may be under way, and one that has begun may be lost with its leader. Returns who
-/// said so, and what was answered.
+/// Sends the current leader the membership change that `next` returns, until the committed membership needs
+/// no more changes. It retries, because there may be no leader for a while, another change may be under way,
+/// or a change may be lost with its leader. Returns the leader that confirmed the result, and the last
+/// answer.
 async fn change_until(
     next: impl Fn(&Membership) -> Option<MemberChange>,
     control: &dyn ClusterControl,

@@ -94,7 +94,8 @@ fn awake(nodes: &[NodeId], control: &dyn ClusterControl) -> Option<String> {
     (!awake.is_empty()).then(|| awake.join(", "))
 }
 
-/// Something else may have done to a node what leaves it as useless: who is killed is paused no longer.
+/// The effect of a fault whose nodes may be in either of two states. For example, a paused node that
+/// something else has killed is still out of service.
 fn still_in_either(nodes: &[NodeId], states: [ProcessState; 2], control: &dyn ClusterControl) -> Effect {
     match (still_in(nodes, states[0], control), still_in(nodes, states[1], control)) {
         (Effect::None(_), Effect::Seen(other)) => Effect::Seen(other),

@@ -200,7 +200,8 @@ impl Rejoined {
         Ok(format!("{node} is no member any more, says {leader}"))
     }
 
-    /// Some stores want a new member to run before it is added, and others end it if it does. So both are tried until both are so.
+    /// Adds the node to the cluster and starts it. Some stores need a new member to run before it is added,
+    /// and others make it exit if it does. So both steps are retried until the node is a member and answers.
     async fn join(
         &self,
         part: MemberRole,

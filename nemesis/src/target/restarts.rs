@@ -137,7 +137,7 @@ impl Reconfigured {
         before.map(|(_, rules)| rules.clone()).unwrap_or_default()
     }
 
-    /// How this node is started for it.
+    /// The options with which this node is started when the fault begins.
     fn start(&self, node: NodeId) -> StartAs {
         // After its own, whose place they take where they are about the same.
         let rules = (!self.rules.is_empty()).then(|| [self.own(node), self.rules.clone()].concat());
@@ -148,7 +148,7 @@ impl Reconfigured {
         }
     }
 
-    /// How it is started when that is over.
+    /// The options with which this node is started when the fault is undone.
     fn restart(&self, node: NodeId) -> StartAs {
         let rules = (!self.rules.is_empty()).then(|| self.own(node));
         let mut before = self.program.iter().flat_map(|program| &program.before);
@@ -279,7 +279,7 @@ async fn roll(rolled: &Rolled, control: &dyn ClusterControl) -> Injection {
     Injection::installed(rolled.describe())
 }
 
-/// Once a node was touched, nothing is skipped any more.
+/// Turns `Skipped` into `Indeterminate`, for a fault that has already affected a node.
 pub(crate) fn begun(injection: Injection) -> Injection {
     match injection {
         Injection::Skipped(why) => Injection::Indeterminate(format!("it had begun; {why}")),
@@ -287,7 +287,7 @@ pub(crate) fn begun(injection: Injection) -> Injection {
     }
 }
 
-/// Kills the nodes and starts them otherwise.
+/// Kills the nodes one after another, and restarts each with the new rules or program.
 async fn reconfigure(reconfigured: &Reconfigured, control: &dyn ClusterControl) -> Injection {
     let mut proofs = Vec::new();
     for (position, node) in reconfigured.nodes.iter().enumerate() {

@@ -34,7 +34,7 @@ pub enum Action {
     Start {
         nodes: Vec<NodeId>,
         first: BeforeStart,
-        /// With what, apart from what comes before.
+        /// The options with which the nodes are started.
         how: StartAs,
     },
     /// Kill nodes, and what was not synced is gone.

@@ -103,8 +103,8 @@ impl Player {
         Some(*client.process.get_or_insert(fresh))
     }
 
-    /// Under which number an operation is sent: each write of a client with a name under the next one of its session, whatever
-    /// node it turns to; any other only if it can be repeated.
+    /// The session and sequence number of an operation. A write of a named client gets the next number of
+    /// that client's session, at any node. Any other operation gets a number only if it can be retried.
     fn place(
         &mut self,
         client: Option<&str>,

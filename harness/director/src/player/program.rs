@@ -42,7 +42,7 @@ pub(super) enum Opcode {
     },
     /// Goes on if the condition holds, and ends the run if not.
     Demand(Text),
-    /// Goes to one or the other.
+    /// Jumps to `then` if the condition holds, and to `otherwise` if it does not.
     Decide {
         condition: Text,
         then: Pc,
@@ -62,7 +62,7 @@ pub(super) enum Opcode {
     Each {
         nodes: Nodes,
     },
-    /// Binds the next of them, or goes to `end`.
+    /// Binds `name` to the next node of the loop, or jumps to `end` if none is left.
     Next {
         name: String,
         end: Pc,
@@ -77,7 +77,7 @@ pub(super) enum Opcode {
     Enter {
         with: Vec<(String, Text)>,
     },
-    /// Forgets what was bound since.
+    /// Restores the bindings from before the matching `Enter`.
     Leave,
     Jump(Pc),
     /// A step that holds others is done.

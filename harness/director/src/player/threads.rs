@@ -59,7 +59,7 @@ const UNKNOWN_TURNS: u64 = 10;
 enum Loop {
     Turns {
         left: u64,
-        /// How many turns in a row have ended without anybody knowing whether that was the last.
+        /// The number of consecutive iterations after which the loop's condition was unknown.
         unknown: u64,
     },
     Nodes(VecDeque<NodeId>),
@@ -505,7 +505,7 @@ impl Player {
         }
     }
 
-    /// The parts of a condition with what they are worth now.
+    /// Describes the parts of a condition with their current values.
     fn observed(&self, index: usize, condition: &Text, now: Nanos) -> String {
         let context = self.context(index, now);
         let mut seen: Vec<String> = Vec::new();
@@ -660,7 +660,7 @@ impl Player {
     }
 }
 
-/// The one node that has to be asked for this, where it is one.
+/// The node that must be polled to evaluate this function, if it depends on a single node.
 fn about(function: Function, args: &[Expr], context: &EvalContext<'_>) -> Option<NodeId> {
     if function == Function::HeldBack {
         let ExprKind::Name(label) = &args.first()?.kind else { return None };

@@ -18,7 +18,8 @@ const DIGEST_INTERVAL: Duration = Duration::from_millis(100);
 type Digests = BTreeMap<NodeId, String>;
 
 impl Auditor {
-    /// Adds the rounds to the record, and returns the last one. `None` if the nodes give no digests that rest.
+    /// Compares the digests of the nodes, adds the rounds to the record, and returns the last one. `None` if
+    /// the nodes give no stable digests.
     pub(super) async fn compare_digests(&self, nodes: &[NodeId], sample: &[u64]) -> Option<DigestRound> {
         let caller = |node: &NodeId| Some((*node, self.prober.at(*node, ReadMode::ByRules)?));
         let mut callers: Vec<_> = nodes.iter().map(caller).collect::<Option<_>>()?;
@@ -45,7 +46,8 @@ impl Auditor {
         last.or(Some(first))
     }
 
-    /// Asks until the digests agree, or have not changed for the time of the patience. `Err` says why neither has happened.
+    /// Polls the digests until they agree, or have not changed for `patience_ns`. `Err` says why neither has
+    /// happened.
     async fn digest_round(&self, callers: &mut [(NodeId, Caller)]) -> Result<DigestRound, String> {
         let patience_ns = self.keys().record.patience_ns;
         let deadline = self.deadline().saturating_add(patience_ns);

@@ -17,7 +17,8 @@ use stores::view::Membership;
 use super::Auditor;
 
 const INTERVAL: Duration = Duration::from_millis(200);
-/// What a list gets beyond the patience for a key, because stores often cache their lists or spread them by gossip.
+/// How much longer a member list may be wrong than a key, because stores often cache their lists or spread
+/// them by gossip.
 const MORE_PATIENCE: Duration = Duration::from_secs(12);
 
 impl Auditor {

@@ -104,7 +104,8 @@ impl Auditor {
         }
     }
 
-    /// `None` if the replica is right or wrong, or if more time is unlikely to tell.
+    /// Plans the next round of reads. `None` if the replica is already proved right or wrong, or if more time
+    /// is unlikely to decide that.
     fn next_round(&self, reading: &Reading, begun: Nanos) -> Option<NextRound> {
         let record = &self.keys().record;
         let answers = Answers::of(record, reading);
@@ -116,7 +117,7 @@ impl Auditor {
         if record.is_lag_limited || is_alone || (shows_writes && !suspects.is_empty()) {
             deadline = deadline.max(answers.patience_end).saturating_add(record.patience_ns);
         }
-        // A round of a slow store may begin before the end of the patience, and end after the deadline.
+        // A round of a slow store may begin before `patience_end`, and end after the deadline.
         let is_over = rewrite.is_none() && reading.reads.last().is_none_or(|last| last.start >= deadline)
             || self.clock.now() >= deadline.saturating_add(self.settings.within_ns);
         if open_keys.is_empty() || is_over || answers.lasting_error().is_some() {

@@ -61,7 +61,7 @@ struct Tour<'a> {
 }
 
 impl Tour<'_> {
-    /// Returns the gap of the nodes that it has not come to.
+    /// Reads as many replicas as the store allows. Returns the reason to record for those that were not read.
     async fn visit_all(&mut self) -> Gap {
         let auditor = self.auditor;
         let Some(&first) = self.nodes.first() else { return Gap::Down };
@@ -340,7 +340,8 @@ impl Tour<'_> {
         }
     }
 
-    /// Nobody knows who leads. But a leader is replaced when its turn comes, so the state of another node is read too.
+    /// Pauses the nodes in turn, and reads through the next node each time. This is for an unknown leader:
+    /// pausing it forces a failover, so the state of another node is read too.
     async fn pause_each_node(&self) {
         let pauses = if self.spare_nodes() > 0 { self.auditor.settings.pauses as usize } else { 0 };
         for (&node, &next) in self.nodes.iter().zip(self.nodes.iter().cycle().skip(1)).take(pauses) {

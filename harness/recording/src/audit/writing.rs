@@ -19,7 +19,7 @@ use crate::timeline::Incoming;
 
 /// One in this many calls is a delete.
 const DELETE_EVERY: u64 = 8;
-/// The writers for many keys or a high rate, and the keys or calls per true second from which on they are needed.
+/// The number of writers if there are more than `MANY_FROM` keys, or calls per second of wall-clock time.
 const MANY_WRITERS: usize = 12;
 const MANY_FROM: u64 = 100;
 

@@ -190,7 +190,8 @@ impl PostRunProbes<'_> {
         self.cluster.nodes().into_iter().filter(is_back).filter_map(of_node).collect()
     }
 
-    /// Any last line of a node that has exited may explain that. One that still runs must speak of an error.
+    /// The log line that may explain why a node does not serve. If the node is still running, only a line
+    /// that reports an error counts.
     fn last_error(&self, node: NodeId) -> Option<String> {
         self.cluster.exit_message(node).filter(|line| self.is_down(node) || Alarm::of(line) >= Alarm::Error)
     }

@@ -28,7 +28,8 @@ pub(super) struct Lists(Mutex<BTreeMap<(PathBuf, String), Arc<Files>>>);
 type Files = BTreeSet<PathBuf>;
 
 impl Runner {
-    /// Copies the files of a described store into a run directory, unless it has some. A run is worth more than this copy.
+    /// Copies the files of a described store into a run directory, unless it has a copy already. A failure is
+    /// only logged, because the run is useful without the copy.
     pub fn carry_store(&self, system: &SystemUse, dir: &RunDir) {
         let Some(store) = system.described.as_deref() else { return };
         if dir.file(FOLDER).exists() {

@@ -25,7 +25,7 @@ pub(super) struct Draft<'d> {
     pub(super) vocabulary: &'d Vocabulary,
 }
 
-/// Reports all that can never be.
+/// Reports the thresholds and durations that no run of the suite could satisfy.
 pub(super) fn judge(draft: &Draft<'_>, out: &mut Diagnostics) {
     quiesce_covers_calls(draft, out);
     faults_fit(draft, out);

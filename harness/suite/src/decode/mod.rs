@@ -55,12 +55,12 @@ use super::{scalars, tree};
 
 /// The version of the format that this reader knows.
 pub(super) const VERSION: u64 = 1;
-/// The default if the suite sets no value.
+/// The warm-up of a suite that names none.
 pub(super) const WARM_UP: &str = "1s";
 /// The `quiesce` of a suite that names none.
 pub(super) const QUIESCE: &str = "5s";
 
-/// The default in a suite with steps.
+/// The warm-up of a scenario that names none.
 pub(super) const STEPS_WARM_UP: &str = "0s";
 /// The `quiesce` of a scenario that names none.
 pub(super) const STEPS_QUIESCE: &str = "2s";

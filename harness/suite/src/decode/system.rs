@@ -111,7 +111,8 @@ pub(super) fn read<'v>(
     system
 }
 
-/// Reads a speed such as `10x`. A `clock` fault can double it, and clocks go at most 100 times as fast as the true one.
+/// Reads a speed such as `10x`. A `clock` fault can double it, and clocks run at most 100 times as fast as
+/// real time.
 pub fn speed(text: &str) -> Result<u32, units::UnitError> {
     let number = text.trim().trim_end_matches(['x', 'X', '×']).trim().parse().ok();
     number

@@ -44,7 +44,7 @@ pub(super) struct WorkloadSection<'v> {
 }
 
 impl WorkloadSection<'_> {
-    /// Gives a scenario without clients what a run has to have.
+    /// Gives a scenario without clients an empty workload, because every run must have one.
     pub(super) fn come_after(&mut self, script: &Script) {
         if self.value.is_none() && self.entry.is_none() {
             self.value = Some(WorkloadUse {

@@ -129,7 +129,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         (read, fields)
     }
 
-    /// From here on steps may name it.
+    /// Registers the name of an operation, so that later steps can refer to it.
     fn has_begun(&mut self, operation: &StepOperation) {
         let Some(name) = &operation.name else { return };
         self.names.operations.insert(name.clone());

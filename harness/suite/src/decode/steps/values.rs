@@ -140,7 +140,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         problems.is_empty() && (found == Type::Anything || wanted.contains(&found))
     }
 
-    /// Whether an expression stands for something else than itself.
+    /// Whether an expression contains a name or a function call, and not only literals.
     fn asks(&self, expr: &Expr) -> bool {
         let mut asks = false;
         expr.walk(&mut |e| asks |= matches!(e.kind, ExprKind::Call { .. } | ExprKind::Name(_)));
