@@ -54,7 +54,7 @@ pub fn porcupine(bytes: &[u8]) {
     format(*how, formats[usize::from(how / 8) % formats.len()], text);
 }
 
-/// A byte as the size of a piece.
+/// The size of the pieces in which the text is read, as the input byte `how` selects it.
 fn piece(how: u8) -> usize {
     [1, 2, 3, 5, 16, 61, 1024, 4096][usize::from(how) % 8]
 }
@@ -128,7 +128,7 @@ fn in_blocks(format: Format, text: &[u8], reading: &Reading, lines: usize) -> Re
     reader.finish()
 }
 
-/// The place of an error is in the text, or right after it.
+/// Asserts that the position of an error is in the text, or right after it.
 fn within(text: &[u8], error: &FormatError) {
     let mut lines = text.split(|&byte| byte == b'\n');
     let line = error.line.checked_sub(1).and_then(|before| lines.nth(before));

@@ -50,6 +50,6 @@ pub struct ActionFacts {
 pub struct Rejoin {
     /// Whether the member comes back as a new node, without its data.
     pub is_empty: bool,
-    /// Whether it comes as a learner, and is promoted then.
+    /// Whether the member rejoins as a learner, and is promoted afterwards.
     pub has_learners: bool,
 }

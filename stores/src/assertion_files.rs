@@ -38,7 +38,8 @@ pub struct AssertionGuard {
 }
 
 impl AssertionGuard {
-    /// Fails if the file system has no leases, as NFS. The path is then an ordinary file.
+    /// Starts guarding `path`. Fails on a file system without leases, such as NFS. The path is then an
+    /// ordinary file.
     pub fn start(path: &Path) -> io::Result<Self> {
         let is_over = Arc::new(AtomicBool::new(false));
         let (notify, ready) = mpsc::channel();

@@ -8,7 +8,7 @@ use crate::ids::{BoxFuture, NodeId};
 
 pub use crate::drivers::http::lack;
 
-/// How a call ended, and at whom.
+/// The outcome of a call, and the node that handled it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
     pub outcome: Outcome,
@@ -60,7 +60,7 @@ pub trait Client: Send + Sync {
         0
     }
 
-    /// Goes on for somebody to whom another client has shown the effects up to this index.
+    /// Continues a session that has already seen the effects up to `index` through another client.
     fn has_seen(&self, index: u64) {
         let _ = index;
     }

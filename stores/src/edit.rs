@@ -33,7 +33,7 @@ pub enum FileEdit {
     /// Raise the term by this much. The new one has no vote unless one is given.
     RaiseTerm {
         by: u64,
-        /// Whom the node voted for in it.
+        /// The node's vote in the new term.
         vote: Option<NodeId>,
     },
     /// Replace the whole log. The term becomes that of the last entry, unless it is higher.
@@ -45,7 +45,7 @@ pub enum FileEdit {
     CorruptRecord { index: u64 },
     /// Leave only the first bytes of the last write to the log, as a power failure in its middle does.
     TornWrite {
-        /// How many bytes of it are left.
+        /// The number of bytes of the last write that remain.
         keep: u64,
     },
 }
@@ -54,7 +54,7 @@ pub enum FileEdit {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeedEntry {
     pub term: u64,
-    /// The key that it binds, and to what; empty without.
+    /// The key and the value that the entry writes; `None` for an empty entry.
     #[serde(default)]
     pub put: Option<(String, String)>,
 }
@@ -77,7 +77,7 @@ pub enum DataEdit {
         /// Whose copy; the node's own if absent.
         of: Option<NodeId>,
     },
-    /// Put one file of the node's own copy in the place of the one that it has.
+    /// Replace one file with its version from a saved copy of the same node.
     RestoreFile {
         /// The name of the copy.
         name: String,

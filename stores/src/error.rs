@@ -12,7 +12,7 @@ pub enum ControlError {
     /// The system or the host cannot do this at all.
     #[error("{0}")]
     Unsupported(String),
-    /// It was tried and failed; the effect may be there in part.
+    /// The request was attempted and failed. It may have taken effect in part.
     #[error("{0}")]
     Failed(String),
 }

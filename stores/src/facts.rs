@@ -28,7 +28,8 @@ pub struct StoreFacts {
     /// Whether a command, and not a request, tells that some node is ready.
     pub is_ready_a_command: bool,
     pub keeps: Keeps,
-    /// Whether nobody knows how fast it answers and recovers. The harness then uses longer timeouts.
+    /// Whether the latency and the recovery time of the store are unknown. The harness then uses longer
+    /// timeouts.
     pub may_be_slow: bool,
     /// Whether the user has said which answers prove that a call had no effect.
     pub has_stated_refusals: bool,
@@ -40,15 +41,15 @@ pub struct StoreFacts {
     pub converges_ns: Option<u64>,
     /// How long a replica of the healed cluster may lack a write, if that is stated.
     pub catch_up_ns: Option<u64>,
-    /// How long it needs to replace a leader that is cut off, if that is stated.
+    /// How long the store needs to replace a leader that is cut off, if that is stated.
     pub failover_ns: Option<u64>,
-    /// How long it may take to acknowledge writes again, if that is stated.
+    /// How long the store may take to acknowledge writes again, if that is stated.
     pub recovery: Option<Duration>,
     /// Whether the store has a [`crate::system::System::repair`].
     pub has_repair: bool,
     /// The isolation level that its transactions promise. `None`: the strictest.
     pub isolation: Option<String>,
-    /// The workload of Maelstrom that it solves, if it is such a program.
+    /// The Maelstrom workload that the store implements, if it is a Maelstrom program.
     pub exercise: Option<Exercise>,
     /// A sentence for the user, if the store has other names for its nodes than raftcheck.
     pub node_names: Option<String>,
@@ -57,19 +58,21 @@ pub struct StoreFacts {
     pub search: SearchProfile,
     /// The numbers of nodes that make sense, if they are stated. The first is the default.
     pub sizes: Vec<u16>,
-    /// Its kinds of nodes. Empty if it says nothing about their logs and actions.
+    /// The roles of the nodes. Empty if the store declares nothing about their logs and actions.
     pub roles: Vec<RoleFacts>,
     /// The moments that its logs and its status show, and the checks that they can decide, by name.
     pub reported_moments: Vec<&'static str>,
     pub reported_checks: Vec<&'static str>,
     pub limits: CallLimits,
-    /// Whether a node with an empty data directory gets another command. After a crash in that one, nobody knows which is right.
+    /// Whether a node with an empty data directory has its own start command. After a crash during that
+    /// start, it is unknown which command the restart needs.
     pub has_first_command: bool,
     /// Whether the user has said how a new cluster is prepared.
     pub has_prepare: bool,
     /// Whether `prepare` is a single request. After a crash, the store must then either serve or accept that request again.
     pub prepare_is_one_request: bool,
-    /// Whether other rules are all that [`crate::system::Capabilities::starts`] allows.
+    /// Whether a start of one node can differ only in its rules, and in none of the other options of
+    /// [`crate::system::Capabilities::starts`].
     pub starts_by_rules_only: bool,
     /// The files of the nodes that clients call.
     pub storage: Storage,
@@ -82,12 +85,13 @@ pub struct StoreFacts {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Addressing {
-    /// They are given the addresses of their peers, or would not see that a name has a new address.
+    /// The nodes are given the addresses of their peers, or would not see that a name has a new address.
     #[default]
     Fixed,
-    /// They are given the host names of their peers, and their own address. They may only listen there, or may advertise it.
+    /// The nodes are given the host names of their peers, and their own address. They may only listen there,
+    /// or may advertise it.
     NamesAndOwnAddress,
-    /// They are given host names only.
+    /// The nodes are given host names only.
     Names,
 }
 
@@ -144,7 +148,7 @@ impl CallLimits {
         seconds.min(u32::MAX.into()) * lease::SECOND_NS
     }
 
-    /// The same, if the store file says anything about TTLs.
+    /// The result of [`Self::lease_ttl_ns`], or `None` if the store file says nothing about TTLs.
     pub fn stated_lease_ttl_ns(self) -> Option<u64> {
         self.ttl_ns.or(self.ttl_resolution_ns).map(|_| self.lease_ttl_ns())
     }
@@ -169,14 +173,14 @@ impl CallLimits {
 pub struct ToldEvents {
     /// The nodes write every such event into their traces. Only from these can a check argue that an event is missing.
     pub traced: EventKinds,
-    /// The harness sees them as changes between two views of a node, so it may miss some.
+    /// The harness sees these events as changes between two views of a node, so it may miss some.
     pub sampled: EventKinds,
     /// Lines of the logs, or growing numbers in the status, show some events of these kinds.
     pub reported: EventKinds,
 }
 
 impl ToldEvents {
-    /// The harness sees these of every store.
+    /// The kinds of events that the harness sees for every store.
     const OF_ANY: EventKinds = EventKinds::of(&[EventKind::Boot, EventKind::Exit, EventKind::Log]);
 
     /// The kinds that a fault or a step can wait for.
@@ -189,10 +193,10 @@ impl ToldEvents {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Keeps {
-    /// All that it has acknowledged.
+    /// Everything that the node has acknowledged survives.
     #[default]
     Everything,
-    /// Nothing: it is started as a new node.
+    /// Nothing survives, so the node restarts as a new node.
     Nothing,
 }
 

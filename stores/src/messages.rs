@@ -43,7 +43,7 @@ pub struct MessageRule {
     /// After this many matches the rule is over, but stays in [`MessageState::rules`] until it is disarmed. If absent, there is no limit.
     #[serde(default)]
     pub count: Option<u64>,
-    /// Of those it concerns, the share that it is done to, in parts of a million; the others pass.
+    /// The share of the matching messages that get the action, in parts per million. The others pass.
     #[serde(default = "all_of_them")]
     pub share_ppm: u32,
 }
@@ -56,15 +56,15 @@ fn all_of_them() -> u32 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MessageAction {
-    /// It waits until it is released, also if its connection or its sender is gone by then.
+    /// The message waits until it is released, even if its connection or its sender is gone by then.
     Hold,
-    /// It is lost.
+    /// The message is lost.
     Drop,
-    /// It arrives twice.
+    /// The message arrives twice.
     Duplicate,
-    /// It arrives this many milliseconds later; others overtake it.
+    /// The message arrives this many milliseconds later; others overtake it.
     Delay { ms: u32 },
-    /// It passes, and a copy is kept for [`MessageOrder::Replay`].
+    /// The message passes, and a copy is kept for [`MessageOrder::Replay`].
     Record,
 }
 
@@ -72,13 +72,13 @@ pub enum MessageAction {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct MessageFilter {
-    /// Of one of these types; of any type if empty.
+    /// The types of messages that match. If the list is empty, any type does.
     pub kinds: Vec<MessageKind>,
-    /// From this node.
+    /// Only messages from this node match.
     pub from: Option<NodeId>,
-    /// With this term in it.
+    /// Only messages with this term match.
     pub term: Option<u64>,
-    /// With the entry of this index in it.
+    /// Only messages that carry the entry with this index match.
     pub index: Option<u64>,
 }
 
@@ -159,9 +159,9 @@ kinds! {
 pub struct MessageSeen {
     pub kind: MessageKind,
     pub from: NodeId,
-    /// The term in it.
+    /// The term of the message.
     pub term: u64,
-    /// The first and the last index of the entries in it.
+    /// The first and the last index of the entries in the message.
     #[serde(default)]
     pub entries: Option<(u64, u64)>,
 }
@@ -174,29 +174,29 @@ pub struct MessageState {
     pub held: Vec<MessageSeen>,
     /// Messages of which a copy is kept.
     pub recorded: Vec<MessageSeen>,
-    /// How many are late at the moment.
+    /// The number of messages that are currently delayed.
     pub late: u64,
     /// The rules that were armed and not disarmed, also those that are over.
     pub rules: Vec<RuleState>,
-    /// How many were ever held.
+    /// How many messages were ever held.
     pub total_held: u64,
-    /// How many were dropped by a rule or an order.
+    /// How many messages were dropped by a rule or an order.
     pub total_dropped: u64,
-    /// How many were repeated by a rule or an order.
+    /// How many messages were repeated by a rule or an order.
     pub total_repeated: u64,
-    /// How many were made late.
+    /// How many messages were delayed.
     pub total_delayed: u64,
-    /// How many were lost because too much was held or late already, or passed without a record because too much was
-    /// recorded.
+    /// How many messages were lost because too much was held or late already, or passed without a record
+    /// because too much was recorded.
     pub total_overflowed: u64,
 }
 
 /// A rule that was armed and not disarmed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleState {
-    /// Which messages it is about.
+    /// The messages that the rule matches.
     pub filter: MessageFilter,
-    /// To how many of them it was done.
+    /// The number of messages that the rule was applied to.
     pub done: u64,
 }
 

@@ -36,9 +36,9 @@ const EXCERPT: usize = 300;
 pub enum Outlook {
     /// A correct store does this while it starts, or while it has no leader.
     MayPass,
-    /// It is usually a mistake, but some stores do it for a while.
+    /// The obstacle usually means a mistake in the setup, but some stores show it for a while.
     Doubtful,
-    /// It is a mistake.
+    /// The obstacle means a mistake in the setup, so waiting does not help.
     Lasting,
 }
 
@@ -57,9 +57,9 @@ impl Outlook {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Obstacle {
-    /// What was seen. Nothing in it acts on a terminal.
+    /// What was observed, without characters that would control a terminal.
     pub cause: String,
-    /// What to do.
+    /// A hint on how to fix the problem.
     pub cure: String,
     pub outlook: Outlook,
 }

@@ -16,11 +16,11 @@ use crate::messages::MessageOrder;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Order {
-    /// Stand for election now. With PreVote (thesis, section 9.6) that is its rehearsal.
+    /// Stand for election now. With PreVote (thesis, section 9.6) the pre-vote round comes first.
     Campaign,
     /// Hand leadership over (thesis, section 3.10).
     Transfer {
-        /// The node that is to lead; the one that is furthest if absent.
+        /// The node that is to lead. If absent, the most up-to-date node is chosen.
         to: Option<NodeId>,
     },
     /// Take a snapshot of the state machine (thesis, chapter 5).
@@ -93,12 +93,12 @@ pub enum MemberChange {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MemberRole {
-    /// It counts.
+    /// The member votes, and counts towards quorums.
     #[default]
     Voter,
-    /// It gets the log and does not count.
+    /// The member receives the log, but does not count towards quorums.
     Learner,
-    /// It counts and keeps no state machine.
+    /// The member counts towards quorums, but keeps no state machine.
     Witness,
 }
 

@@ -21,7 +21,7 @@ static LOG: Mutex<ClientLog> = Mutex::new(ClientLog { file: None, written: 0, la
 
 /// The log that all client programs of this process share.
 struct ClientLog {
-    /// `None`: the standard error of this process.
+    /// The log file, or `None` for the standard error of this process.
     file: Option<File>,
     written: usize,
     /// The output of the last program that exited by itself.

@@ -28,7 +28,8 @@ pub struct SystemKind {
     pub settings: &'static [Setting],
     /// A suite's `system:` entry, as YAML.
     pub example: &'static str,
-    /// How long it may take to acknowledge writes again once nothing is wrong any more, by chance too, if that is longer than usual.
+    /// The longest that the store may take to acknowledge writes after all faults are healed, even with
+    /// unlucky elections. `None` if the usual limit is enough.
     pub recovery: Option<&'static str>,
     /// The protocol rules, if any can be switched.
     pub rules: Option<&'static RuleBook>,

@@ -16,7 +16,7 @@ use crate::view::ViewField;
 pub struct RoleFacts {
     pub name: String,
     pub nodes: u16,
-    /// Whether clients leave its nodes alone.
+    /// Whether the role is internal, so that clients do not call its nodes.
     pub is_backstage: bool,
     pub tells_leader: bool,
     /// Whether its nodes report which shard they belong to.
@@ -73,7 +73,7 @@ pub(crate) fn place_of(sizes: impl Iterator<Item = u16>, node: NodeId) -> usize 
 }
 
 impl StoreFacts {
-    /// `None` for a store that says nothing about its nodes.
+    /// The role of this node, or `None` for a store that declares no roles.
     pub fn role_of(&self, node: NodeId) -> Option<&RoleFacts> {
         self.roles.get(place_of(self.roles.iter().map(|role| role.nodes), node))
     }

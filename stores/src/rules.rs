@@ -43,7 +43,7 @@ pub struct RuleEntry {
 #[serde(rename_all = "kebab-case")]
 pub struct RuleUse {
     pub preset: String,
-    /// The rules that are set on top of it, as text, `--set` included.
+    /// The rules that override the preset, as text, including those of `--set`.
     pub set: BTreeMap<String, String>,
 }
 

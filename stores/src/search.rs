@@ -29,7 +29,7 @@ pub struct SearchProfile {
 pub struct Timers {
     /// Names and values.
     pub rules: &'static [(&'static str, &'static str)],
-    /// The time that a failover takes under them.
+    /// The failover time with these timers.
     pub beat_ns: u64,
 }
 
@@ -76,9 +76,9 @@ pub enum SettingDraw {
 #[non_exhaustive]
 pub struct UnfitChecks {
     pub checks: &'static [&'static str],
-    /// The presets under which they are unfit.
+    /// The presets under which the checks do not apply.
     pub presets: &'static [&'static str],
-    /// They are also unfit if one of these rules is set, to any value.
+    /// The checks also do not apply if one of these rules is set, to any value.
     pub rules: &'static [&'static str],
 }
 

@@ -22,7 +22,7 @@ pub enum FileKind {
 impl FileKind {
     pub const ALL: [FileKind; 3] = [FileKind::Log, FileKind::Vote, FileKind::Snapshot];
 
-    /// Its key below `storage` in a store file.
+    /// The key of this kind under `storage` in a store file.
     pub fn name(self) -> &'static str {
         match self {
             FileKind::Log => "log",
@@ -31,7 +31,7 @@ impl FileKind {
         }
     }
 
-    /// The whole path of that key.
+    /// The full path of this kind's key in a store file, such as `storage.log`.
     pub fn key(self) -> &'static str {
         match self {
             FileKind::Log => "storage.log",

@@ -26,9 +26,9 @@ pub use crate::view::{Role, View};
 /// Everything about one node that a system needs in order to start it and to talk to it.
 #[derive(Clone, Debug)]
 pub struct NodeSpec {
-    /// Which node. A twin has the id of another one.
+    /// The id of the node. A twin has the same id as the node that it duplicates.
     pub id: NodeId,
-    /// The address of the host that it runs on.
+    /// The address of the host that the node runs on.
     pub address: IpAddr,
     /// All members of the initial cluster with their addresses, in the order of their ids.
     pub members: Vec<(NodeId, IpAddr)>,
@@ -50,23 +50,23 @@ pub struct StartOptions {
     pub rules: Vec<(String, String)>,
     /// Failpoints that are armed before the node serves anybody.
     pub failpoints: Vec<Failpoint>,
-    /// Whether an empty data directory is no loss.
+    /// Whether the node is told that this is its first start, so that an empty data directory is expected.
     pub bootstrap: Bootstrap,
-    /// How it comes to be a member.
+    /// How the node becomes a member.
     pub entry: JoinMode,
-    /// The name of its cluster, where it is not the one of all.
+    /// The cluster name that this node gets, if it differs from that of the other nodes.
     pub cluster: Option<String>,
 }
 
 impl StartOptions {
-    /// Whether every system can do this.
+    /// Whether the start needs no option of [`Capabilities::starts`], so that every system supports it.
     pub fn is_plain(&self) -> bool {
         let otherwise = self.bootstrap != Bootstrap::AtFirstStart || self.cluster.is_some();
         self.rules.is_empty() && self.failpoints.is_empty() && !otherwise
     }
 }
 
-/// Whether a node is told that an empty data directory is no loss.
+/// When a node is told that this is its first start, so that an empty data directory is expected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Bootstrap {
@@ -83,10 +83,10 @@ pub enum Bootstrap {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum JoinMode {
-    /// It is one of the initial members.
+    /// The node is one of the initial members.
     #[default]
     Initial,
-    /// It waits until the cluster adds it.
+    /// The node waits until the cluster adds it.
     Joins,
 }
 
@@ -134,7 +134,7 @@ impl Capabilities {
     }
 }
 
-/// How a client of one node turns to it.
+/// The options of a client that calls only one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Direct {
     /// The longest that one call may take until its outcome is unknown.
@@ -143,7 +143,7 @@ pub struct Direct {
     pub write_mode: WriteMode,
 }
 
-/// How a read is answered, where the one who asks may choose.
+/// How a read is served, if the caller may choose.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReadMode {
@@ -171,13 +171,13 @@ pub enum WriteMode {
         /// After this many milliseconds.
         ttl_ms: u64,
     },
-    /// It takes effect only while a lock is held under a token.
+    /// The write takes effect only while a lock is held under a token.
     Fenced {
         /// The key of the lock.
         lock: String,
         token: u64,
     },
-    /// To apply it panics: an experiment.
+    /// A command that panics when it is applied. It exists for experiments.
     Poison {
         /// On this node alone; on all if absent.
         only: Option<NodeId>,
@@ -189,7 +189,7 @@ pub enum WriteMode {
 pub enum AfterRemoval {
     #[default]
     Stays,
-    /// It exits by itself, which is no fault.
+    /// The process exits by itself, which does not count as a crash.
     Ends,
 }
 
@@ -198,7 +198,7 @@ pub enum AfterRemoval {
 #[error("{what}\n  to fix it: {fix}")]
 pub struct Unavailable {
     pub what: String,
-    /// The one command or change that supplies it.
+    /// The command or change that fixes the problem.
     pub fix: String,
 }
 
@@ -206,9 +206,9 @@ pub struct Unavailable {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Purpose {
-    /// It makes the programs. It runs before [`System::probe`].
+    /// The command builds the programs. It runs before [`System::probe`].
     Build,
-    /// It prints the version. It runs after [`System::probe`], whose version it replaces.
+    /// The command prints the version. It runs after [`System::probe`], whose version it replaces.
     Version,
 }
 
@@ -242,7 +242,7 @@ pub trait System: Send + Sync {
 
     fn capabilities(&self) -> Capabilities;
 
-    /// What else the harness needs to know about it.
+    /// The other facts that the harness needs about the store.
     fn facts(&self) -> StoreFacts {
         self.capabilities().facts()
     }

@@ -14,9 +14,9 @@ use crate::messages::MessageState;
 pub enum Role {
     /// Follower, or learner.
     Follower,
-    /// It rehearses an election (thesis, section 9.6).
+    /// The node is in the pre-vote phase of an election (thesis, section 9.6).
     PreCandidate,
-    /// It stands for election.
+    /// The node stands for election.
     Candidate,
     Leader,
 }
@@ -27,13 +27,13 @@ pub enum Role {
 pub struct View {
     pub role: Option<Role>,
     pub term: Option<u64>,
-    /// Whom it takes for the leader.
+    /// The leader, as far as this node knows.
     pub leader: Option<NodeId>,
     /// The vote in the current term.
     pub voted_for: Option<Vote>,
-    /// The highest index that it knows to be committed.
+    /// The highest index that the node knows to be committed.
     pub commit_index: Option<u64>,
-    /// The highest index that it has applied.
+    /// The highest index that the node has applied.
     pub last_applied: Option<u64>,
     /// The last index of its log.
     pub last_log_index: Option<u64>,
@@ -49,7 +49,7 @@ pub struct View {
     pub progress: Option<Vec<PeerProgress>>,
     /// The configuration in force, committed or not.
     pub config: Option<Membership>,
-    /// To whom it is handing leadership over.
+    /// The target of a leadership transfer that is in progress.
     pub transfer: Option<NodeId>,
     /// At a leader that answers reads by a lease: whether it has one.
     pub lease: Option<Lease>,
@@ -57,7 +57,7 @@ pub struct View {
     pub held: Option<Vec<HeldThread>>,
     /// How the node treats arriving messages.
     pub messages: Option<MessageState>,
-    /// How often it was started on its data directory.
+    /// How often the node was started on its data directory.
     pub boot: Option<u64>,
 }
 
@@ -113,9 +113,9 @@ pub const LOG_TAIL_MAX: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Vote {
-    /// It has given none in its term.
+    /// The node has not voted in its current term.
     Nobody,
-    /// It voted for this node.
+    /// The node has voted for this candidate.
     For(NodeId),
 }
 
@@ -144,9 +144,9 @@ pub enum EntryKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerProgress {
     pub node: NodeId,
-    /// The last entry that it is known to have.
+    /// The last entry that the member is known to have.
     pub match_index: u64,
-    /// The next entry to send to it.
+    /// The next entry to send to the member.
     pub next_index: u64,
 }
 
@@ -161,9 +161,9 @@ pub struct Membership {
     pub learners: Vec<NodeId>,
     /// The voters that keep no state machine.
     pub witnesses: Vec<NodeId>,
-    /// Where in the log it stands; 0 for the initial one.
+    /// The log index of the configuration; 0 for the initial configuration.
     pub index: u64,
-    /// Whether it is committed, as far as the node knows.
+    /// Whether the configuration is committed, as far as the node knows.
     pub committed: bool,
 }
 
@@ -171,9 +171,9 @@ pub struct Membership {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lease {
-    /// It has none, or it has run out.
+    /// The leader has no lease, or its lease has expired.
     Absent,
-    /// It has one for this many microseconds more, by its own clock.
+    /// The lease lasts this many more microseconds, by the leader's clock.
     Lasts { us: u64 },
 }
 
@@ -184,10 +184,10 @@ pub struct HeldThread {
     pub point: String,
     /// The name of the thread.
     pub thread: String,
-    /// The index of the entry that it is about.
+    /// The index of the entry that the thread is working on.
     #[serde(default)]
     pub index: Option<u64>,
-    /// The key of the command that it is about.
+    /// The key of the command that the thread is working on.
     #[serde(default)]
     pub key: Option<String>,
 }
@@ -199,7 +199,7 @@ impl View {
     }
 }
 
-/// The one answer to "who leads", among nodes that say that they do, each with its term.
+/// Picks the leader among the nodes that claim to lead. Each claim comes with its term.
 ///
 /// The highest term counts, because a deposed leader behind a partition says so too. Without terms, or within one term, it is the
 /// node with the lowest number.

@@ -10,7 +10,8 @@ use crate::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Rep
 
 pub struct BenchCase {
     pub name: &'static str,
-    /// The most milliseconds that its judgement should take on a machine of 2020 or so; infinite where nothing is asked.
+    /// The most milliseconds that the check of this case should take on a machine of 2020 or so; infinite
+    /// where nothing is asked.
     pub most_ms: f64,
     make: fn() -> History,
 }
@@ -145,7 +146,7 @@ fn hard(unknown: f64, violation: Option<Violation>) -> History {
 /// An open call: the number of its key, what was asked, and the answer once it took effect.
 type Asked = (usize, Op, Option<Reply>);
 
-/// Draws a number below another one.
+/// Draws a random number below the given bound.
 type Below<'r> = &'r mut dyn FnMut(usize) -> usize;
 
 /// Fifty clients on ten keys: gets, puts of few values, deletes and CAS.
@@ -176,7 +177,8 @@ fn texts() -> History {
     })
 }
 
-/// 10,000 calls, each of which takes effect halfway, and one update in twenty of which nobody hears.
+/// Simulates 10,000 calls, each of which takes effect between its invocation and its completion. One update
+/// in twenty has an unknown outcome.
 fn served(client_count: usize, keys: usize, ask: impl Fn(Key, &Value, usize, Below<'_>) -> Op) -> History {
     const OPERATIONS: usize = 10_000;
     let mut random = Random::new(SEED);

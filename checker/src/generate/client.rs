@@ -13,9 +13,9 @@ pub(super) struct InvokedCall {
 pub(super) struct GeneratedClient {
     pub(super) process: ProcessId,
     pub(super) open: Option<InvokedCall>,
-    /// The value that it saw last, and where.
+    /// The key and the value that the client read last.
     pub(super) seen: Option<(Key, Value)>,
-    /// The lock that it holds.
+    /// The lock that the client holds.
     pub(super) holds: Option<Key>,
 }
 

@@ -63,7 +63,7 @@ fn woven(model: Specification) -> u64 {
 }
 
 impl Violation {
-    /// Whether it means something for this model.
+    /// Whether this violation can be generated for `model`.
     fn is_known_to(self, model: Specification) -> bool {
         use Specification as S;
         match self {
@@ -79,9 +79,9 @@ impl Violation {
 /// Which values are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Values {
-    /// Each one once.
+    /// Each value is written once.
     Unique,
-    /// These many, again and again.
+    /// This many different values are written repeatedly.
     Few(u32),
 }
 
@@ -120,7 +120,7 @@ pub struct Impossible(pub String);
 /// The facts about a generated history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Truth {
-    /// Why it is not linearizable, if it is not: the calls that prove it.
+    /// A description of the calls that violate linearizability, if the history has a violation.
     pub violation: Option<String>,
     /// How many calls there are.
     pub operations: u64,
@@ -250,7 +250,7 @@ impl<'s> Simulation<'s> {
         (self.sink)(&Event { time: self.time, process, node: None, body });
     }
 
-    /// Lets one client go on; none invokes once `until` calls were made.
+    /// Advances a random client by one step. No new call begins once `until` calls were made.
     fn step(&mut self, until: u64) {
         if !self.late.is_empty() && self.random.chance(0.05) {
             let at = self.random.below(self.late.len() as u64) as usize;
@@ -373,7 +373,7 @@ impl<'s> Simulation<'s> {
         }
     }
 
-    /// The next call of a client, in a model with words of its own.
+    /// The next call of a client on a counter, a queue, a lock or several registers.
     fn other(&mut self, client: usize, key: Key) -> Op {
         let call = |function: &str, key, argument| Op::Other { key, function: function.into(), argument };
         let kind = self.random.below(2);
@@ -407,7 +407,7 @@ impl<'s> Simulation<'s> {
         }
     }
 
-    /// A value for a call of the simulation's own.
+    /// A value for an ordinary call, which is not part of the violation.
     fn value(&mut self) -> Value {
         match self.settings.values {
             Values::Unique => {

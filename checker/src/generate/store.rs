@@ -24,7 +24,7 @@ enum Cell {
     Set(BTreeSet<Value>),
     Sum(i64),
     Queue(VecDeque<Value>),
-    /// Whose it is, and the last token, if it has any.
+    /// The holder of the lock, and the last fencing token if the lock has tokens.
     Lock(Option<Value>, Option<i64>),
     Pair(Value, Value),
 }

@@ -179,7 +179,8 @@ impl Simulation<'_> {
         self.around(client);
     }
 
-    /// Lets other clients end what they have open: it is all that they may do, since the number of calls is given.
+    /// Advances the open calls of a few clients other than `busy`. No new call begins, because the number of
+    /// calls is fixed.
     fn around(&mut self, busy: usize) {
         for _ in 0..self.random.below(4) {
             let other = self.random.below(self.clients.len() as u64) as usize;

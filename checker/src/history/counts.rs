@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::{EventBody, History, Outcome, ProcessId, Reply};
 
-/// The ends of the operations of one function.
+/// The number of operations of one function, by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
     /// Took effect, or answered. Includes `mismatch`.
@@ -21,7 +21,7 @@ pub struct Tally {
     pub unknown: u64,
 }
 
-/// The ends of all operations of a history.
+/// The number of operations in a history, by function and outcome.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     /// By the name of the function ("read", "write", "cas"...).
@@ -68,7 +68,7 @@ pub(super) struct Counting<'h> {
 }
 
 impl<'h> Counting<'h> {
-    /// One more operation of this function ended like this; `None` is the end of the history.
+    /// Counts one operation of the function `name`. `None` means that it was open when the history ended.
     pub(super) fn count(&mut self, name: &'h str, outcome: Option<&Outcome>) {
         self.tallies.entry(name).or_default().count(outcome);
     }

@@ -170,7 +170,7 @@ fn put_list<T>(line: &mut String, items: &[T], put: impl Fn(&mut String, &T)) {
     line.push(']');
 }
 
-/// An object of one text.
+/// Appends a JSON object with one string field.
 fn put_one(line: &mut String, name: &str, text: &str) {
     let _ = write!(line, "{{\"{name}\":");
     put_text(line, text);

@@ -32,7 +32,7 @@ pub struct OperationEvents<'r> {
     recording: &'r Recording,
     /// The next operation that is invoked.
     next: usize,
-    /// The completions of those before it that are still to come, and their operations.
+    /// For each open operation: the index of its completion event, and its own position.
     open: BinaryHeap<Reverse<(usize, usize)>>,
 }
 

@@ -23,18 +23,18 @@ pub struct Point {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation<'h> {
     pub process: ProcessId,
-    /// The node that it went to, or that answered it.
+    /// The node that received or answered the call.
     pub node: Option<&'h str>,
     pub op: &'h Op,
-    /// How it ended; `None` if the history ends first, which means the same as [`Outcome::Unknown`].
+    /// How the call ended; `None` if the history ends first, which means the same as [`Outcome::Unknown`].
     pub outcome: Option<&'h Outcome>,
     pub invoked: Point,
-    /// When it ended, also if it ended unknown.
+    /// When the call ended, even if its outcome is unknown.
     pub completed: Option<Point>,
 }
 
 impl<'h> Operation<'h> {
-    /// The reply, if it took effect for certain.
+    /// The reply, if the call certainly took effect.
     pub fn reply(&self) -> Option<&'h Reply> {
         match self.outcome {
             Some(Outcome::Ok(reply)) => Some(reply),
@@ -42,12 +42,12 @@ impl<'h> Operation<'h> {
         }
     }
 
-    /// Whether it provably had no effect.
+    /// Whether the call provably had no effect.
     pub fn failed(&self) -> bool {
         matches!(self.outcome, Some(Outcome::Failed(_)))
     }
 
-    /// The event at which it was known whether it took effect; `None` for an unknown one.
+    /// The event at which the call succeeded or failed; `None` if its outcome is unknown.
     pub fn settled(&self) -> Option<Point> {
         match self.outcome {
             Some(Outcome::Ok(_) | Outcome::Failed(_)) => self.completed,
@@ -55,7 +55,7 @@ impl<'h> Operation<'h> {
         }
     }
 
-    /// The event at which it was known to have taken effect; `None` for an unknown or failed one.
+    /// The event at which the call succeeded; `None` if it failed or its outcome is unknown.
     pub fn acknowledged(&self) -> Option<Point> {
         self.reply().and(self.completed)
     }
@@ -76,7 +76,7 @@ pub enum Problem {
     CompletionWithoutInvocation(ProcessId),
     /// The process still has the call open that it made at this event.
     AlreadyOpen(ProcessId, usize),
-    /// The event is older than the one before it.
+    /// The time of the event is before the time of the previous event.
     TimeBackward(u64, u64),
     /// There are more events than positions.
     TooMany,

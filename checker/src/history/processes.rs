@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{ProcessId, Value, names};
 
-/// Numbers in a text are smaller than this; names get those from here on until all numbers are known.
+/// The first temporary id of a named process. All process numbers in a text are smaller.
 const NAMES: u64 = 1 << 63;
 
 /// The client that has neither a number nor a name.
@@ -26,12 +26,13 @@ pub(crate) struct Processes {
 struct Named {
     name: Value,
     calls: bool,
-    /// The line of a note that it made before any call.
+    /// The line of the first `:info` entry that the process made before any call.
     noted: Option<usize>,
 }
 
 impl Processes {
-    /// The client of this number or name, nil where an entry does not say it; nothing if it is no client.
+    /// The id of the client with this number or name, or `None` for the nemesis. `name` is nil if the entry
+    /// has no `:process`.
     pub(crate) fn of(&mut self, name: Value) -> Result<Option<ProcessId>, String> {
         match name {
             Value::Int(number) if number >= 0 => {
@@ -104,7 +105,7 @@ impl Processes {
         }
     }
 
-    /// Gives numbers that nobody else has to the processes with names, where they are used, and says whose these are.
+    /// Replaces the temporary ids in `processes` with unused numbers, and returns the name of each new id.
     pub(crate) fn number<'p>(
         self,
         processes: impl Iterator<Item = &'p mut ProcessId>,
@@ -127,7 +128,7 @@ impl Processes {
     }
 }
 
-/// Whether this is the name of what makes faults, of which there may be several.
+/// Whether a process name denotes a nemesis, such as `nemesis` or `nemesis-2`.
 fn is_nemesis(name: &str) -> bool {
     const NEMESIS: &str = "nemesis";
     let begins = name.get(..NEMESIS.len()).is_some_and(|begin| begin.eq_ignore_ascii_case(NEMESIS));

@@ -46,7 +46,7 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// The operations of a history, paired. That its time never goes backward is for the caller to know.
+    /// Pairs the events of a history into operations. It does not check that the times never decrease.
     pub(crate) fn of(history: History) -> Result<Recording, Malformed> {
         let mut recorder = Recorder::default();
         for Event { time, process, node, body } in history.events {
@@ -189,7 +189,7 @@ impl Recording {
         self.events += added;
     }
 
-    /// About how many bytes it holds.
+    /// The approximate memory of the recording, in bytes.
     pub fn bytes(&self) -> usize {
         let values = self.ops.iter().map(Op::heap_bytes).chain(self.outcomes.iter().map(Outcome::heap_bytes));
         self.tables() + values.sum::<usize>()
@@ -232,7 +232,7 @@ pub struct Recorder {
     plain: FxHashMap<Op, u32>,
     /// The outcomes that many operations share.
     shared: FxHashMap<Outcome, u32>,
-    /// The one that most of them share.
+    /// The index of the outcome `Ok(Done)`, which is cached because it is so common.
     done: Option<u32>,
     nodes: FxHashMap<Box<str>, u32>,
     /// The heap memory that the values of the recording own, in bytes.
@@ -258,7 +258,7 @@ pub(super) struct Busy {
 }
 
 impl Busy {
-    /// The number of its process.
+    /// The number of the process that made the call.
     pub(super) fn process(self) -> usize {
         self.number as usize
     }
@@ -419,7 +419,7 @@ impl Recorder {
         number
     }
 
-    /// The number of what a call asks.
+    /// Stores a request, and returns its index. Equal requests without an argument share one entry.
     #[inline]
     pub(super) fn op(&mut self, op: Op) -> u32 {
         let next = self.recording.ops.len() as u32;

@@ -22,7 +22,7 @@ pub(crate) struct Call<'h> {
 }
 
 impl<'h> Call<'h> {
-    /// The value that it proves the key to have held just before or at its effect, if it took effect.
+    /// The value that the key must have held when this call took effect.
     pub(crate) fn observes(&self) -> Option<&'h Value> {
         match (self.op, self.reply) {
             (Op::Read { .. } | Op::Members { .. }, Some(Reply::Value(seen))) => Some(seen),
@@ -35,7 +35,7 @@ impl<'h> Call<'h> {
         }
     }
 
-    /// A failed CAS that does not say what it found.
+    /// The expected value of a refused CAS that does not report what it found.
     pub(crate) fn differs_from(&self) -> Option<&'h Value> {
         match (self.op, self.reply) {
             (Op::Cas { expected, .. }, Some(Reply::Mismatch(None))) => Some(expected),
@@ -43,7 +43,7 @@ impl<'h> Call<'h> {
         }
     }
 
-    /// Whether it cannot have changed anything.
+    /// Whether the call cannot have changed the key.
     pub(crate) fn is_read_only(&self) -> bool {
         self.op.is_read() || matches!(self.reply, Some(Reply::Mismatch(_)))
     }

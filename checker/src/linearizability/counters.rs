@@ -136,7 +136,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         None
     }
 
-    /// All adds change the counter by the same.
+    /// Judges a counter whose adds all have the same amount, `by`.
     fn equal(&self, by: i128) -> KeyResult {
         if let Some(&(at, seen)) = self.reads.iter().find(|read| read.1 % by != 0) {
             let why = format!(
@@ -179,7 +179,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         KeyResult::Holds(lazy.order)
     }
 
-    /// Everything that can have happened when a read completed that nothing explains.
+    /// The evidence for a read that no order explains: all calls that had begun when it returned.
     fn impossible(&self, at: usize, now: u32) -> Contradiction {
         let picked: Vec<usize> =
             (0..self.calls.len()).filter(|&other| self.calls[other].call <= now).collect();
@@ -215,7 +215,7 @@ impl Sums {
 
 /// The calls that have taken effect so far, and the open calls that still may.
 struct LazyOrder {
-    /// Open adds, the one that returns first on top. Some have happened already.
+    /// The open adds, with the earliest return on top. Some of them have already taken effect.
     open: BinaryHeap<Reverse<(u32, usize)>>,
     /// Open reads by the count that they want.
     waiting: FxHashMap<i128, Vec<usize>>,
@@ -240,7 +240,7 @@ impl LazyOrder {
         self.serve();
     }
 
-    /// Lets open adds happen until a read is served that wants this many.
+    /// Applies open adds until the count reaches `wanted`. Returns whether `read` has taken effect.
     fn raise_to(&mut self, wanted: i128, read: usize) -> bool {
         while self.count < wanted {
             match self.open.pop() {

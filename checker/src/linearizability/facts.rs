@@ -56,7 +56,7 @@ impl Lists {
 
 /// The calls with the shortest intervals that are known.
 pub(super) struct ShortestCalls<'h> {
-    /// At the positions of the original calls.
+    /// The tightened calls, at the positions of the original calls.
     pub(super) calls: Vec<Call<'h>>,
     /// By position: which of several open calls should better take effect first.
     pub(super) rank: Vec<u32>,
@@ -71,7 +71,7 @@ impl<'h> ShortestCalls<'h> {
         ShortestCalls { calls: calls.to_vec(), rank, because: vec![NOBODY; calls.len()] }
     }
 
-    /// Adds to some calls those from which their intervals follow.
+    /// Extends `picked` with the calls whose answers shortened the intervals of the picked calls.
     pub(super) fn reasons(&self, mut picked: Vec<usize>) -> Vec<usize> {
         let mut next = 0;
         while let Some(&at) = picked.get(next) {
@@ -180,7 +180,7 @@ impl Facts {
         (maker < SEVERAL).then_some(maker as usize)
     }
 
-    /// Whether nobody ever puts this version.
+    /// Whether some call writes this version.
     pub(super) fn is_made(&self, version: Version) -> bool {
         self.makers[version as usize] != NOBODY
     }

@@ -26,7 +26,7 @@ const BUDGET_CHECKS: u64 = 64;
 pub(super) struct Suspects {
     /// Why these operations contradict each other.
     pub(super) why: String,
-    /// The operations that show it, by their origin.
+    /// The positions in the history of the operations that show the contradiction.
     pub(super) origins: Vec<usize>,
 }
 
@@ -68,7 +68,7 @@ impl<'h> Failed<'h> {
         Failed { call, why }
     }
 
-    /// Why it failed, as an addition to "reported as failed".
+    /// The reason for the failure, as a suffix for "reported as failed".
     fn because(&self) -> String {
         match self.why {
             "" => String::new(),
@@ -98,7 +98,7 @@ fn from_nowhere(calls: &[Call<'_>], found: &Contradiction, failed: &[Failed<'_>]
     })
 }
 
-/// The contradicting calls have an order if some failed ones took effect.
+/// Looks for a few failed calls that would resolve the contradiction if they had taken effect.
 fn needed<'h>(
     calls: &[Call<'h>],
     found: &Contradiction,

@@ -1,9 +1,9 @@
 //! The keys of a history, shared out between two threads.
 //!
 //! Invariant: the results do not depend on which thread is faster. No key can hide the violation of another by its difficulty:
-//! all are judged with a small ration of the budget first, then those that are left with larger and larger ones. What a
-//! history could have shown ([`power`]) is measured as soon as a key was judged, while its calls are still in a cache, and
-//! of a key that is being judged by a thread that has nothing else to do.
+//! all are judged with a small share of the budget first, then those that are left with larger and larger
+//! ones. What a history could have shown ([`power`]) is measured as soon as a key was judged, while its calls
+//! are still in a cache, and of a key that is being judged by a thread that has nothing else to do.
 
 use std::panic::resume_unwind;
 use std::sync::OnceLock;
@@ -28,7 +28,7 @@ pub(super) struct KeyWork<'w, 'h> {
     keys: &'w [(&'h Key, Vec<Call<'h>>)],
     against: JudgedAgainst<'w>,
     budget: &'w Budget<'w>,
-    /// Of each key, once it was measured; nothing if that was given up.
+    /// The power of each key, once it is measured. `None` if the measurement was cancelled.
     powers: Vec<OnceLock<Option<Power>>>,
 }
 
@@ -73,7 +73,7 @@ impl<'w, 'h> KeyWork<'w, 'h> {
         results
     }
 
-    /// Decides these keys, each within this ration, up to the first violation.
+    /// Decides the keys `which`, up to the first violation. Each may poll the budget `ration` times.
     ///
     /// Keys are taken in order and each one that was taken is judged to its end, so the first violation does not depend on
     /// which thread is faster.
@@ -129,7 +129,7 @@ impl<'w, 'h> KeyWork<'w, 'h> {
         decisions
     }
 
-    /// Measures the power of a key unless somebody did, or does, or all of it is in vain.
+    /// Measures the power of a key at most once. The flag `in_vain` cancels the measurement.
     fn measure(&self, at: usize, in_vain: &AtomicBool) {
         if matches!(self.against, JudgedAgainst::Store) && !in_vain.load(Ordering::Relaxed) {
             self.powers[at].get_or_init(|| power::of(&self.keys[at].1, in_vain));

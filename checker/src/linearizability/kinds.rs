@@ -35,9 +35,9 @@ pub(super) trait Judge: Sync {
 /// The kind of tie between calls. A tied call must not be left out of a violation alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallTies {
-    /// The values that they put and saw, as in registers, lists and sets: what was put is there until it is replaced.
+    /// Calls are tied by the values that they wrote and read, as in registers, lists and sets.
     Values,
-    /// The values that they put and saw in several registers.
+    /// Calls are tied by the values that they wrote and read in several registers.
     Registers,
     /// See [`Model::part`](crate::model::Model::part).
     Parts,
@@ -119,7 +119,7 @@ impl Judge for Kind {
     }
 }
 
-/// Where nothing but appends changes a key there is more to say of a contradiction.
+/// Tries the rule for append-only lists first, because it explains a contradiction better.
 fn lists_or_appends(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match lists::judge(calls) {
         KeyResult::NotCovered => appends::judge(calls, budget),
@@ -147,11 +147,11 @@ impl Kind {
     }
 }
 
-/// A model that somebody brought along.
+/// The judge for a model that the caller has supplied.
 pub(super) struct OfModel<'m>(pub(super) &'m dyn DynModel);
 
 impl OfModel<'_> {
-    /// The kind that it is by its own word.
+    /// The built-in kind that the model declares as its specification.
     fn kind(&self) -> Option<Kind> {
         match self.0.specification()? {
             Specification::Register | Specification::CasRegister => Some(Kind::Register),

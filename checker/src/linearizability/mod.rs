@@ -1,16 +1,34 @@
-//! Whether there is one order of all operations that respects real time and that a sequential store could have
-//! answered (Herlihy & Wing 1990), decided key by key.
+//! Decides whether a history is linearizable: whether one order of all operations respects real time, and
+//! gives the answers that a sequential store would give (Herlihy & Wing 1990).
 //!
-//! The order of attack per key: the exact rule of its model, where it covers the calls ([`unique`], [`lists`], [`sets`],
-//! [`queues`], [`locks`], [`mutex`], [`counters`], [`projections`]); then the search of Wing & Gong with Lowe's memo
-//! ([`search`]), which the classes of any model prune; for registers a cheap contradiction ([`sources`]), a little of that
-//! search, the pruned frontier ([`frontier`]), and the rest of the search where that is beyond the frontier ([`register`]).
-//! [`kinds`] says which rule and which search belong to which model. Invariant: "holds" rests on a witness order that
-//! [`witness::replay`] accepted, "violated" on a complete argument; whatever ran out of budget is inconclusive.
-//! A violation of one key outweighs an inconclusive other, because locality makes each key's verdict final; so every key
-//! gets a small part of the budget before any gets a large one.
+//! Linearizability is local, so each key is decided by itself. Failed calls and unanswered reads are dropped.
+//! An update of unknown outcome never returns: it may take effect at any time after its invocation, or never.
+//! The general problem is NP-complete, so the cheap methods come first:
 //!
-//! Deliberately lacking: models that span keys (make them one key with a larger state).
+//! 1. The exact rule of the key's model decides without a search, if it covers the calls. For example, when
+//!    each value is written once, a read names its write. The rules are in [`unique`], [`lists`], [`sets`],
+//!    [`appends`], [`queues`], [`locks`], [`mutex`], [`counters`] and [`projections`].
+//! 2. Other keys go to the depth-first search of Wing & Gong with Lowe's memo ([`search`]). It works for any
+//!    model, and prunes by the classes that the model gives to its operations.
+//! 3. For registers, that search has stages ([`register`]): a cheap test for stale reads ([`sources`]), a
+//!    short depth-first search, a sweep over the possible configurations ([`frontier`]), and the full search
+//!    if the sweep cannot decide.
+//!
+//! [`kinds`] says which rule and which search belong to which model. [`shrink`] reduces a violation to a few
+//! calls that still contradict each other, and [`failed`] names a failed call that would explain them.
+//!
+//! A violation of one key is final, and outweighs any inconclusive key. So [`keys`] gives every key a small
+//! part of the budget before any gets a large one, and a hard key does not hide the violation of an easy one.
+//!
+//! Invariants:
+//!
+//! * "Holds" rests on an order that [`witness::replay`] has accepted. The replay uses only the model and the
+//!   intervals of the calls, so a bug in a rule or a search cannot cause a false pass.
+//! * "Violated" rests on a complete argument. A heuristic that finds no order proves nothing.
+//! * A key whose budget runs out, or whose operations no model knows, is inconclusive.
+//!
+//! Models that span keys are left out on purpose: make such keys one key with a larger state.
+//! `checker/DESIGN.md` describes the rules and the stages in more detail.
 
 mod appends;
 mod calls;
@@ -73,7 +91,7 @@ pub enum FailedCas {
     /// At one point during the call the key did not hold the expected value, and held the reported value if there is one.
     #[default]
     Observe,
-    /// Nothing, as in Knossos.
+    /// The CAS proves nothing and is ignored, as in Knossos.
     Drop,
 }
 
@@ -201,7 +219,8 @@ fn judge_operations<'h>(
     check_keys(keys, &|at| operations[at], operations.len(), against, budget)
 }
 
-/// Judges the calls on each key, which come from the operations at their origins. `operations` is how many there are.
+/// Judges the calls of each key. `operation` looks up the `origin` of a call, and `operations` is the number
+/// of operations in the history.
 fn check_keys<'h>(
     mut keys: Vec<(&'h Key, Vec<Call<'h>>)>,
     operation: &dyn Fn(usize) -> Operation<'h>,
@@ -282,7 +301,7 @@ fn decide(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -
     }
 }
 
-/// Makes a violation small and says what it is.
+/// Turns a decision into a result. A violation is shrunk and gets its explanation.
 fn explained(
     calls: &[Call<'_>],
     decision: Decision,

@@ -16,7 +16,7 @@ use crate::history::formats::Specification;
 use crate::model::MultiRegister;
 use crate::verdict::{Budget, Cause};
 
-/// How many wrong choices the first search may make, beside as many as there are calls.
+/// The first search may make this many wrong choices, plus one for each call.
 const WRONG: u64 = 1024;
 /// Up to this many transactions, the rule looks for a cycle itself, so that it can explain a small proof.
 const SMALL: usize = 64;
@@ -44,7 +44,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
     }
 }
 
-/// The few transactions of a violation that contradict each other, where that is a circle.
+/// The few transactions of a violation that contradict each other, where that is a cycle.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
     circle(calls, budget).map(|found| shrink::sharpen(calls, found, &Kind::MultiRegister, budget))
 }

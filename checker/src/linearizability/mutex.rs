@@ -46,7 +46,8 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
 
 /// The calls that have taken effect so far, and the open calls that still may.
 struct LazyOrder {
-    /// By turn: open calls, the one that returns first on top. Some have happened already.
+    /// The open acquires and the open releases, each with the earliest return on top. Some of them have
+    /// already taken effect.
     open: [BinaryHeap<Reverse<(u32, usize)>>; 2],
     held: bool,
     order: Vec<usize>,

@@ -54,7 +54,7 @@ pub fn order(
     })
 }
 
-/// An order of calls, by their positions, and the one after whose return there is none.
+/// An order of calls, by their positions, and the call after whose return no order exists.
 pub(super) struct FoundOrder {
     pub(super) order: Vec<usize>,
     pub(super) breaks_at: Option<usize>,

@@ -27,7 +27,7 @@ pub(super) struct CallBlocks {
 #[derive(Clone, Copy)]
 struct Block {
     zone: Zone,
-    /// Where its calls begin, and where they end. A recording has fewer calls than 32 bits can count.
+    /// The range of the block's calls in `CallBlocks::calls`. The positions of a recording fit into 32 bits.
     range: (u32, u32),
     point: (u32, bool),
 }
@@ -84,7 +84,7 @@ impl CallBlocks {
 /// How much work the local search may be, in calls looked at, before the search proper is the better way.
 const EFFORT: usize = 600_000;
 
-/// How often the points may be drawn again. Few calls are searched sooner than that.
+/// The most rounds of the local search. Short histories get few, because the full search is faster there.
 fn rounds(calls: usize) -> usize {
     (EFFORT / calls.max(1)).clamp(20, 5_000).min(calls * calls)
 }
@@ -92,8 +92,8 @@ fn rounds(calls: usize) -> usize {
 /// How many calls the local search visits between two checks of the budget.
 const STRIDE: usize = 50_000;
 
-/// An order of the blocks with the `differs` put in, and some of the `spare` writes where they help. None is found
-/// where the budget ends first.
+/// Orders the blocks, and inserts the refused CAS calls `differs`. Unread writes of unknown outcome from
+/// `spare` are added where they help. `None` if the rounds or the budget end first.
 pub(super) fn place(
     calls: &[Call<'_>],
     mut blocks: CallBlocks,
@@ -193,7 +193,7 @@ struct Filled {
     unplaced: Vec<usize>,
 }
 
-/// Puts the `differs`, sorted by call, into an order.
+/// Inserts the refused CAS calls `differs`, which are sorted by invocation, into `order`.
 fn fill(calls: &[Call<'_>], order: Vec<usize>, differs: &[usize]) -> Filled {
     let gaps = Gaps::new(calls, &order);
     let mut placed: Vec<(u32, usize, usize)> = Vec::with_capacity(differs.len());

@@ -20,8 +20,8 @@ use crate::verdict::Power;
 /// How many other answers are tried for each call.
 const TRIED: usize = 4;
 
-/// The power of the calls of one key; nothing was tried where it is no register. Nobody needs it any more once it is
-/// `in_vain`; then there may be none.
+/// Measures the power of the calls of one key. No answer is tried if the key is not a register. Returns
+/// `None` if the flag `in_vain` cancels the measurement.
 pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
     let register = |call: &Call<'_>| {
         matches!(call.op, Op::Read { .. } | Op::Write { .. } | Op::Cas { .. } | Op::Delete { .. })

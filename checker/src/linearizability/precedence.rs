@@ -17,7 +17,7 @@ const STRETCH: usize = 256;
 /// How many transactions apart two stretches begin.
 const STRIDE: usize = 128;
 
-/// Transactions that cannot all be, and two of them that must each come before the other, if that is known.
+/// Transactions that have no order, and, if known, two of them that must each precede the other.
 pub(super) struct Cycle {
     pub(super) members: Vec<usize>,
     pub(super) pair: Option<(usize, usize)>,
@@ -48,7 +48,7 @@ struct Order<'a> {
     members: &'a [usize],
     /// By member: which come after it, a bit for each.
     after: Vec<u64>,
-    /// Words in a row of these.
+    /// The number of words in each row of `after`.
     words: usize,
 }
 
@@ -71,7 +71,7 @@ impl<'a> Order<'a> {
         self.after[a * self.words + b / 64] >> (b % 64) & 1 == 1
     }
 
-    /// Returns whether that was not known.
+    /// Records that `a` precedes `b`, and returns whether that is new.
     fn add(&mut self, a: usize, b: usize) -> bool {
         let fresh = !self.has(a, b);
         self.after[a * self.words + b / 64] |= 1 << (b % 64);
@@ -91,8 +91,8 @@ impl<'a> Order<'a> {
         }
     }
 
-    /// Draws conclusions until there are no more, or until something must come before itself. With it, one that must come
-    /// both before and after it.
+    /// Derives constraints until nothing changes, and then returns `None`. If they form a cycle, it returns
+    /// `Some`, with two calls on that cycle unless a call only precedes itself.
     fn circle(mut self) -> Option<Option<(usize, usize)>> {
         let blocks = self.blocks();
         loop {
@@ -169,9 +169,9 @@ impl<'a> Order<'a> {
 
 /// A value of one register, by the members that have to do with it.
 struct Block {
-    /// `None` for what was there at first.
+    /// The member that wrote the value, or `None` for the initial value.
     maker: Option<usize>,
     readers: Vec<usize>,
-    /// All that write the register.
+    /// All members that write the register.
     writers: Vec<usize>,
 }

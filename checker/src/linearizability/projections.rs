@@ -108,7 +108,7 @@ pub(super) fn effects<'h>(
     Ok(effects)
 }
 
-/// A call that has no effects to speak of.
+/// Why a call cannot be split into effects on single registers.
 pub(super) enum NotProjectable {
     /// The call is no transaction.
     Unknown,

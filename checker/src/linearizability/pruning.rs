@@ -1,6 +1,6 @@
-//! Ways that a search over registers need not go.
+//! Prunes dead ends from a search over registers.
 //!
-//! A value that is gone, that somebody is still to see, and that nobody is still to put: no order goes on from there.
+//! No order can overwrite a value that a remaining call must read and that no remaining call writes.
 //!
 //! Invariant: what stands here is a function of the calls that are placed and of what the registers hold, and it can go back as
 //! it came.
@@ -23,7 +23,7 @@ pub(super) struct Pruning<'f> {
 }
 
 impl<'f> Pruning<'f> {
-    /// Nothing is placed.
+    /// The state before any call is placed.
     pub(super) fn new(calls: &[Call<'_>], facts: &'f Facts) -> Self {
         let versions = facts.registers().len();
         let mut wanted = vec![0; versions];

@@ -60,7 +60,8 @@ pub(super) fn unordered(calls: &[Call<'_>]) -> KeyResult {
     elements.around_the_empty().map_or(KeyResult::NotCovered, KeyResult::Holds)
 }
 
-/// More takes of one value than it was put for: everything is put at its call and taken at its return.
+/// Finds a value that was dequeued more often than it was enqueued, even if every enqueue takes effect at its
+/// invocation and every dequeue at its return.
 fn too_many_taken(calls: &[Call<'_>], passing: &[Passing<'_>]) -> Option<Contradiction> {
     let mut of: std::collections::BTreeMap<&Value, Vec<(u32, bool, usize)>> = Default::default();
     for (at, &pass) in passing.iter().enumerate() {

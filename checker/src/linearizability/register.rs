@@ -24,11 +24,11 @@ use crate::history::{Op, Reply, Value};
 use crate::model::Register;
 use crate::verdict::{Budget, Cause};
 
-/// How many wrong choices the first search may make, beside one for every two calls.
+/// The first search may make this many wrong choices, plus one for every two calls.
 const WRONG: u64 = 64;
-/// How often the second opinion may check the budget.
+/// How often the plain search may poll the budget when it confirms a violation of the frontier.
 const SECOND_OPINION: u64 = 32;
-/// From how many initial values the second opinion starts.
+/// The most initial values that the plain search tries when it confirms a violation.
 const SECOND_STARTS: usize = 8;
 
 /// Decides the calls of one register.

@@ -87,9 +87,9 @@ fn search_with(
 /// How often the members of a class of unknown calls may be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unknowns {
-    /// Once each: exact.
+    /// Each call is used at most once, so the search is exact.
     Counted,
-    /// Again and again: explains more than there is.
+    /// Each call may be used repeatedly, which allows more orders than the history does.
     Unlimited,
 }
 
@@ -106,7 +106,8 @@ pub(super) fn blind(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_
     explore(&Plan::blind(calls, model), model, Unknowns::Counted, SearchLimit::Endless, budget)
 }
 
-/// Gives every use of a class a member of its own, if there are as many.
+/// Replaces each use of a class of unknown calls in `order` with a different member of that class. `None` if
+/// a class has too few members.
 fn within_limits(plan: &Plan<'_>, mut order: Vec<usize>) -> Option<Vec<usize>> {
     let class_of: FxHashMap<usize, usize> =
         plan.classes.iter().enumerate().map(|(class, members)| (members[0], class)).collect();
@@ -151,7 +152,7 @@ fn explore(
 struct Plan<'h> {
     /// The calls, with the shortest intervals that follow from their values.
     calls: Vec<Call<'h>>,
-    /// By position: of several open calls the one with the smallest number is tried first.
+    /// The rank of each call, by position. The open call with the lowest rank is tried first.
     rank: Vec<u32>,
     facts: Option<Facts>,
     /// Completed calls, by the instant of their call.
@@ -176,7 +177,7 @@ impl<'h> Plan<'h> {
         }
     }
 
-    /// As much as there is to say without a look at values.
+    /// A plan that draws no conclusions from the values of the calls.
     fn blind(calls: &[Call<'h>], model: &dyn DynModel) -> Self {
         let rank = calls.iter().map(|call| call.ret).collect();
         Self::of(calls.to_vec(), model, rank, unknowns(calls), None)
@@ -213,8 +214,8 @@ impl<'h> Plan<'h> {
         Plan { calls, rank, facts, done, read_only, alike, classes }
     }
 
-    /// Whether unknown calls without limit are a smaller question. Not where they could go on to new states for ever, as
-    /// appends do.
+    /// Whether it is worth searching with unlimited unknown calls first. It is not if repeating a call can
+    /// produce new states without end, as an append does.
     fn can_relax(&self, model: &dyn DynModel) -> bool {
         let bounded = |class: &Vec<usize>| {
             matches!(model.class(&self.calls[class[0]]), Some(Class::Blind | Class::Conditional))
@@ -345,7 +346,7 @@ struct Search<'a, 'h, 'b> {
     seen: FxHashSet<Configuration>,
     bytes: usize,
     steps: u64,
-    /// How much work had been done when it last looked at the budget.
+    /// The amount of work at the last check of the budget.
     looked: u64,
     /// The most completed calls that were ever placed without a gap.
     reached: u32,
@@ -403,7 +404,7 @@ impl Search<'_, '_, '_> {
         }
     }
 
-    /// Whether anything can come of it if this call is the next one.
+    /// Whether the pruning allows this call to be placed next.
     fn leads_on(&self, at: usize) -> bool {
         self.pruning.as_ref().is_none_or(|pruning| pruning.allows(at))
     }

@@ -108,7 +108,7 @@ fn grow<'h>(
     Ok(())
 }
 
-/// The read of this rank lacks an element of the one before.
+/// The contradiction when the read of this rank lacks an element of the next smaller read.
 fn torn(calls: &[Call<'_>], reads: &[(usize, &[Value])], rank: usize) -> Contradiction {
     let (a, smaller) = reads[rank - 1];
     let (b, larger) = reads[rank];
@@ -137,7 +137,7 @@ fn push(calls: &[Call<'_>], layers: &mut Layers<'_, '_>, mut layer: Vec<usize>) 
     layers.push(layer).map_err(|(early, late)| inverted(calls, returned_first(calls, early), late))
 }
 
-/// Of all adds of the same element the one that returned first; any other call itself.
+/// For an add, the add of the same element that returned first. For any other call, `at` itself.
 fn returned_first(calls: &[Call<'_>], at: usize) -> usize {
     let Some(element) = calls[at].puts() else { return at };
     let same = (0..calls.len()).filter(|&other| calls[other].puts() == Some(element));

@@ -35,8 +35,8 @@ pub(super) struct KeptCall<'h> {
 /// others.
 const BUDGET_CHECKS_PER_ATTEMPT: u64 = 128;
 
-/// A read needs the writer of each element that it shows, and each would be tried in vain. With more elements than these, the few
-/// calls that a rule names are the better proof.
+/// A contradiction is not shrunk if one of its reads shows more elements than this. Shrinking would have to
+/// keep the writer of each element, so the few calls that the rule names are the better proof.
 const ELEMENTS_MAX: usize = 500;
 
 /// Shrinks calls that this judge found violated.
@@ -49,7 +49,7 @@ pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<
     shrink_from(kept, calls, judge, &violated, budget)
 }
 
-/// By the rule, or else by the search.
+/// Whether the kept calls are a violation. The exact rule decides if it can, and otherwise the search.
 fn is_violated(kept: &[KeptCall<'_>], judge: &dyn Judge, budget: &Budget<'_>) -> bool {
     let calls = calls_of(kept);
     match judge.rule(&calls, budget) {
@@ -59,7 +59,7 @@ fn is_violated(kept: &[KeptCall<'_>], judge: &dyn Judge, budget: &Budget<'_>) ->
     }
 }
 
-/// Shrinks these of the calls, which `violated` says are a contradiction.
+/// Shrinks `kept`, a subset of `calls` for which `violated` holds.
 pub(super) fn shrink_from<'h>(
     kept: Vec<KeptCall<'h>>,
     calls: &[Call<'h>],
@@ -173,7 +173,7 @@ fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<KeptCall<'h>> {
     chosen(calls, picked)
 }
 
-/// These calls, in their order.
+/// The calls at the positions `picked`, in their original order.
 pub(super) fn chosen<'h>(calls: &[Call<'h>], picked: FxHashSet<usize>) -> Vec<KeptCall<'h>> {
     let mut picked: Vec<usize> = picked.into_iter().collect();
     picked.sort_unstable();

@@ -18,8 +18,8 @@ use crate::sort;
 /// The writers of a value, sorted by the instant of the call.
 #[derive(Default)]
 struct ValueWriters {
-    /// Instant of the call; position of the one that returns last among those up to here. Most values of a history of unique
-    /// ones have one maker, which needs no allocation.
+    /// Each entry has the invocation of a writer, and the position of the writer so far that returns last.
+    /// The first entry is inline, so that a value with one writer needs no allocation.
     first: Option<(u32, usize)>,
     more: Vec<(u32, usize)>,
 }
@@ -57,7 +57,7 @@ impl<V: Copy + PartialEq> LatestCall<V> {
         }
     }
 
-    /// The latest one that did not leave this value.
+    /// The invocation and the position of the latest call that left a value other than `value`.
     pub(super) fn besides(&self, value: V) -> Option<(u32, usize)> {
         let fits = |found: &(u32, usize, V)| found.2 != value;
         self.first.filter(fits).or(self.other.filter(fits)).map(|(call, at, _)| (call, at))
@@ -69,7 +69,7 @@ impl<V: Copy + PartialEq> LatestCall<V> {
 pub(super) struct Stale {
     /// The call that saw the value.
     reader: usize,
-    /// The last that can have put it there, if anything can.
+    /// The possible writer of the value that returned last, if there is any.
     maker: Option<usize>,
     /// The call that left another value in between; `None` if there was no value to overwrite.
     change: Option<usize>,
@@ -146,7 +146,7 @@ impl Stale {
 }
 
 impl ValueWriters {
-    /// Of those that were called by this instant, the one that returns last.
+    /// The writer that returns last, among the writers that were invoked by this instant.
     fn until(&self, instant: u32) -> Option<usize> {
         let count = self.more.partition_point(|&(call, _)| call <= instant);
         match count.checked_sub(1) {
@@ -155,7 +155,7 @@ impl ValueWriters {
         }
     }
 
-    /// Adds one that is called after all others.
+    /// Adds a writer. Writers must be added in the order of their invocations.
     fn add(&mut self, calls: &[Call<'_>], at: usize) {
         let new = |longest| (calls[at].call, longest);
         match self.more.last().copied().or(self.first) {
@@ -219,13 +219,13 @@ fn overwritten(calls: &[Call<'_>], reader: usize, change: usize, maker: Option<u
     }
 }
 
-/// Somebody saw what nobody wrote.
+/// The explanation for a read of a value that no call wrote.
 pub(super) fn unwritten(reader: &Call<'_>) -> String {
     let value = reader.observes().unwrap_or(&Value::Nil);
     format!("{reader} saw {value}, but no operation wrote {value}")
 }
 
-/// Somebody saw a value that was gone, as `change` proves, which had ended by then.
+/// The explanation for a stale read. `change` proves that the value was gone before `reader` began.
 pub(super) fn old_value(reader: &Call<'_>, change: &Call<'_>) -> String {
     let value = reader.observes().unwrap_or(&Value::Nil);
     let name = reader.op.name();

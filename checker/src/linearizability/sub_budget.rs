@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::verdict::Budget;
 
-/// Does some work that may check its budget this often. Looks are counted, not time, so that what is decided within a
-/// ration does not depend on the machine.
+/// Runs `work` with a budget that expires after `looks` polls, or together with `budget`. Counting polls
+/// instead of time makes the limit independent of the speed of the host.
 pub(super) fn with_sub_budget<R>(budget: &Budget<'_>, looks: u64, work: impl FnOnce(&Budget<'_>) -> R) -> R {
     let left = AtomicU64::new(looks);
     let expired = || {

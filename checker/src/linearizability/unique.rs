@@ -20,7 +20,7 @@ use super::{Call, Contradiction, KeyResult, OPEN, placement};
 use crate::history::{Op, Reply, Value};
 use crate::verdict::Budget;
 
-/// The value that nobody writes.
+/// The id of the initial value, nil.
 const INITIAL: usize = 0;
 const NONE: usize = usize::MAX;
 
@@ -60,7 +60,7 @@ struct Values<'c, 'h> {
     calls: &'c [Call<'h>],
     known: Vec<Known>,
     ids: Numbers<'h>,
-    /// By value, and for each by the instant of the call.
+    /// The positions of the reads, sorted by value and then by invocation.
     reads: Vec<usize>,
     differs: Vec<usize>,
     /// The CAS calls that were not refused.
@@ -172,7 +172,7 @@ impl<'c, 'h> Values<'c, 'h> {
         id
     }
 
-    /// The number of a value that somebody put or replaced, which has one.
+    /// The id of a value that some call wrote or replaced. Such a value always has an id.
     fn id_of(&self, value: &Value) -> usize {
         self.ids.known(value).map_or(INITIAL, |id| id as usize)
     }

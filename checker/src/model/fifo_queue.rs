@@ -33,7 +33,7 @@ pub(crate) enum Passing<'o> {
 }
 
 impl<'o> Passing<'o> {
-    /// `None` if it is no operation on a queue, or none that can answer this.
+    /// `None` if `op` is not an operation on a queue, or cannot have this reply.
     pub(crate) fn of(op: &'o Op, reply: Option<&'o Reply>) -> Option<Passing<'o>> {
         let Op::Other { function, argument, .. } = op else { return None };
         match (&**function, reply) {

@@ -42,7 +42,8 @@ fn is_text_of(pieces: &[Value], text: &str) -> bool {
     rest == Some("")
 }
 
-/// Whether a CAS that expects this may be refused by a key that holds that. A store may distinguish an absent key from an empty text.
+/// Whether a CAS that expects `expected` may be refused by a key that holds `held`. A store may distinguish
+/// an absent key from an empty text.
 fn may_refuse(held: &Value, expected: &Value) -> bool {
     !reads_as(held, expected) || (pieces(held).is_empty() && *expected == Value::Text("".into()))
 }

@@ -86,15 +86,17 @@ pub trait Model: Sync {
         self.class(op) == Some(Class::ReadOnly) || matches!(reply, Some(Reply::Mismatch(_)))
     }
 
-    /// Which other operations this one stands and falls with. All operations of one part can be left out of any legal
-    /// sequence without making it illegal: whatever was enqueued and dequeued of one value, all that one owner did with a
-    /// lock. Where there are such parts a counterexample gets small. `None`: it cannot be left out.
+    /// The part that this operation belongs to, for shrinking a counterexample. All operations of one part
+    /// can be left out of any legal sequence without making it illegal: whatever was enqueued and dequeued of
+    /// one value, all that one owner did with a lock. Where there are such parts a counterexample gets small.
+    /// `None`: it cannot be left out.
     fn part(&self, _op: &Op, _reply: Option<&Reply>) -> Option<Value> {
         None
     }
 
-    /// The specification of this crate that this is another word for, if it is one. Then its exact rules apply, which look
-    /// at values and mostly need no search. A promise like the classes; a model of your own hardly ever can give it.
+    /// The built-in specification that this model is equivalent to, if there is one. Its exact rules then
+    /// apply, and usually avoid the search. A wrong claim gives wrong verdicts, so a model of your own should
+    /// almost always return `None`.
     fn specification(&self) -> Option<Specification> {
         None
     }

@@ -38,7 +38,7 @@ impl Turn {
 }
 
 impl Model for Mutex {
-    /// Whether it is held.
+    /// Whether the mutex is held.
     type State = bool;
 
     fn initial(&self) -> bool {

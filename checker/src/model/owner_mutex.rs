@@ -18,7 +18,7 @@ use crate::history::{Op, Reply, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct OwnerMutex;
 
-/// Whose operation it is.
+/// The owner that acquires or releases the lock, which is the argument of the operation.
 pub(crate) fn owner(op: &Op) -> Option<&Value> {
     match op {
         Op::Other { argument, .. } => Some(argument),

@@ -15,7 +15,7 @@ pub struct Anomalies {
     pub lost_updates: u64,
     /// The lists and sets whose elements are all in some final read, but not in the same one. They may still lose updates.
     pub diverged_keys: u64,
-    /// Without the reads of keys that have lost an update: after a loss, every read looks stale.
+    /// The stale reads, except on keys that have lost an update: after a loss, every read looks stale.
     pub stale_reads: Vec<StaleRead>,
 }
 
@@ -23,13 +23,13 @@ pub struct Anomalies {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StaleRead {
-    /// When it was answered, in nanoseconds since the start of the run.
+    /// When the read was answered, in nanoseconds since the start of the run.
     pub returned: u64,
-    /// The time from that acknowledgement to the start of the read.
+    /// The time from the acknowledgement of the missed update to the start of the read.
     pub age_ns: u64,
 }
 
-/// Fails if the budget is over first.
+/// Counts the lost updates and the stale reads of a run. Fails if the budget ends first.
 pub fn count_anomalies(run: &PackedRun<'_>, budget: &Budget<'_>) -> Result<Anomalies, Cause> {
     let losses = lost_commits::count(run, budget)?;
     let sessions = SessionIndex::of(run.history, budget)?;

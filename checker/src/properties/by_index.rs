@@ -1,7 +1,7 @@
-//! Something that is known of each index of a log.
+//! A map from log indices to values.
 //!
-//! Indices follow each other, so they lie in a list. Invariant: one far number, such as a damaged one, does not make the list
-//! long; what belongs to it lies beside.
+//! Indices are usually consecutive, so the values are kept in a vector. Invariant: a distant index, such as a
+//! corrupt one, does not grow the vector. Its value goes into a separate map.
 
 use std::collections::BTreeMap;
 
@@ -54,7 +54,7 @@ impl<T: Copy> ByIndex<T> {
         known.unwrap_or(new)
     }
 
-    /// About how many bytes it holds.
+    /// The approximate memory of the map, in bytes.
     pub(super) fn bytes(&self) -> usize {
         self.near.len() * size_of::<Option<T>>() + self.far.len() * 2 * size_of::<(u64, T)>()
     }

@@ -32,7 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 /// The acknowledgements that the traces of all nodes report.
 struct Acks {
-    /// The furthest of a follower to a leader in a term, with its event.
+    /// For each leader, term and follower: the highest acknowledged index, and the position of its event.
     furthest: FxHashMap<(TracedNode, u64, TracedNode), (u64, usize)>,
     /// Whether each node traced anything at all.
     has_events: Vec<bool>,

@@ -1,7 +1,7 @@
 //! The configurations that a node had, rebuilt from its trace, and whether a set of nodes is a majority of one.
 //!
 //! Invariant: a node starts again with the latest configuration of what its disk kept, which may be an older one than it had
-//! before. Where in the log that stands is known only if it is the one that it had.
+//! before. The log index of that configuration is known only if the restart has not changed the voters.
 
 use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, TraceEventKind, TracedNode};
@@ -9,7 +9,7 @@ use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, Tr
 /// The voters that count: one set, or two sets that each need a majority.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct VoterSets {
-    /// The index of the configuration in the log; 0 for the one that the node started with.
+    /// The index of the configuration in the log; 0 for the configuration that the node started with.
     pub(super) index: u64,
     members: Vec<TracedNode>,
     outgoing: Vec<TracedNode>,
@@ -48,7 +48,7 @@ impl VoterSets {
         set(&self.members) == set(&other.members) && set(&self.outgoing) == set(&other.outgoing)
     }
 
-    /// "n1, n2, n3", "n1, n2 and before n3, n4".
+    /// The voters in words: "n1, n2, n3", or "n1, n2 and before n3, n4" for a joint configuration.
     pub(super) fn words(&self, trace: &PackedTrace) -> String {
         let names =
             |nodes: &[TracedNode]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
@@ -66,11 +66,11 @@ pub(super) fn sort_nodes(nodes: &mut [TracedNode]) {
 /// The configurations of one node while its trace is read.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TracedConfigurations {
-    /// The latest of its log, with the event that says so.
+    /// The latest configuration in the node's log, with the position of the event that shows it.
     pub(super) latest: Option<(VoterSets, usize)>,
-    /// The latest that it knows to be committed.
+    /// The latest configuration that the node knows to be committed.
     pub(super) committed: Option<VoterSets>,
-    /// The position of its last event, if that showed a committed configuration.
+    /// The position of the node's last event, if that showed a committed configuration.
     just_committed: Option<usize>,
 }
 

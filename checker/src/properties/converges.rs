@@ -100,7 +100,7 @@ impl Read<'_, '_> {
         }
     }
 
-    /// Whether it was answered before this call began.
+    /// Whether this read was answered before `call` began.
     fn ends_before(&self, call: &Operation<'_>) -> bool {
         super::by_key::precedes(self.call, call)
     }
@@ -109,14 +109,14 @@ impl Read<'_, '_> {
 /// The calls of one key, each kind in the order of the invocations.
 struct KeyCalls<'c, 'h> {
     data_type: DataType,
-    /// The failed ones too.
+    /// All updates, including the failed ones.
     updates: Vec<&'c Operation<'h>>,
     earlier: Vec<Read<'c, 'h>>,
     finals: Vec<Read<'c, 'h>>,
 }
 
 impl<'c, 'h> KeyCalls<'c, 'h> {
-    /// `None` for a key of another type, or of several.
+    /// Sorts the calls of a key. `None` if they do not all fit one [`DataType`].
     fn of(operations: &'c [Operation<'h>], is_final: &dyn Fn(&Operation<'_>) -> bool) -> Option<Self> {
         let mut types = operations.iter().filter_map(|call| DataType::of(call.op));
         // A key that is only read is like a register that nobody wrote.
@@ -156,7 +156,8 @@ impl<'c, 'h> KeyCalls<'c, 'h> {
     }
 }
 
-/// Returns the number of final reads.
+/// Returns the number of final reads. The key is inconclusive if it was not read at the end, or if a replica
+/// did not answer.
 fn every_replica_answered(
     run: &PackedRun<'_>,
     operations: &[Operation<'_>],

@@ -73,9 +73,9 @@ fn claimed(trace: &PackedTrace, event: &TraceEvent) -> Option<u64> {
 #[derive(Clone, Default)]
 struct Disk {
     durable: u64,
-    /// Whether its start was seen: before, nothing is known.
+    /// Whether the trace has shown a start of the node. Until then, its disk is not judged.
     known: bool,
-    /// The event that says so.
+    /// The position of the event that last set `durable`.
     last: Option<usize>,
     /// The term of the last removal.
     removed_in: u64,

@@ -23,7 +23,7 @@ pub enum RecordedExercise {
 }
 
 impl RecordedExercise {
-    /// The workload that makes these calls, if it is one of these.
+    /// The workload that makes the calls of this recording, if it is one of the known workloads.
     pub fn detect(recording: &Recording) -> Option<Self> {
         let ops = || recording.operations().map(|call| call.op);
         let all = |names: &[&str]| !recording.is_empty() && ops().all(|op| names.contains(&op.name()));
@@ -50,7 +50,7 @@ impl RecordedExercise {
         }
     }
 
-    /// The check that judges it.
+    /// The check that judges this workload.
     pub fn property(self) -> PropertyKind {
         match self {
             Self::Kafka | Self::Log => log_order::KIND,

@@ -29,7 +29,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
-/// The first that was seen of an index and term.
+/// The first append that was seen for an index and a term.
 #[derive(Clone, Copy)]
 struct First {
     row: Row,

@@ -83,7 +83,7 @@ pub(super) fn judge_logs(
     })
 }
 
-/// Returns the number of messages.
+/// Judges one log, and returns the number of its messages.
 fn of_log(
     run: &PackedRun<'_>,
     params: &Params,
@@ -122,7 +122,7 @@ fn never_answered(run: &PackedRun<'_>) -> Option<Verdict> {
 
 /// The log that all answers show together.
 struct Log<'h> {
-    /// For people.
+    /// The name of the log, as messages show it.
     name: Cow<'h, str>,
     messages: BTreeMap<i64, Shown<'h>>,
 }

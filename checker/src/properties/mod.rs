@@ -100,7 +100,7 @@ pub struct PropertyKind {
     pub name: &'static str,
     /// One sentence for the reference page.
     pub summary: &'static str,
-    /// How a suite asks for it.
+    /// An example of how a suite enables the property.
     pub example: &'static str,
     pub settings: &'static [Setting],
     pub needs: PropertyInput,
@@ -109,7 +109,7 @@ pub struct PropertyKind {
     pub judge_packed: JudgePacked,
 }
 
-/// Judges a packed run with these settings. Of the memory of the budget, what the run holds is no part.
+/// Judges a packed run with these settings. The memory of the run does not count against the budget.
 pub type JudgePacked = fn(&PackedRun<'_>, &Params, &Budget<'_>) -> Verdict;
 
 static REGISTRY: &[PropertyKind] = &[

@@ -188,7 +188,7 @@ fn late(sessions: &SessionIndex<'_>, calls: &[HolderCall]) -> Option<Verdict> {
 /// of the invocations.
 struct Before<'s, 'h> {
     sessions: &'s SessionIndex<'h>,
-    /// By their return, the last first.
+    /// The calls that are not counted in `largest` yet, each with its return, latest first.
     left: Vec<(usize, HolderCall)>,
     largest: Option<HolderCall>,
 }

@@ -15,7 +15,8 @@ const LOGS: EventKinds = EventKinds::of(&[Boot, Append, Truncate, Fsync, Snapsho
 const CONFIGURATIONS: EventKinds = EventKinds::of(&[Boot, Config, Snapshot]);
 
 impl PropertyKind {
-    /// The events that it needs. A property of traces that is not listed here needs all that a trace can hold.
+    /// The events that the property needs. A property of traces that is not listed here needs all that a
+    /// trace can hold.
     pub fn events(&self) -> EventKinds {
         let of = EventKinds::of;
         match self.name {

@@ -57,7 +57,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     walk.holds(examined, "changes of configuration")
 }
 
-/// A majority of each that share no node.
+/// A quorum of `old` and a quorum of `new` that share no node, if such quorums exist.
 fn apart(old: &VoterSets, new: &VoterSets) -> Result<Option<[Vec<TracedNode>; 2]>, String> {
     let mut all = old.everybody();
     all.extend(new.everybody());

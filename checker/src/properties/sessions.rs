@@ -29,23 +29,23 @@ const SEVERAL: u32 = u32::MAX;
 struct Updates<'h> {
     /// The only call that can have put this value there, or [`SEVERAL`].
     writers: FxHashMap<&'h Value, u32>,
-    /// Whether its value can become absent again.
+    /// Whether the key can become absent again.
     deletes: bool,
-    /// Whether something is appended or added to it.
+    /// Whether some call appends or adds to the key.
     collects: bool,
-    /// Whether its whole value is replaced.
+    /// Whether some call replaces the whole value of the key.
     replaces: bool,
     /// Acknowledged updates, by their invocation, with the earliest return from there on.
     acknowledged: Vec<(u32, u32)>,
 }
 
 impl Updates<'_> {
-    /// Whether it is a list or a set, which only grows.
+    /// Whether the key holds a list or a set that only grows.
     fn grows(&self) -> bool {
         self.collects && !self.replaces
     }
 
-    /// Whether it is neither a register nor a growing collection, so that its content does not show its age.
+    /// Whether the key is both appended to and overwritten, so that its content does not show its age.
     fn is_mixed(&self) -> bool {
         self.collects && self.replaces
     }
@@ -58,7 +58,7 @@ const UPDATE: usize = 2 * size_of::<(&Value, u32)>() + size_of::<(u32, u32)>();
 const LOOK: usize = 1024;
 
 impl<'h> SessionIndex<'h> {
-    /// Fails where the budget is over first.
+    /// Indexes the updates of each key. Fails if the budget ends first.
     pub(super) fn of(recording: &'h Recording, budget: &'h Budget<'h>) -> Result<Self, Cause> {
         let mut sessions = Self { recording, keys: FxHashMap::default(), budget, held: 0 };
         for (at, operation) in sessions.operations() {
@@ -178,8 +178,8 @@ impl<'h> SessionIndex<'h> {
         }
     }
 
-    /// The one update that put there what this read saw. Nobody need have put nil there, nor what was there before this
-    /// update was made.
+    /// The only update that can have written what this read saw. `None` for nil, for a value with no writer
+    /// or several, and if the writer began after the read had returned.
     pub(super) fn writer(&self, read: usize) -> Option<usize> {
         let operation = self.operation(read);
         let seen = saw(&operation).filter(|seen| **seen != Value::Nil)?;

@@ -8,8 +8,8 @@
 //! The age of an answer is the time from the return of the first update that certainly replaced it until the read was
 //! made. With the bound 0 every such answer is a violation, and so also one of linearizability; a higher bound is what a
 //! store with leases or with reads from followers may promise. The reader of a violation sees the oldest answer: the
-//! read, the update that it missed, and the one whose value it shows. Reference: Bailis et al., Probabilistically Bounded Staleness,
-//! VLDB 2012.
+//! read, the update that it missed, and the update whose value it shows. Reference: Bailis et al.,
+//! Probabilistically Bounded Staleness, VLDB 2012.
 
 use super::sessions::SessionIndex;
 use super::{PackedRun, PropertyInput, PropertyKind};

@@ -31,9 +31,9 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 /// The highest terms of a node, each with the event.
 #[derive(Clone, Copy, Default)]
 struct Seen {
-    /// Since its start.
+    /// The highest term since the node last started.
     running: Option<(u64, usize)>,
-    /// Of all that others may know, or that was made durable.
+    /// The highest term that other nodes may know of, or that the node made durable.
     promised: Option<(u64, usize)>,
     boot: Option<usize>,
 }

@@ -1,7 +1,7 @@
-//! The way of a property through the events of a trace, as far as its budget reaches.
+//! Iterates over the events of a trace for a property, within its budget.
 //!
-//! Invariant: a property that says "holds" at the end of its way has seen all events; whatever it forgets to ask, the walk
-//! asks the budget for it.
+//! Invariant: a property that says "holds" has seen all events. The walk checks the budget itself, so no
+//! property can forget to.
 
 use crate::trace::{Events, PackedTrace, TraceEvent};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
@@ -46,7 +46,7 @@ impl<'t> Walk<'t> {
         self.held = bytes;
     }
 
-    /// Why the way ended before the trace did, if it did.
+    /// Why the walk stopped before the end of the trace, if it did.
     pub(super) fn spent(self) -> Option<Cause> {
         self.spent
     }

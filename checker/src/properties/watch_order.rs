@@ -136,7 +136,8 @@ fn in_order(Watched { call, from, events }: &Watched<'_, '_>) -> Result<(), Verd
     Err(violated(summary, &[call]))
 }
 
-/// Returns the number of its events. They are in order, and all are among the changes.
+/// Checks that a watch skipped no change, and returns the number of its events. The events must be in order,
+/// and must all be in `changes`.
 fn without_gaps(Watched { call, from, events }: &Watched<'_, '_>, changes: &Changes<'_, '_>) -> Examined {
     let mut pairs = changes.values.range(from..).zip(events);
     match pairs.find(|((known, _), (got, _))| *known != got) {

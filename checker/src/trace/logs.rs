@@ -18,7 +18,7 @@ pub enum LogSlot {
     Covered(u64),
     /// Something may be there; the trace does not show what.
     Unknown,
-    /// The log ends before.
+    /// The log ends before this index.
     Beyond,
 }
 
@@ -137,7 +137,7 @@ struct Slots<S> {
     unsettled: Option<u64>,
     /// Index and term of the last entry of the snapshot that was installed, while the log has it.
     covered: Option<(u64, u64)>,
-    /// Up to here nothing has changed since somebody asked.
+    /// The highest index up to which the log has not changed since [`PackedLog::unchanged`] was called.
     unchanged: u64,
 }
 
@@ -187,7 +187,7 @@ impl<S: Copy> Slots<S> {
         self.slots.len() as u64
     }
 
-    /// From this index on things may be different.
+    /// Records that the entries from the index `from` on may have changed.
     fn change(&mut self, from: u64) {
         self.unchanged = self.unchanged.min(from.saturating_sub(1));
     }

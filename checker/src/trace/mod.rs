@@ -22,7 +22,7 @@ pub use stream::TraceStream;
 pub struct TracedEntry {
     /// The place in the log, from 1.
     pub index: u64,
-    /// The term in which a leader created it.
+    /// The term in which a leader created the entry.
     pub term: u64,
     /// A hash of term, kind and payload.
     pub hash: u64,
@@ -84,7 +84,7 @@ pub enum TraceEventKind {
     Truncate(u64),
     /// The log up to this index is durable; term and vote too where the flag is set.
     Fsync(u64, bool),
-    /// The node told this one that its log matches up to this index.
+    /// The node told the given node that its log matches up to this index.
     Ack(TracedNode, u64),
     /// The commit index rose.
     Commit(Commit),

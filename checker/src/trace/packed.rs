@@ -55,15 +55,15 @@ struct State {
     nodes: Vec<Cursor>,
 }
 
-/// How far a node is, as it said last.
+/// The latest state of one node, from which its next event is predicted.
 #[derive(Clone, Copy, Debug, Default)]
 struct Cursor {
     term: u64,
-    /// The position in the table of entries after the last one that it appended.
+    /// The position in the table of entries that follows the node's last appended entry.
     appended: u32,
-    /// The position in the table of entries after the last one that it applied.
+    /// The position in the table of entries that follows the node's last applied entry.
     applied: u32,
-    /// The last index that it appended, synced or acknowledged.
+    /// The last index that the node appended, synced or acknowledged.
     index: u64,
     committed: u64,
     acknowledged_to: u16,
@@ -82,7 +82,7 @@ mod kind {
     pub(super) const MASK: u8 = 7;
 }
 const OTHER_TERM: u8 = 1 << 3;
-/// Of a node that has no room in four bits the number follows.
+/// Marks a node whose number does not fit into four bits. The number follows the first byte.
 const FAR_NODE: u8 = 15;
 
 impl PackedTrace {
@@ -137,7 +137,7 @@ impl PackedTrace {
         self.nodes.get(node.0 as usize).map_or("?", String::as_str)
     }
 
-    /// About how many bytes it holds.
+    /// The approximate memory of the trace, in bytes.
     pub fn bytes(&self) -> usize {
         self.closed
             + self.entries.len() * size_of::<TracedEntry>()

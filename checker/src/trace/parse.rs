@@ -23,9 +23,9 @@ use crate::sort;
 pub struct TraceError {
     /// The file.
     pub source_name: String,
-    /// From 1.
+    /// The line, counted from 1.
     pub line: usize,
-    /// From 1.
+    /// The column, counted from 1.
     pub column: usize,
     pub problem: String,
 }
@@ -35,11 +35,11 @@ pub struct TraceError {
 pub(super) struct TraceParser {
     /// The name of the file in errors.
     source: String,
-    /// The host on which it was written, if other nodes may run there a second time.
+    /// The host on which the file was written, if other nodes may run there a second time.
     host: Option<String>,
     /// The number of the last line that was taken, from 1.
     line: usize,
-    /// The damage of that line, which is none if no line follows.
+    /// The error of the last line. If no line follows, that line counts as torn instead.
     held: Option<TraceError>,
     /// The latest time so far.
     latest: u64,

@@ -21,7 +21,7 @@ const AHEAD: usize = 2;
 pub struct TraceSource<'s> {
     /// The name of the trace in errors.
     pub name: String,
-    /// The host on which it was written, if other nodes may have run there a second time: see
+    /// The host on which the trace was written, if other nodes may have run there a second time: see
     /// [`TraceBuilder::read_of_host`].
     pub host: Option<String>,
     pub text: Box<dyn BufRead + Send + 's>,
@@ -34,7 +34,7 @@ pub struct ReadTraces {
     pub trace: PackedTrace,
     /// Why traces were not read to their end, in the order of the sources.
     pub failed: Vec<TraceReadError>,
-    /// Why all of them were read up to the last event only, if the budget was over.
+    /// Why reading stopped early for all traces, if the budget ended.
     pub spent: Option<Cause>,
 }
 
@@ -43,7 +43,7 @@ pub struct ReadTraces {
 pub enum TraceReadError {
     #[error("{0}: {1}")]
     Source(String, io::Error),
-    /// A line is none of a trace.
+    /// A line is not a valid trace line.
     #[error("{0}")]
     Line(#[from] TraceError),
 }
@@ -76,7 +76,7 @@ struct Piece {
 
 struct Reader<'s> {
     builder: TraceBuilder,
-    /// `None` once it was read to its end, or to where it fails.
+    /// The source and its parser. `None` after the end of the source, or after an error.
     source: Option<(TraceSource<'s>, TraceParser)>,
     line: Vec<u8>,
 }
@@ -119,7 +119,7 @@ impl Iterator for Reader<'_> {
 /// The pieces of one trace as they come.
 enum Feed<'s> {
     Thread(Receiver<Piece>),
-    /// There is no room for another thread.
+    /// The trace is read on the calling thread, because no other thread could be started.
     Here(Box<Reader<'s>>),
 }
 
@@ -160,11 +160,11 @@ fn send_all(reader: Reader<'_>, pieces: &SyncSender<Piece>) {
     }
 }
 
-/// A trace on its way into the others.
+/// One input of the merge: the trace of a node, and how far it has been consumed.
 struct Side<'s> {
     feed: Feed<'s>,
     events: Trace,
-    /// The numbers of its nodes among all.
+    /// For each node of this trace, its number in the merged trace.
     nodes: Vec<TracedNode>,
     /// The position of its next event.
     next: usize,

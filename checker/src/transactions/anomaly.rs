@@ -25,11 +25,11 @@ pub enum Anomaly {
     G1c(Time),
     /// Two transactions read the same list and both appended to it.
     LostUpdate,
-    /// A cycle with one read of a list before an append to it.
+    /// A cycle with exactly one anti-dependency (rw), which is a read of a list before an append to it.
     GSingle(Time),
-    /// A cycle with several such reads, no two of them in a row.
+    /// A cycle with several anti-dependencies (rw), no two of which are adjacent.
     GNonadjacent(Time),
-    /// A cycle with such reads.
+    /// A cycle with anti-dependencies (rw), which may be adjacent.
     G2(Time),
 }
 
@@ -94,7 +94,8 @@ pub(super) struct FoundAnomaly {
 }
 
 impl FoundAnomaly {
-    /// The least is the easiest to believe: it needs the fewest assumptions, and of its kind the fewest transactions.
+    /// The sort key for reporting. Anomalies that need fewer assumptions come first, and within a kind those
+    /// with fewer transactions.
     pub(super) fn rank(&self) -> (Anomaly, usize, Anomaly) {
         (self.anomaly.at_any_time(), self.transactions.len(), self.anomaly)
     }

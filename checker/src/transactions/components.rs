@@ -70,7 +70,7 @@ impl<const APART: bool> Components<APART> {
 /// The component of each place, and their sizes.
 type Parts = (Vec<u32>, Vec<u32>);
 
-/// The algorithm, with a stack of its own.
+/// Tarjan's algorithm, with an explicit stack instead of recursion.
 fn tarjan(
     graph: &Graph,
     next_of: impl Fn(u32, &Edge) -> Option<u32>,

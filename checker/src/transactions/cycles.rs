@@ -19,13 +19,13 @@ use crate::verdict::Cause;
 /// A kind of cycle: one dependency of the kind `must`, closed by a way of others.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Goal {
-    /// Appends only: G0.
+    /// Only ww dependencies: G0.
     Appends,
-    /// Appends and reads of them, of which there is one: G1c.
+    /// Only ww and wr dependencies, with at least one wr: G1c.
     Facts,
-    /// Appends, reads of them, and reads before appends, no two of the last in a row: G-single, G-nonadjacent.
+    /// Any dependencies, with no two rw in a row: G-single and G-nonadjacent.
     Apart,
-    /// Anything: G2.
+    /// Any dependencies, with at least one rw: G2.
     Any,
 }
 
@@ -165,7 +165,7 @@ fn begun<const APART: bool>(
 
 /// Two transactions are as short as a cycle can be.
 const SHORTEST: usize = 2;
-/// Components up to this size are all alike to the search.
+/// Components are searched by size, in steps of this many transactions. Within a step, the earliest is first.
 const SMALL: usize = 1000;
 /// Once a cycle is found, this much work goes into finding a shorter one. It covers part of the largest components and
 /// all of the others.

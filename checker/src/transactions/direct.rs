@@ -75,9 +75,9 @@ pub(super) fn anomalies(
 /// Marks for each element, set during the pass over the reads. They are a table, because there may be hundreds of millions of
 /// lookups.
 struct Marks {
-    /// The last read that showed it, counted from 1.
+    /// For each element: the last read that showed it, counted from 1.
     latest: Vec<u32>,
-    /// Whether its writer was looked at.
+    /// For each element: whether its writer has been checked.
     looked: Vec<bool>,
     read: u32,
 }

@@ -161,7 +161,7 @@ fn reason(
 pub struct Dependency {
     /// The transaction that comes first, as the counterexample calls it: T1, T2...
     pub from: String,
-    /// The one that comes later.
+    /// The transaction that comes later.
     pub to: String,
     /// `ww`, `wr`, `rw`, `process` or `realtime`.
     pub kind: &'static str,

@@ -53,7 +53,7 @@ impl Kinds {
 pub(super) struct Edge {
     pub(super) to: u32,
     pub(super) kind: DependencyKind,
-    /// The list that it is about, for the first three kinds.
+    /// The list that causes the dependency. Process order and real-time order do not use it.
     pub(super) key: u32,
 }
 
@@ -66,7 +66,7 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    /// Fails where the budget ends.
+    /// Builds the graph of the dependencies. Fails if the budget ends first.
     pub(super) fn of(
         transactions: &Transactions,
         writers: &Writers,
@@ -144,9 +144,9 @@ fn took_effect(transactions: &Transactions, versions: &Versions, number: u32) ->
 
 /// The transactions that appended an element that nobody read.
 struct Unread {
-    /// For each list, ascending.
+    /// For each list: the transactions with an unread append to it, in ascending order.
     by: Vec<Vec<u32>>,
-    /// Whether one of these is known to come before the others.
+    /// For each list: whether one transaction of `by` is known to precede the others.
     first: Vec<bool>,
     end: u32,
 }

@@ -21,7 +21,7 @@ pub enum Consistency {
 }
 
 impl Consistency {
-    /// All of them with the names by which they are asked for, the weakest first.
+    /// All levels with their names, weakest first.
     pub const ALL: &[(Consistency, &'static str)] = &[
         (Consistency::ReadUncommitted, "read-uncommitted"),
         (Consistency::ReadCommitted, "read-committed"),

@@ -105,7 +105,8 @@ pub struct Transaction {
     pub invoked: usize,
     /// The position of its completion; `usize::MAX` if it has none.
     pub completed: usize,
-    /// The times of both, in nanoseconds, or in lines where the history has no times.
+    /// The times of the invocation and the completion, in nanoseconds, or in lines if the history has no
+    /// times.
     pub times: (u64, Option<u64>),
     pub fate: Fate,
     pub steps: Vec<MicroOp>,
@@ -126,7 +127,7 @@ impl Transactions {
         self.elements[element.0 as usize].0
     }
 
-    /// About how many bytes they hold.
+    /// The approximate memory of the transactions, in bytes.
     pub fn bytes(&self) -> usize {
         let all = self.list.iter().map(Transaction::bytes).sum::<usize>();
         all + self.elements.len() * size_of::<(u32, Value)>() + self.keys.len() * size_of::<Value>()

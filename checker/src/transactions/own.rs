@@ -11,13 +11,14 @@ use super::{Element, Fate, MicroOp, Transactions};
 /// A transaction's knowledge of a list, from its own earlier steps.
 #[derive(Default)]
 pub(super) struct KnownList<'t> {
-    /// The list that it read last.
+    /// The transaction's last read of the list.
     read: Option<&'t [Element]>,
-    /// The most that it read.
+    /// The transaction's longest read of the list.
     longest: &'t [Element],
-    /// The elements that it appended since the last read.
+    /// The elements that the transaction has appended since its last read.
     appended: Vec<Element>,
-    /// The element that it appended last, and the position of that element in the longest list that anybody read.
+    /// The element that the transaction appended last, and the position of that element in the longest list
+    /// that anybody read.
     last: Option<(Element, Option<u32>)>,
 }
 

@@ -66,7 +66,7 @@ impl TransactionReader {
         self.stream.push_lines(lines, &mut self.builder)
     }
 
-    /// The text is over.
+    /// Ends the input, and returns the history.
     pub fn finish(mut self) -> Result<RecordedTransactions, FormatError> {
         let cut_off = self.stream.finish(&mut self.builder)?;
         Ok(RecordedTransactions { cut_off, ..self.builder.finish() })
@@ -80,8 +80,8 @@ pub fn read(text: &[u8]) -> Result<RecordedTransactions, FormatError> {
     reader.finish()
 }
 
-/// Reads a history from where it is, and no more of it at once than is needed. Large ones are read by two threads. Of the
-/// budget's memory is taken what is held of the history.
+/// Reads a history from `source` in blocks, with two threads if it is large. The parsed history counts
+/// against the memory of the budget.
 pub fn read_from(
     source: &mut (dyn Read + Send),
     budget: &Budget<'_>,
@@ -126,7 +126,7 @@ struct Builder {
     entries: usize,
     times: Times,
     processes: Processes,
-    /// Whether there are completions alone.
+    /// Whether the history has only completions, and no invocations.
     uncalled: bool,
     /// The memory that the transactions use, in bytes.
     transactions_bytes: usize,

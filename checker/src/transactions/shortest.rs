@@ -22,7 +22,7 @@ pub(super) struct Link {
     /// The transaction that comes first.
     pub(super) from: u32,
     pub(super) kind: DependencyKind,
-    /// The list that it is about, for kinds that are about one.
+    /// The list that causes the dependency. Process order and real-time order do not use it.
     pub(super) key: u32,
 }
 
@@ -31,9 +31,9 @@ pub(super) struct Link {
 pub(super) struct Shape {
     /// The kind of its first dependency.
     pub(super) must: DependencyKind,
-    /// The kinds of the others.
+    /// The allowed kinds of the other dependencies.
     pub(super) others: Kinds,
-    /// Where its reads before appends may stand.
+    /// Whether two anti-dependencies (rw) may be adjacent in the cycle.
     pub(super) reads: Reads,
 }
 
@@ -51,9 +51,10 @@ const UNREAD: u32 = u32::MAX - 1;
 /// Transactions by their position in some order.
 #[derive(Default)]
 struct Line {
-    /// The position of each and its number as a member, ascending.
+    /// Pairs of a position in the order and the index of a member, sorted.
     points: Vec<(u32, u32)>,
-    /// From here on everything was looked at: by those who lead to first places, and to second ones.
+    /// The index in `points` from which the search has visited everything. The second entry is for rw
+    /// dependencies, and the first is for all other kinds.
     looked: [usize; 2],
 }
 
@@ -106,7 +107,7 @@ impl Touch {
         }
     }
 
-    /// Where that begins what comes after it: the appends of later elements, and the reads that show this one.
+    /// The position at which the successors of this step begin: later appends, and reads that show an append.
     fn next(&self) -> u32 {
         match self.access {
             Access::Append => self.at + 1,

@@ -65,12 +65,12 @@ pub(super) struct Versions {
     pub(super) longest: Vec<(Vec<Element>, u32)>,
     /// Whether somebody read the element.
     pub(super) observed: Vec<bool>,
-    /// Where it stands in the longest list.
+    /// The position of each element in the longest read of its list.
     places: Vec<u32>,
 }
 
 impl Versions {
-    /// Fails where the budget ends.
+    /// Derives the order of each list from its longest read. Fails if the budget ends first.
     pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let mut longest = vec![(Vec::new(), NONE); transactions.keys.len()];
         let mut observed = vec![false; transactions.elements.len()];
@@ -99,7 +99,7 @@ impl Versions {
         Ok(Self { longest, observed, places })
     }
 
-    /// Nobody knows the order of this list.
+    /// Discards the order of a list whose reads contradict each other.
     pub(super) fn forget(&mut self, key: u32) {
         let (order, reader) = &mut self.longest[key as usize];
         for element in order.drain(..) {
@@ -113,7 +113,7 @@ impl Versions {
         Some(self.places[element.0 as usize]).filter(|&place| place != NONE)
     }
 
-    /// Whether a list that was read begins the longest one.
+    /// Whether `seen` is a prefix of the longest read of the list.
     pub(super) fn agrees(&self, key: u32, seen: &[Element]) -> bool {
         self.longest[key as usize].0.starts_with(seen)
     }

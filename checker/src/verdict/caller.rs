@@ -25,12 +25,12 @@ impl Caller {
         Self { transaction: None, process: process.to_string(), node: None }
     }
 
-    /// The same client, as the sender of a call to this node.
+    /// Sets the node that the call was sent to.
     pub fn via(self, node: Option<impl fmt::Display>) -> Self {
         Self { node: node.map(|node| node.to_string()), ..self }
     }
 
-    /// `None` if the process is shown by a name.
+    /// The number of the process, or `None` if the process is shown by a name.
     pub fn process_id(&self) -> Option<ProcessId> {
         self.process.parse().ok().map(ProcessId)
     }

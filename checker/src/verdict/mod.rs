@@ -71,9 +71,10 @@ pub struct Counterexample {
 /// One operation or event of a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Evidence {
-    /// Nanoseconds since the start of the run at which it began.
+    /// When the operation or event began, in nanoseconds since the start of the run.
     pub start: u64,
-    /// Nanoseconds since the start of the run at which it ended; `None` for an operation that is still open, equal to `start` for an instant.
+    /// When the operation ended, in nanoseconds since the start of the run. It is `None` for an open
+    /// operation, and equal to `start` for an event.
     pub end: Option<u64>,
     /// The actor: "process 12 via n3" or "n2".
     pub who: String,

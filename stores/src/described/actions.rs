@@ -23,7 +23,7 @@ use crate::order::{MemberChange, MemberRole, Order};
 use crate::system::{NodeSpec, System};
 use crate::view::Role;
 
-/// Between two questions whether an action is complete.
+/// The interval at which an action is polled for completion.
 const DONE_INTERVAL: Duration = Duration::from_millis(50);
 /// How long a node may take to report its status.
 const VIEW_TIMEOUT: Duration = Duration::from_secs(1);
@@ -39,7 +39,7 @@ struct Doing<'d> {
     deadline: Instant,
 }
 
-/// The same cluster, as another of its hosts knows it.
+/// Derives the spec of `node` from `known`, the spec of another node of the same cluster.
 fn spec_of(node: NodeId, known: &NodeSpec) -> Result<NodeSpec, ControlError> {
     let host = known.hosts.iter().find(|(host, _)| *host == node);
     let (_, address) = host.ok_or_else(|| ControlError::WrongState(format!("there is no host {node}")))?;
@@ -129,7 +129,7 @@ impl Described {
         }
     }
 
-    /// A node of the same group that has this role. Of several, it is the one with the highest term.
+    /// The node with this role in the same group as `beside`. Among several, the highest term wins.
     async fn one_that_is(&self, role: Role, beside: &NodeSpec) -> Result<NodeId, ControlError> {
         let group = |node| (self.description.role_name(node), self.shard(node));
         let mut found = Vec::new();

@@ -1,7 +1,7 @@
 //! A client whose requests stand in the description.
 //!
 //! Invariant: a call goes on to the next node only after an answer, or a lack of one, that proves that nothing was done. If a call
-//! has several requests, it has no effect until it comes to the one that decides ([`steps`]).
+//! has several requests, it has no effect until it comes to the deciding request ([`steps`]).
 
 mod pages;
 
@@ -44,17 +44,18 @@ pub(super) struct TemplateClient {
 /// How a call ended at one node.
 enum Ending {
     Reply(Reply),
-    /// It changed nothing, and never will. Another node may do it.
+    /// The call changed nothing and never will, so it may be tried at another node.
     NoEffect(String),
-    /// It changed nothing, and the answer names the node for it. With `ASK`, that node must be sent `ASKING` first.
+    /// The call changed nothing, and is redirected to `to`. After an `ASK`, that node must be sent `ASKING`
+    /// first.
     Redirect {
         to: NodeId,
         is_ask: bool,
         why: String,
     },
-    /// It changed nothing, and no other node would.
+    /// The call changed nothing, and is not tried at another node.
     Refused(String),
-    /// It may have changed something.
+    /// The call may have changed something.
     Unclear(String),
 }
 
@@ -280,7 +281,7 @@ struct Turn<'c> {
     node: SocketAddr,
     step: &'c CallStep,
     op: &'c Op,
-    /// Whether this request comes before the one that decides, is that one, or comes after it.
+    /// The position of this request relative to the request that decides the outcome of the call.
     order: Ordering,
     deadline: Instant,
 }
@@ -401,7 +402,7 @@ fn other_value() -> Ending {
     Ending::Refused("another value was found, and nothing was changed".to_owned())
 }
 
-/// The row that an answer fits.
+/// The meaning of an answer, by the response matchers and the `at_least` of its request.
 pub(super) fn meaning(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Meaning {
     let is_enough = |least: &String| {
         let least = values::value(&fill(least, values, Escaping::Plain));

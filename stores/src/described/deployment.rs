@@ -15,7 +15,7 @@ use crate::roles::place_of;
 pub struct NodeRole {
     pub name: String,
     pub nodes: u16,
-    /// Whether clients leave its nodes alone.
+    /// Whether the role is internal, so that clients do not call its nodes.
     pub is_backstage: bool,
     /// All that the file says about such a node. It has no roles itself.
     pub description: Description,
@@ -26,7 +26,7 @@ pub struct NodeRole {
 #[serde(rename_all = "kebab-case", default)]
 pub struct Service {
     pub name: String,
-    /// As in [`Description`].
+    /// The command of the service while the node's data directory is empty.
     pub first_start: Vec<String>,
     pub start: Vec<String>,
     pub join_start: Vec<String>,
@@ -34,15 +34,15 @@ pub struct Service {
     pub restart: Restart,
 }
 
-/// What happens when a service ends by itself.
+/// What happens when a service exits by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Restart {
-    /// The node ends with it.
+    /// The whole node exits with the service.
     #[default]
     Never,
-    /// It is started again, unless its exit code was 0. Then its work is done.
+    /// The service is restarted unless its exit code was 0.
     OnFailure,
     Always,
 }
@@ -55,7 +55,7 @@ pub struct Image {
     pub file: String,
     /// A name or a number, in the place of the image's own user.
     pub user: String,
-    /// Where it is unpacked. Whoever makes the store fills that in.
+    /// The directory in which the image is unpacked. The caller sets it before building the store.
     #[serde(skip)]
     pub unpacked: PathBuf,
 }

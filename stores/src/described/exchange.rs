@@ -29,7 +29,7 @@ impl Exchange {
         Ok(Self(sender))
     }
 
-    /// Whether the node has not closed it.
+    /// Whether the connection can take another request.
     pub(super) async fn is_open(&mut self) -> bool {
         self.0.ready().await.is_ok()
     }

@@ -21,8 +21,9 @@ pub(super) fn point(json: &Json, pointer: &str) -> Option<Json> {
     }
 }
 
-/// The same in a text. Of an object, only the field that the pointer enters is built: a status such as Go's `/debug/vars` has
-/// thousands of numbers, and is read many times a second.
+/// Follows a pointer in unparsed JSON, as [`point`] does. In an object, only the field that the pointer
+/// enters is built: a status such as Go's `/debug/vars` has thousands of numbers, and is read many times a
+/// second.
 pub(super) fn point_in_text(text: &str, pointer: &str) -> Option<Json> {
     let field = split_first(pointer).and_then(|(first, rest)| Some((first.strip_prefix('/')?, rest)));
     let Some((name, rest)) = field.filter(|_| text.trim_start().starts_with('{')) else {

@@ -30,7 +30,7 @@ pub(super) fn membership(voters: Vec<NodeId>, learners: Vec<NodeId>) -> Membersh
     Membership { voters, learners, committed: true, ..Membership::default() }
 }
 
-/// Makes a change in what is believed.
+/// Applies a membership change to the assumed list of members.
 pub(super) fn apply(members: &mut Membership, change: &MemberChange) {
     let (node, part) = match change {
         MemberChange::Add { node, part } => (*node, Some(*part)),

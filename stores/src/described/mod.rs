@@ -1,10 +1,31 @@
 //! A store that a file describes: how its nodes start, how a client speaks to it, and what its answers mean.
 //!
-//! This file has the description as data. It is complete: a run needs nothing else of the file, so that it can be repeated after
-//! the file has changed. Deliberately lacks the reading of YAML, which belongs to the program that shows mistakes with their
-//! places.
+//! This file defines the [`Description`], which is plain data. It is complete: a run needs nothing else of
+//! the store file, so the run can be repeated after that file has changed. The YAML is read elsewhere, by the
+//! crate `storefile`, which reports mistakes with their positions.
 //!
-//! Invariant: what an answer means is said by one table ([`outcome`]), and an answer that no row fits is unknown.
+//! [`Described`] implements [`System`](crate::system::System) for any description, so the harness treats it
+//! like a store that is written in Rust. Commands, files and requests are templates with placeholders such as
+//! `{address}`. They are filled in when they are used, and escaped for the URL, JSON or shell around them.
+//!
+//! * `launch` writes the files of a node, and builds its command for a first start, a restart or a join.
+//! * `probe` asks a node whether it is ready, whether it leads, and for its status. `actions` sends an
+//!   operator's requests. The requests of both travel over the control link, which no fault cuts.
+//! * There are three kinds of clients. `calls` sends the requests of the file, through `wire`. `program`
+//!   passes each call to the user's own program as a line of JSON. `maelstrom` speaks Maelstrom's protocol.
+//! * `facts` derives what the store supports, so that an unfit suite is refused before anything starts.
+//!
+//! The checker trusts the recorded outcomes. A write that is recorded as failed but took effect, or that was
+//! silently sent twice, makes a correct store look broken. An unknown outcome only weakens the check. So the
+//! clients resolve every doubt about an update to "unknown", and keep these invariants:
+//!
+//! * There are no hidden retries. A call moves on to another node only if it provably had no effect.
+//! * One table of response matchers ([`outcome`]) says what an answer means. If neither a matcher nor the
+//!   protocol decides, an update is unknown and a read has failed.
+//! * In a call with several requests, exactly one decides the outcome (`steps`). Earlier requests change
+//!   nothing, and later requests can only put a success in doubt.
+//! * An answer of the wrong shape is never a success (`answers`), because a mistake in a store file must not
+//!   look like a bug of the store.
 
 mod actions;
 mod answers;
@@ -82,9 +103,9 @@ pub struct Description {
     pub start: Vec<String>,
     /// Variables of the node's environment.
     pub environment: Vec<(String, String)>,
-    /// Prints the version.
+    /// The command that prints the version of the store.
     pub version: Vec<String>,
-    /// The one command that installs the store.
+    /// The command that installs the store.
     pub install: String,
     /// The request that is made once, when all nodes are ready. It is repeated until the answer is a yes.
     pub prepare: Option<Probe>,
@@ -114,9 +135,10 @@ pub struct Description {
     pub isolation: Option<String>,
     /// The exercise, if `start` is a program that speaks the protocol of Maelstrom.
     pub maelstrom: Option<maelstrom::Exercise>,
-    /// The name of the first node for such a program.
+    /// The name of the first node for a Maelstrom program.
     pub first_node: maelstrom::FirstNode,
-    /// Whether the file does not choose that name, so that raftcheck may change it to the one that the program expects.
+    /// Whether the file omits `first-node`, so that raftcheck may switch to the names that the program
+    /// expects.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub first_node_is_open: bool,
     /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
@@ -163,7 +185,7 @@ pub struct StoreSetting {
     pub name: String,
     /// The values; at least one.
     pub values: Vec<String>,
-    /// Whether it takes any other value too.
+    /// Whether the setting also accepts values that are not listed.
     #[serde(default)]
     pub is_open: bool,
 }
@@ -173,7 +195,7 @@ pub struct StoreSetting {
 pub struct MemberList {
     /// The name of its placeholder.
     pub name: String,
-    /// Which members are in it.
+    /// Which members the list contains.
     pub of: MemberScope,
     /// The text for each node.
     pub each: String,
@@ -210,7 +232,7 @@ pub struct NodeFile {
 pub enum WriteTime {
     /// Before each start.
     AtEachStart,
-    /// If it is not there: the store rewrites it.
+    /// Only if the file does not exist, because the store rewrites it.
     Once,
 }
 
@@ -222,13 +244,14 @@ pub struct Probe {
     /// Where in the answer's JSON to look (`/cluster/leader`). Empty: in all of the answer's text.
     #[serde(default)]
     pub value: String,
-    /// The text that means yes. Empty: any good answer is a yes.
+    /// The probe succeeds if the response contains this text. If it is empty, any successful response is
+    /// enough.
     pub has: String,
     /// The check succeeds if the response does not contain this text.
     #[serde(default)]
     pub lacks: Option<String>,
     /// Where the answer has the term: a pointer into its JSON (`/term`), or the text before the number. Of two nodes that say that
-    /// they lead, the one with the higher term counts.
+    /// they lead, the node with the higher term counts.
     pub term: String,
 }
 
@@ -239,7 +262,7 @@ pub struct RequestTemplate {
     pub how: Transport,
     /// The port; 0: that of the clients.
     pub port: u16,
-    /// Whether it travels over TLS. `None`: as the calls of clients do, if it goes to their port.
+    /// Whether the request uses TLS. With `None`, a request to the client port follows the clients' setting.
     pub tls: Option<bool>,
 }
 
@@ -249,7 +272,7 @@ impl RequestTemplate {
         Self { how, ..Self::default() }
     }
 
-    /// Its texts that may have placeholders.
+    /// The parts of the request that may contain placeholders.
     pub fn texts(&self) -> impl Iterator<Item = &String> {
         match &self.how {
             Transport::Http { path, body, headers, .. } => {
@@ -279,11 +302,11 @@ pub enum Transport {
     Resp(Vec<String>),
     /// A line over TCP. What comes back until the node closes the connection is the answer.
     Line(String),
-    /// A command on this host. It ends with 0 and prints the answer.
+    /// A command on this host. It must print the answer and exit with code 0.
     Run(Vec<String>),
     /// The program that speaks for the clients is asked to `prepare`.
     Client,
-    /// That program is asked for this function of an action.
+    /// The client program is asked to run this function, as a step of an action.
     Call(String),
 }
 

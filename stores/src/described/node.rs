@@ -174,7 +174,7 @@ impl Described {
         }
     }
 
-    /// Those of these hosts that clients call.
+    /// The hosts among `hosts` that clients call.
     fn serving(&self, hosts: &[(NodeId, IpAddr)]) -> Vec<(NodeId, IpAddr)> {
         hosts
             .iter()
@@ -271,7 +271,7 @@ impl System for Described {
         launch::with_program(command, program)
     }
 
-    /// Nobody knows what the process of a removed member does, so its end is no fault.
+    /// A store file does not say what a removed member does, so its process is allowed to exit.
     fn after_removal(&self) -> AfterRemoval {
         AfterRemoval::Ends
     }

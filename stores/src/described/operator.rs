@@ -12,7 +12,7 @@ use crate::view::ViewField;
 #[serde(rename_all = "kebab-case", default)]
 pub struct StatusQuestion {
     pub request: RequestTemplate,
-    /// A place is a pointer into JSON, or the text before the value.
+    /// Each field with its location: a JSON pointer, or the text that precedes the value.
     pub fields: Vec<(StatusField, String)>,
 }
 
@@ -125,13 +125,14 @@ pub struct Action {
     pub steps: Vec<CallStep>,
     /// A question that is repeated until the action is complete.
     pub done: Option<Probe>,
-    /// The requests that take it back.
+    /// The requests that undo the action.
     pub undo: Vec<CallStep>,
-    /// How long it may take, with `done`.
+    /// The timeout of the action, including the wait for `done`.
     pub within_ns: u64,
     /// Whether any of its texts has a placeholder of the target.
     pub names_target: bool,
-    /// Of `remove-member`: whether the member keeps its data when it is added again. `None`: unless there is a `join`.
+    /// For `remove-member`: whether the member keeps its data when it is added again. With `None`, it does so
+    /// unless the node has a `join` command.
     pub returns_with_data: Option<bool>,
 }
 

@@ -1,28 +1,30 @@
 //! Turns an answer into the outcome of a call.
 //!
-//! Invariant: an update counts as failed only if a row of the file says so, or nothing of it was sent. An answer that no row fits
-//! is unknown, for ever. An answer to a read that no row fits is a failure of the read, which changes nothing.
+//! Invariant: an update counts as failed only if a response matcher says so, or nothing of it was sent. An
+//! answer that no matcher fits is unknown, for ever. An answer to a read that no matcher fits is a failure of
+//! the read, which changes nothing.
 
 use serde::{Deserialize, Serialize};
 
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::wire::{Caveat, StoreAnswer};
 
-/// The rows of one request, each a list of answers.
+/// The response matchers of one request, by the meaning that they give to an answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Meanings {
-    /// It took effect, or it is what was asked for. Empty: every answer that proves this by its protocol, and that no other row fits.
+    /// The request succeeded. If this list is empty, every answer counts that proves a success by its
+    /// protocol and fits no other matcher.
     pub ok: Vec<Pattern>,
     /// There is no such key.
     pub missing: Vec<Pattern>,
     /// Another value is there, and nothing was changed.
     pub mismatch: Vec<Pattern>,
-    /// It had no effect and never will. Another node may be asked.
+    /// The request had no effect and never will. Another node may be asked.
     pub failed: Vec<Pattern>,
 }
 
-/// Which answers a row is about. All parts must fit; an empty part fits all. Each may hold placeholders.
+/// A response matcher. All parts must fit, and an empty part fits any answer. Each may hold placeholders.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Pattern {
@@ -45,7 +47,7 @@ pub enum Meaning {
     Mismatch,
     /// See [`Meanings::failed`].
     Failed,
-    /// No row fits.
+    /// No response matcher fits, or the protocol leaves the outcome open.
     Unknown,
 }
 

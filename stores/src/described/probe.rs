@@ -31,7 +31,7 @@ use explain::Question;
 const FRESH: Duration = Duration::from_secs(10);
 /// How long after its answer a fresh look is expected to come again.
 const RENEWAL: Duration = Duration::from_millis(500);
-/// Between two tries to prepare a new cluster.
+/// The pause between two attempts to prepare a new cluster.
 const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a question may take that only explains something.
 const EXPLAIN_LIMIT: Duration = Duration::from_secs(1);
@@ -53,10 +53,10 @@ pub(super) struct Subject<'a> {
     pub(super) store: &'a Description,
     pub(super) node: NodeId,
     pub(super) role: &'a str,
-    /// Those that have its role.
+    /// The initial members that have the same role as this node.
     pub(super) first_members: Vec<NodeId>,
     pub(super) hosts: &'a [(NodeId, IpAddr)],
-    /// Where its clients call.
+    /// The address at which clients call the node.
     pub(super) address: SocketAddr,
     pub(super) names: PlaceholderValues,
 }
@@ -89,7 +89,7 @@ impl Subject<'_> {
     }
 }
 
-/// The one who looks at the nodes.
+/// Probes the nodes, and remembers their latest answers.
 pub(super) struct Watcher {
     wire: Wire,
     commands: Mutex<BTreeMap<CommandKey, Arc<Mutex<LastAnswer>>>>,
@@ -109,7 +109,7 @@ type CommandKey = (NodeId, Vec<String>);
 struct LastAnswer {
     answer: Option<(Instant, ProbeResult)>,
     running: bool,
-    /// Until then, fresh looks renew the answer, so other looks need not start the command.
+    /// Until this time, `fresh_look` keeps the answer up to date, so `look` need not start the command.
     renewed_until: Option<Instant>,
 }
 
@@ -182,8 +182,8 @@ impl Watcher {
         })
     }
 
-    /// The obstacle, if the node says that it is ready at another port than the one that is asked. A store with `startup` is
-    /// known to open its ports late, and is not asked.
+    /// The obstacle, if the node says that it is ready at a port other than the configured port. A store with
+    /// `startup` is known to open its ports late, and is not asked.
     async fn ready_elsewhere(
         &self,
         subject: &Subject<'_>,
@@ -267,7 +267,8 @@ impl Watcher {
         locked(&self.unprepared).clone()
     }
 
-    /// `None` while a command has not answered lately.
+    /// Sends a probe. A command gives its latest answer without waiting, or `None` if it has no recent
+    /// answer.
     async fn ask(
         &self,
         subject: &Subject<'_>,

@@ -53,7 +53,7 @@ pub(super) struct ProgramClient {
 }
 
 struct Running {
-    /// `None` once it is reaped.
+    /// The process of the client program, or `None` once it is reaped.
     child: Option<Child>,
     errors: Printed,
     input: pipe::Sender,
@@ -218,9 +218,9 @@ impl ProgramClient {
 
 /// Why a program gave no answer.
 pub(super) enum NoAnswer {
-    /// It could not be started.
+    /// The program could not be started.
     NotAsked(String),
-    /// It was asked, and may have acted.
+    /// The program was sent the call, and may have acted on it.
     Unclear(String),
 }
 

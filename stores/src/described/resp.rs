@@ -28,7 +28,8 @@ impl Connection {
         Self { stream: BufReader::new(stream), node, queued: None, watches: false }
     }
 
-    /// Whether a new call can use it: it leads to this node, which has not closed it, and nothing of an earlier call is in force.
+    /// Whether a new call to `node` can reuse this connection. It must lead there and be open, with no
+    /// `MULTI` or `WATCH` of an earlier call in force.
     pub(super) fn is_open_to(&mut self, node: SocketAddr) -> bool {
         // Nothing may arrive between two commands: neither the end of the connection nor bytes that nobody asked for.
         let arriving = std::pin::pin!(tokio::task::coop::unconstrained(self.stream.fill_buf()));

@@ -1,4 +1,5 @@
-//! The first process of a node that has several services. It starts them, and treats the end of each as the store file says.
+//! The first process of a node that has several services. It starts them, and treats the exit of each as the
+//! store file says.
 //!
 //! Invariant: a service that is not restarted stops the node, with its own exit code or signal. So the harness sees one node, as for a
 //! single program. Signals reach all processes of a node, so none is passed on here.
@@ -16,7 +17,8 @@ use crate::assertion_files::AssertionGuard;
 
 /// The hidden command that runs [`run`].
 pub(super) const COMMAND: &str = "node-services";
-/// The pause before a restart doubles from the first to the second, while the service ends soon after each start.
+/// The lower and the upper bound of the pause before a restart. The pause doubles while the service keeps
+/// exiting soon after its start.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(2));
 
 static IS_ENDING: AtomicBool = AtomicBool::new(false);
@@ -34,7 +36,7 @@ pub(super) struct Header {
 struct Supervised<'w> {
     header: Header,
     command: &'w [String],
-    /// `None` once it has exited for good.
+    /// The process id, or `None` once the service has exited for good.
     process: Option<u32>,
     starts: u64,
     started: Instant,
@@ -128,7 +130,8 @@ impl Supervised<'_> {
         self.start()
     }
 
-    /// Ends this process as the service has ended. Returns its exit code, unless a signal ended it.
+    /// Returns the exit code of the service for the node to exit with. If a signal killed the service, the
+    /// same signal is raised in this process.
     fn end_node(&self, status: ExitStatus) -> i32 {
         // SIGTERM may have reached the service a moment before this process.
         std::thread::sleep(PAUSE.0);

@@ -108,7 +108,7 @@ struct Script {
     quotes_at_mark: Option<Quotes>,
     /// The words of the command that has the mark, without their quotes.
     marked_command: Vec<String>,
-    /// Whether it uses a variable outside of quotes.
+    /// Whether the script uses a variable outside of quotes.
     splits_a_variable: bool,
 }
 

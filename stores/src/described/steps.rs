@@ -28,7 +28,8 @@ fn is_bracket(name: &str) -> bool {
     matches!(name, "MULTI" | "EXEC" | "DISCARD")
 }
 
-/// The index of the request that does the work: the one that says so, or the last. For a queued command it is that of its `EXEC`.
+/// The index of the request that decides the outcome: the first with `changes`, or else the last that is not
+/// in `AFTERWARDS`. For a queued command, it is the index of its `EXEC`.
 pub fn deciding(steps: &[CallStep]) -> usize {
     let last = || steps.iter().rposition(|step| !AFTERWARDS.contains(&command(step).as_str()));
     let named = steps.iter().position(|step| step.changes).or_else(last).unwrap_or(0);

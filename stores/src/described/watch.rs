@@ -39,10 +39,10 @@ pub(super) struct Watches(Mutex<BTreeMap<String, Watch>>);
 pub(super) struct Watch {
     pub(super) node: NodeId,
     _exchange: Exchange,
-    /// `None` after its end.
+    /// The body of the response, or `None` after the stream has ended.
     body: Option<Incoming>,
     unread: Vec<u8>,
-    /// The revision that it stands at.
+    /// The revision from which the stream continues.
     next: i64,
     last_event: Instant,
     next_wait: Duration,

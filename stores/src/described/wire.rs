@@ -52,14 +52,14 @@ pub(super) enum Body {
     Whole,
     /// Only the end of the connection marks its end. A node that dies also ends its connections.
     UntilClose,
-    /// It came in this coding, and is not read.
+    /// The body has this content or transfer coding, and is not decoded.
     Encoded(String),
 }
 
 /// Why an answer is no plain success, although it is no error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Caveat {
-    /// It proves no effect, for this reason, unless the file lists it under `ok`.
+    /// The answer proves no effect, for this reason, unless the file lists it under `ok`.
     Unproven(&'static str),
     /// The command waits for `EXEC`.
     Queued,
@@ -115,7 +115,7 @@ pub(super) async fn connect(
     }
 }
 
-/// The connections of one client, or of the one who watches the nodes.
+/// The connections of one client, or of the watcher that probes the nodes.
 pub(super) struct Wire {
     http: Http,
     /// The idle connections to servers that speak RESP.

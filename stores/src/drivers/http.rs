@@ -51,7 +51,7 @@ pub(crate) struct HttpResponse {
 pub(crate) enum HttpError {
     /// Nothing of the request reached the node.
     NotSent(String),
-    /// It may have reached the node.
+    /// The request may have reached the node.
     Unclear(String),
 }
 
@@ -108,7 +108,7 @@ impl Http {
     }
 }
 
-/// The first time that this process lacked something that every connection needs.
+/// The first error in which this process lacked descriptors, ports or memory for a connection.
 static LACK: OnceLock<String> = OnceLock::new();
 
 /// Why this process could not open a connection, if it lacked descriptors, ports or memory for one. Calls that failed for that

@@ -11,7 +11,7 @@ use crate::ids::NodeId;
 /// How many hints one call follows.
 const HINTS_MAX: u32 = 4;
 
-/// The members as a client sees them, and the one that it turns to first.
+/// The members that a client knows, and the member that it tries first.
 #[derive(Debug)]
 pub(crate) struct Route {
     members: Vec<(NodeId, String)>,
@@ -19,7 +19,7 @@ pub(crate) struct Route {
     first: AtomicUsize,
 }
 
-/// The way of one call.
+/// The progress of one call through the members.
 #[derive(Debug)]
 pub(crate) struct CallRoute<'a> {
     route: &'a Route,
@@ -62,7 +62,7 @@ impl CallRoute<'_> {
         self.route.members[self.at].0
     }
 
-    /// The start of the URLs there.
+    /// The base URL of the current node.
     pub(crate) fn base(&self) -> &str {
         &self.route.members[self.at].1
     }

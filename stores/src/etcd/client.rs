@@ -37,9 +37,9 @@ pub(super) enum EtcdReads {
 
 /// Why a call has no reply.
 enum Ending {
-    /// It changed nothing, and never will.
+    /// The call changed nothing, and never will.
     NoEffect(String),
-    /// It may have changed something.
+    /// The call may have changed something.
     Unclear(String),
 }
 

@@ -31,7 +31,7 @@ pub(super) struct TxnResponse {
 pub(super) enum GatewayError {
     /// The request was no request that etcd would take.
     NoEffect(String),
-    /// It may have been proposed: a lost leader, a timeout, an overload.
+    /// The request may have been proposed, as after a lost leader, a timeout or an overload.
     Unclear(String),
 }
 

@@ -210,7 +210,8 @@ impl System for Etcd {
         START_INTERVAL
     }
 
-    /// It stops serving and exits. Version 3.4 panics on the way if it is asked for its status at that moment.
+    /// A removed member stops serving and exits. Version 3.4 panics on the way if it is asked for its status
+    /// at that moment.
     fn after_removal(&self) -> AfterRemoval {
         AfterRemoval::Ends
     }

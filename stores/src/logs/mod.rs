@@ -27,7 +27,7 @@ macro_rules! log_events {
         impl LogEvent {
             pub const ALL: &[LogEvent] = &[$(LogEvent::$variant),*];
 
-            /// Its name under `events` of a store file.
+            /// The name of the event under `events` in a store file.
             pub fn name(self) -> &'static str {
                 [$($name),*][self as usize]
             }
@@ -68,7 +68,7 @@ log_events! {
 }
 
 impl LogEvent {
-    /// Whether the term of such a line is the one that the node is in.
+    /// Whether the term in such a line is the current term of the node.
     pub fn has_own_term(self) -> bool {
         self <= LogEvent::SavedVote
     }
@@ -79,7 +79,8 @@ impl LogEvent {
 #[serde(rename_all = "kebab-case", default)]
 #[non_exhaustive]
 pub struct LogRules {
-    /// One for each program of the node that has terms of its own. The first is that of the store itself.
+    /// One set of patterns for each program of the node that has terms of its own. The first is that of the
+    /// store itself.
     pub sets: Vec<PatternSet>,
     /// Lines that violate the check `never`.
     pub never: Vec<String>,
@@ -110,7 +111,8 @@ impl LogRules {
         self.sets.iter().flat_map(|set| &set.events)
     }
 
-    /// These rules with only the patterns of events that match one of these lines, with all their captures.
+    /// A copy of the rules that keeps only the event patterns which match one of `lines` with all their
+    /// captures.
     #[must_use]
     pub fn seen_in(&self, lines: &[&[u8]]) -> Self {
         let is_seen = |pattern: &str| {
@@ -129,7 +131,7 @@ impl LogRules {
         seen
     }
 
-    /// Whether a pattern of such an event captures all of these.
+    /// Whether some event that `fits` has a pattern that captures all of `names`.
     pub fn tells(&self, fits: impl Fn(LogEvent) -> bool, names: &[&str]) -> bool {
         let has = |pattern: &str, name| pattern.contains(&format!("<{name}>"));
         self.events().any(|(event, pattern)| fits(*event) && names.iter().all(|name| has(pattern, name)))
@@ -142,9 +144,9 @@ impl LogRules {
 #[non_exhaustive]
 pub enum LineMatch {
     Event(LoggedEvent),
-    /// It fits a pattern of `never`.
+    /// The line matches a pattern of `never`.
     Never,
-    /// It looks like trouble.
+    /// The line matches a pattern that gets a note, such as a panic or a failed assertion.
     Note,
 }
 

@@ -11,7 +11,7 @@ pub struct Shipped {
     pub name: &'static str,
     /// The programs that write such lines.
     pub about: &'static str,
-    /// A line that it prints in every cluster, and that no other one prints.
+    /// A pattern for a line that this library prints in every cluster, and that no other library prints.
     sign: &'static str,
     events: &'static [(LogEvent, &'static str)],
     notes: &'static [&'static str],

@@ -33,9 +33,9 @@ const INCREMENT: &str = "increment";
 /// Where a client's reads begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReadStart {
-    /// At the node that answered the last one.
+    /// A read begins at the node that answered the previous read.
     WhereAnswered,
-    /// At its home node, each of them.
+    /// Every read begins at the client's home node.
     AtHome,
 }
 
@@ -300,7 +300,7 @@ fn query(mode: Option<&str>) -> String {
 #[derive(Debug, PartialEq)]
 enum Meaning {
     Done(Reply),
-    /// Provably without effect; ask that one.
+    /// The call provably had no effect, because the node does not lead. The field is its hint at the leader.
     NotLeader(Option<NodeId>),
     /// Provably without effect.
     Refused(String),

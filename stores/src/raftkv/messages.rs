@@ -9,7 +9,7 @@ use crate::messages::{
 
 use super::view::node_named;
 
-/// The body that says this.
+/// The JSON body of the request for this order.
 pub(super) fn body(order: &MessageOrder) -> Json {
     match order {
         MessageOrder::Arm(rule) => json!({ "arm": arm(rule) }),

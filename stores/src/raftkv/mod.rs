@@ -1,8 +1,8 @@
 //! The bundled Raft KV: nodes are this very executable, started as `node`.
 //!
 //! Invariant: what is asked of a running node goes to its control port, which a thread of its own serves, so that a node
-//! that is held at a failpoint still answers. Deliberately knows no rule of the node but the one that says where reads
-//! begin; they pass through as text.
+//! that is held at a failpoint still answers. Deliberately knows no rule of the node but the rule that says
+//! where reads begin; they pass through as text.
 
 mod client;
 pub mod design;

@@ -31,7 +31,7 @@ enum KindName {
 }
 
 impl Status {
-    /// Whether it has the list of held threads.
+    /// Whether the status includes the list of threads that are held at failpoints.
     pub(super) fn names_held_threads(&self) -> bool {
         self.fields.contains_key("held")
     }

@@ -32,7 +32,7 @@ enum Item {
 }
 
 impl Parsed<'_> {
-    /// Hands over the entries of a text that begins here.
+    /// Passes the entries to `sink`. `base` is the position of the block in the whole input.
     pub(super) fn hand_over(&self, base: TextPosition, sink: &mut dyn Sink) -> Result<(), FormatError> {
         let mut entries = self.entries.iter();
         for item in &self.items {

@@ -1,4 +1,4 @@
-//! An entry without a word of its own: numbers, `nil`, and the few keywords that nearly all histories are made of.
+//! A compact entry that has only numbers, `nil`, and the few keywords that nearly all histories are made of.
 //!
 //! `Brief` is the fast path of an entry. A reader of it must get the same
 //! result as from [`Brief::entry`]. It costs no allocation. What it lacks: texts, errors, nodes, and negative numbers.
@@ -88,7 +88,7 @@ pub(crate) struct Brief<'p> {
 }
 
 impl Brief<'_> {
-    /// Converts it into the general form of an entry.
+    /// Converts this compact entry into the general form.
     pub(crate) fn entry(&self) -> HistoryEntry<'static> {
         let mut entry = HistoryEntry::map();
         entry.put(Field::Process, Edn::Int(self.process as i64));

@@ -24,7 +24,7 @@ pub(crate) enum Edn<'a> {
     Text(Cow<'a, str>),
     /// `:name`, without the colon.
     Keyword(&'a str),
-    /// Any other scalar, in the one way in which it is spelled here: a symbol, `1.5`, `\a`, `#"a b"`, `#inst "2024"`.
+    /// Any other scalar, in its canonical spelling: a symbol, `1.5`, `\a`, `#"a b"`, `#inst "2024"`.
     Word(Cow<'a, str>),
     /// A vector or a list.
     List(Vec<Edn<'a>>),
@@ -32,7 +32,7 @@ pub(crate) enum Edn<'a> {
     Map(Vec<(Edn<'a>, Edn<'a>)>),
 }
 
-/// Nested deeper than this nothing is a history, and the stack is not ours to exhaust.
+/// The deepest nesting that is accepted. No history needs more, and the limit prevents a stack overflow.
 const DEPTH: usize = 64;
 
 /// Whether a byte ends a word.
@@ -53,7 +53,7 @@ pub(crate) struct EdnReader<'a> {
     at: usize,
     /// How many values are open within each other, discarded ones too.
     depth: usize,
-    /// Whether it looked for a byte after the last one.
+    /// Whether the reader has looked for a byte beyond the end of the text.
     needs_input: bool,
 }
 
@@ -114,7 +114,7 @@ impl<'a> EdnReader<'a> {
         Some(close)
     }
 
-    /// Leaves it, if it ends here.
+    /// Consumes `close`, the closing bracket of a collection, if it is next. Returns whether it was.
     pub(crate) fn leave(&mut self, close: u8) -> bool {
         let ends = self.peek() == Some(close);
         self.at += usize::from(ends);
@@ -178,8 +178,8 @@ impl<'a> EdnReader<'a> {
         Ok(if is_map { entry } else { HistoryEntry::default() })
     }
 
-    /// Hands out the fields of the next value, if it is a map; whether it is. `out` takes which field it is, if it is one
-    /// that counts, its value, and where that begins and ends.
+    /// Reads the next value, and returns whether it is a map. For each entry of a map, `out` receives the
+    /// field (`None` for an unknown key), the value, and the byte range of the value.
     #[inline]
     pub(crate) fn fields(
         &mut self,

@@ -3,7 +3,7 @@
 use super::brief::Brief;
 use super::edn::Edn;
 
-/// A field that counts.
+/// A field of an entry that the checker uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Field {
     Process,
@@ -19,7 +19,7 @@ pub(crate) enum Field {
     Node,
     /// Why the call failed.
     Error,
-    /// Whether it is the last look, after which nothing changes any more.
+    /// Whether the call is a final read, after which nothing changes.
     Final,
     /// The number of the entry, where the recorder gave it one.
     Index,
@@ -44,10 +44,10 @@ impl Field {
     }
 }
 
-/// An entry. A field that is named twice counts as it stands first.
+/// An entry of a history. If a field occurs twice, its first value counts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct HistoryEntry<'a> {
-    /// Whether it is a map at all.
+    /// Whether the entry is a map.
     pub(crate) is_map: bool,
     fields: [Option<Edn<'a>>; 10],
 }
@@ -90,7 +90,7 @@ impl TextPosition {
         }
     }
 
-    /// A place in a text as one in the whole, of which that text begins here.
+    /// Converts `inner`, a position in a text that begins at `self`, into a position in the whole input.
     pub(crate) fn then(self, inner: TextPosition) -> TextPosition {
         match inner.line {
             1 => TextPosition { line: self.line, column: self.column + inner.column - 1 },
@@ -104,11 +104,11 @@ pub(crate) trait Sink {
     /// Takes the entry at this place; or says what is wrong with it.
     fn accept(&mut self, entry: &HistoryEntry<'_>, position: TextPosition) -> Result<(), String>;
 
-    /// Takes an entry of the plainest kind. A sink that has a shorter way for some of them comes to the same result.
+    /// Takes an entry in its compact form. An override must have the same effect as `accept`.
     fn take_brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Result<(), String> {
         self.accept(&brief.entry(), position)
     }
 
-    /// About how many bytes it holds of what it has taken.
+    /// The approximate number of bytes that the sink holds.
     fn held(&self) -> usize;
 }

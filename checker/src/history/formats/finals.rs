@@ -33,13 +33,14 @@ impl Recorded {
         self.finals.extend(first.into_iter().flat_map(|first| first..self.recording.len()));
     }
 
-    /// Whether a history that is judged as this promises only what its last reads show, as far as the text says it.
+    /// Whether the history is of an eventually consistent counter or set: `specification` is one of the two,
+    /// and some reads are marked as final.
     pub fn promises_finals(&self, specification: Specification) -> bool {
         matches!(specification, Specification::Counter | Specification::Set) && !self.finals.is_empty()
     }
 
-    /// A recording for each final read, in which it is the only one that says something; one without any if there is none that
-    /// was answered.
+    /// One recording for each answered final read, in which all other answered reads have an unknown outcome.
+    /// If no final read was answered, the result is a single recording without any answered read.
     pub fn by_final_read(&self) -> impl Iterator<Item = Recording> {
         let mut silent = self.recording.history();
         let mut answers = Vec::new();

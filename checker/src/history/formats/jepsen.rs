@@ -49,7 +49,7 @@ pub(super) struct Builder<'r> {
     recorder: Recorder,
     completions: Completions,
     functions: Vec<Function>,
-    /// For each [`BriefCall`]: whether it is known to be among these functions.
+    /// For each [`BriefCall`]: whether it is known to be in `functions`.
     noted_calls: [bool; BriefCall::ALL.len()],
     /// The line at which each process last made a call, by its number in the recording.
     lines: Vec<usize>,
@@ -60,7 +60,7 @@ pub(super) struct Builder<'r> {
     numbered: FxHashMap<i64, Register>,
     /// The key of operations that name none, once there was one.
     only: Option<Register>,
-    /// The reads that are marked as the last ones, by their position.
+    /// The positions of the reads that are marked as final.
     finals: Vec<usize>,
 }
 
@@ -68,10 +68,10 @@ pub(super) struct Builder<'r> {
 #[derive(Default)]
 struct Named {
     keys: FxHashMap<Value, Key>,
-    /// The keys that are texts, once more, so that they are looked up without a copy.
+    /// A second index of the keys that are strings, so that a lookup needs no allocation.
     texts: FxHashMap<Box<str>, Key>,
     names: FxHashSet<Key>,
-    /// Whether two of them would have the same name.
+    /// Whether two different keys would have the same name.
     alike: bool,
 }
 
@@ -116,7 +116,7 @@ impl Named {
 }
 
 impl<'r> Builder<'r> {
-    /// `clock` is what the times are, if that does not depend on the first entry.
+    /// `clock` gives the meaning of the times. With `None`, the first entry decides it.
     pub(super) fn new(reading: &'r Reading, clock: Option<Clock>) -> Self {
         Builder {
             reading,
@@ -256,7 +256,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Notes that the open call of a process is a last look, if its entry says so.
+    /// Marks the open call of a process as a final read, if its entry has `:final? true`.
     fn note_final(&mut self, process: ProcessId, entry: &HistoryEntry<'_>) {
         if matches!(entry.get(Field::Final), Some(Edn::Bool(true))) {
             self.finals.extend(self.recorder.busy(process).map(|call| call.operation()));
@@ -390,8 +390,8 @@ impl Builder<'_> {
     }
 }
 
-/// A value that looks like `[key value]` where nobody said what it is. To take it for one register would accuse a store
-/// of what several registers did.
+/// Refuses a value that looks like `[key value]` when the user has not said how to read such pairs. Judging
+/// several registers as one would raise a false alarm.
 fn refuse_pairs(f: &str, argument: &Edn<'_>) -> Result<(), String> {
     let Edn::List(pair) = argument else { return Ok(()) };
     let suspicious = match (f, pair.as_slice()) {

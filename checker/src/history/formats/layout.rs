@@ -15,10 +15,10 @@ use super::brief::{Atom, Brief, BriefCall, BriefKind};
 use super::edn::{ENDS, EdnReader};
 use super::entry::{Field, TextPosition};
 
-/// As many layouts are remembered: calls, answers and errors may have one each.
+/// The most layouts that are remembered. Calls, answers and errors may each have their own.
 const MOST: usize = 4;
 
-/// As long as this may be what stands between two values: `#jepsen.history.Op{:index `.
+/// The longest gap between two values, in bytes. It has room for `#jepsen.history.Op{:index `.
 const LONGEST: usize = 32;
 
 /// Lists within each other are read to this depth.
@@ -33,7 +33,7 @@ pub(super) struct Line {
     index: Option<u64>,
     kind: BriefKind,
     call: BriefCall,
-    /// Where its value begins and ends in [`Layouts::atoms`].
+    /// The range of the line's value in [`Layouts::atoms`].
     value: (usize, usize),
 }
 
@@ -45,7 +45,7 @@ pub(super) struct Layouts {
 }
 
 impl Layouts {
-    /// The line at this offset, which is at this place, and where it ends; nothing if it is unlike those before.
+    /// Reads the line at the offset `at`, and returns it with its end. `None` if no known layout fits.
     #[inline]
     pub(super) fn read(&mut self, text: &[u8], at: usize, position: TextPosition) -> Option<(Line, usize)> {
         let from = self.atoms.len();
@@ -171,7 +171,7 @@ struct Gap {
 }
 
 impl Gap {
-    /// Nothing if it is too long, or goes over the end of a line.
+    /// Returns `None` if `text` is too long for a gap, or contains a newline.
     fn of(text: &[u8]) -> Option<Gap> {
         if text.len() > LONGEST || text.contains(&b'\n') {
             return None;
@@ -188,7 +188,7 @@ impl Gap {
         matches!(last, Some(b' ' | b'\t' | b','))
     }
 
-    /// The offset after it, if it stands here. It is not looked for at the very end of a text.
+    /// The offset after this gap, if `text` has the gap at `at`. Near the end of the text, nothing matches.
     #[inline]
     fn pass(&self, text: &[u8], at: usize) -> Option<usize> {
         let [low, high] = halves(text.get(at..at + LONGEST)?.try_into().ok()?);

@@ -36,7 +36,7 @@ impl LineFeed {
         }
     }
 
-    /// The text is over.
+    /// Ends the input, and passes the last line to `out`.
     pub(super) fn finish(self, out: LineSink<'_>) -> Result<(), FormatError> {
         out(self.number + 1, &self.pending)
     }

@@ -18,16 +18,16 @@ use super::{Format, FormatError};
 /// What to do with lines that are not operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OtherLines {
-    /// They are an error: the file should hold nothing else.
+    /// Such lines are errors, because the file should hold only operations.
     Refused,
-    /// They are the other messages of a log.
+    /// Such lines are skipped, because they are the other messages of a log.
     Skipped,
 }
 
 /// The name of the logger that writes the operations in a log.
 const WRITER: &str = "jepsen.util";
 
-/// Where a line of a log goes on after the name of its writer, and which log has such lines.
+/// The offset at which the message of a log line begins, and the format that its separator indicates.
 fn message(line: &str) -> Option<(usize, Format)> {
     let behind = line.find(WRITER)? + WRITER.len();
     let layouts = [(" - ", Format::PorcupineEtcd), (": ", Format::JepsenLog), (" ", Format::JepsenLog)];
@@ -119,7 +119,7 @@ fn is_number_or_keyword(process: &str) -> bool {
     process.parse::<u64>().is_ok() || (process.len() > 1 && process.starts_with(':'))
 }
 
-/// Whether a line that is no operation was to be one.
+/// Whether a line begins like an operation. If such a line cannot be parsed, it is an error.
 fn begins_like_one(line: &str) -> bool {
     let mut words = line.split_whitespace();
     words.next().is_some_and(is_number_or_keyword) && words.next().is_none_or(|kind| kind.starts_with(':'))

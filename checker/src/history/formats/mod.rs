@@ -79,7 +79,7 @@ pub enum NilReads {
     /// The key was absent.
     #[default]
     Exact,
-    /// Nothing (Knossos).
+    /// The read proves nothing and is ignored, as in Knossos.
     Ignored,
 }
 
@@ -119,7 +119,7 @@ pub struct Recorded {
     pub cut_off: Option<usize>,
     /// The first line of which the time contradicts the order of the lines.
     pub times_back: Option<usize>,
-    /// The line of the first event, if each event has the line after the one before.
+    /// The line of the first event, if the events are on consecutive lines.
     pub first_line: Option<usize>,
     /// The processes that have names in the text.
     pub names: Vec<(ProcessId, String)>,
@@ -130,7 +130,7 @@ pub struct Recorded {
 
 impl Recorded {
     /// The events. A large recording takes several times its own memory in this form. Their times never decrease: an event
-    /// that the text puts earlier than the one before it gets the time of that one.
+    /// that the text puts earlier than its predecessor gets the time of that predecessor.
     pub fn history(&self) -> History {
         let mut history = self.recording.history();
         let mut latest = 0;
@@ -148,14 +148,14 @@ pub enum Clock {
     /// Nanoseconds, as the recorder took them.
     #[default]
     Nanoseconds,
-    /// The text has none: the number of the line.
+    /// The text has no times, so line numbers stand in for them.
     Lines,
-    /// Nanoseconds of a clock that showed this negative number at the time 0 here.
+    /// Nanoseconds, shifted so that none is negative. The field is the time in the text that became 0.
     Since(i64),
 }
 
 impl Clock {
-    /// The time that the text has for one of the recording.
+    /// Converts a time of the recording back into the time that the text gave.
     pub fn told(self, time: u64) -> i64 {
         match self {
             Clock::Since(zero) => (time as i64).wrapping_add(zero),
@@ -167,7 +167,7 @@ impl Clock {
 /// A function of a history, and where it was first called. Line and column count from 1.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Function {
-    /// As the text spells it, without a colon.
+    /// The name as the text spells it, without a colon.
     pub name: String,
     pub line: usize,
     /// The column, in bytes.
@@ -193,7 +193,7 @@ impl FormatError {
         FormatError { line: position.line, column: position.column, problem }
     }
 
-    /// An error in a part of a text as one in the whole, where the part begins at this place.
+    /// Makes the position of this error absolute. `base` is where the parsed part of the text begins.
     fn within(self, base: TextPosition) -> Self {
         Self::of(base.then(TextPosition { line: self.line, column: self.column }), self.problem)
     }

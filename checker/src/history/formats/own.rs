@@ -1,4 +1,4 @@
-//! Our own `history.jsonl`, seen as one of the formats: the reader is [`jsonl`], and here are places and options.
+//! Adapts the reader of raftcheck's own `history.jsonl` ([`jsonl`]) to the interface of the other formats.
 
 use super::{Clock, FormatError, Function, Keys, NilReads, Reading, Recorded};
 use crate::history::jsonl::{self, Ending, JsonlError};
@@ -10,7 +10,7 @@ pub(super) struct Own {
     reader: jsonl::JsonlReader,
     recorder: Recorder,
     functions: Vec<Function>,
-    /// The line of the first event, and whether each has the line after the one before.
+    /// The line of the first event, and whether the events so far are on consecutive lines.
     lines: Option<(usize, bool)>,
 }
 

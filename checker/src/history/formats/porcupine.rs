@@ -58,7 +58,8 @@ fn unclear(problem: String) -> FormatError {
     FormatError { line: 1, column: 1, problem }
 }
 
-/// The pieces of a text, in order. What is none of them stays whole at the end, as a piece that nobody appended.
+/// Splits a text into the appended `pieces`. A remainder that begins with none of them becomes one last
+/// piece, which no call has appended.
 fn take_apart(seen: &Value, pieces: &[Value]) -> Vec<Value> {
     let text = match seen {
         Value::Nil => return Vec::new(),

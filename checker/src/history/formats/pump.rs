@@ -45,7 +45,7 @@ struct Shared<'s> {
     turned: Condvar,
 }
 
-/// Reads everything that there is, up to but without the end, as far as the budget reaches.
+/// Reads the whole source into `stream`, within the budget. The caller must still finish the stream.
 pub(crate) fn pump(
     read: &mut (dyn Read + Send),
     stream: &mut Stream,

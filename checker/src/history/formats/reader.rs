@@ -64,7 +64,7 @@ impl<'r> Reader<'r> {
         }
     }
 
-    /// The text is over.
+    /// Ends the input, and returns the history.
     pub fn finish(self) -> Result<Recorded, FormatError> {
         match self.parser {
             Parser::Entries(mut stream, mut builder) => {
@@ -94,8 +94,8 @@ pub fn read(format: Format, text: &[u8], reading: &Reading) -> Result<Recorded, 
     reader.finish()
 }
 
-/// Reads a history from where it is, and no more of it at once than is needed. Large ones are read by two threads. Of the
-/// budget's memory is taken what is held of the history.
+/// Reads a history from `source` in blocks, with two threads if it is large. The parsed history counts
+/// against the memory of the budget.
 pub fn read_from(
     format: Format,
     source: &mut (dyn Read + Send),

@@ -9,13 +9,14 @@ use rustc_hash::FxHashMap;
 use super::{NilReads, Recorded, Specification, jepsen, shapes, usual};
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
 
-/// Something that the model has no words for.
+/// A call or an answer that the model cannot express.
 pub(super) struct Unmodelled {
     pub(super) function: String,
     pub(super) why: String,
 }
 
-/// Spells the history as this specification has it. What needs no look at single calls is done where it lies.
+/// Rewrites the history into the operations that the model of `specification` expects. Where possible, the
+/// tables of the recording are changed in place.
 pub(super) fn settle(
     specification: Specification,
     recorded: &mut Recorded,
@@ -106,7 +107,7 @@ pub(super) fn by_event(
     Ok(())
 }
 
-/// Puts every call, and every answer to one, into other words.
+/// Rewrites every call with `call`, and every successful answer with `answer`.
 pub(super) fn respell(
     events: &mut [Event],
     call: &dyn Fn(&Op, ProcessId) -> Result<Op, String>,
@@ -203,7 +204,7 @@ fn took(reply: Reply, nil_reads: NilReads) -> Outcome {
     }
 }
 
-/// A dequeue that failed because there was nothing saw just that.
+/// Turns a dequeue that failed with `:empty` into a dequeue that returned nil, unless nil is ignored.
 fn find_empty(events: &mut [Event], nil_reads: NilReads) {
     let mut open: FxHashMap<ProcessId, bool> = FxHashMap::default();
     for event in events {
@@ -220,7 +221,8 @@ fn find_empty(events: &mut [Event], nil_reads: NilReads) {
     }
 }
 
-/// Drains of unknown outcome stand for no more dequeues than these, which a small text could ask for without end.
+/// The most dequeues into which drains of unknown outcome are expanded. Without a limit, a small file could
+/// exhaust the memory.
 const MOST_GUESSED: usize = 5_000_000;
 
 /// A drain is as many dequeues as it answered elements; they overlap, each in a process of its own. One of unknown outcome
@@ -379,7 +381,7 @@ fn read_step(value: &Value) -> Option<Value> {
     }
 }
 
-/// Whether it is a list of steps `[r x 1]`, `[w x 1]`.
+/// Whether `value` is a list of steps such as `[r x 1]` and `[w x 1]`.
 pub(super) fn are_steps(value: &Value) -> bool {
     matches!(value, Value::List(steps) if !steps.is_empty() && steps.iter().all(|s| read_step(s).is_some()))
 }

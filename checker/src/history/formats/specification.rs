@@ -44,12 +44,13 @@ pub enum Specification {
 #[error("this history has :{} at line {}, and {against}", function.name, function.line)]
 pub struct UnknownFunction {
     pub function: Function,
-    /// The model or function that it conflicts with, and advice.
+    /// The model or function that `function` conflicts with, and advice.
     pub against: String,
 }
 
 impl Specification {
-    /// All of them, in the order in which they are tried: the narrower before the wider, the weaker before the stricter.
+    /// All specifications, in the order in which they are tried: narrower before wider, weaker before
+    /// stricter.
     pub const ALL: [Specification; 12] = [
         Specification::Register,
         Specification::CasRegister,
@@ -101,7 +102,7 @@ impl Specification {
         }
     }
 
-    /// The functions that it knows.
+    /// The functions that the model knows.
     pub fn functions(self) -> &'static [&'static str] {
         match self {
             Specification::Register => &["read", "get", "write", "put"],
@@ -129,7 +130,7 @@ impl Specification {
         self.functions().contains(&usual::name(name).unwrap_or(name))
     }
 
-    /// Whether it knows all functions.
+    /// Fails with the first of `functions` that the model does not know.
     pub fn fits(self, functions: &[Function]) -> Result<(), UnknownFunction> {
         let unknown = functions.iter().find(|function| !self.knows_one(function));
         let Some(function) = unknown else { return Ok(()) };
@@ -137,7 +138,8 @@ impl Specification {
         Err(UnknownFunction { function: function.clone(), against })
     }
 
-    /// The narrowest one that knows all functions, and of several such the weakest that the values allow.
+    /// The narrowest specification that knows all functions of the history. If there are several, the weakest
+    /// that fits the values is chosen.
     pub fn detect(recorded: &Recorded) -> Result<Specification, UnknownFunction> {
         let functions = &recorded.functions;
         let found = match Self::ALL.into_iter().find(|spec| spec.knows(functions)) {
@@ -227,7 +229,7 @@ impl Specification {
             .map_err(|unmodelled| located(unmodelled, &recorded.functions))
     }
 
-    /// Whether there is only one thing, or hardly another, that a key can be at first.
+    /// Whether the model is a set, a queue or a lock, whose keys normally start empty or free.
     pub fn starts_empty(self) -> bool {
         use Specification as S;
         !matches!(self, S::Register | S::CasRegister | S::Kv | S::MultiRegister | S::Append | S::Counter)

@@ -14,7 +14,7 @@ use super::{Format, FormatError};
 /// The most bytes of one entry or one line.
 pub(super) const LONGEST: usize = 64 << 20;
 
-/// As much of a text is looked at in one go.
+/// The most bytes that are added to the buffer at a time.
 const PIECE: usize = 256 << 10;
 
 /// How entries are written.
@@ -59,7 +59,7 @@ impl Notation {
 pub(super) enum StreamState {
     /// Nothing was read yet.
     Before,
-    /// One follows the other.
+    /// The entries follow each other without an enclosing list.
     Plain,
     /// After a line that ends in the text of an error, which may go on in the next line.
     InErrorText,
@@ -73,10 +73,10 @@ pub(super) enum StreamState {
 pub(crate) struct Stream {
     notation: Notation,
     state: StreamState,
-    /// The bytes that were not consumed yet. They begin at `place`.
+    /// The bytes that were not consumed yet. They begin at `position`.
     pending: Vec<u8>,
     position: TextPosition,
-    /// Fewer bytes than this hold no whole entry.
+    /// The length that `pending` must reach before parsing is tried again.
     wanted: usize,
     /// Whether there was an entry.
     begun: bool,
@@ -113,7 +113,7 @@ impl Stream {
         Ok(())
     }
 
-    /// The text is over. Returns the last line if it is cut off; what it says is left out.
+    /// Ends the input. If the last line is truncated, it is ignored and its number is returned.
     pub(crate) fn finish(&mut self, sink: &mut dyn Sink) -> Result<Option<usize>, FormatError> {
         self.take(sink, MoreInput::Never)?;
         let problem = match self.state {
@@ -165,12 +165,12 @@ impl Stream {
         }
     }
 
-    /// Whether a text that follows can be read by [`Stream::parse`] before it is known what stands before it.
+    /// Whether [`Stream::parser`] can parse the following blocks without the text before them.
     pub(super) fn is_plain(&self) -> bool {
         self.state == StreamState::Plain && !matches!(self.notation, Notation::Lines | Notation::Log)
     }
 
-    /// How to read such a text.
+    /// A function that parses one block by itself, for use while [`Stream::is_plain`] holds.
     pub(super) fn parser(&self) -> impl Fn(&[u8]) -> Parsed<'_> + Copy + use<> {
         let notation = self.notation;
         move |text| parse(notation, text)
@@ -214,7 +214,7 @@ pub(super) enum MoreInput {
     Never,
 }
 
-/// Why it goes no further.
+/// The error that stops a scan.
 pub(super) enum Stop {
     /// The text is wrong, at a place in the piece.
     Here(FormatError),
@@ -250,13 +250,13 @@ pub(super) fn scan<'a>(
     }
 }
 
-/// Whether a text that ends in the middle of an entry is one of lines of which the last is cut off. Where more than a line
-/// is missing, something else is wrong.
+/// Whether the unfinished entry `rest` is only a truncated last line. An unfinished entry of several lines,
+/// or inside a list, is an error.
 pub(super) fn is_cut(state: StreamState, rest: &[u8]) -> bool {
     matches!(state, StreamState::Plain | StreamState::InErrorText) && !rest.contains(&b'\n')
 }
 
-/// An error at the very end of a text is one of the entry that begins here and has no end.
+/// Moves an error at the very end of the text to `begin`, the start of the unfinished entry.
 pub(super) fn unfinished(text: &[u8], begin: usize, error: FormatError) -> FormatError {
     let end = TextPosition::START.behind(text);
     match (error.line, error.column) == (end.line, end.column) {

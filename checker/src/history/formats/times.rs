@@ -35,12 +35,12 @@ impl Default for Times {
 }
 
 impl Times {
-    /// `clock` is what the times are, if that does not depend on the first entry.
+    /// `clock` gives the meaning of the times. With `None`, the first entry decides it.
     pub(crate) fn new(clock: Option<Clock>) -> Self {
         Times { clock, called: i64::MIN, ended: i64::MIN, last: 0, least: 0, index: None, back: None }
     }
 
-    /// The time of an entry. Before [`Times::finish`] it is a signed number in the bits of this one.
+    /// The time of an entry. Until [`Times::finish`] shifts the times, the result is an `i64` cast to `u64`.
     pub(crate) fn take(&mut self, entry: &HistoryEntry<'_>, side: CallSide, position: TextPosition) -> u64 {
         let number = |field| match entry.get(field) {
             Some(Edn::Int(number)) => Some(*number),

@@ -7,7 +7,7 @@ use super::settle::{Unmodelled, by_event, respell};
 use super::{NilReads, Recorded, Specification, jepsen};
 use crate::history::{Key, Op, Outcome, Reply, Value};
 
-/// The name that models know for this one, if that is another.
+/// The name under which the models know `function`. `None` if it already has that name, or is unknown.
 pub(super) fn name(function: &str) -> Option<&'static str> {
     let is_known = |name: &&str| Specification::ALL.iter().any(|spec| spec.functions().contains(name));
     if is_known(&function) {

@@ -64,7 +64,7 @@ const ONLY: &str = "x";
 #[derive(Default)]
 pub struct JsonlReader {
     headed: bool,
-    /// The end of the last line is missing, which is no damage if no line follows.
+    /// The error of an unfinished line. It is reported only if another line follows.
     held: Option<JsonlError>,
     number: usize,
     latest: u64,
@@ -98,7 +98,7 @@ impl JsonlReader {
         }
     }
 
-    /// Whether the time of an event is the number of its line.
+    /// Whether the events have times. If they have none, their line numbers are used.
     pub(crate) fn is_timed(&self) -> bool {
         self.timed != Some(false)
     }
@@ -108,7 +108,7 @@ impl JsonlReader {
         self.processes
     }
 
-    /// There are no more lines.
+    /// Ends the input, and reports whether its last line was complete.
     pub fn finish(mut self) -> Result<Ending, JsonlError> {
         self.end()
     }
@@ -191,7 +191,7 @@ impl JsonlReader {
         Ok(Some(Event { time, process, node, body }))
     }
 
-    /// The client of a line, if it is one's.
+    /// The client that a line belongs to, or `None` for a line of the nemesis.
     fn process(&mut self, line: &Line<'_>) -> Result<Option<ProcessId>, String> {
         self.processes.of(match &line.p {
             None => Value::Nil,

@@ -131,7 +131,7 @@ pub(super) const WORD: &str = "$word";
 pub(super) const SET: &str = "$set";
 pub(super) const MAP: &str = "$map";
 
-/// The value that such an object stands for.
+/// The value that an object with the single field `$word`, `$set` or `$map` stands for.
 fn tagged(name: &str, value: &Value) -> Option<Value> {
     match (name, value) {
         (WORD, Value::Text(word)) => Some(Value::Word(word.clone())),

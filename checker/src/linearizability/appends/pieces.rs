@@ -20,7 +20,7 @@ pub(super) enum KeyContent<'h> {
 }
 
 impl<'h> KeyContent<'h> {
-    /// In bytes, or in elements.
+    /// The length, in bytes or in elements.
     fn len(self) -> usize {
         match self {
             KeyContent::Text(text) => text.len(),
@@ -36,7 +36,7 @@ impl<'h> KeyContent<'h> {
         }
     }
 
-    /// How long the two are the same.
+    /// The length of the common prefix of `self` and `other`.
     fn common(self, other: KeyContent<'_>) -> usize {
         fn count<T: PartialEq>(a: &[T], b: &[T]) -> usize {
             a.iter().zip(b).take_while(|(a, b)| a == b).count()
@@ -63,9 +63,9 @@ pub(super) enum StateOrigin<'h> {
     Put(&'h Value),
     /// An append, and the content before it.
     Appended(Append<'h>, KeyContent<'h>),
-    /// No calls make it.
+    /// No calls can have produced the state.
     Nowhere,
-    /// There are several ways.
+    /// The state can have been produced in several ways.
     Unclear,
 }
 
@@ -148,7 +148,7 @@ impl<'h> Pieces<'h> {
         }
     }
 
-    /// The first value that was put and is the same to a reader; nil for nothing.
+    /// The first written value that has the same content as `value`, or nil if there is none.
     pub(super) fn put(&self, value: &'h Value) -> &'h Value {
         self.put.get(&self.content(value)).copied().unwrap_or(NIL)
     }
@@ -173,7 +173,7 @@ impl<'h> Pieces<'h> {
         origin.unwrap_or(StateOrigin::Nowhere)
     }
 
-    /// Of a state from nowhere what stands after the longest beginning that something explains.
+    /// For a state that no calls can produce: what follows the longest prefix that they can produce.
     pub(super) fn unexplained(&mut self, state: KeyContent<'h>) -> String {
         self.take_apart(state);
         let known =

@@ -12,7 +12,7 @@ use super::pieces::{Append, KeyContent, NIL, Pieces, StateOrigin};
 use crate::history::{Op, Reply, Value};
 use crate::linearizability::{Call, Contradiction, OPEN};
 
-/// Why a key is no register.
+/// Why the calls of a key cannot be translated into calls on a register.
 pub(super) enum Unclear {
     Contradiction(Contradiction),
     NotCovered,
@@ -31,7 +31,7 @@ struct Seen<'h> {
 /// The name of a state that was perhaps never there.
 enum Name<'h> {
     Is(&'h Value),
-    /// If it was there, then under this name.
+    /// The state has this name if it ever existed.
     Perhaps(&'h Value),
     /// The state never existed.
     None,
@@ -43,13 +43,13 @@ pub(super) enum IncludedStates {
     /// No refused CAS found these states, whatever was before, and no CAS of unknown outcome did. An order of this
     /// register mostly is one of the key.
     Guesses,
-    /// Nothing: whatever has no order here has none.
+    /// No assumption is made, so a violation of the register is a violation of the key.
     Certain,
 }
 
 pub(super) struct Spelling<'h> {
     pieces: Pieces<'h>,
-    /// By position of the append.
+    /// The appends that some call observed, by their position.
     seen: FxHashMap<usize, Seen<'h>>,
     /// By position of the call: the name of the state that it saw.
     names: Vec<Option<&'h Value>>,
@@ -91,7 +91,8 @@ impl<'h> Spelling<'h> {
             .collect()
     }
 
-    /// The name of a state that somebody saw; on the way it learns where all that was appended belongs.
+    /// The register value that stands for the state `seen`, which the call `by` observed. The predecessor of
+    /// each append in that state is recorded too.
     fn name(&mut self, calls: &[Call<'h>], seen: &'h Value, by: usize) -> Result<&'h Value, Unclear> {
         let mut state = self.pieces.content(seen);
         let mut named = None;
@@ -200,7 +201,7 @@ impl<'h> Spelling<'h> {
     }
 }
 
-/// The name of no state.
+/// A placeholder value that matches no state of the register.
 fn nothing(value: &Value) -> Value {
     Value::List(vec![Value::List(vec![value.clone()])])
 }
@@ -237,7 +238,7 @@ impl RegisterCalls {
         calls.iter().zip(&self.operations).map(operation).collect()
     }
 
-    /// A contradiction of the register as one of the key.
+    /// Rewords a contradiction of the translated calls in terms of the original calls.
     pub(super) fn of_the_key(&self, calls: &[Call<'_>], found: Contradiction) -> Contradiction {
         let register = self.calls(calls);
         let names: Vec<(String, String)> =

@@ -22,7 +22,7 @@ const FACTOR: usize = 4;
 const ATTEMPTS: u32 = 5;
 /// Events between two marks.
 const SPACING: usize = 32;
-/// How many events past the place of trouble the beam becomes narrow again, and a new trouble is another one.
+/// The beam becomes narrow again this many events after the furthest event at which it was lost.
 const CALM: usize = 64;
 
 /// A point to go back to.
@@ -35,11 +35,11 @@ struct Mark<const W: usize> {
 
 pub(super) struct Beam<'a, 'b, const W: usize> {
     sweep: Sweep<'a, 'b, W>,
-    /// The oldest one first; the first one is the start.
+    /// The checkpoints, oldest first. The first is the start of the history.
     marks: Vec<Mark<W>>,
     /// The furthest event at which the beam was lost.
     hardest: usize,
-    /// How often it was lost thereabouts.
+    /// The number of retries near `hardest`.
     pub(super) attempts: u32,
 }
 
@@ -52,7 +52,7 @@ impl<'a, 'b, const W: usize> Beam<'a, 'b, W> {
         beam
     }
 
-    /// Goes on until the end, or until the way or the budget is lost.
+    /// Advances until the history ends, no configuration is left, or the budget is spent.
     pub(super) fn go(&mut self) -> Ended {
         while !self.sweep.is_over() {
             let happened = self.sweep.shared.happened;

@@ -1,4 +1,4 @@
-//! One way in which things may stand, and which of two is at least as good.
+//! The configurations of the frontier search, and the dominance between them.
 //!
 //! Invariant: whatever can follow a configuration can also follow one that dominates it, so that only the best are kept.
 
@@ -18,8 +18,8 @@ pub(super) struct OpenCalls<const W: usize> {
     pub(super) swaps: Slots<W>,
 }
 
-/// How many unknown calls of each kind took effect: by kind, without zeros. Most configurations share theirs with the
-/// one that they came from.
+/// How many unknown calls of each kind took effect: by kind, without zeros. Most configurations share these
+/// counts with their parent.
 #[derive(Clone, Debug, Default)]
 pub(super) struct UsedUnknowns(Option<Rc<[(u32, u32)]>>);
 
@@ -33,7 +33,7 @@ impl UsedUnknowns {
         counts.binary_search_by_key(&kind, |entry| entry.0).map_or(0, |at| counts[at].1)
     }
 
-    /// With one more of this kind.
+    /// A copy in which the count of `kind` is one higher.
     pub(super) fn plus(&self, kind: u32) -> UsedUnknowns {
         let mut counts = self.counts().to_vec();
         match counts.binary_search_by_key(&kind, |entry| entry.0) {
@@ -47,7 +47,7 @@ impl UsedUnknowns {
         self.counts().iter().map(|entry| entry.1).sum()
     }
 
-    /// Whether it is no more of any kind.
+    /// Whether no count is higher than the same count in `other`.
     fn within(&self, other: &UsedUnknowns) -> bool {
         match (&self.0, &other.0) {
             (None, _) => true,
@@ -63,16 +63,16 @@ impl UsedUnknowns {
     }
 }
 
-/// One way in which things may stand at an instant.
+/// A configuration: a possible value of the register, with the open calls that have taken effect.
 #[derive(Clone, Debug)]
 pub(super) struct SearchState<const W: usize> {
     /// The number of the value, or [`UNSEEN`](super::plan::UNSEEN).
     pub(super) state: u32,
-    /// The end of its [`Trail`](super::trail::Trail).
+    /// The end of this configuration's path in the [`Trail`](super::trail::Trail).
     pub(super) trail: u32,
     /// Open calls that took effect.
     pub(super) placed: Slots<W>,
-    /// Open writes that did not, and that may have, unseen, just before the last write.
+    /// Open writes that are not placed yet, but may have taken effect unseen just before the last write.
     pub(super) hideable: Slots<W>,
     pub(super) used: UsedUnknowns,
 }
@@ -91,7 +91,7 @@ impl<const W: usize> SearchState<W> {
             && self.used.within(&other.used)
     }
 
-    /// The memory that it may hold alone.
+    /// The memory of this configuration in bytes, as if it shared nothing.
     pub(super) fn bytes(&self) -> usize {
         size_of::<Self>() + size_of_val(self.used.counts())
     }
@@ -100,9 +100,10 @@ impl<const W: usize> SearchState<W> {
 /// Configurations none of which dominates another.
 pub(super) struct Antichain<const W: usize> {
     items: Vec<Option<SearchState<W>>>,
-    /// The next one in the same group.
+    /// For each item, the index of the next item in its group.
     next: Vec<u32>,
-    /// Only those of equal state and swaps can dominate each other: the first one of each such group.
+    /// The first item of each group. A group has the same value and the same placed CAS calls, because only
+    /// such configurations can dominate each other.
     groups: FxHashMap<(u32, Slots<W>), u32>,
     len: usize,
     bytes: usize,
@@ -136,12 +137,13 @@ impl<const W: usize> Antichain<W> {
         self.bytes + self.items.capacity() * 4
     }
 
-    /// How many pairs were compared since the last question.
+    /// Returns the number of compared pairs, and resets it.
     pub(super) fn take_compared(&mut self) -> u64 {
         std::mem::take(&mut self.compared)
     }
 
-    /// Adds it if none dominates it, and drops those that it dominates. Returns whether it was added.
+    /// Adds `new` unless an item dominates it, and drops the items that it dominates. Returns whether it was
+    /// added.
     pub(super) fn insert(&mut self, new: SearchState<W>, open: &OpenCalls<W>) -> bool {
         let group = self.groups.entry((new.state, new.placed & open.swaps)).or_insert(NONE);
         let mut at = *group;
@@ -179,7 +181,7 @@ impl<const W: usize> Antichain<W> {
         true
     }
 
-    /// Empties it, and hands out what it held.
+    /// Moves all configurations to `into`.
     pub(super) fn drain(&mut self, into: &mut Vec<SearchState<W>>) {
         into.extend(self.items.drain(..).flatten());
         self.next.clear();

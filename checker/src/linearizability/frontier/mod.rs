@@ -1,4 +1,4 @@
-//! Decides registers whose values repeat: instant by instant, with the ways in which things may stand.
+//! Decides registers whose values repeat: instant by instant, with the set of possible configurations.
 //!
 //! Calls take effect as late as possible: when one returns, or when an open call needs what another one makes. What
 //! keeps the set of configurations small (each rule is compared with the brute-force oracle, which notices when one of
@@ -56,7 +56,7 @@ pub(super) enum Condition {
     AbsorbOnlyWithoutRefusals,
     /// A write of the value that is there already takes effect anyway: it hides others.
     RewriteHides,
-    /// Of open calls that are alike it is the one that returns first that goes first.
+    /// Among equal open calls, the call that returns first takes effect first.
     EarliestLikeFirst,
 }
 
@@ -64,7 +64,7 @@ pub(super) enum Condition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Width {
     Whole,
-    /// The most promising ones, by this preference.
+    /// Only this many configurations are kept, chosen by this preference.
     Beam(usize, Preference),
 }
 
@@ -100,16 +100,16 @@ enum Ended {
     Arrived(Vec<usize>),
     /// A configuration arrived that used more unknown calls than there are.
     Overdrawn,
-    /// There is no way.
+    /// No configuration is left and none was dropped, so no order exists.
     NoWay,
-    /// The beam lost its way.
+    /// The sweep gave up or dropped configurations, so its failure proves nothing.
     Lost,
     Spent(Cause),
 }
 
 pub(super) enum Decided<'h> {
     Holds(Vec<usize>),
-    /// These calls have no order, if the register starts like this.
+    /// The given calls have no order if the register starts with the given value.
     Violated(Vec<KeptCall<'h>>, InitialValue),
     Undecided(Cause),
 }
@@ -158,8 +158,8 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
     last
 }
 
-/// The beam; wherever it is lost for the second and the last time, the stretch before is asked whether it is a
-/// contradiction. `None` if neither knows.
+/// Runs the beam search. When the beam is lost at one place for the second or the fourth time, the events
+/// before that place are checked for a contradiction. `None` if neither method decides.
 fn by_beam<'h, const W: usize>(
     calls: &[Call<'h>],
     tight: &ShortestCalls<'h>,
@@ -188,7 +188,8 @@ fn by_beam<'h, const W: usize>(
     }
 }
 
-/// The calls up to the event at which there was no way any more; fewer, where a stretch is enough.
+/// The evidence for a sweep that failed at the event `at`: a short window that contradicts itself, or else
+/// the calls up to that event.
 fn located<'h>(
     calls: &[Call<'h>],
     tight: &ShortestCalls<'h>,

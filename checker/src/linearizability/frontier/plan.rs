@@ -32,7 +32,7 @@ pub(super) enum RegisterEffect {
 }
 
 impl RegisterEffect {
-    /// The value that it makes.
+    /// The value that the call writes.
     pub(super) fn makes(self) -> Option<u32> {
         match self {
             RegisterEffect::Write(value) | RegisterEffect::Cas(_, value) => Some(value),
@@ -54,7 +54,7 @@ pub(super) struct SimilarCalls {
 }
 
 pub(super) struct SweepPlan {
-    /// By position of the call; `None` for what plays no part.
+    /// The effect of each call, by position. `None` for an unknown call that cannot explain anything.
     pub(super) effects: Vec<Option<RegisterEffect>>,
     pub(super) returns: Vec<u32>,
     /// By position of the call: which [`SimilarCalls`] an unknown one belongs to.

@@ -10,11 +10,11 @@ use super::slots::Slots;
 /// The calls that write a value, and the calls that look for it.
 #[derive(Clone, Default)]
 pub(super) struct ValueCalls<const W: usize> {
-    /// Completed reads and CAS that look for it and have not returned.
+    /// The number of completed reads and CAS calls that need this value and have not returned yet.
     pub(super) observers: u32,
-    /// Unknown CAS that look for it, and refused CAS that look for anything else and have not returned.
+    /// The number of CAS calls that expect this value and are unknown, or refused and yet to return.
     pub(super) lasting: u32,
-    /// Calls that make it and have not begun.
+    /// The number of calls that write this value and have not begun.
     pub(super) makers_to_come: u32,
     /// The slots of the open calls.
     pub(super) reads: Slots<W>,
@@ -196,7 +196,8 @@ impl<'p, const W: usize> SharedFacts<'p, W> {
         }
     }
 
-    /// How many completed calls still look for a value where these are placed and all its open reads are served.
+    /// The number of completed calls that still need `value`, apart from its open reads and the CAS calls in
+    /// `placed`.
     pub(super) fn wanted(&self, value: u32, placed: Slots<W>) -> u32 {
         let of_value = &self.of_value[value as usize];
         of_value.observers - of_value.reads.len() - (of_value.swaps_from & placed).len()

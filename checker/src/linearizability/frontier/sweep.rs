@@ -36,7 +36,7 @@ pub(super) struct Sweep<'a, 'b, const W: usize> {
     pub(super) shared: SharedFacts<'a, W>,
     pub(super) live: Vec<SearchState<W>>,
     pub(super) trail: Trail,
-    /// Whether anything was dropped that might have been a way.
+    /// Whether a configuration was dropped that might have led to an order.
     pub(super) dropped: bool,
     /// Memory that is held beside the sweep, in bytes.
     pub(super) set_aside: usize,
@@ -113,7 +113,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         self.options.lacking != Some(condition)
     }
 
-    /// A call that only looks takes effect as soon as it has begun, where it finds what it saw.
+    /// Places a read-only call that has just begun in every configuration whose value fits its answer.
     fn look(&mut self, slot: usize) {
         let effect = self.shared.effect(slot);
         let entry = TrailEntry::Call(self.shared.calls[slot] as u32);
@@ -131,7 +131,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         }
     }
 
-    /// The call in this slot has returned and taken effect everywhere.
+    /// Frees the slot of a call that has returned and has taken effect in every configuration.
     fn close(&mut self, slot: usize) {
         let gone = !Slots::one(slot);
         let refusal = matches!(self.shared.effect(slot), RegisterEffect::Differs(_));
@@ -208,7 +208,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         levels[level].push(configuration);
     }
 
-    /// Keeps the most promising ones: few unknown calls used, few writes gone, few reads left.
+    /// Keeps the most promising configurations: few unknown calls used, few writes gone, few reads left.
     fn narrow(&mut self) {
         let Width::Beam(width, preference) = self.options.width else { return };
         if self.live.len() <= width {
@@ -226,7 +226,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         self.dropped = true;
     }
 
-    /// All that may happen next.
+    /// Generates the successors of the configuration `from`, in each of which another call takes effect.
     fn extend(
         &mut self,
         from: &SearchState<W>,
@@ -497,7 +497,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     }
 }
 
-/// The state itself if anyone will ever look at it.
+/// Returns `state` if a remaining call can observe that value, and `UNSEEN` otherwise.
 fn seen_later<const W: usize>(shared: &SharedFacts<'_, W>, state: u32, placed: Slots<W>) -> u32 {
     let seen =
         state != UNSEEN && (shared.of_value[state as usize].lasting > 0 || shared.wanted(state, placed) > 0);
@@ -507,7 +507,7 @@ fn seen_later<const W: usize>(shared: &SharedFacts<'_, W>, state: u32, placed: S
 /// The values that open calls wait for.
 #[derive(Default)]
 struct Needs {
-    /// One of them waits for nothing but a change.
+    /// Whether an open refused CAS waits for any change of the value.
     anything: bool,
     values: Vec<u32>,
 }

@@ -16,7 +16,7 @@ pub(super) enum TrailEntry {
 #[derive(Default)]
 pub(super) struct Trail {
     nodes: Vec<(TrailEntry, u32)>,
-    /// At which size it is next worth it to look for branches that nobody stands on any more.
+    /// The number of nodes at which unreachable branches are next removed.
     next_sweep: usize,
 }
 
@@ -47,7 +47,7 @@ impl Trail {
         self.nodes.capacity() * size_of::<(TrailEntry, u32)>()
     }
 
-    /// Whether it has doubled since it was last swept.
+    /// Whether the trail has doubled since its unreachable branches were last removed.
     pub(super) fn is_due(&self) -> bool {
         self.nodes.len() >= self.next_sweep.max(FIRST_SWEEP)
     }

@@ -47,7 +47,8 @@ pub(in crate::linearizability) fn is_contradiction(stretch: &[KeptCall<'_>], bud
     })
 }
 
-/// The calls of the events in these instants, both included. What reaches out of them is unknown, or says nothing.
+/// The calls that overlap `from..=until`. An update that reaches beyond this window becomes unknown, and a
+/// read-only call that does so is dropped.
 pub(in crate::linearizability) fn cut<'h>(calls: &[Call<'h>], from: u32, until: u32) -> Vec<KeptCall<'h>> {
     let inside = |call: &Call<'_>| call.call >= from && call.ret <= until;
     calls

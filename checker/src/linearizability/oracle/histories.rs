@@ -29,7 +29,7 @@ pub(super) struct HistoryContext {
 /// Which calls get lost, and how long they take.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Pace {
-    /// All alike.
+    /// All kinds of calls are treated alike.
     Even,
     /// Calls that may have done this or that, such as dequeues, are short; only they get lost, and they take effect all the
     /// same. All others are long. Then it matters which of the lost ones did what.
@@ -37,7 +37,7 @@ enum Pace {
 }
 
 impl Pace {
-    /// A call takes fewer instants than these.
+    /// The exclusive upper bound on the duration of a call, in instants.
     fn longest(self, class: Option<Class>) -> u64 {
         match (self, class) {
             (Pace::Even, _) => 5,

@@ -26,13 +26,13 @@ use histories::{Appends, CallGenerator, Extent, RegisterKind, legal_history};
 /// The result of comparing many histories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OracleReport {
-    /// How many hold; of large ones each is judged twice.
+    /// How many histories hold. Each large history is judged twice.
     pub hold: u64,
-    /// How many are violated.
+    /// How many histories are violated.
     pub violated: u64,
-    /// Of those that hold, how many the exact rule decided.
+    /// How many of the valid histories the exact rule decided.
     pub rule_holds: u64,
-    /// Of those that are violated, how many the exact rule decided.
+    /// How many of the violated histories the exact rule decided.
     pub rule_violated: u64,
     /// How many the search without a limit on unknown calls found violated.
     pub relaxed_violated: u64,
@@ -164,7 +164,7 @@ fn view(owned: &[Owned]) -> Vec<Call<'_>> {
 /// How often the judgement of a large history may check the budget.
 const BUDGET_CHECKS: u64 = 32;
 
-/// Calls that hold, for the exact rule alone.
+/// Tests the exact rule alone on calls that are linearizable by construction.
 fn honest_rule<M: Model>(
     calls: &[Call<'_>],
     model: &M,
@@ -183,7 +183,7 @@ fn honest_rule<M: Model>(
     }
 }
 
-/// Calls that hold.
+/// Tests the checker on calls that are linearizable by construction.
 fn large<M: Model>(
     calls: &[Call<'_>],
     model: &M,
@@ -204,7 +204,7 @@ fn large<M: Model>(
     }
 }
 
-/// Calls of which all orders are tried.
+/// Compares the checker with the oracle, which tries all orders of the calls.
 fn small<M: Model>(
     calls: &[Call<'_>],
     model: &M,

@@ -10,7 +10,7 @@ use crate::linearizability::{Call, Contradiction, KeyResult, OPEN};
 use crate::model::Passing;
 use crate::sort;
 
-/// After every return, also after those of unknown calls: when an element is taken that never is.
+/// The dequeue time of an element that is never dequeued. It is later than every return, even `OPEN`.
 const NEVER: u64 = OPEN as u64 + 1;
 
 /// When an element is put, or taken, and by which call.
@@ -302,8 +302,8 @@ impl<'c, 'h> Elements<'c, 'h> {
         Passing::of(self.calls[at].op, self.calls[at].reply) == Some(Passing::Unseen)
     }
 
-    /// Which element an unknown dequeue took nobody knows: that there were too few of them by this instant is proved by all
-    /// of them, and by all elements that they may have taken.
+    /// Adds to `picked` all unknown dequeues that had begun by `until`, and the enqueues of the elements that
+    /// they may have taken. The proof needs all of them, because it only shows that there were too few.
     fn count_unseen(&self, picked: &mut Vec<usize>, until: u32) {
         picked.retain(|&at| !self.is_unseen(at));
         picked.extend(self.unseen.iter().filter(|&&at| self.calls[at].call <= until));
@@ -326,9 +326,9 @@ impl<'c, 'h> Elements<'c, 'h> {
         self.known.iter().copied().chain(self.found_nothing()).collect()
     }
 
-    /// An order for a queue without one: what need not be there at any time is taken as soon as it is put, the rest is put
-    /// late and taken early, and the dequeues that found nothing come when nothing is there for certain. `None` if one of these
-    /// would come too late.
+    /// Builds an order for an unordered queue. If the enqueue and the dequeue of an element overlap, both
+    /// take effect together. Other elements are enqueued late and dequeued early. An empty dequeue takes
+    /// effect when no element is certainly present. `None` if an empty dequeue has no such instant.
     pub(super) fn around_the_empty(&self) -> Option<Vec<usize>> {
         let spans = self.present();
         let furthest = Self::furthest(&spans);

@@ -29,7 +29,7 @@ pub(super) fn order(elements: &[QueueElement]) -> Option<Vec<usize>> {
     Some(order)
 }
 
-/// One side of all elements.
+/// The intervals of either all enqueues or all dequeues, while the order is built.
 struct Waiting {
     /// By call: the elements that are not admitted yet.
     calls: Vec<(u64, usize)>,

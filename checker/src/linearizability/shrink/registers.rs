@@ -34,7 +34,7 @@ pub(super) fn without<'h>(kept: &[KeptCall<'h>], range: std::ops::Range<usize>) 
     }
 }
 
-/// The calls that made what these saw, and those that made what they saw, and so on.
+/// Extends `picked` transitively with the calls that wrote the values which the picked calls read.
 pub(super) fn makers(calls: &[Call<'_>], mut picked: Vec<usize>) -> Vec<usize> {
     let put = |(at, call)| {
         let of = of(call).filter_map(|(register, effect)| Some((register, effect.put?)));

@@ -30,10 +30,10 @@ pub(super) fn has_steps(op: &Op) -> bool {
 /// The state of one process.
 #[derive(Default)]
 struct Consumer {
-    /// The logs that it polls. `None` if the history does not say.
+    /// The logs that the process polls. `None` if the history does not say.
     assigned: Option<BTreeSet<Key>>,
     is_subscribed: bool,
-    /// For each log, the offset after the last message that it has polled.
+    /// For each log, the offset after the last message that the process has polled.
     next: BTreeMap<Key, i64>,
 }
 

@@ -26,9 +26,9 @@ type Node<'r> = Option<&'r str>;
 #[derive(Default)]
 pub(super) struct Kept {
     all: u64,
-    /// Of registers: later writes replaced them.
+    /// The number of register writes that later writes replaced.
     replaced: u64,
-    /// The final reads lack them, but may be stale.
+    /// The number of updates that are missing from final reads which may be stale.
     missing: u64,
     unread: u64,
 }

@@ -20,7 +20,7 @@ pub(super) struct Returns<'h> {
     grants: BTreeMap<Option<&'h str>, Vec<Operation<'h>>>,
     /// Whether the store may answer from an old state at any node, or has been seen to.
     has_stale_reads: bool,
-    /// The first key that came back, and the first return that no lag of a single node explains.
+    /// The first key that came back. `proven` has the first return that no lagging node explains.
     returned: Option<Key>,
     proven: Option<Verdict>,
 }

@@ -11,11 +11,11 @@ use crate::linearizability::{Call, Contradiction, OPEN};
 
 /// The certain updates of a register.
 pub(super) struct Timeline<'c, 'h> {
-    /// By their invocation.
+    /// The updates that certainly took effect, in the order of their invocations.
     certain: Vec<&'c Call<'h>>,
-    /// For each of those: the one that returned first, from it on.
+    /// For each position in `certain`: the update at or after that position that returned first.
     first_done: Vec<&'c Call<'h>>,
-    /// `None` for a value with several writers.
+    /// The writer of each value, or `None` for a value with several writers.
     writers: FxHashMap<&'h Value, Option<&'c Call<'h>>>,
 }
 
@@ -39,7 +39,7 @@ impl<'c, 'h> Timeline<'c, 'h> {
         Some(Self { certain, first_done, writers })
     }
 
-    /// Of the updates that began after this instant, the one that returned first.
+    /// The certain update that returned first, among those that began after this instant.
     fn first_after(&self, instant: u32) -> Option<&'c Call<'h>> {
         self.first_done.get(self.certain.partition_point(|call| call.call <= instant)).copied()
     }
@@ -95,7 +95,7 @@ impl<'c, 'h> Timeline<'c, 'h> {
 /// Acknowledged updates that cannot be judged.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Hidden {
-    /// Other updates replaced them.
+    /// The number of updates that other updates replaced.
     pub(super) replaced: u64,
     /// The replaced updates that a read missed, and that nobody saw afterwards.
     pub(super) missed: u64,

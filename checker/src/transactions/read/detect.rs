@@ -11,7 +11,7 @@ use crate::history::formats::{Format, detect};
 use crate::history::processes::Processes;
 use crate::transactions::Objects;
 
-/// As many entries are looked at.
+/// The most entries that detection reads.
 const MOST: usize = 1000;
 
 /// Whether a text that begins like this is a history of transactions on lists.
@@ -74,7 +74,7 @@ impl Sink for Signs {
     }
 }
 
-/// Nothing if it says neither what it calls nor with what.
+/// The kind of history that an entry indicates. `None` if the entry has neither a function nor a value.
 fn of_entry(entry: &HistoryEntry<'_>) -> Option<Sign> {
     match (entry.get(Field::Function).and_then(Edn::word), entry.get(Field::Value)) {
         (Some("txn") | None, Some(Edn::List(steps))) if !steps.is_empty() => {

@@ -1,7 +1,7 @@
-//! The shorter way for transactions of numbers: lists and elements that have numbers for names.
+//! The fast path for transactions of numbers: lists and elements that have numbers for names.
 //!
-//! Invariant: what it records is what `Builder::accept` would have recorded. It leaves to that whatever is special or wrong, and
-//! so knows no errors.
+//! Invariant: what it records is what `Builder::accept` would have recorded. Unusual and malformed entries
+//! are left to that method, so this path reports no errors.
 
 use super::Builder;
 use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
@@ -123,7 +123,7 @@ impl Builder {
 }
 
 impl MicroOp {
-    /// Back to what was known at the call.
+    /// Discards the answer of a read, which restores the step as it was invoked.
     fn forget(&mut self) {
         if let MicroOp::Read { seen, .. } = self {
             *seen = None;
@@ -134,7 +134,7 @@ impl MicroOp {
 /// A step of numbers.
 enum BriefStep<'p> {
     Append(i64, i64),
-    /// A list and what was seen of it: nothing, also where that is said by `nil`.
+    /// The key of a list, and the elements that were read. `nil` gives no elements.
     Read(i64, &'p [Atom]),
 }
 

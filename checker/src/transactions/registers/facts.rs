@@ -16,9 +16,9 @@ pub(super) struct Version {
     pub(super) key: u32,
     /// The transaction and its last write to the register; `None` for the state before all writes.
     pub(super) write: Option<(u32, Element)>,
-    /// The transactions that read it, and did not write the register afterwards.
+    /// The transactions that read this version, and did not write the register afterwards.
     pub(super) readers: Vec<u32>,
-    /// The transactions that read it, and then wrote the register.
+    /// The transactions that read this version, and then wrote the register.
     pub(super) updaters: Vec<u32>,
 }
 

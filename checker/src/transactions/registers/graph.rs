@@ -22,7 +22,7 @@ pub(super) struct Link {
 }
 
 impl Link {
-    /// The order of time that it needs.
+    /// The order of time that this dependency relies on.
     pub(super) fn time(self) -> Time {
         match self.kind {
             DependencyKind::Realtime => Time::Real,
@@ -38,7 +38,7 @@ pub(super) struct Edge {
     pub(super) to: u32,
     /// `None` if the edge only continues the dependency before it.
     pub(super) link: Option<Link>,
-    /// The choice that it follows from; `None` for a fact.
+    /// The choice that the edge follows from; `None` for a fact.
     pub(super) choice: Option<u32>,
 }
 

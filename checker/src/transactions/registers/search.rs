@@ -31,7 +31,7 @@ const CHOICE_BYTES: usize = 512;
 #[derive(Clone)]
 pub(super) struct Cycle {
     pub(super) links: Vec<Link>,
-    /// The order of two writes that it refutes; `None` if it needs none.
+    /// The order of two writes that this cycle refutes; `None` if the cycle assumes no order.
     pub(super) assumed: Option<Pair>,
 }
 
@@ -40,7 +40,7 @@ pub(super) struct Cycle {
 pub(super) struct Conflict {
     /// The free choices.
     choices: BTreeSet<u32>,
-    /// The transactions that prove it.
+    /// The transactions that prove the conflict.
     pub(super) transactions: BTreeSet<u32>,
     /// The order of time that the proof needs.
     pub(super) time: Time,
@@ -81,7 +81,7 @@ struct Search<'s, 'b> {
     level: Isolation,
     /// Has two nodes for each transaction, the end of each version, and the moment after each transaction.
     graph: Acyclic,
-    /// By their numbers, which grow with time.
+    /// The current choices, by number. A later choice has a higher number.
     choices: BTreeMap<u32, Choice>,
     chosen: u32,
     watch: &'s mut BudgetWatch<'b>,
@@ -269,7 +269,7 @@ impl Search<'_, '_> {
         self.writer(version).map(|writer| self.graph.place(self.commit(writer)))
     }
 
-    /// These versions in the order of the graph.
+    /// Sorts `versions` by the current topological order of their writers.
     fn in_order(&mut self, versions: &[usize]) -> Result<Vec<usize>, Cause> {
         self.watch.visit(1 + versions.len())?;
         let mut order = versions.to_vec();

@@ -117,8 +117,8 @@ impl TemplateClient {
 enum More {
     Yes,
     No,
-    /// It has nothing at `more`. The store may leave out `false`, or the pointer may be wrong. So the next page decides: the pages
-    /// go on while they bring new items.
+    /// The answer has nothing at `more`. The store may leave out `false`, or the pointer may be wrong. So the
+    /// next page decides: the pages go on while they bring new items.
     Unstated,
     /// The file has no `more`, so `next` decides.
     NotAsked,

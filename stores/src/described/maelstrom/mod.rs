@@ -65,15 +65,15 @@ impl Description {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FirstNode {
-    /// As in Maelstrom.
+    /// The first node is `n0`, as in Maelstrom.
     N0,
-    /// As in raftcheck. A stored description without the field means this.
+    /// The first node is `n1`, as in raftcheck. This is the default for a stored description.
     #[default]
     N1,
 }
 
 impl FirstNode {
-    /// Both, by their words in a store file.
+    /// Both variants, with their spellings in a store file.
     pub const ALL: [(&str, FirstNode); 2] = [("n0", Self::N0), ("n1", Self::N1)];
 
     /// The name of a node for the program.
@@ -92,7 +92,7 @@ impl FirstNode {
     }
 }
 
-/// The name of a client of this node. Number 0 is the one that sends `init`.
+/// The name of a client of this node. Client 0 sends `init`.
 fn client_name(number: u64, node: NodeId) -> String {
     format!("c{}", number * STRIDE + u64::from(node.0))
 }

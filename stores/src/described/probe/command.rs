@@ -17,7 +17,7 @@ use crate::system::NodeHosts;
 
 /// How long the command of a probe may take.
 pub(super) const LIMIT: Duration = Duration::from_secs(30);
-/// How long the rest of its output may take after its end.
+/// How long to wait for the remaining output after the command has exited.
 const OUTPUT_LIMIT: Duration = Duration::from_secs(1);
 
 pub(super) struct Invocation {

@@ -1,4 +1,4 @@
-//! The answer to a probe in words, and what to do if it is no yes.
+//! Describes the answer to a probe, and suggests a fix if the probe failed.
 
 use super::{ProbeError, ProbeResult, looked_at};
 use crate::described::fill::{Escaping, PlaceholderValues, fill, fill_all};
@@ -19,7 +19,7 @@ pub(super) struct Question<'a> {
 }
 
 impl Question<'_> {
-    /// What came of it: the request, the status and the body.
+    /// Describes the result of the probe: the request, the status and the body.
     pub(super) fn outcome(&self, heard: &ProbeResult) -> String {
         let Self { key, node, .. } = self;
         let request = self.request();
@@ -53,7 +53,7 @@ impl Question<'_> {
         }
     }
 
-    /// Why this is no yes.
+    /// Explains why the probe failed, with a hint.
     pub(super) fn obstacle(&self, heard: &ProbeResult) -> Obstacle {
         let key = self.key;
         let unknown = || {

@@ -42,7 +42,7 @@ impl Reply {
         }
     }
 
-    /// The first error in any part of it.
+    /// The first error in this reply, including its nested replies.
     pub(super) fn error(&self) -> Option<&str> {
         match self {
             Reply::Error(text) => Some(text),

@@ -31,7 +31,8 @@ impl<'a> EdnReader<'a> {
         }
     }
 
-    /// A word of many, which ends with the first byte of which `ends` says so.
+    /// Reads a token that may contain spaces. After a prefix of `begin` bytes, the token ends with the first
+    /// byte that `ends` accepts.
     fn up_to(&mut self, begin: usize, ends: impl Fn(&[u8], usize) -> bool) -> Result<Edn<'a>, FormatError> {
         let start = self.at;
         let text = self.text;
@@ -70,7 +71,7 @@ impl<'a> EdnReader<'a> {
         Ok(Edn::Map(entries))
     }
 
-    /// `#inst "2024-01-01"`; of a collection the tag says nothing that counts.
+    /// Reads a tagged value, such as `#inst "2024-01-01"`. The tag of a collection is ignored.
     fn tagged(&mut self) -> Result<Edn<'a>, FormatError> {
         self.at += 1;
         let tag = self.word()?;

@@ -1,4 +1,4 @@
-//! Scalars that are spelled in several ways, each in one: `1.50` is `1.5`, and `\u0061` is `\a`.
+//! Gives each scalar one canonical spelling: `1.50` becomes `1.5`, and `\u0061` becomes `\a`.
 
 use std::borrow::Cow;
 
@@ -17,8 +17,8 @@ pub(super) fn is_escaped(text: &[u8], at: usize) -> bool {
     text[..at].iter().rev().take_while(|&&byte| byte == b'\\').count() % 2 == 1
 }
 
-/// A number that is no 64-bit integer; nothing if the word is none. A large integer, a decimal (`1.5M`) and a float are
-/// three kinds of numbers; a ratio is printed in one way only.
+/// The canonical spelling of a number that is not a 64-bit integer, or `None` if `word` needs none. Large
+/// integers, decimals (`1.5M`) and floats stay distinct. A ratio has only one spelling anyway.
 pub(super) fn number(word: &str) -> Option<Cow<'_, str>> {
     let unsigned = word.trim_start_matches(['+', '-']);
     let is = |also: &[u8], text: &str| text.bytes().all(|byte| byte.is_ascii_digit() || also.contains(&byte));

@@ -1,7 +1,7 @@
-//! The shorter way into a recording, for operations on registers, lists and sets of numbers.
+//! The fast path into a recording, for operations on registers, lists and sets of numbers.
 //!
-//! Invariant: what it records is what `Builder::accept` would have recorded. It leaves to that whatever is special or wrong, and
-//! so knows no errors.
+//! Invariant: what it records is what `Builder::accept` would have recorded. Unusual and malformed entries
+//! are left to that method, so this path reports no errors.
 
 use super::Builder;
 use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
@@ -10,7 +10,7 @@ use crate::history::formats::{CasFailure, Keys, NilReads, shapes};
 use crate::history::{Op, Outcome, ProcessId, Reply, Value};
 
 impl Builder<'_> {
-    /// Records an operation of which nothing is special. Otherwise nothing is recorded.
+    /// Records an ordinary operation. Returns `None` if the entry needs the general path.
     #[inline]
     pub(super) fn record(&mut self, brief: &Brief<'_>, position: TextPosition) -> Option<()> {
         if !self.processes.are_numbers() {
@@ -47,7 +47,7 @@ impl Builder<'_> {
         Some(())
     }
 
-    /// The number of what is asked.
+    /// Stores the request in the recorder, and returns its index there.
     #[inline]
     fn number_of(&mut self, asked: BriefCall, key: Option<i64>, value: BriefValue) -> Option<u32> {
         let register = match key {
@@ -111,7 +111,7 @@ impl BriefValue {
         }
     }
 
-    /// Nothing if it is no value, or a strange one.
+    /// Converts one scalar or a pair of scalars. Returns `None` for any other value.
     #[inline]
     fn of(value: &[Atom]) -> Option<BriefValue> {
         let one = |atom: &Atom| match *atom {
