@@ -11,7 +11,7 @@ use suite::scenario::{Hits, TargetRole, Topic};
 use util::exit::Failure;
 
 use super::matching::Cues;
-use super::{Wording, data};
+use super::{Heading, Wording, data};
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -40,6 +40,7 @@ pub struct BroadQuestion {
 pub enum Concern {
     LostWrites,
     StaleReads,
+    Linearizability,
     FailoverTime,
 }
 
@@ -145,6 +146,10 @@ impl BlackBoxIndex {
 
     /// The broad question that has this name, or that these words ask.
     pub fn broad_question(&self, query: &str) -> Option<&BroadQuestion> {
+        // The name of another question may consist of the words of a broad one.
+        if Heading::of(&query.to_lowercase()).is_some() {
+            return None;
+        }
         let with_id = |id: &str| self.broad.iter().find(|broad| broad.id == id);
         with_id(query).or_else(|| with_id(self.cues.broad_question(query)?))
     }

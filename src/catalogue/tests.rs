@@ -185,6 +185,7 @@ fn every_suite_has_a_link_for_real_stores_and_every_link_leads_to_a_scenario() {
         assert!(!index.rows_of(scenario).is_empty(), "{scenario} is no scenario");
     }
     let wanted = index.cues.cues.iter().chain(&index.cues.broad).flat_map(|cue| &cue[1..]);
+    let wanted = wanted.chain(&index.cues.symptoms).chain(&index.cues.properties);
     for meaning in wanted.chain(&index.cues.faults).chain(&index.cues.effects) {
         let name = meaning.trim_start_matches("no ").trim_end_matches("-hit");
         assert!(index.cues.words.contains_key(name), "index-cues.yaml has no words for {meaning}");

@@ -21,17 +21,31 @@ broad:
       - &crash { id: unavailability-during-election/leader, when: { en: the leader crashed, zh: leader 崩溃 } }
       - &cut-off { id: minority-leader-writes/leader, when: { en: the leader was cut off, zh: leader 被隔离 } }
       - &pause { id: zombie-leader-resume/leader, when: { en: the leader was paused, zh: leader 被暂停 } }
-      - { id: restart-all-recovers/all, when: { en: all nodes were killed, zh: 所有节点被杀 } }
-      - { id: correlated-failure-3-of-5/majority, when: { en: a majority lost power, zh: 多数节点断电 } }
-      - { id: power-loss-whole-rack/all, when: { en: all nodes lost power, zh: 所有节点断电 } }
+      - &all-killed { id: restart-all-recovers/all, when: { en: all nodes were killed, zh: 所有节点被杀 } }
+      - &majority-power { id: correlated-failure-3-of-5/majority, when: { en: a majority lost power, zh: 多数节点断电 } }
+      - &all-power { id: power-loss-whole-rack/all, when: { en: all nodes lost power, zh: 所有节点断电 } }
   - id: stale-reads
     concern: stale-reads
     title: { en: "Can reads be stale?", zh: "会读到旧数据吗？" }
     rows:
-      - { id: read-lagging-follower/follower, when: { en: a follower was cut off, zh: follower 被隔离 } }
+      - &follower-reads { id: read-lagging-follower/follower, when: { en: a follower was cut off, zh: follower 被隔离 } }
       - { id: read-local-deposed-leader/leader, when: { en: the leader was cut off, zh: leader 被隔离 } }
       - *pause
-      - { id: reads-after-restart/all, when: { en: all nodes restarted, zh: 所有节点重启 } }
+      - &restart-reads { id: reads-after-restart/all, when: { en: all nodes restarted, zh: 所有节点重启 } }
+  - id: linearizable
+    concern: linearizability
+    title: { en: "Is the store linearizable?", zh: "这个存储是线性一致的吗？" }
+    rows:
+      - *follower-reads
+      - id: read-local-deposed-leader/leader
+        when: { en: clients read at a leader that was cut off, zh: 客户端读被隔离的 leader }
+      - *pause
+      - *restart-reads
+      - *crash
+      - *cut-off
+      - *all-killed
+      - *majority-power
+      - *all-power
   - id: failover-time
     concern: failover-time
     title: { en: "How long does a failover take?", zh: "故障切换需要多久？" }

@@ -15,18 +15,21 @@ words:
   clone: clone, twin, same id, same identity, duplicate node, copied the vm, same name twice, 克隆, 同一个 id, 相同的 id, 相同 id, 一样的 id, id 重复, id 相同, 复制了一份
   cluster: cluster, 集群
   condition: if, when, after, during, while, because, without, unless, 如果, 要是, 假如, 后, 期间, 时
+  correct: linearizable, linearizability, linearisable, linearisability, consistent, consistency, strongly, strong consistency, correct, correctly, correctness, 线性一致, 线性化, 强一致, 一致, 一致性, 正确, 正确性, !eventually consistent, !eventual consistency, !consistent hashing, !consistency check, !一致性检查, !最终一致性, !一致性哈希
   corrupt: corrupt, corruption, bit flip, bitflip, bit rot, bitrot, flip, bad sector, bad block, damage, garble, 损坏, 翻转, 坏块, 写坏, checksum, crc, 坏道, 校验
   cpu: cpu, throttle, noisy neighbour, noisy neighbor, 处理器
   crash: crash, die, dies, died, dying, dead, down, kill, sigkill, fail, failure, offline, lose, lost, gone, 挂, 宕, 崩, 死, 杀, 故障, 下线, 掉线, 没了, 坏, panic, segfault, terminate, shut down, goes away, broke, broken, 关机, 停机, 停了, 停掉, !slow down, !slows us down, !step down, !scale down, !lose data, !lose any, !lose write, !lose acknowledged, !lose committed, !data lost, !data be lost, !data is lost, !writes lost, !writes be lost, !fail over, !requests fail, !calls fail, !writes fail, !故障切换, !故障转移, !挂起, !挂载, !卡死, !假死
   cut: cut, severed, down, drop, break, broke, broken, fail, lost, lose, outage, goes dark, 断, 不通, 挂, 故障, !断电, !不断
   data: data, write, record, update, commit, transaction, anything, key, message, 数据, 写, 提交, 记录
+  definition: what is, what s, what does, define, definition, explain, model, 什么是, 是什么, 什么叫, 意思, 定义, 解释, 模型
+  delay: latency, 延迟, 时延, !disk latency, !fsync latency, !io latency, !network latency, !盘延迟, !网络延迟
   descriptors: file descriptor, open files, ulimit, emfile, fd, fds, 文件描述符, 句柄, too many connections, connection limit, 连接数
   disk: disk, drive, ssd, volume, storage, ebs, io, i o, file system, filesystem, 盘, 存储卷, 文件系统, hdd, nvme, pvc, raid, 存储设备
   durable: durable, durability, data safe, writes safe, rpo, 持久性, 数据安全, 数据可靠, 可靠性
   duration: how long, how fast, how quickly, how quick, how soon, how many seconds, how much, time, duration, downtime, outage, unavailable, speed, fast, seconds, 多久, 多长, 多快, 几秒, 多少秒, 时间, 耗时, 快, 中断, 不可用
   election: election, elect, new leader, 选举, 选主, 选出, 新主, 新 leader
   failover: failover, fail over, leader change, takeover, 故障切换, 故障转移, 主从切换, 主备切换, 切换
-  filler: a, an, the, this, that, it, its, s, t, i, we, my, our, you, me, us, there, is, are, be, been, was, were, get, got, do, does, did, have, has, can, could, will, would, may, might, ever, never, always, not, any, some, of, to, for, from, with, in, on, or, how, what, which, when does, when do, when can, when will, when is, when are, under, possible, possibly, chance, risk, way, really, actually, still, already, just, sometimes, usually, typical, expect, happen, take, last, cost, need, see, return, serve, give, guarantee, sure, test, check, tell, whether, store, database, db, system, cluster, client, user, value, result, data, write, acknowledged, acked, confirmed, committed, successful, condition, circumstance, case, situation, 会, 不, 吗, 呢, 么, 啊, 的, 了, 是, 否, 有, 没, 能, 可, 这, 个, 它, 我, 们, 在, 下, 要, 到, 被, 过, 得, 一次, 一定, 总, 需, 大概, 一般, 到底, 什么, 哪些, 情况, 场景, 什么时候, 怎么样, 如何, 风险, 保证, 存在, 出现, 发生, 存储, 数据库, 系统, 集群, 客户端, 数据, 值, 写入, 已经, 已, 确认, 提交, 成功, 返回, 请问
+  filler: a, an, the, this, that, it, its, s, t, i, we, my, our, you, me, us, there, is, are, be, been, was, were, get, got, do, does, did, have, has, can, could, will, would, may, might, ever, never, always, not, any, some, of, to, for, from, with, in, on, or, how, what, which, when does, when do, when can, when will, when is, when are, under, possible, possibly, chance, risk, way, really, actually, still, already, just, sometimes, usually, typical, expect, happen, take, last, cost, need, see, return, serve, give, guarantee, sure, test, check, tell, whether, store, database, db, system, cluster, client, user, value, result, data, write, acknowledged, acked, confirmed, committed, successful, condition, circumstance, case, situation, 会, 不, 吗, 呢, 么, 啊, 的, 了, 是, 否, 有, 没, 能, 可, 这, 个, 它, 我, 们, 在, 下, 要, 到, 被, 过, 得, 一次, 一定, 总, 需, 大概, 一般, 到底, 什么, 哪些, 情况, 场景, 什么时候, 怎么样, 如何, 风险, 保证, 满足, 存在, 出现, 发生, 存储, 数据库, 系统, 集群, 客户端, 数据, 值, 写入, 已经, 已, 确认, 提交, 成功, 返回, 请问
   first-start: first start, first boot, first startup, bootstrap, initialize, initialization, 首次启动, 第一次启动, 初始化
   flapping: flap, flaky, up and down, down and up, intermittent, comes and goes, 时断时, 闪断, 时好时坏, 断断续续, 抖动, keeps dropping, on and off, unstable, 时通时断, 不稳定, 一会断
   follower: follower, replica, secondary, standby, slave, 从节点, 从库, 备库, 备机, secondaries, backup node, non leader, 备节点, 从机, 从副本, 从服务器, 从实例, 跟随者, 备用节点, 个从, 台从, 从挂, 从宕
@@ -54,6 +57,7 @@ words:
   one-node: one node, one server, one machine, one member, one host, a node, a server, a machine, a member, 一台, 一个节点, 某个节点, 某台
   one-way: one way, asymmetric, one direction, unidirectional, but not receive, but cannot receive, but can t receive, but not send, but cannot send, but can t send, only send, only receive, inbound, outbound, incoming, outgoing, not the other way, not vice versa, 单向, 单通, 非对称, 只能发, 只能收, 能发不能收, 能收不能发, 收不到但, 单方向, 一个方向, 但收不到, 但发不出
   other-subject: upgrade, compaction, compact, defrag, migration, shard, paxos, 升级, 压缩, 迁移, 分片
+  outcome: take effect, took effect, taken effect, go through, gone through, went through, applied, committed, succeed, 生效, 成功, 写进
   packet-loss: packet loss, lossy, reorder, drops messages, message loss, 丢包, 乱序, 重复包, lose packets, drop packets, packets are lost, packets get lost, packets are dropped, packets get dropped, packet drop, dropped packets, duplicate packets, of packets, of the packets, out of order
   no-links: 互相都不通, 彼此都不通, 全都不通, 都连不上, no node can reach, none can reach, all links, every link, datacenter loses network, cluster loses network
   partial: but both, everything else, other links, all other connections, 但都能, 其他都通, 其他链路, 其余链路, 互相不通
@@ -75,6 +79,7 @@ words:
   site: site, datacenter, datacentre, data center, data centre, dc, dcs, zone, az, azs, region, rack, office, building, cities, 机房, 数据中心, 可用区, 站点, 地域, 机架, 两地, 城市
   slow: slow, sluggish, latency, degraded, 慢, 延迟, iops, takes seconds
   snapshot: snapshot, checkpoint, 快照
+  split-brain: split brain, 脑裂
   stale: stale, old, outdated, lag, behind, up to date, fresh, 旧, 过期, 落后, 最新, 脏, out of date, behind, 陈旧, 过时, 老数据
   timeout: timed out, time out, timeout, 超时
   torn: torn, partial write, half written, partially written, 写了一半, 写到一半, 撕裂
@@ -92,6 +97,13 @@ faults: [backup, clock, clone, corrupt, cpu, crash, cut, descriptors, flapping, 
   power, read-only, remove, replace, restart, slow, torn, truncated, wipe]
 # In a clause that asks, as in "does the leader hang if a follower dies", these are no fault.
 effects: [hanging, pause, slow]
+# What clients may see after any fault. A cue that needs one of these gives way to the cue of a fault that the
+# question names: "does a pause cause stale reads" is about the pause.
+symptoms: [read, stale, timeout, delay, split-brain]
+# A property gives way to a named fault too: "is it linearizable if the leader is paused" is about the pause.
+properties: [correct]
+# These words for faults outweigh no symptom, because they also describe calls, as in "the read failed".
+ambiguous: fail, failure, lose, lost, gone, drop, break, broke, broken, hang, hung, stuck, 没了, 坏, 卡住, 卡死, !leader fail, !leader failure, !leader hang, !hung leader, !primary fail, !primary hang, !node fail, !node failure, !node hang, !network fail, !leader 卡住, !leader 卡死, !节点卡住, !节点卡死
 # In "not full but slow", the fault between a negation and a contrast does not count.
 negations: [not, isn t, doesn t, 不是, 没, 没有]
 contrasts: [but, just, only, 而是, 只是, 但]
@@ -106,7 +118,9 @@ broad:
   - [lost-writes, durable]
   - [stale-reads, read, stale]
   - [stale-reads, read, fresh]
+  - [stale-reads, read, correct]
   - [stale-reads, stale, data]
+  - [linearizable, correct, no definition]
   - [failover-time, failover, duration]
   - [failover-time, election, duration]
   - [failover-time, rto]
@@ -176,12 +190,20 @@ cues:
   - [partial-three-node-chain, link, no site, no client, no all-followers]
   - [partial-three-node-chain, partition, partial]
   - [retry-duplicate, retry]
+  # Whether a write took effect after its timeout is the same question after any fault.
+  - [ghost-write, write, timeout, outcome, partition]
+  - [ghost-write, write, timeout, outcome, pause]
+  - [ghost-write, write, timeout, outcome, crash]
+  - [ghost-write, write, timeout, pause, follower-hit]
   - [ghost-write, write, timeout]
   - [big-value, large, value]
   - [read-local-deposed-leader, read, leader-hit, partition]
+  - [read-local-deposed-leader, read, leader-hit, network, cut]
+  - [read-lagging-follower, read, follower, partition]
+  - [read-lagging-follower, read, follower, network, cut]
+  - [read-local-deposed-leader, read, partition]
   - [read-lagging-follower, read, follower, no leader-hit]
   - [read-local-deposed-leader, read, stale, leader]
-  - [read-local-deposed-leader, read, partition]
   - [reads-after-restart, read, restart]
   - [read-lagging-follower, read, stale]
   - [minority-leader-writes, partition, all-followers]

@@ -24,6 +24,17 @@ fn a_result_is_a_sentence_in_the_language_of_the_question() {
     assert!(!done.stdout.contains("Proof"), "{done}");
 }
 
+#[test]
+fn a_row_states_the_measured_outage() {
+    let place = Place::new();
+    let mut command = raftcheck(&["ask", "majority-down", "--cell", "writes-of-3-with-leader"]);
+    let done = finish(command.args(["--lang", "en", "--out"]).arg(place.out()))
+        .exits(0)
+        .prints("No write succeeds for ")
+        .prints("the longest gap is ");
+    assert!(!done.stdout.contains("for at least"), "{done}");
+}
+
 fn first_row(done: &Done) -> Value {
     let document: Value = serde_json::from_str(&done.stdout).expect("one JSON document");
     document["questions"][0]["measured"]["rows"][0].clone()

@@ -26,6 +26,12 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) faults: Vec<String>,
     /// The meanings in `faults` that may also be the effect of a fault, as in "does it hang".
     pub(in crate::catalogue) effects: Vec<String>,
+    /// The meanings that say what clients see, such as a stale read.
+    pub(in crate::catalogue) symptoms: Vec<String>,
+    /// The meanings that name a guarantee. They count as symptoms.
+    pub(in crate::catalogue) properties: Vec<String>,
+    /// The phrases for faults that may also describe a call, written as in `words`. They outweigh no symptom.
+    ambiguous: String,
     /// A fault does not count if one of these phrases stands right before it, and one of `contrasts` follows.
     pub(in crate::catalogue) negations: Vec<String>,
     pub(in crate::catalogue) contrasts: Vec<String>,
@@ -46,17 +52,22 @@ pub(super) struct Mention<'c> {
     pub(super) place: Range<usize>,
 }
 
+/// The reading of a question in which a fault outweighs a symptom.
+#[derive(Debug)]
+pub(super) struct NamedFault<'c> {
+    /// The scenario that injects the fault.
+    pub(super) scenario: &'c str,
+    /// The question without the words of the symptom.
+    pub(super) text: String,
+}
+
 impl Cues {
     /// All phrases that these words contain, by position.
     pub(super) fn mentions(&self, words: &[String]) -> Vec<Mention<'_>> {
         let text: Vec<&str> = words.iter().map(|word| stem(word)).collect();
         let mut mentions = Vec::new();
         for (meaning, phrases) in &self.words {
-            let (exceptions, phrases): (Vec<&str>, Vec<&str>) =
-                phrases.split(',').partition(|phrase| phrase.trim_start().starts_with('!'));
-            let excepted: Vec<_> = exceptions.iter().flat_map(|phrase| places(phrase, &text)).collect();
-            let found = phrases.iter().flat_map(|phrase| places(phrase, &text));
-            let found = found.filter(|place| !excepted.iter().any(|outer| is_within(place, outer)));
+            let found = places_of_any(phrases, &text).into_iter();
             mentions.extend(found.map(|place| Mention { meaning, place }));
         }
         mentions.retain(|mention| !self.is_denied(mention, &text));
@@ -79,8 +90,51 @@ impl Cues {
 
     /// The scenario of the first cue that fits these meanings.
     pub(super) fn scenario(&self, meanings: &[&str]) -> Option<&str> {
-        let mut cues = self.cues.iter().filter_map(|cue| cue.split_first());
-        cues.find(|(_, wanted)| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str())
+        self.first_cue(|wanted| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str())
+    }
+
+    /// The scenario and the meanings of the first cue whose meanings pass the test.
+    fn first_cue(&self, test: impl Fn(&[String]) -> bool) -> Option<(&String, &[String])> {
+        self.cues.iter().filter_map(|cue| cue.split_first()).find(|(_, wanted)| test(wanted))
+    }
+
+    /// The fault that a question names, if its symptom would lead to another question.
+    /// `role` is `leader-hit` or `follower-hit`.
+    pub(super) fn named_fault(
+        &self,
+        words: &[String],
+        mentions: &[Mention<'_>],
+        role: Option<&str>,
+    ) -> Option<NamedFault<'_>> {
+        let is_in = |list: &[String], meaning: &str| list.iter().any(|name| name == meaning);
+        let is_property = |one: &Mention<'_>| is_in(&self.properties, one.meaning);
+        let is_symptom = |place: &Range<usize>| {
+            let mut around = mentions.iter().filter(|one| is_within(place, &one.place));
+            around.any(|one| is_in(&self.symptoms, one.meaning) || is_property(one))
+        };
+        let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
+        let ambiguous = places_of_any(&self.ambiguous, &stems);
+        let others: Vec<&Mention<'_>> = mentions.iter().filter(|one| !is_symptom(&one.place)).collect();
+        let has_named_fault = |wanted: &[String]| {
+            let mut faults = others.iter().filter(|one| is_in(&self.faults, one.meaning));
+            faults.any(|fault| is_in(wanted, fault.meaning) && !ambiguous.contains(&fault.place))
+        };
+        let all: Vec<&str> = mentions.iter().map(|one| one.meaning).chain(role).collect();
+        // "Can a crash cause stale reads" is about a node, although it mentions none.
+        let rest: Vec<&str> = others.iter().map(|one| one.meaning).chain(role).chain(["node"]).collect();
+        let (_, first) = self.first_cue(|wanted| fits(wanted, &all))?;
+        let is_misled = match fits(first, &rest) {
+            // The cue is right, but the words of a property would rank its definition above the scenario.
+            true => has_named_fault(first) && mentions.iter().any(is_property),
+            false => !has_named_fault(first),
+        };
+        if !is_misled {
+            return None;
+        }
+        let (scenario, _) = self.first_cue(|wanted| fits(wanted, &rest) && has_named_fault(wanted))?;
+        let kept = (0..words.len()).filter(|&at| !is_symptom(&(at..at + 1)));
+        let text = kept.map(|at| words[at].as_str()).collect::<Vec<_>>().join(" ");
+        Some(NamedFault { scenario, text })
     }
 
     /// The broad question that a text asks. A text that says more than that, such as a fault or a role, asks none.
@@ -108,6 +162,15 @@ fn fits(wanted: &[String], meanings: &[&str]) -> bool {
         Some(unwanted) => !meanings.contains(&unwanted),
         None => meanings.contains(&wanted.as_str()),
     })
+}
+
+/// Where the phrases of a list stand among the stems of a text, except within a phrase that begins with `!`.
+fn places_of_any(phrases: &str, text: &[&str]) -> Vec<Range<usize>> {
+    let (exceptions, phrases): (Vec<&str>, Vec<&str>) =
+        phrases.split(',').partition(|phrase| phrase.trim_start().starts_with('!'));
+    let excepted: Vec<_> = exceptions.iter().flat_map(|phrase| places(phrase, text)).collect();
+    let found = phrases.iter().flat_map(|phrase| places(phrase, text));
+    found.filter(|place| !excepted.iter().any(|outer| is_within(place, outer))).collect()
 }
 
 /// Where a phrase stands among the stems of a text.

@@ -99,8 +99,11 @@ impl<'a> StoreCatalogue<'a> {
 impl Matcher for StoreCatalogue<'_> {
     fn rank(&self, text: &str) -> Ranking {
         let wording = self.index.wording(text);
-        let mut ranking = rank(text);
-        let cued = self.index.cues.scenario(&wording.meanings).and_then(Heading::of);
+        let (mut ranking, scenario) = match &wording.named_fault {
+            Some(fault) => (rank(&fault.text), Some(fault.scenario)),
+            None => (rank(text), self.index.cues.scenario(&wording.meanings)),
+        };
+        let cued = scenario.and_then(Heading::of);
         if let Some(cued) = cued {
             self.follow_cue(&mut ranking, cued);
         }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use suite::scenario::{Hits, TargetRole};
 
 use super::affected::{Affected, affected_nodes};
-use super::cues::{Cues, Mention};
+use super::cues::{Cues, Mention, NamedFault};
 use super::share::count;
 use super::terms::words;
 
@@ -26,6 +26,8 @@ const GAP_MAX: usize = 4;
 pub struct Wording<'c> {
     /// With `leader-hit` or `follower-hit` for the role.
     pub(super) meanings: Vec<&'c str>,
+    /// The fault that the question names, if its symptom would lead to another question.
+    pub(super) named_fault: Option<NamedFault<'c>>,
     /// The role of the node that the fault hits.
     pub role: Option<TargetRole>,
     pub affected: Option<Affected>,
@@ -68,11 +70,13 @@ impl<'c> Wording<'c> {
         if role == Some(TargetRole::Follower) && meanings.contains(&"all-followers") {
             affected = Some(Affected::Survivors { nodes: 1, of: size(told) });
         }
-        meanings.extend(role.map(|role| match role {
+        let hit = role.map(|role| match role {
             TargetRole::Leader => "leader-hit",
             TargetRole::Follower => "follower-hit",
-        }));
-        Self { meanings, role, affected }
+        });
+        meanings.extend(hit);
+        let named_fault = cues.named_fault(&clauses.words, &mentions, hit);
+        Self { meanings, named_fault, role, affected }
     }
 
     /// How many nodes are hit, if the store has this many and the text tells no other size. A role alone is one node.

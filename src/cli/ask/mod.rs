@@ -6,12 +6,15 @@
 mod browse;
 pub(super) mod cells;
 pub(super) mod choose;
+pub(super) mod figures;
 mod json;
 mod measured;
 mod pick;
 mod scope;
 pub(super) mod sentence;
-pub(super) mod show;
+mod show;
+pub(super) mod sources;
+mod store_file;
 mod verdict;
 
 use std::path::PathBuf;
@@ -112,13 +115,18 @@ impl Args {
     fn command(&self, what: &str) -> String {
         let mut command = format!("raftcheck ask {what}");
         command.extend(self.store.iter().map(|store| format!(" --store {}", shell::path(store))));
-        command.extend(self.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
-        command.extend(self.nodes.map(|nodes| format!(" --nodes {nodes}")));
+        command.push_str(&self.cluster_options());
         command.extend(
             self.outage_limit
                 .map(|limit| format!(" --outage-limit {}", answers::profile::limit::text(limit))),
         );
         command
+    }
+
+    /// The `--set` and `--nodes` options, each with a leading space.
+    fn cluster_options(&self) -> String {
+        let sets = self.set.iter().map(|set| format!(" --set {}", shell::quote(set)));
+        sets.chain(self.nodes.map(|nodes| format!(" --nodes {nodes}"))).collect()
     }
 
     /// Settings or a size without `--store` are those of the bundled node, as a black box.
@@ -128,6 +136,7 @@ impl Args {
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let args = &store_file::take_from_query(args)?;
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
     if args.names_store() {
         return measured::main(args, language);

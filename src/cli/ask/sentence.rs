@@ -6,6 +6,8 @@ use suite::{
     Behaviour, Claim, ClaimedEvent, Degrades, Expect, Factor, Language, Liveness, ProgressKind, Suite, When,
 };
 
+use super::figures::Figures;
+
 /// The damage that a violated check means. The order is that of importance to a user of the store.
 const DAMAGE: &[(&str, &str, &str)] = &[
     ("lost-commits", "已确认的写丢了", "An acknowledged write is gone"),
@@ -75,15 +77,17 @@ pub(super) fn telling<'a>(violated: &[&str]) -> impl Iterator<Item = &'a (&'a st
 }
 
 /// What a cell has shown, if it came out as expected. `situation` describes another cell by its name.
+/// A claim is stated with its measured figure if `figures` has one, and otherwise with its bound.
 pub(in crate::cli) fn outcome(
     suite: &Suite,
     violated: &[&str],
+    figures: Figures,
     situation: &dyn Fn(&str) -> String,
     language: Language,
 ) -> String {
     let mut sentences: Vec<String> = match &suite.expect {
         Expect::Safe => vec![language.pick("没有发现错误", "No error was found").to_owned()],
-        Expect::Shows(claims) => shown(suite, claims, situation, language),
+        Expect::Shows(claims) => shown(suite, claims, figures, situation, language),
         Expect::Violates(_) => {
             telling(violated).map(|(_, zh, en)| language.pick(zh, en).to_owned()).collect()
         }
@@ -110,18 +114,25 @@ pub(in crate::cli) fn sentence(text: &str, language: Language) -> String {
 fn shown(
     suite: &Suite,
     claims: &[Claim],
+    figures: Figures,
     situation: &dyn Fn(&str) -> String,
     language: Language,
 ) -> Vec<String> {
     let mut told: Vec<(Option<usize>, String)> = claims
         .iter()
         .map(|claim| match claim {
-            Claim::Live(claim) => (begin(suite, claim.part.after.as_deref()), live(claim, language)),
-            Claim::Stalls(claim) => (begin(suite, claim.part.after.as_deref()), stalls(claim, language)),
+            Claim::Live(claim) => {
+                (begin(suite, claim.part.after.as_deref()), live(claim, figures.wait_ns, language))
+            }
+            Claim::Stalls(claim) => {
+                (begin(suite, claim.part.after.as_deref()), stalls(claim, figures.outage_ns, language))
+            }
             Claim::Behaviour(claim) => {
                 (begin(suite, claim.part.after.as_deref()), behaviour(claim, language))
             }
-            Claim::Degrades(claim) => (None, degrades(claim, &situation(&claim.control), language)),
+            Claim::Degrades(claim) => {
+                (None, degrades(claim, figures.factor, &situation(&claim.control), language))
+            }
         })
         .collect();
     told.sort_by_key(|(line, _)| *line);
@@ -144,35 +155,48 @@ fn begin(suite: &Suite, label: Option<&str>) -> Option<usize> {
 /// "1.2 s", "350 毫秒".
 fn time(ns: u64, language: Language) -> String {
     match ns {
+        0 => language.pick("不到 1 毫秒", "less than 1 ms").to_owned(),
         ..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, language.pick("毫秒", "ms")),
         _ => format!("{} {}", ns as f64 / 1e9, language.pick("秒", "s")),
     }
 }
 
-fn live(claim: &Liveness, language: Language) -> String {
-    let text = match claim.of {
-        ProgressKind::Writes => {
+fn live(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> String {
+    let text = match (claim.of, measured_ns) {
+        (ProgressKind::Writes, None) => {
             language.pick("写入能够成功，中断不超过 {}", "writes succeed, with no gap of more than {}")
         }
-        ProgressKind::Reads => {
+        (ProgressKind::Writes, Some(_)) => {
+            language.pick("写入能够成功，最长中断 {}", "writes succeed, and the longest gap is {}")
+        }
+        (ProgressKind::Reads, None) => {
             language.pick("读能得到回答，中断不超过 {}", "reads get answers, with no gap of more than {}")
         }
-        ProgressKind::Elections => language.pick("{}之内选出了 leader", "a leader is elected within {}"),
+        (ProgressKind::Reads, Some(_)) => {
+            language.pick("读能得到回答，最长中断 {}", "reads get answers, and the longest gap is {}")
+        }
+        (ProgressKind::Elections, None) => {
+            language.pick("{}之内选出了 leader", "a leader is elected within {}")
+        }
+        (ProgressKind::Elections, Some(_)) => {
+            language.pick("{}之后选出了 leader", "a leader is elected after {}")
+        }
     };
-    text.replace("{}", &time(claim.bound_ns, language))
+    // Chinese has a space before a digit, but not before a word.
+    text.replace("{}", &time(measured_ns.unwrap_or(claim.bound_ns), language)).replace(" 不到", "不到")
 }
 
-fn stalls(claim: &Liveness, language: Language) -> String {
+fn stalls(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> String {
     let text = match claim.of {
-        ProgressKind::Writes => language.pick("至少 {}没有写入成功", "no write succeeds for at least {}"),
-        ProgressKind::Reads => {
-            language.pick("至少 {}没有读得到回答", "no read gets an answer for at least {}")
-        }
-        ProgressKind::Elections => {
-            language.pick("至少 {}选不出 leader", "no leader is elected for at least {}")
-        }
+        ProgressKind::Writes => language.pick("{}没有写入成功", "no write succeeds for {}"),
+        ProgressKind::Reads => language.pick("{}没有读得到回答", "no read gets an answer for {}"),
+        ProgressKind::Elections => language.pick("{}选不出 leader", "no leader is elected for {}"),
     };
-    text.replace("{}", &time(claim.bound_ns, language))
+    let (opening, ns) = match measured_ns {
+        Some(ns) => (language.pick("连续 ", ""), ns),
+        None => (language.pick("至少 ", "at least "), claim.bound_ns),
+    };
+    text.replace("{}", &format!("{opening}{}", time(ns, language)))
 }
 
 fn behaviour(claim: &Behaviour, language: Language) -> String {
@@ -211,7 +235,7 @@ fn behaviour(claim: &Behaviour, language: Language) -> String {
     }
 }
 
-fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
+fn degrades(claim: &Degrades, measured: Option<f64>, control: &str, language: Language) -> String {
     let name = format!("{}.{}", claim.measure, claim.aggregate);
     let known = MEASURES.iter().find(|(known, ..)| *known == name);
     let what = known.map_or(name.as_str(), |(_, zh, en)| language.pick(zh, en));
@@ -219,12 +243,15 @@ fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
         Factor::AtLeast(factor) => (factor, true),
         Factor::AtMost(factor) => (factor, false),
     };
+    let factor = measured.unwrap_or(factor);
     // Less throughput is worse, and more of anything else.
     let is_rate = claim.measure == "throughput";
-    let bound = if is_floor == is_rate {
-        language.pick("至多", "at most")
+    let bound = if measured.is_some() {
+        ""
+    } else if is_floor == is_rate {
+        language.pick("至多", "at most ")
     } else {
-        language.pick("至少", "at least")
+        language.pick("至少", "at least ")
     };
     let (size, unit) = match is_rate {
         true => ((100.0 / factor).round(), language.pick("%", " % of")),
@@ -233,9 +260,9 @@ fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
     match (language, &claim.node) {
         (Language::Zh, None) => format!("{what}{bound}是“{control}”时的 {size}{unit}"),
         (Language::Zh, Some(node)) => format!("节点 {node} 的{what}{bound}是“{control}”时的 {size}{unit}"),
-        (Language::En, None) => format!("{what} is {bound} {size}{unit} that with \"{control}\""),
+        (Language::En, None) => format!("{what} is {bound}{size}{unit} that with \"{control}\""),
         (Language::En, Some(node)) => {
-            format!("{what} of node {node} is {bound} {size}{unit} that with \"{control}\"")
+            format!("{what} of node {node} is {bound}{size}{unit} that with \"{control}\"")
         }
     }
 }
@@ -255,11 +282,16 @@ mod tests {
         };
         let slower = claim("throughput", "mean", Factor::AtLeast(4.0));
         assert_eq!(
-            degrades(&slower, "batches", Language::En),
+            degrades(&slower, None, "batches", Language::En),
             "the throughput is at most 25 % of that with \"batches\""
         );
         let later = claim("latency", "max", Factor::AtLeast(1.5));
-        assert_eq!(degrades(&later, "批量", Language::Zh), "最大延迟至少是“批量”时的 1.5 倍");
+        assert_eq!(degrades(&later, None, "批量", Language::Zh), "最大延迟至少是“批量”时的 1.5 倍");
+        assert_eq!(degrades(&later, Some(4.07), "批量", Language::Zh), "最大延迟是“批量”时的 4.07 倍");
+        assert_eq!(
+            degrades(&slower, Some(5.0), "batches", Language::En),
+            "the throughput is 20 % of that with \"batches\""
+        );
     }
 
     #[test]

@@ -9,6 +9,7 @@ use checker::verdict::counted;
 use report::{Style, terminal};
 use suite::{Bilingual, Language};
 
+use super::sources;
 use crate::catalogue::results::Results;
 use crate::catalogue::{
     Catalogue, CatalogueEntry, GROUPS, Heading, Runs, Share, group_title, is_chinese, share_of,
@@ -157,30 +158,16 @@ pub(super) fn pages(folder: &Path, language: Language) -> String {
     format!("\n{opening}raftcheck report {}\n", util::shell::path(folder))
 }
 
-/// The sources of an answer, on one line. Chinese has its own names for the two texts of Raft; other titles stay.
-pub(in crate::cli) fn sources(sources: &[String], language: Language) -> String {
-    let chinese = |source: &String| {
-        let named =
-            [("paper ", "Raft 论文 "), ("thesis ", "Raft 博士论文 ")].into_iter().find_map(|(en, zh)| {
-                Some(format!(
-                    "{zh}{}",
-                    source.strip_prefix(en)?.replace(" and ", "、").replace("figure ", "图 ")
-                ))
-            });
-        named.unwrap_or_else(|| source.clone())
-    };
-    match language {
-        Language::Zh => format!("来源：{}", sources.iter().map(chinese).collect::<Vec<_>>().join("；")),
-        Language::En => format!("Sources: {}", sources.join("; ")),
-    }
-}
-
 /// Why it is so, and where to read about it.
 pub(super) fn why(runs: &Runs, language: Language) -> String {
     let Some(question) = &runs.suite.question else { return String::new() };
     let mut text = prose(question.why.text(language));
     if !question.sources.is_empty() {
-        let _ = writeln!(text, "{}", style().faint(&sources(&question.sources, language)));
+        let _ = writeln!(text, "{}", style().faint(&sources::line(&question.sources, language)));
+    }
+    for (title, url) in sources::links(&question.sources, language) {
+        let link = format!("{title}{}{url}", language.pick("：", ": "));
+        let _ = writeln!(text, "{}", style().faint(&link));
     }
     text + "\n"
 }

@@ -14,6 +14,7 @@ use suite::{Language, Suite};
 use util::exit::Exit;
 
 use super::cells::FinishedCell;
+use super::figures::Figures;
 use super::sentence::{Mark, outcome, sentence, telling};
 
 const INDENT: &str = "          ";
@@ -64,7 +65,7 @@ pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, lan
         });
         let _ = writeln!(text, "  {}  {}", mark(suite, Style::Plain, language), cell.unwrap_or_default());
         if !suite.expect.claims().is_empty() {
-            let _ = writeln!(text, "{INDENT}{}", outcome(suite, &[], situation, language));
+            let _ = writeln!(text, "{INDENT}{}", outcome(suite, &[], Figures::default(), situation, language));
         }
     }
     text
@@ -86,7 +87,11 @@ fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: 
     let checks = cell.run.iter().flat_map(|run| &run.checks);
     let violated: Vec<&str> =
         checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
-    let mut lines = vec![outcome(cell.suite, &violated, situation, language)];
+    let figures = cell.run.map(|run| Figures::of(cell.suite.expect.claims(), run)).unwrap_or_default();
+    let mut lines = vec![outcome(cell.suite, &violated, figures, situation, language)];
+    if cell.result.runs > 1 && figures != Figures::default() {
+        lines.push(language.pick("这些数字来自第一次运行。", "These figures are from the first run.").to_owned());
+    }
     lines.extend(telling(&violated).filter_map(|(name, ..)| proof(cell.run?, name, language)));
     lines
 }

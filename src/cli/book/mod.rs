@@ -201,6 +201,16 @@ mod tests {
     }
 
     #[test]
+    fn a_page_links_the_paper_and_the_thesis_once() {
+        let pages = pages(Catalogue::get().unwrap(), &Results::default());
+        for name in ["en/group-a.md", "zh/group-a.md"] {
+            for link in ["(https://raft.github.io/raft.pdf)", "(https://github.com/ongardie/dissertation)"] {
+                assert_eq!(pages[name].matches(link).count(), 1, "{name}: {link}");
+            }
+        }
+    }
+
+    #[test]
     fn pages_name_every_entry_and_every_number() {
         let catalogue = Catalogue::get().unwrap();
         let pages = pages(catalogue, &Results::default());

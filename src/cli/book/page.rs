@@ -8,8 +8,9 @@ use suite::{Expect, Language, Suite};
 
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
+use crate::cli::ask::figures::Figures;
 use crate::cli::ask::sentence::{Mark, outcome, sentence};
-use crate::cli::ask::show::sources;
+use crate::cli::ask::sources;
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
@@ -111,6 +112,7 @@ pub(super) fn group(
     // Only the index by number leads to a note.
     entries.sort_by_key(|entry| entry.is_note());
     let mut text = format!("{GENERATED}# {letter}. {}\n\n", group_title(letter, language));
+    text.push_str(&cited_texts(&entries, language));
     for entry in entries.iter().filter(|entry| !entry.is_note()) {
         let _ = writeln!(text, "- [{id}](#{id}) {}", line(entry.question.text(language)), id = entry.id);
     }
@@ -119,6 +121,19 @@ pub(super) fn group(
         text.push_str(&one(catalogue, entry, results.entries.get(&entry.id), language));
     }
     Some(text)
+}
+
+/// A paragraph with a link to each text on Raft that these entries cite. It is empty if they cite none.
+fn cited_texts(entries: &[&CatalogueEntry], language: Language) -> String {
+    let questions = entries.iter().filter_map(|entry| entry.runs()?.suite.question.as_ref());
+    let cited: Vec<String> = questions.flat_map(|question| question.sources.iter().cloned()).collect();
+    let links: Vec<String> =
+        sources::links(&cited, language).iter().map(|(title, url)| format!("[{title}]({url})")).collect();
+    match language {
+        _ if links.is_empty() => String::new(),
+        Language::Zh => format!("本页的回答引用了 {}的章节。\n\n", links.join("和 ")),
+        Language::En => format!("These answers cite sections of the {}.\n\n", links.join(" and the ")),
+    }
 }
 
 fn line(text: &str) -> String {
@@ -183,7 +198,7 @@ fn answered(
     if let Some(question) = question {
         let _ = writeln!(text, "{}\n", question.why.text(language).trim_end());
         if !question.sources.is_empty() {
-            let _ = writeln!(text, "{}\n", sources(&question.sources, language));
+            let _ = writeln!(text, "{}\n", sources::line(&question.sources, language));
         }
     }
     let _ = writeln!(text, "`raftcheck ask {}`", entry.id);
@@ -240,7 +255,8 @@ fn result(
     let violated: Vec<&str> =
         expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
     let mark = sentence(&format!("**{}**", Mark::of(&suite.expect).word(language)), language);
-    format!("{mark}{}{}", language.pick("", " "), outcome(suite, &violated, situation, language))
+    let shown = outcome(suite, &violated, Figures::default(), situation, language);
+    format!("{mark}{}{shown}", language.pick("", " "))
 }
 
 fn evidence(cell: &CellResult) -> String {

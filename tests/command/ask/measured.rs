@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::support::minimal_store::ask;
-use crate::support::{Place, finish};
+use crate::support::{Place, finish, raftcheck};
 
 #[test]
 fn a_minimal_file_can_be_asked_most_questions_and_the_others_name_their_key() {
@@ -54,4 +54,32 @@ fn only_what_the_store_can_run_is_offered() {
         finish(&mut ask(&place, &["--browse", "change", "service"])).exits(0).prints("rolling-restart");
     assert!(!menu.stdout.contains("add-empty-server") && !menu.stdout.contains("prevote"), "{menu}");
     assert!(!place.out().exists(), "nothing was run");
+}
+
+#[test]
+fn a_question_on_linearizability_plans_runs_and_names_the_hunt() {
+    let place = Place::new();
+    finish(&mut ask(&place, &["is my store linearizable", "--dry-run"]))
+        .exits(0)
+        .prints("read-lagging-follower/follower")
+        .prints("restart-all-recovers/all")
+        .prints("raftcheck hunt ");
+}
+
+#[test]
+fn a_store_file_in_the_question_is_the_store() {
+    let place = Place::new();
+    // This also writes minimal.yaml.
+    finish(&mut ask(&place, &["--list"])).exits(0);
+    place.write("other.yml", "colour: blue\n");
+    let plan =
+        |words: &[&str]| finish(raftcheck(&["ask", "--dry-run"]).args(words).current_dir(place.path()));
+    let question = "what if all nodes lose power";
+    let wanted = plan(&["--store", "minimal.yaml", question]).exits(0).stdout;
+    assert_eq!(plan(&["minimal.yaml", question]).exits(0).stdout, wanted);
+    assert_eq!(plan(&[question, "minimal.yaml"]).exits(0).stdout, wanted);
+    plan(&["missing.yaml", question]).exits(64).complains("does not exist").complains("--store");
+    plan(&["other.yml", question]).exits(64).complains("is not a valid store file").complains("--store");
+    plan(&["minimal.yaml", question, "--store", "etcd-gateway"]).exits(64).complains("several stores");
+    plan(&["majority-down.yaml"]).exits(0).prints("raftcheck ask majority-down\n");
 }

@@ -131,3 +131,12 @@ fn all_questions_can_be_planned() {
     // Nothing is run; every suite of the catalogue is read.
     finish(&mut raftcheck(&["ask", "--all", "--dry-run", "--lang", "en"])).exits(0);
 }
+
+#[test]
+fn a_dry_run_links_the_paper_and_states_the_bounds_of_the_suite() {
+    finish(&mut raftcheck(&["ask", "majority-down", "--dry-run", "--lang", "en"]))
+        .exits(0)
+        .prints("Sources: Raft paper 5.2")
+        .prints("https://raft.github.io/raft.pdf")
+        .prints("No write succeeds for at least 350 ms");
+}

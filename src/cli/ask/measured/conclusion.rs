@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use answers::{Answer, Data, Outage, Verdict};
 use report::Style;
 use suite::Language;
+use util::shell;
 
 use super::Answered;
 use crate::catalogue::black_box::{BroadQuestion, Concern};
@@ -40,6 +41,19 @@ pub(super) fn list(questions: &[BroadQuestion], language: Language) -> String {
 }
 
 impl Answered {
+    /// A few fixed situations cannot show that a store is linearizable, so that answer points to the hunt.
+    pub(super) fn deeper_test(&self, args: &Args, language: Language) -> Option<String> {
+        if !matches!(self.question.broad.as_ref()?.concern, Concern::Linearizability) {
+            return None;
+        }
+        let opening = language.pick(
+            "更深入的测试是 hunt，它在随机组合的故障下查找违例：",
+            "The deeper test is a hunt, which tries random combinations of faults:",
+        );
+        let store: String = args.store.iter().map(|store| format!(" {}", shell::path(store))).collect();
+        Some(format!("\n{opening}\nraftcheck hunt{store}{}\n", args.cluster_options()))
+    }
+
     /// The answer of a broad question. There is none before a row has been run.
     pub(super) fn conclusion(&self, language: Language) -> Option<String> {
         let broad = self.question.broad.as_ref()?;
@@ -59,6 +73,7 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
     let (finding, decided) = match broad.concern {
         Concern::LostWrites => yes_or_no(&rows, &LOST_WRITES, language),
         Concern::StaleReads => yes_or_no(&rows, &STALE_READS, language),
+        Concern::Linearizability => yes_or_no(&rows, &NOT_LINEARIZABLE, language),
         Concern::FailoverTime => outages(&rows, language),
     };
     let (all, open) = (rows.len(), rows.len() - decided);
@@ -78,21 +93,46 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
 struct Harm {
     /// Whether a run has shown it. `None` if the run cannot tell.
     is_shown: fn(&Answer) -> Option<bool>,
+    /// The short answer to the question if the harm was seen, and if it was not.
+    if_seen: [&'static str; 2],
+    if_not_seen: [&'static str; 2],
     seen: [&'static str; 2],
     not_seen: [&'static str; 2],
 }
 
 const LOST_WRITES: Harm = Harm {
     is_shown: has_lost_writes,
+    if_seen: ["会", "Yes"],
+    if_not_seen: ["在这些运行中没有", "Not in these runs"],
     seen: ["丢失了已确认的写入", "acknowledged writes were lost"],
     not_seen: ["没有丢失已确认的写入", "no acknowledged write was lost"],
 };
 
 const STALE_READS: Harm = Harm {
     is_shown: has_stale_reads,
+    if_seen: ["会", "Yes"],
+    if_not_seen: ["在这些运行中没有", "Not in these runs"],
     seen: ["读到了旧数据", "reads were stale"],
     not_seen: ["没有读到旧数据", "no read was stale"],
 };
+
+const NOT_LINEARIZABLE: Harm = Harm {
+    is_shown: violates_linearizability,
+    if_seen: ["不是", "No"],
+    if_not_seen: ["这些运行没有发现反例", "These runs found no counterexample"],
+    seen: ["历史不满足线性一致性", "the history was not linearizable"],
+    not_seen: ["没有读到旧数据，也没有丢失已确认的写入", "no read was stale and no acknowledged write was lost"],
+};
+
+/// A lost write or a stale read is a violation. A run counts as clean only if it rules out both.
+fn violates_linearizability(answer: &Answer) -> Option<bool> {
+    let harms = [has_lost_writes(answer), has_stale_reads(answer)];
+    let mut violations = answer.violations.iter().chain(&answer.without_fault);
+    if harms.contains(&Some(true)) || violations.any(|violation| violation.check == "linearizable") {
+        return Some(true);
+    }
+    (!harms.contains(&None)).then_some(false)
+}
 
 fn has_lost_writes(answer: &Answer) -> Option<bool> {
     match answer.data? {
@@ -120,14 +160,15 @@ fn yes_or_no(rows: &[Evidence<'_>], harm: &Harm, language: Language) -> (String,
         rows.iter().filter(|row| result(row) == Some(wanted)).map(|row| row.when).collect()
     };
     let (harmed, spared) = (with(true), with(false));
+    let [zh, en] = if harmed.is_empty() { harm.if_not_seen } else { harm.if_seen };
     let finding = match (language, harmed.is_empty()) {
-        (Language::Zh, false) => format!("会：{}时，{}", harmed.join("、"), harm.seen[0]),
-        (Language::En, false) => format!("Yes: {} when {}", harm.seen[1], joined(&harmed, "and when")),
+        (Language::Zh, false) => format!("{zh}：{}时，{}", harmed.join("、"), harm.seen[0]),
+        (Language::En, false) => format!("{en}: {} when {}", harm.seen[1], joined(&harmed, "and when")),
         (Language::Zh, true) => {
-            format!("在这些运行中没有：{}时，{}，其他故障没有测试", spared.join("、"), harm.not_seen[0])
+            format!("{zh}：{}时，{}，其他故障没有测试", spared.join("、"), harm.not_seen[0])
         }
         (Language::En, true) => format!(
-            "Not in these runs: {} when {}, and other faults were not tested",
+            "{en}: {} when {}, and other faults were not tested",
             harm.not_seen[1],
             joined(&spared, "or when")
         ),

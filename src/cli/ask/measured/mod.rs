@@ -109,6 +109,9 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         outcome.add_to(&mut document, language);
         super::json::print(&document);
     }
+    for advice in outcome.questions.iter().filter_map(|one| one.deeper_test(args, language)) {
+        session.print(&advice);
+    }
     session.print(&unanswered);
     Ok(outcome.exit)
 }

@@ -70,3 +70,14 @@ fn the_wait_of_a_scenario_is_no_failover_time() {
          1 of the 3 situations gave no result."
     );
 }
+
+#[test]
+fn either_harm_refutes_linearizability_and_a_clean_row_must_rule_out_both() {
+    for data in [Data::Stale, Data::Lost] {
+        let text = concluded("linearizable", |answers| answers[0].data = Some(data));
+        assert_eq!(text, "No: the history was not linearizable when a follower was cut off.");
+    }
+    let text = concluded("linearizable", |answers| answers[0].numbers.as_mut().unwrap().stale_reads = None);
+    assert!(text.starts_with("These runs found no counterexample: "), "{text}");
+    assert!(text.ends_with("1 of the 9 situations gave no result."), "{text}");
+}

@@ -149,3 +149,52 @@ fn a_question_that_names_a_fault_is_not_broad() {
         assert_eq!(id(query), None, "{query}");
     }
 }
+
+#[test]
+fn a_named_fault_outweighs_its_symptom() {
+    let index = BlackBoxIndex::read().unwrap();
+    for (query, row) in [
+        ("does a long GC pause on the leader cause stale reads", "zombie-leader-resume/leader"),
+        ("can a frozen leader serve stale reads", "zombie-leader-resume/leader"),
+        ("leader 长时间 GC 停顿会导致脏读吗", "zombie-leader-resume/leader"),
+        ("do writes time out when the leader is paused", "zombie-leader-resume/leader"),
+        ("does a long GC pause on the leader cause split brain", "zombie-leader-resume/leader"),
+        ("is my store linearizable if the leader is paused", "zombie-leader-resume/leader"),
+        ("can I get stale reads if the leader crashes", "unavailability-during-election/leader"),
+        ("do writes time out when the leader is partitioned", "minority-leader-writes/leader"),
+        ("can a partition cause stale reads", "read-local-deposed-leader/leader"),
+        ("can a power failure cause stale reads", "power-loss-whole-rack/all"),
+        ("does a slow disk on a follower cause stale reads", "slow-disk-leader/follower"),
+        ("can clock skew cause stale reads", "lease-read-clock/leader"),
+        ("my write timed out, did it fail", "ghost-write/followers-paused"),
+    ] {
+        assert_eq!(reached(&index, query, None).2, [row], "{query}");
+    }
+}
+
+#[test]
+fn linearizability_is_decided_by_the_rows_on_stale_reads_and_lost_writes() {
+    let index = BlackBoxIndex::read().unwrap();
+    let rows = |query: &str| -> std::collections::BTreeSet<String> {
+        broad(&index, query).iter().flat_map(|question| &question.rows).map(Row::id).collect()
+    };
+    let both = &rows("stale-reads") | &rows("lost-writes");
+    for query in [
+        "is my store linearizable",
+        "is it strongly consistent?",
+        "is my database correct",
+        "我的存储满足线性一致性吗",
+        "这个数据库正确吗",
+    ] {
+        assert_eq!(rows(query), both, "{query}");
+    }
+    for query in [
+        "what is linearizability",
+        "什么是线性一致性",
+        "t-linearizability",
+        "is it eventually consistent",
+        "is it consistent after a power failure",
+    ] {
+        assert!(rows(query).is_empty(), "{query}");
+    }
+}
