@@ -5,31 +5,33 @@ outage-limit: 10s
 columns:
   - store: etcd-gateway
     product: etcd
-    configuration: &defaults { en: defaults, zh: 默认配置 }
-    show: [no corruption checks]
+    configuration: &basic { en: basic, zh: 基本配置 }
+    show: [no corruption checks, snapshot-count=100, strict-reconfig-check=false]
   - store: etcd-gateway
     product: etcd
     configuration: &safest { en: safest, zh: 最安全配置 }
     set: { initial-corrupt-check: true, corrupt-check-time: 5s }
-    show: [initial-corrupt-check, corrupt-check-time=5s]
+    show: [initial-corrupt-check, corrupt-check-time=5s, snapshot-count=100, strict-reconfig-check=false]
 
   - store: zookeeper
     product: ZooKeeper
-    configuration: *defaults
+    configuration: *basic
     set:
       program: &classes "PROGRAMS/zookeeper-3.9.6/root/usr/share/java/zookeeper-jute.jar:PROGRAMS/zookeeper-3.9.6/root/usr/share/java/zookeeper.jar:PROGRAMS/zookeeper-3.9.6/root/usr/share/java/slf4j-simple.jar"
       reads: local
-    show: [local reads, db.autocreate=true, tickTime=500]
+    show: [local reads, db.autocreate=true, tickTime=500 (not 2000), syncLimit=4, initLimit=20, snapCount=200,
+      snapshotSizeFactor=-1, reconfigEnabled, DNS cache 1 s]
   - store: zookeeper
     product: ZooKeeper
     configuration: *safest
     set: { program: *classes, reads: after-write, db-autocreate: false }
-    show: [a write before each read, db.autocreate=false, tickTime=500]
+    show: [a write before each read, db.autocreate=false, tickTime=500 (not 2000), syncLimit=4, initLimit=20,
+      snapCount=200, snapshotSizeFactor=-1, reconfigEnabled, DNS cache 1 s]
 
   # `nats kv add` makes a bucket that allows direct reads, and the client libraries then use them.
   - store: nats
     product: NATS
-    configuration: *defaults
+    configuration: { en: defaults, zh: 默认配置 }
     set: { reads: direct }
     show: ["sync_interval: 2m", direct reads]
   - store: nats
@@ -41,14 +43,17 @@ columns:
   # The append-only file is off by default. Whoever wants to keep data turns it on, and then gets `everysec`.
   - store: redis-sentinel
     product: Valkey
-    configuration: *defaults
+    configuration: *basic
     set: { program: valkey-server, appendfsync: everysec }
-    show: [appendonly yes, appendfsync everysec, no WAIT]
+    show: [appendonly yes, appendfsync everysec, no WAIT, down-after-milliseconds 1000 (not 30000),
+      failover-timeout 3000, repl-diskless-sync-delay 0, no periodic RDB, clients ignore Sentinel]
   - store: redis-sentinel
     product: Valkey
     configuration: *safest
     set: { program: valkey-server, appendfsync: always, wait-always: 1, min-replicas-to-write: 1, min-replicas-max-lag: 2 }
-    show: [appendonly yes, appendfsync always, WAIT 1, min-replicas-to-write 1]
+    show: [appendonly yes, appendfsync always, WAIT 1, min-replicas-to-write 1, min-replicas-max-lag 2,
+      down-after-milliseconds 1000 (not 30000), failover-timeout 3000, repl-diskless-sync-delay 0,
+      no periodic RDB, clients ignore Sentinel]
 
   # dqlite-demo cannot print its version.
   - store: dqlite

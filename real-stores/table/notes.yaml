@@ -24,9 +24,9 @@
 
 # etcd
 
-- { column: etcd, row: amnesia-majority, kind: documented,
+- { column: etcd, row: amnesia-majority, kind: documented, brief: split cluster,
     link: "https://etcd.io/docs/v3.5/op-guide/recovery/",
-    text: "The two empty members found a new cluster. etcd tolerates the permanent loss of only a minority." }
+    text: "The two empty members found a new, empty cluster, and only the third member keeps the earlier writes. So these stale reads are no replication lag. etcd tolerates the permanent loss of only a minority." }
 
 - { column: etcd, row: log-tail-truncated/worst-case, kind: documented,
     link: &old-member-link "https://etcd.io/docs/v2/admin_guide/",
@@ -38,25 +38,25 @@
 
 # ZooKeeper
 
-- { column: "ZooKeeper, defaults", row: cascading-gc-pauses, kind: documented,
+- { column: "ZooKeeper, basic", row: cascading-gc-pauses, kind: documented,
     link: &local-reads-link "https://zookeeper.apache.org/doc/current/zookeeperInternals.html",
     text: &local-reads "A server answers reads from its own state, so any lag makes them stale. No write was lost." }
-- { column: "ZooKeeper, defaults", row: zombie-leader-resume, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: flapping-link, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: message-loss-dup-reorder, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: partial-three-node-chain, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: read-lagging-follower, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: wan-deployment, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: correlated-failure-3-of-5, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: snapshot-corrupt, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: wal-bitflip-middle, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: lease-read-clock, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, defaults", row: snapshot-transfer-interrupted, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: zombie-leader-resume, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: flapping-link, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: message-loss-dup-reorder, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: partial-three-node-chain, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: read-lagging-follower, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: wan-deployment, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: correlated-failure-3-of-5, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: snapshot-corrupt, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: wal-bitflip-middle, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: lease-read-clock, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: snapshot-transfer-interrupted, kind: documented, link: *local-reads-link, text: *local-reads }
 
-- { column: "ZooKeeper, defaults", row: amnesia-majority, kind: documented,
+- { column: "ZooKeeper, basic", row: amnesia-majority, kind: documented, brief: diverged replicas,
     link: &empty-votes-link "https://zookeeper.apache.org/doc/current/zookeeperAdmin.html",
     text: &empty-votes "By default an empty server votes, and may help to elect a leader that lacks transactions. The guide offers `zookeeper.db.autocreate=false` against that." }
-- { column: "ZooKeeper, defaults", row: amnesia-one-of-three/worst-case, kind: documented, link: *empty-votes-link, text: *empty-votes }
+- { column: "ZooKeeper, basic", row: amnesia-one-of-three/worst-case, kind: documented, link: *empty-votes-link, text: *empty-votes }
 
 - { column: "ZooKeeper, safest", row: amnesia-majority, verdict: needs-operator, kind: remark,
     text: "This is the purpose of `db.autocreate=false`: the empty servers do not vote, so the cluster stops instead of losing data." }
@@ -114,13 +114,15 @@
 - { column: "NATS, defaults", row: fsync-eio/then-power-loss, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 - { column: "NATS, defaults", row: single-node-durability, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 
-- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: suspected-bug,
+- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: suspected-bug, brief: diverged replicas,
     link: "https://github.com/nats-io/nats-server/issues/7567",
     text: "The replicas still differed at the end of the run: only some had the last writes before the power failure. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
 
 - { column: "NATS, defaults", row: log-tail-truncated/worst-case, kind: outside-fault-model,
+    brief: diverged replicas,
     text: &diverged "The damaged node helps to elect a leader that lacks the latest writes. One replica keeps them, so the answer to a direct read depends on the replica." }
-- { column: "NATS, defaults", row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model, text: *diverged }
+- { column: "NATS, defaults", row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model,
+    brief: diverged replicas, text: *diverged }
 
 - { column: NATS, row: wal-bitflip-middle, kind: suspected-bug,
     link: "https://github.com/nats-io/nats-server/issues/7549",
@@ -140,42 +142,42 @@
 
 # Valkey
 
-- { column: "Valkey, defaults", row: unavailability-during-election, kind: documented,
+- { column: "Valkey, basic", row: unavailability-during-election, kind: documented,
     link: &async-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/replication.md",
     text: &async "Replication is asynchronous, so a replica is promoted without the writes that it had not received." }
-- { column: "Valkey, defaults", row: restart-all-recovers, kind: documented, link: *async-link, text: *async }
-- { column: "Valkey, defaults", row: memory-exhaustion, kind: documented, link: *async-link, text: *async }
-- { column: "Valkey, defaults", row: wal-torn-tail, kind: documented, link: *async-link, text: *async }
-- { column: "Valkey, defaults", row: ttl-lease-clock/failover, kind: documented, link: *async-link, text: *async }
+- { column: "Valkey, basic", row: restart-all-recovers, kind: documented, link: *async-link, text: *async }
+- { column: "Valkey, basic", row: memory-exhaustion, kind: documented, link: *async-link, text: *async }
+- { column: "Valkey, basic", row: wal-torn-tail, kind: documented, link: *async-link, text: *async }
+- { column: "Valkey, basic", row: ttl-lease-clock/failover, kind: documented, link: *async-link, text: *async }
 
-- { column: "Valkey, defaults", row: crash-loop, kind: documented,
+- { column: "Valkey, basic", row: crash-loop, kind: documented,
     link: &old-primary-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/sentinel.md#consistency-under-partitions",
     text: &old-primary "Sentinel promotes a replica. The old primary answers until Sentinel reconfigures it, and the writes that it accepts meanwhile are discarded." }
-- { column: "Valkey, defaults", row: cascading-gc-pauses, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: majority-down, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: fd-and-connection-exhaustion, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: rolling-restart/followers-first, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: zombie-leader-resume, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: asymmetric-link, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: even-cluster-2-2-split, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: flapping-link, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: minority-leader-writes, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: network-half-open, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: read-local-deposed-leader, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: correlated-failure-3-of-5/one, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: correlated-failure-3-of-5/minority, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: disk-full-leader/leader, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: fsync-eio/once, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: leader-disk-dead, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: read-only-fs, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, defaults", row: lease-read-clock, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: cascading-gc-pauses, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: majority-down, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: fd-and-connection-exhaustion, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: rolling-restart/followers-first, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: zombie-leader-resume, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: asymmetric-link, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: even-cluster-2-2-split, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: flapping-link, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: minority-leader-writes, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: network-half-open, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: read-local-deposed-leader, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: correlated-failure-3-of-5/one, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: correlated-failure-3-of-5/minority, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: disk-full-leader/leader, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: fsync-eio/once, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: leader-disk-dead, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: read-only-fs, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: lease-read-clock, kind: documented, link: *old-primary-link, text: *old-primary }
 
-- { column: "Valkey, defaults", row: power-loss-whole-rack, kind: documented,
+- { column: "Valkey, basic", row: power-loss-whole-rack, kind: documented,
     link: &everysec-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/persistence.md",
     text: &everysec "With `appendfsync everysec`, a power failure loses up to a second of writes." }
-- { column: "Valkey, defaults", row: correlated-failure-3-of-5/majority, kind: documented, link: *everysec-link, text: *everysec }
-- { column: "Valkey, defaults", row: fsync-eio/then-power-loss, kind: documented, link: *everysec-link, text: *everysec }
-- { column: "Valkey, defaults", row: single-node-durability, kind: documented, link: *everysec-link, text: *everysec }
+- { column: "Valkey, basic", row: correlated-failure-3-of-5/majority, kind: documented, link: *everysec-link, text: *everysec }
+- { column: "Valkey, basic", row: fsync-eio/then-power-loss, kind: documented, link: *everysec-link, text: *everysec }
+- { column: "Valkey, basic", row: single-node-durability, kind: documented, link: *everysec-link, text: *everysec }
 
 - { column: "Valkey, safest", row: cascading-gc-pauses, kind: documented,
     link: &old-reads-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/sentinel.md#consistency-under-partitions",
@@ -200,7 +202,7 @@
 
 - { column: "Valkey, safest", row: correlated-failure-3-of-5, kind: documented,
     link: &one-replica-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
-    text: &one-replica "`WAIT 1` confirms a write at one replica, and Sentinel may promote another. `WAIT` does not make Valkey strongly consistent." }
+    text: &one-replica "`WAIT 1` confirms a write at one replica, and Sentinel may promote another. On five nodes, that is less than a majority, and `WAIT 2` was not measured. `WAIT` does not make Valkey strongly consistent." }
 - { column: "Valkey, safest", row: omni-quorum-loss, kind: documented, link: *one-replica-link, text: *one-replica }
 
 - { column: Valkey, row: ttl-lease-clock/jump, kind: documented,

@@ -136,6 +136,9 @@ impl Answer {
                 let writes = counted(lost, "writes");
                 localized!(language, "丢失 {lost} 个写入", "{writes} lost")
             }
+            _ if self.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => {
+                localized!(language, "副本出现分歧", "diverged replicas")
+            }
             Some((_, Some(stale @ 1..))) => {
                 let reads = counted(stale, "stale reads");
                 localized!(language, "{stale} 次读到旧值", "{reads}")

@@ -34,6 +34,9 @@ pub struct Control {
     pub nodes: u16,
     pub violations: Vec<Violation>,
     pub oldest_stale_read_ms: Option<u64>,
+    /// The longest time without an acknowledged write, or without a read. Older releases did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub longest_pause_ms: Option<u64>,
     /// The nodes that crashed, or served nothing.
     pub troubled_nodes: Vec<NodeReport>,
     pub page: PathBuf,

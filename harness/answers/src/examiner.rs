@@ -290,6 +290,7 @@ fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
         nodes: plan.suite.system.nodes,
         violations: seen.violations.into_iter().map(|one| one.violation).collect(),
         oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),
+        longest_pause_ms: seen.writes.iter().chain(&seen.reads).map(|outage| outage.longest.ms).max(),
         troubled_nodes: recorded.record.iter().flat_map(|record| nodes::troubled(record, 0)).collect(),
         page: judged.directory.join(report::html::FILE),
     })

@@ -203,8 +203,13 @@ impl Session<'_> {
         state.profile.columns[position].measured = Some(Measured { date, cores, jobs });
         drop(state);
 
-        // A row that fails has been reported, and the others go on.
-        runner().in_order(jobs, &open, |_, row, _| self.ask(&examiner, position, row).is_ok(), |_| ());
+        // A row on latency runs alone, because it would otherwise measure the load of the other clusters.
+        let (alone, together): (Vec<&Row>, Vec<&Row>) =
+            open.into_iter().partition(|row| row.situation.is_about_slowness);
+        for (jobs, rows) in [(jobs, together), (1, alone)] {
+            // A row that fails has been reported, and the others go on.
+            runner().in_order(jobs, &rows, |_, row, _| self.ask(&examiner, position, row).is_ok(), |_| ());
+        }
         // A repetition runs alone, so that the other rows cannot slow it down.
         while let Some(row) = self.next_repetition(position) {
             terminal::note(&format!("{title}: {} is worse than the baseline, so it runs again", row.id()));

@@ -17,8 +17,9 @@ use util::exit::{Exit, Failure};
 use util::{files, stdout};
 
 /// The options that say what to measure. Saved profiles have answered that already.
-const MEASURING: [&str; 15] = [
+const MEASURING: [&str; 16] = [
     "stores",
+    "store",
     "columns",
     "set",
     "vary",
@@ -39,10 +40,13 @@ const MEASURING: [&str; 15] = [
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// Store files, or names of built-in stores. Each is a column of the table
-    #[arg(value_name = "STORE", required_unless_present_any = ["columns", "merge", "show"])]
+    #[arg(value_name = "STORE", required_unless_present_any = ["store", "columns", "merge", "show"])]
     stores: Vec<PathBuf>,
+    /// The same as STORE; may be given several times. These columns come last
+    #[arg(long, value_name = "FILE")]
+    store: Vec<PathBuf>,
     /// Read the columns from this file: their stores, settings and titles
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["stores", "title"])]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["stores", "store", "title"])]
     columns: Option<PathBuf>,
     /// Replace a setting in all columns
     #[arg(long, value_name = "NAME=VALUE")]
@@ -92,7 +96,8 @@ pub(super) struct Args {
     /// List the cells, and start nothing
     #[arg(long)]
     dry_run: bool,
-    /// How many rows run side by side. By default, two for each core, and 8 at most
+    /// How many rows run side by side. By default, two for each core, and 8 at most. Rows on latency
+    /// always run alone
     #[arg(long, value_parser = super::jobs)]
     jobs: Option<usize>,
     /// The seed of the runs; random if not given

@@ -29,9 +29,10 @@ pub(super) struct TitledSubject {
 
 impl Request {
     pub(super) fn of(args: &Args, baseline: Option<&Baseline>) -> Result<Self, Failure> {
+        let stores = [args.stores.as_slice(), args.store.as_slice()].concat();
         let file = match &args.columns {
             Some(file) => ColumnsFile::read(file)?,
-            None => ColumnsFile { columns: ColumnPlan::of_stores(&args.stores), ..ColumnsFile::default() },
+            None => ColumnsFile { columns: ColumnPlan::of_stores(&stores), ..ColumnsFile::default() },
         };
         let mut selection = Selection {
             questions: args.question.clone(),

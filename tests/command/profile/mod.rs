@@ -68,6 +68,8 @@ fn columns_and_questions_are_checked_before_anything_starts() {
     place.typed("profile raftkv --question one-of-tree-down").exits(64).complains("one-of-three-down");
     place.typed("profile raftkv --outage-limit 0s").exits(64).complains("at least 1ms");
     place.typed("profile raftkv raftkv").exits(64).complains("--title");
+    place.typed("profile --store raftkv --dry-run").exits(0).prints(FOLLOWER);
+    place.typed("profile raftkv --store raftkv --store raftkv --title a").exits(64).complains("columns is 3");
     place.typed("profile raftkv --set no_such=1").exits(64).complains("no_such");
     assert_eq!(fs::read_dir(place.path()).unwrap().count(), 0);
 }
@@ -87,6 +89,9 @@ fn the_table_of_real_stores_is_printed_from_its_saved_profile_and_every_unsafe_c
         page.starts_with(show("markdown").stdout.trim_end()),
         "run `real-stores/table/make-table --page`"
     );
+    for text in ["(5 nodes)", "A verdict rests on 1 to", "<sub>split cluster, "] {
+        assert!(page.contains(text), "{text}");
+    }
 
     let profile: Value = serde_json::from_str(&show("json").stdout).unwrap();
     let notes = profile["notes"].as_array().unwrap();

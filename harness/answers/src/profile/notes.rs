@@ -25,6 +25,9 @@ pub struct Note {
     pub kind: NoteKind,
     pub link: Option<String>,
     pub text: Option<Text>,
+    /// A few words that the cell itself shows before its numbers, such as "split cluster".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub brief: Option<Text>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

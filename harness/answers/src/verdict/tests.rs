@@ -213,6 +213,7 @@ fn diverged_replicas_are_not_said_to_have_lost_nothing() {
         .stale_by(900)
         .with(|case| (case.numbers.lost_writes, case.numbers.has_diverged) = (None, true));
     assert!(split.answer().sentences(Language::En)[0].starts_with("The replicas have diverged"));
+    assert!(split.answer().brief(Language::En).starts_with("diverged replicas"));
 }
 
 #[test]

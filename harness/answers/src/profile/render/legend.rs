@@ -5,13 +5,14 @@
 use suite::Language;
 use suite::scenario::FaultModel;
 
-use super::OUTSIDE_MARK;
 use super::words::VERDICTS;
+use super::{OUTSIDE_MARK, noise};
 use crate::Verdict;
 use crate::profile::Profile;
 use crate::sentences::duration;
 
-pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
+/// The rules by which the cells were judged. A terminal shows only this part of the legend.
+pub(super) fn limits(profile: &Profile, language: Language) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(ms) = profile.outage_limit_ms {
         let limit = duration(ms, language);
@@ -21,6 +22,12 @@ pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
             "The outage limit is {limit} in all columns (`--outage-limit`)."
         ));
     }
+    lines.extend(older_cells(profile, language));
+    lines
+}
+
+pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
+    let mut lines = limits(profile, language);
     for verdict in VERDICTS {
         if profile.answers().any(|answer| answer.verdict == verdict) {
             let word = verdict.word(language);
@@ -30,8 +37,8 @@ pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
     }
     if profile.answers().any(|answer| answer.service.is_some()) {
         lines.extend(results(language));
+        lines.extend(noise::legend(profile, language));
     }
-    lines.extend(older_cells(profile, language));
     if profile.rows.iter().any(|row| row.fault_model == FaultModel::Outside) {
         lines.push(localized!(
             language,
@@ -92,9 +99,9 @@ fn results(language: Language) -> [String; 3] {
     [
         localized!(
             language,
-            "单元格先说数据受到的损害，再说服务的中断。没有提到的部分，就是没有发现损害，或中断不到半秒。",
-            "A cell names the harm to the data, and then the outage. If it names none, no harm was seen, or no outage of half a \
-             second."
+            "单元格先说数据受到的损害，再说服务的中断。没有提到的部分，就是没有发现损害，或中断在噪声范围内。",
+            "A cell names the harm to the data, and then the outage. If it names none, no harm was seen, or \
+             no outage beyond the noise."
         ),
         localized!(
             language,

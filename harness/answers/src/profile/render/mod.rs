@@ -9,6 +9,7 @@ mod headings;
 mod html;
 mod legend;
 mod markdown;
+mod noise;
 mod summary;
 mod terminal;
 mod words;
@@ -42,6 +43,8 @@ pub struct Table {
     /// A cell refers to one of them by its position, counted from 1.
     footnotes: Vec<Footnote>,
     legend: Vec<String>,
+    /// The part of the legend that a terminal shows too.
+    limits: Vec<String>,
     gate: Option<Gate>,
 }
 
@@ -108,6 +111,7 @@ impl Table {
             headings,
             footnotes: Vec::new(),
             legend: legend::lines(profile, language),
+            limits: legend::limits(profile, language),
             gate: comparison.map(|comparison| words::gate(profile, comparison, language)),
         };
         let is_asked =
@@ -127,6 +131,7 @@ impl Table {
 
     fn row(&mut self, profile: &Profile, row: &RowHeading) -> TableRow {
         let mut situation = plain(row.situation.text(self.language));
+        situation.extend(words::unusual_size(profile, &row.id, self.language));
         if row.fault_model == FaultModel::Outside {
             situation += &format!(" {OUTSIDE_MARK}");
         }
@@ -134,7 +139,11 @@ impl Table {
         for (position, column) in profile.columns.iter().enumerate() {
             let first = &profile.columns[self.headings[position].first_of_store];
             let is_like_first_of_store = match [first, column].map(|column| column.answer(&row.id)) {
-                [Some(first), Some(own)] => alike::are_alike(first, own),
+                [Some(of_first), Some(own)] => {
+                    let brief = |answer, column| noise::filter(answer, column).brief(self.language);
+                    alike::are_alike(of_first, own)
+                        || (of_first.verdict == own.verdict && brief(of_first, first) == brief(own, column))
+                }
                 [None, None] => first.cells.contains_key(&row.id) == column.cells.contains_key(&row.id),
                 _ => false,
             };
@@ -157,17 +166,17 @@ impl Table {
         };
         let mut details: Vec<String> = answer.sentences(language).iter().map(|line| plain(line)).collect();
         details.extend(words::attempts(&cell.earlier_attempts, language));
+        let notes: Vec<&Note> = notes.iter().filter(|note| note.applies_to(column, id)).collect();
+        let measured = noise::filter(answer, column).brief(language);
+        let noted = notes.iter().filter_map(|note| note.brief.as_ref()).map(|text| text.get(language));
+        let parts: Vec<&str> = noted.chain([measured.as_str()]).filter(|part| !part.is_empty()).collect();
         TableCell {
             verdict: Some(answer.verdict),
             word: answer.verdict.word(language).to_owned(),
-            brief: plain(&answer.brief(language)),
+            brief: plain(&parts.join(language.pick("，", ", "))),
             details,
             page: answer.page.clone(),
-            footnotes: notes
-                .iter()
-                .filter(|note| note.applies_to(column, id))
-                .map(|note| self.footnote(note))
-                .collect(),
+            footnotes: notes.iter().map(|note| self.footnote(note)).collect(),
             ..TableCell::default()
         }
     }

@@ -2,7 +2,8 @@
 //! settings change.
 //!
 //! Invariant: every statement is derived from the cells. A row counts only if its run could tell, and no loss is called "not seen"
-//! without the number of situations that this holds for.
+//! without the number of situations that this holds for. Columns are compared only in the situations that all
+//! of them have tested, but harm in any other situation is still reported.
 
 use checker::verdict::counted;
 use suite::Language;
@@ -47,6 +48,10 @@ pub(super) struct Statement {
 enum Harm {
     Loss,
     StaleReads,
+    /// A loss or a stale read. Faults outside the fault model are counted this way, because they can leave
+    /// one replica with writes that the others lack. Which of the two a run then shows depends only on
+    /// whether its reads reach that replica.
+    Either,
 }
 
 /// The rows in which a run could tell whether a harm happened, and those in which it did.
@@ -60,13 +65,15 @@ impl Summary {
         let effects: Vec<Option<Statement>> =
             (0..headings.len()).map(|position| effect(profile, headings, position, language)).collect();
         let has_effects = effects.iter().any(Option::is_some);
+        let has_outside = rows_of(profile, FaultModel::Outside).next().is_some();
         let mut lines = Vec::new();
         for ((column, heading), effect) in profile.columns.iter().zip(headings).zip(effects) {
             let mut statements = vec![
                 Harm::Loss.statement(profile, column, language),
                 Harm::StaleReads.statement(profile, column, language),
-                failover(column, language),
             ];
+            statements.extend(has_outside.then(|| outside_statement(profile, column, language)));
+            statements.push(failover(column, language));
             statements.extend(has_effects.then(|| effect.unwrap_or_default()));
             lines.push(Line { store: store(heading, language), statements });
         }
@@ -74,8 +81,9 @@ impl Summary {
             localized!(language, "存储", "store"),
             localized!(language, "何时丢数据", "loses data"),
             localized!(language, "何时读到旧值", "reads stale"),
-            localized!(language, "故障切换", "failover"),
         ];
+        headings.extend(has_outside.then(|| Harm::Either.name(language)));
+        headings.push(localized!(language, "故障切换", "failover"));
         headings.extend(has_effects.then(|| localized!(language, "设置的影响", "what the settings change")));
         Self { headings, lines, caption: caption(profile, has_effects, language) }
     }
@@ -87,18 +95,29 @@ fn caption(profile: &Profile, has_effects: bool, language: Language) -> String {
         "只统计测试过的情形。故障切换是 leader 崩溃后无法写入的时间。",
         "Only situations that were tested are counted. A failover is the time without writes after a crash of the leader."
     );
+    text.extend(words::runs_of_cells(profile, language));
+    if profile.columns.len() > 1 {
+        text += &localized!(
+            language,
+            "计数只比较所有配置都测试过的情形，其他情形中的损害另行列出。",
+            " The counts compare the situations tested in all configurations, and list harm in others \
+             separately."
+        );
+    }
     if has_effects {
         text += &localized!(
             language,
-            "箭头从同一存储的第一个配置指向这个配置，只统计两者都测试过的情形。",
-            " An arrow leads from the store's first configuration to this one, and counts the situations tested in both."
+            "箭头从同一存储的第一个配置指向这个配置，只统计两者都测试过、且重复运行结果一致的情形。",
+            " An arrow leads from the store's first configuration to this one. It counts the situations \
+             tested in both, except those whose repeated runs disagreed."
         );
     }
     if profile.rows.iter().any(|row| row.fault_model == FaultModel::Outside) {
         text += &localized!(
             language,
-            "{OUTSIDE_MARK} 另行统计超出故障模型的故障，例如磁盘被清空。",
-            " {OUTSIDE_MARK} counts faults outside the fault model separately, such as erased disks."
+            "{OUTSIDE_MARK} 故障超出故障模型，例如磁盘被清空，它们造成的丢数据和读到旧值合并统计。",
+            " {OUTSIDE_MARK} faults, such as erased disks, are outside the fault model. Their losses and \
+             stale reads are counted together."
         );
     }
     text
@@ -112,6 +131,19 @@ fn store(heading: &Heading, language: Language) -> Statement {
 }
 
 impl Harm {
+    fn name(self, language: Language) -> String {
+        match self {
+            Harm::Loss => localized!(language, "丢数据", "data loss"),
+            Harm::StaleReads => localized!(language, "读到旧值", "stale reads"),
+            Harm::Either => localized!(language, "{OUTSIDE_MARK} 故障的损害", "harm by {OUTSIDE_MARK} faults"),
+        }
+    }
+
+    /// The rows in which this harm is counted.
+    fn rows(self, profile: &Profile) -> impl Iterator<Item = &RowHeading> {
+        rows_of(profile, if matches!(self, Harm::Either) { FaultModel::Outside } else { FaultModel::Inside })
+    }
+
     /// `None` if the answer cannot tell.
     fn is_in(self, answer: &Answer) -> Option<bool> {
         if answer.verdict == Verdict::NotTested {
@@ -127,14 +159,26 @@ impl Harm {
                 let is_proved = results.any(|result| result == (Verdict::Unsafe, Some(Data::Stale)));
                 (numbers.and_then(|numbers| numbers.stale_reads), is_proved)
             }
+            Harm::Either if Harm::StaleReads.is_in(answer) == Some(true) => return Some(true),
+            Harm::Either => return Harm::Loss.is_in(answer),
         };
         if is_proved { Some(true) } else { count.map(|count| count > 0) }
+    }
+
+    /// Whether only some of the repeated runs of a race have shown this harm.
+    fn depends_on_luck(self, answer: &Answer) -> bool {
+        let least = if matches!(self, Harm::Loss) { Data::Lost } else { Data::Stale };
+        let results = || answer.runs.iter().filter(|run| run.is_worst_case).filter_map(|run| run.data);
+        results().any(|data| data >= least) && results().any(|data| data < least)
     }
 
     fn needs_no_fault(self, column: &Column) -> bool {
         let checks: &[&str] = match self {
             Harm::Loss => &[LOST_COMMITS],
             Harm::StaleReads => &STALE_READ_CHECKS,
+            Harm::Either => {
+                return Harm::Loss.needs_no_fault(column) || Harm::StaleReads.needs_no_fault(column);
+            }
         };
         known::violated_without_fault(column).any(|check| checks.contains(&check))
     }
@@ -148,6 +192,23 @@ impl Harm {
             rows.filter_map(|row| Some((row, self.in_cell(column, row)?))).collect();
         let harmed = tested.iter().filter(|(_, is_harmed)| *is_harmed).map(|(row, _)| *row).collect();
         Tally { tested: tested.len(), harmed }
+    }
+
+    /// The count in the situations that all columns have tested, and then that in the column's other
+    /// situations if any of them did harm. A column that has tested nothing is not compared.
+    fn counts(self, profile: &Profile, column: &Column, language: Language) -> Vec<String> {
+        let compared: Vec<&Column> =
+            profile.columns.iter().filter(|one| self.tally(one, self.rows(profile)).tested > 0).collect();
+        let (shared, others): (Vec<&RowHeading>, Vec<&RowHeading>) =
+            self.rows(profile).partition(|row| compared.iter().all(|one| self.in_cell(one, row).is_some()));
+        let mut counts = Vec::from_iter(self.tally(column, shared.into_iter()).share(language));
+        let others = self.tally(column, others.into_iter());
+        let (harmed, tested) = (others.harmed.len(), others.tested);
+        if harmed > 0 || (tested > 0 && counts.is_empty()) {
+            let others = counted(tested as u64, "others");
+            counts.push(localized!(language, "其他 {tested} 种中有 {harmed} 种", "{harmed} of {others}"));
+        }
+        counts
     }
 
     fn statement(self, profile: &Profile, column: &Column, language: Language) -> Statement {
@@ -165,16 +226,7 @@ impl Harm {
         } else {
             Verdict::NotTested.word(language).to_owned()
         };
-        let mut counts = Vec::from_iter(inside.share(language));
-        let Tally { tested, harmed } = &outside;
-        counts.extend((*tested > 0).then(|| {
-            let harmed = harmed.len();
-            localized!(
-                language,
-                "{OUTSIDE_MARK} {tested} 种中有 {harmed} 种",
-                "{OUTSIDE_MARK} {harmed} of {tested}"
-            )
-        }));
+        let mut counts = self.counts(profile, column, language);
         if matches!(self, Harm::StaleReads) {
             counts.extend(other_violations(column, language));
         }
@@ -190,6 +242,13 @@ impl Tally<'_> {
         (tested > 0)
             .then(|| localized!(language, "{tested} 种情形中有 {harmed} 种", "{harmed} of {situations}"))
     }
+}
+
+/// How many of the faults outside the fault model have led to a loss or a stale read.
+fn outside_statement(profile: &Profile, column: &Column, language: Language) -> Statement {
+    let mut counts = Harm::Either.counts(profile, column, language).into_iter();
+    let text = counts.next().unwrap_or_else(|| Verdict::NotTested.word(language).to_owned());
+    Statement { text, detail: counts.next().unwrap_or_default(), is_harm: false }
 }
 
 fn rows_of(profile: &Profile, model: FaultModel) -> impl Iterator<Item = &RowHeading> {
@@ -287,29 +346,25 @@ fn effect(profile: &Profile, headings: &[Heading], position: usize, language: La
         _ => return None,
     };
     let pair = [own.first_of_store, position].map(|position| &profile.columns[position]);
-    let mut changes: Vec<String> = [Harm::Loss, Harm::StaleReads]
+    let mut changes: Vec<String> = [Harm::Loss, Harm::StaleReads, Harm::Either]
         .into_iter()
         .filter_map(|harm| change(profile, pair, harm, language))
         .collect();
     changes.extend(change_of_failover(pair, language));
+    if changes.is_empty() {
+        changes.push(localized!(language, "未发现这些数字有明显变化", "no clear change in these figures"));
+    }
     Some(Statement { text, detail: changes.join(&localized!(language, "；", "; ")), is_harm: false })
 }
 
-/// "data loss: 21 → 3, † 4 → 3". `None` if neither column has this harm in a row that both have tested.
+/// A text such as "data loss: 21 → 3". It counts the rows that both columns have tested, except those in
+/// which luck has decided. Returns `None` if the two counts are equal.
 fn change(profile: &Profile, pair: [&Column; 2], harm: Harm, language: Language) -> Option<String> {
-    let name = match harm {
-        Harm::Loss => localized!(language, "丢数据：", "data loss: "),
-        Harm::StaleReads => localized!(language, "读到旧值：", "stale reads: "),
-    };
-    let is_shared = |row: &&RowHeading| pair.iter().all(|column| harm.in_cell(column, row).is_some());
-    let counts = |model| {
-        let [from, to] =
-            pair.map(|column| harm.tally(column, rows_of(profile, model).filter(is_shared)).harmed.len());
-        (from + to > 0).then(|| format!("{from} → {to}"))
-    };
-    let outside = counts(FaultModel::Outside).map(|counts| format!("{OUTSIDE_MARK} {counts}"));
-    let counts: Vec<String> = counts(FaultModel::Inside).into_iter().chain(outside).collect();
-    (!counts.is_empty()).then(|| name + &words::list(&counts, language))
+    let is_clear = |answer: &Answer| harm.is_in(answer).is_some() && !harm.depends_on_luck(answer);
+    let is_shared = |row: &&RowHeading| pair.iter().all(|one| one.answer(&row.id).is_some_and(is_clear));
+    let [from, to] = pair.map(|column| harm.tally(column, harm.rows(profile).filter(is_shared)).harmed.len());
+    let name = harm.name(language);
+    (from != to).then(|| localized!(language, "{name}：{from} → {to}", "{name}: {from} → {to}"))
 }
 
 /// `None` unless the two failovers differ by more than noise.

@@ -57,8 +57,7 @@ impl Table {
         for (heading, store) in self.headings.iter().zip(&self.stores) {
             text += &format!("{}: {store}\n", style.bold(&heading.title));
         }
-        text.push('\n');
-        for line in &self.legend {
+        for line in &self.limits {
             text += &format!("{}\n", style.faint(line));
         }
         if let Some(warning) = &self.warning {

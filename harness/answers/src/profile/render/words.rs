@@ -1,6 +1,6 @@
 //! The sentences around the cells of a profile, in English and Chinese.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::counted;
 use suite::Language;
@@ -106,6 +106,41 @@ pub(super) fn warning(profile: &Profile, language: Language) -> Option<String> {
         "这只是第 {part} 部分。用 `raftcheck profile --merge` 合并所有部分。",
         "This is only part {part}. `raftcheck profile --merge` joins all parts."
     ))
+}
+
+/// A suffix such as " (5 nodes)" for a row that did not run on the usual number of nodes.
+pub(super) fn unusual_size(profile: &Profile, id: &str, language: Language) -> Option<String> {
+    let size = |column: &Column| column.answer(id)?.nodes;
+    if profile.columns.iter().all(|column| size(column).is_none_or(|nodes| nodes == column.store.nodes)) {
+        return None;
+    }
+    let sizes: BTreeSet<u16> = profile.columns.iter().filter_map(size).collect();
+    let sizes = sizes.iter().map(u16::to_string).collect::<Vec<_>>().join(language.pick(" 或 ", " or "));
+    let nodes = if sizes == "1" { "node" } else { "nodes" };
+    Some(localized!(language, "（{sizes} 个节点）", " ({sizes} {nodes})"))
+}
+
+/// Says how many runs the verdicts rest on. Answers of older releases do not list their runs.
+pub(super) fn runs_of_cells(profile: &Profile, language: Language) -> Option<String> {
+    let counts: Vec<usize> = profile
+        .answers()
+        .filter(|answer| answer.verdict != Verdict::NotTested)
+        .map(|answer| answer.runs.iter().filter(|run| run.verdict != Verdict::NotTested).count())
+        .collect();
+    let (fewest, most) = (*counts.iter().min()?, *counts.iter().max()?);
+    let (all, single) = (counts.len(), counts.iter().filter(|count| **count == 1).count());
+    let runs = counted(most as u64, "runs");
+    match fewest {
+        0 => None,
+        _ if fewest == most => {
+            Some(localized!(language, "每个结论基于 {most} 次运行。", " Each verdict rests on {runs}."))
+        }
+        _ => Some(localized!(
+            language,
+            "每个结论基于 {fewest} 至 {most} 次运行，{all} 个中有 {single} 个只有一次。",
+            " A verdict rests on {fewest} to {runs}, and {single} of the {all} on only one."
+        )),
+    }
 }
 
 pub(super) fn attempts(earlier: &[Verdict], language: Language) -> Option<String> {

@@ -70,6 +70,50 @@ fn a_summary_claims_nothing_about_rows_without_a_verdict() {
     assert!(line.contains("0 of 1 situation<") && line.contains("data loss: 1 → 0"), "{line}");
 }
 
+fn answer_at<'a>(profile: &'a mut Profile, column: usize, id: &str) -> &'a mut Answer {
+    profile.columns[column].cells.get_mut(id).unwrap().answer.as_mut().unwrap()
+}
+
+#[test]
+fn a_summary_compares_the_same_situations_and_hides_no_loss() {
+    let mut profile = only(&["Oak, defaults", "Elm, defaults"]);
+    profile.columns[0].cells.remove("power-loss-whole-rack/all");
+    assert!(summary_of(&profile, "Elm").contains("3 of 8 situations; 1 of 1 other<"));
+}
+
+#[test]
+fn neither_a_race_nor_another_name_for_the_damage_is_an_effect_of_settings() {
+    // One of the four losses was seen in only two of three runs.
+    let mut profile = only(&["Elm, defaults", "Elm, safest"]);
+    answer_at(&mut profile, 0, "restore-from-backup-all/all").violations = violations("stale-read");
+    answer_at(&mut profile, 0, "restore-from-backup-all/all").numbers =
+        Some(Numbers { lost_writes: Some(0), stale_reads: Some(9), ..Numbers::default() });
+    let line = summary_of(&profile, "Elm, safest");
+    assert!(line.ends_with("<sub>data loss: 3 → 0</sub> |"), "{line}");
+}
+
+#[test]
+fn a_cell_shows_no_time_that_is_within_the_noise() {
+    let is_outage_shown = |longest_pause_ms, leader_changes, limit_ms| {
+        let mut profile = only(&["Oak, defaults"]);
+        let store = profile.columns[0].store.clone();
+        let control = Control { longest_pause_ms, ..Control::default() };
+        profile.columns[0].calibration =
+            Some(Calibration { store, failover: Failover::NotMeasurable, control });
+        let answer = answer_at(&mut profile, 0, "zombie-leader-resume/leader");
+        answer.numbers.as_mut().unwrap().leader_changes = Some(leader_changes);
+        answer.service.as_mut().unwrap().limit_ms = limit_ms;
+        Table::of(&profile, None, Language::En).markdown().contains("down for 1.5 s")
+    };
+    assert!(is_outage_shown(Some(100), 0, 5000));
+    assert!(!is_outage_shown(Some(800), 0, 5000) && !is_outage_shown(None, 0, 5000));
+    assert!(is_outage_shown(Some(800), 1, 5000), "a failover");
+    assert!(is_outage_shown(Some(800), 0, 1000), "a stall");
+
+    let page = Table::of(&saved(), None, Language::En).markdown();
+    assert!(page.contains("4.0 ms → 305 ms") && !page.contains("4.0 ms → 4.1 ms"), "{page}");
+}
+
 #[test]
 fn a_summary_tells_of_stale_reads_that_need_no_fault() {
     let mut profile = only(&["Oak, defaults"]);
