@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::io;
 
-use checker::params::{Setting, SettingType};
+use checker::params::Setting;
 use clap::ValueEnum;
 use report::Style;
 use report::terminal::fit;
@@ -14,8 +14,11 @@ use util::exit::{Exit, Failure};
 use util::stdout::print;
 
 use super::builtin_suites::{self, BuiltinSuite};
+use super::check_docs::{self, CheckDoc, RAFT_PAPER};
+use super::help;
 #[cfg(feature = "developer-tools")]
 use super::reference;
+use super::setting_text::{default, form};
 
 const OLDER_NAMES: &str = "\
 Older names, which still work:
@@ -26,50 +29,48 @@ Older names, which still work:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_long_help = OLDER_NAMES)]
 pub(super) struct Args {
-    /// The topic to list; all topics if not given
+    /// The topic to list; an index of the topics if not given
     #[arg(value_enum)]
     topic: Option<Topic>,
     /// Show this entry in full. A suite is printed so that you can copy it
     name: Option<String>,
-    /// With `faults` or `store-keys`: the whole reference as a Markdown page
+    /// Print the reference page of `faults`, `checks`, `store-keys`, `commands` or `exit-codes`
     #[arg(long, conflicts_with = "name")]
     #[cfg(feature = "developer-tools")]
     markdown: bool,
 }
 
-/// The topics that you can list.
+/// The topics that you can list. Their descriptions appear in the help and in the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Topic {
-    /// The built-in stores
-    #[value(alias = "systems")]
-    Stores,
-    Workloads,
-    Faults,
-    Checks,
-    Measures,
-    Rules,
-    Steps,
-    Conditions,
     /// The suites that `raftcheck run` knows by name
     Suites,
-    /// The keys of a store file
+    /// The built-in stores, which need no store file
+    #[value(alias = "systems")]
+    Stores,
+    /// The keys with which a file describes your store
     StoreKeys,
+    /// The kinds of calls that the clients can make
+    Workloads,
+    /// The faults that a suite or a hunt can inject
+    Faults,
+    /// The promises that are checked, with anomalies
+    Checks,
+    /// The numbers that a threshold can bound
+    Measures,
+    /// The protocol options of the bundled Raft store
+    Rules,
+    /// The steps that a scenario can take
+    Steps,
+    /// What a scenario can wait for or assert
+    Conditions,
     /// The functions of the program NAME, for `stall-thread`
     Functions,
+    /// The commands of raftcheck, with their help
+    Commands,
+    /// What each exit code means
+    ExitCodes,
 }
-
-const TOPICS: [Topic; 10] = [
-    Topic::Suites,
-    Topic::Stores,
-    Topic::StoreKeys,
-    Topic::Workloads,
-    Topic::Faults,
-    Topic::Checks,
-    Topic::Measures,
-    Topic::Rules,
-    Topic::Steps,
-    Topic::Conditions,
-];
 
 /// A longer name does not widen the column of all names.
 const NAME_MAX: usize = 24;
@@ -83,20 +84,12 @@ struct Item {
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let vocabulary = &suite::vocabulary();
-    #[cfg(feature = "developer-tools")]
-    if args.markdown && !matches!(args.topic, Some(Topic::Faults | Topic::StoreKeys)) {
-        return Err(Failure::usage(
-            "--markdown is for `faults` and `store-keys`: raftcheck list faults --markdown",
-        ));
-    }
     let text = match (args.topic, &args.name) {
         #[cfg(feature = "developer-tools")]
-        (Some(Topic::StoreKeys), _) if args.markdown => suite::store_reference(),
-        #[cfg(feature = "developer-tools")]
-        _ if args.markdown => reference::faults(),
+        (topic, _) if args.markdown => markdown(topic, vocabulary)?,
         (Some(Topic::Functions), program) => super::functions::list(program.as_deref())?,
-        (None, _) => TOPICS.iter().map(|topic| overview(*topic, vocabulary)).collect::<Vec<_>>().join("\n"),
-        (Some(topic), None) => overview(topic, vocabulary),
+        (None, _) => index(),
+        (Some(topic), None) => overview(topic, vocabulary)?,
         (Some(topic), Some(name)) => page(topic, name, vocabulary)?,
     };
     print(&text);
@@ -110,22 +103,53 @@ pub(super) fn schema(of_store: bool) -> Exit {
     Exit::AsExpected
 }
 
-fn overview(topic: Topic, vocabulary: &Vocabulary) -> String {
+#[cfg(feature = "developer-tools")]
+fn markdown(topic: Option<Topic>, vocabulary: &Vocabulary) -> Result<String, Failure> {
+    match topic {
+        Some(Topic::Faults) => Ok(reference::faults::page()),
+        Some(Topic::Checks) => reference::checks::page(vocabulary),
+        Some(Topic::StoreKeys) => Ok(suite::store_reference()),
+        Some(Topic::Commands) => Ok(reference::commands::page()),
+        Some(Topic::ExitCodes) => Ok(reference::exit_codes::page()),
+        _ => Err(Failure::usage(
+            "--markdown is for `faults`, `checks`, `store-keys`, `commands` and `exit-codes`: \
+             raftcheck list faults --markdown",
+        )),
+    }
+}
+
+/// One row for each topic, with the command that lists it.
+fn index() -> String {
+    let topics: Vec<_> = Topic::value_variants().iter().filter_map(Topic::to_possible_value).collect();
+    let width = topics.iter().map(|topic| topic.get_name().len()).max().unwrap_or(0);
+    let mut text = format!("{}\n", Style::of(&io::stdout()).bold("topics"));
+    for topic in &topics {
+        let about = topic.get_help().map(ToString::to_string).unwrap_or_default();
+        let _ = writeln!(text, "  raftcheck list {:width$}  {about}.", topic.get_name());
+    }
+    fit(&(text + "\nAdd a NAME to see one entry in full: raftcheck list checks linearizable\n"))
+}
+
+fn overview(topic: Topic, vocabulary: &Vocabulary) -> Result<String, Failure> {
     let style = Style::of(&io::stdout());
-    let items = items(topic, vocabulary);
+    let items = items(topic, vocabulary)?;
     let width =
         items.iter().map(|item| item.name.len()).filter(|width| *width <= NAME_MAX).max().unwrap_or(0);
     let mut text = format!("{}\n", style.bold(title(topic)));
     for item in items {
         let _ = writeln!(text, "  {:width$}  {}", item.name, item.summary);
     }
-    fit(&text)
+    Ok(fit(&(text + &see_also(topic))))
 }
 
 fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Failure> {
-    let mut items = items(topic, vocabulary);
+    let mut items = items(topic, vocabulary)?;
     match items.iter().position(|item| item.name == name) {
-        Some(position) => Ok(items.swap_remove(position).page),
+        // These pages end with a file that users copy, so nothing may follow it.
+        Some(position) if matches!(topic, Topic::Suites | Topic::Stores) => {
+            Ok(items.swap_remove(position).page)
+        }
+        Some(position) => Ok(items.swap_remove(position).page + &see_also(topic)),
         None => {
             let near = items.iter().max_by(|one, other| {
                 strsim::jaro_winkler(&one.name, name).total_cmp(&strsim::jaro_winkler(&other.name, name))
@@ -134,6 +158,25 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Fai
             Err(Failure::usage(format!("`{name}` is not among the {}{hint}", title(topic))))
         }
     }
+}
+
+/// The closing line that names the topic's page of the manual.
+fn see_also(topic: Topic) -> String {
+    let page = match topic {
+        Topic::Suites | Topic::Measures => "reference/suites.md",
+        Topic::Stores => "start/your-store.md",
+        Topic::StoreKeys => "reference/store-keys.md",
+        Topic::Workloads => "reference/workloads.md",
+        Topic::Faults => "reference/fault-settings.md",
+        Topic::Checks => "reference/checks.md",
+        Topic::Rules => "raft/rules.md",
+        Topic::Steps => "reference/steps.md",
+        Topic::Conditions => "reference/steps.md#conditions",
+        Topic::Functions => "reference/stalls.md",
+        Topic::Commands => "reference/commands.md",
+        Topic::ExitCodes => "reference/exit-codes.md",
+    };
+    format!("\nSee docs/{page}.\n")
 }
 
 fn title(topic: Topic) -> &'static str {
@@ -147,6 +190,8 @@ fn title(topic: Topic) -> &'static str {
         Topic::Measures => "measures",
         Topic::Rules => "rules of the bundled Raft KV",
         Topic::Steps => "steps",
+        Topic::Commands => "commands",
+        Topic::ExitCodes => "exit codes",
         Topic::Conditions => "functions of conditions",
         Topic::Suites => "suites that come with raftcheck: raftcheck run NAME",
     }
@@ -169,14 +214,30 @@ fn system(system: &suite::SystemEntry) -> Item {
 
 fn store_keys() -> Vec<Item> {
     let item = |(name, key): (&String, &serde_json::Value)| {
-        let summary = key["description"].as_str().unwrap_or_default().to_owned();
-        Item {
-            page: fit(&format!("{name}\n  {summary}\n  See docs/start/your-store.md.\n")),
-            name: name.clone(),
-            summary,
-        }
+        sentence(name, key["description"].as_str().unwrap_or_default())
     };
     suite::store_schema()["properties"].as_object().into_iter().flatten().map(item).collect()
+}
+
+fn commands() -> Vec<Item> {
+    let command = super::command();
+    let item = |name: &str| Item {
+        name: name.to_owned(),
+        summary: help::about(&command, name),
+        page: help::text(&command, name),
+    };
+    help::user_commands().map(item).collect()
+}
+
+fn check(doc: CheckDoc) -> Item {
+    let mut page = format!("{}: {}\n\n{}\n", doc.name, doc.summary, doc.about);
+    page.extend(doc.paper.map(|part| format!("See {part} of the Raft paper: {RAFT_PAPER}\n")));
+    page.extend(doc.see.map(|details| format!("The details are in docs/reference/{details}.\n")));
+    let mut page = fit(&page);
+    page.extend(doc.example.map(|example| format!("\n{}\n", example.trim_end())));
+    let anomaly = doc.anomaly.trim_end().replace('\n', "\n  ");
+    page += &fit(&format!("\nanomaly\n  {anomaly}\n\nneeds\n  {}\n{}", doc.needs, settings(doc.settings)));
+    Item { name: doc.name, summary: doc.summary, page }
 }
 
 fn carried_suite(suite: BuiltinSuite) -> Item {
@@ -185,12 +246,12 @@ fn carried_suite(suite: BuiltinSuite) -> Item {
 
 /// Something of which there is no more to say than a sentence.
 fn sentence(name: &str, summary: &str) -> Item {
-    let page = fit(&format!("{name}\n  {summary}\n  See docs/reference/steps.md.\n"));
+    let page = fit(&format!("{name}\n  {summary}\n"));
     Item { name: name.to_owned(), summary: summary.to_owned(), page }
 }
 
-fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
-    match topic {
+fn items(topic: Topic, vocabulary: &Vocabulary) -> Result<Vec<Item>, Failure> {
+    Ok(match topic {
         Topic::Suites => builtin_suites::all().map(carried_suite).collect(),
         Topic::Stores => vocabulary.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
@@ -202,7 +263,11 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
         }
         Topic::Workloads => vocabulary.workloads.iter().map(|workload| entry(&workload.entry)).collect(),
         Topic::Faults => vocabulary.faults.iter().map(|fault| entry(&fault.entry)).collect(),
-        Topic::Checks => vocabulary.checks.iter().map(|check| entry(&check.entry)).collect(),
+        Topic::Checks => {
+            check_docs::groups(vocabulary)?.into_iter().flat_map(|group| group.checks).map(check).collect()
+        }
+        Topic::Commands => commands(),
+        Topic::ExitCodes => Exit::ALL.map(|exit| sentence(&exit.code().to_string(), exit.meaning())).into(),
         Topic::Measures => vocabulary
             .measures
             .iter()
@@ -220,7 +285,7 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
             .filter_map(|system| system.rules.as_ref())
             .flat_map(rules)
             .collect(),
-    }
+    })
 }
 
 fn rules(rule_book: &suite::RuleBook) -> Vec<Item> {
@@ -241,40 +306,17 @@ fn rules(rule_book: &suite::RuleBook) -> Vec<Item> {
 }
 
 fn entry(entry: &RegistryEntry) -> Item {
-    let mut settings = String::from(if entry.settings.is_empty() { "" } else { "\nsettings\n" });
-    for setting in entry.settings {
-        let _ = writeln!(settings, "  {}: {}{}", setting.name, form(setting.kind), default(setting));
-        let _ = writeln!(settings, "      {}", setting.doc);
-    }
     let head = format!("{}: {}", entry.name, entry.summary);
     // The example is for copying, so it is not wrapped.
-    let page = format!("{}\n\n{}\n{}", fit(&head), entry.example.trim_end(), fit(&settings));
+    let page = format!("{}\n\n{}\n{}", fit(&head), entry.example.trim_end(), fit(&settings(entry.settings)));
     Item { name: entry.name.to_owned(), summary: entry.summary.to_owned(), page }
 }
 
-pub(super) fn default(setting: &Setting) -> String {
-    setting.default.map_or_else(|| ", must be given".to_owned(), |default| format!(", default {default}"))
-}
-
-/// Describes the values that a setting accepts.
-pub(super) fn form(kind: SettingType) -> String {
-    match kind {
-        SettingType::Duration => "a duration (250ms)".to_owned(),
-        SettingType::DurationRange => "a duration or a range (2s..8s)".to_owned(),
-        SettingType::Count { min, max } => format!("a whole number from {min} to {max}"),
-        SettingType::Bytes { min, max } => {
-            format!("a size from {} to {} (64MiB)", units::bytes_text(min), units::bytes_text(max))
-        }
-        SettingType::Rate => "a rate (400/s)".to_owned(),
-        SettingType::Ratio => "a number from 0 to 1, or a percentage".to_owned(),
-        SettingType::Flag => "true or false".to_owned(),
-        SettingType::Text => "text".to_owned(),
-        SettingType::Word(words) => words.join(" | "),
-        SettingType::List(kind) => format!("a list of: {}", form(*kind)),
-        SettingType::Weights(words) => format!("weights of {}", words.join(", ")),
-        SettingType::Target => {
-            "leader | follower | any | majority | minority | all | healed | a node".to_owned()
-        }
-        SettingType::Groups => "groups of nodes ([[n1, n2], [n3]])".to_owned(),
+fn settings(settings: &[Setting]) -> String {
+    let mut text = String::from(if settings.is_empty() { "" } else { "\nsettings\n" });
+    for setting in settings {
+        let _ = writeln!(text, "  {}: {}{}", setting.name, form(setting.kind), default(setting));
+        let _ = writeln!(text, "      {}", setting.doc);
     }
+    text
 }

@@ -8,6 +8,7 @@ mod bench;
 mod book;
 mod builtin_suites;
 mod check;
+mod check_docs;
 mod child;
 mod demo;
 mod doctor;
@@ -27,6 +28,7 @@ mod profile;
 mod reference;
 mod run;
 mod selftest;
+mod setting_text;
 mod stores;
 mod summary;
 mod try_store;
@@ -51,19 +53,9 @@ const STYLES: Styles = Styles::styled()
     .literal(AnsiColor::Cyan.on_default().effects(Effects::BOLD))
     .placeholder(AnsiColor::Cyan.on_default());
 
-const AFTER_HELP: &str = "\
-New here? Try `raftcheck demo`. `raftcheck COMMAND --help` explains a command.
-
-Exit codes:
-   0  as expected                      70  raftcheck itself failed
-   1  a violation, or not as expected  77  this host cannot run it
-   2  inconclusive                     99  only a threshold was missed
-   4  too little happened to tell     130  interrupted
-  64  bad arguments or a bad file";
-
 /// Breaks real processes of a replicated store and checks what its clients saw.
 #[derive(Parser)]
-#[command(name = "raftcheck", version, styles = STYLES, after_help = AFTER_HELP, max_term_width = 80)]
+#[command(name = "raftcheck", version, styles = STYLES, max_term_width = help::WIDTH)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -1,5 +1,7 @@
 //! The command line: help, lists, the schema, and every kind of mistake. Nothing here starts a node.
 
+use std::path::Path;
+
 use crate::support::{Done, Place, finish, raftcheck};
 
 fn typed(arguments: &[&str]) -> Done {
@@ -12,7 +14,7 @@ const USAGE: i32 = 64;
 #[test]
 fn help_names_every_command_and_the_exit_codes() {
     let help = typed(&["--help"]).exits(0);
-    let commands = ["run", "check", "demo", "list", "doctor", "bench", "schema", "completions", "node"];
+    let commands = ["run", "check", "demo", "list", "doctor", "schema", "completions"];
     for command in commands {
         assert!(help.stdout.contains(&format!("\n  {command} ")), "{command} is missing\n{help}");
         let page = typed(&[command, "--help"]).exits(0);
@@ -26,6 +28,21 @@ fn help_names_every_command_and_the_exit_codes() {
     typed(&["--version"]).exits(0).prints(concat!("raftcheck ", env!("CARGO_PKG_VERSION")));
 }
 
+#[test]
+fn only_the_development_commands_are_left_out_of_the_help_and_they_keep_their_own() {
+    let help = typed(&["--help"]).exits(0).stdout;
+    let reference = markdown("commands");
+    let command = raftcheck::cli::command();
+    let public = command.get_subcommands().filter(|one| !one.is_hide_set()).map(clap::Command::get_name);
+    let left_out: Vec<&str> = public.filter(|name| !help.contains(&format!("\n  {name} "))).collect();
+    let development = ["generate", "selftest", "book", "bench", "node", "design-node"];
+    assert_eq!(left_out, development, "give each command for users a group in src/cli/help/mod.rs");
+    for name in development {
+        typed(&[name, "--help"]).exits(0).prints(&format!("raftcheck {name}"));
+        assert!(reference.contains(&format!("\n| `{name}` | ")), "{name} is missing");
+    }
+}
+
 /// The names in a list: the first word of each indented line.
 fn names(topic: &str) -> Vec<String> {
     let list = typed(&["list", topic]).exits(0);
@@ -35,11 +52,9 @@ fn names(topic: &str) -> Vec<String> {
 
 #[test]
 fn every_list_has_entries_and_every_entry_a_page() {
-    let all = typed(&["list"]).exits(0);
     for topic in ["systems", "workloads", "faults", "checks", "measures", "rules"] {
         let names = names(topic);
         assert!(names.len() >= 2, "{topic}: {names:?}");
-        assert!(names.iter().all(|name| all.stdout.contains(name.as_str())), "{names:?}\n{all}");
         for name in names.iter().take(3) {
             let page = typed(&["list", topic, name]).exits(0);
             assert!(page.stdout.starts_with(&format!("{name}: ")), "{page}");
@@ -54,29 +69,76 @@ fn every_list_has_entries_and_every_entry_a_page() {
     typed(&["list", "fautls"]).exits(USAGE).complains("faults");
 }
 
-/// `UPDATE=1` rewrites the page.
 #[test]
-fn the_reference_of_the_faults_is_what_the_program_says() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/fault-settings.md");
-    let said = typed(&["list", "faults", "--markdown"]).exits(0).stdout;
-    for fault in names("faults") {
-        assert!(said.contains(&format!("\n## {fault}\n")), "{fault} is missing");
+fn the_index_fits_a_screen_and_each_topic_leads_to_a_page_of_the_manual() {
+    let index = typed(&["list"]).exits(0).stdout;
+    let rows = index.lines().filter_map(|line| line.strip_prefix("  raftcheck list "));
+    let topics: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
+    assert!(topics.contains(&"faults") && index.lines().count() < 24, "{index}");
+    // `functions` needs a program.
+    for topic in topics.into_iter().filter(|topic| *topic != "functions") {
+        let list = typed(&["list", topic]).exits(0).stdout;
+        let (_, link) = list.rsplit_once("\nSee ").expect("a closing line");
+        let file = link.trim_end_matches(['.', '\n']).split('#').next().unwrap();
+        assert!(Path::new(env!("CARGO_MANIFEST_DIR")).join(file).is_file(), "{topic}: {file}");
     }
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(path, said).unwrap();
-    } else {
-        let page = std::fs::read_to_string(path).unwrap();
-        let advice = "docs/reference/fault-settings.md is out of date: run `UPDATE=1 cargo test --workspace --test command reference_of_the_faults`";
-        assert!(page == said, "{advice}");
+}
+
+#[test]
+fn a_check_is_shown_with_its_anomaly_and_its_needs() {
+    let page = |name: &str| typed(&["list", "checks", name]).exits(0).prints("\nanomaly\n  ");
+    page("stale-read").prints("reads x at n1").prints("`register`").prints("max-age: a duration");
+    page("vote-once").prints("A trace with").prints("https://raft.github.io/raft.pdf");
+    page("recovers").prints("part of every run");
+}
+
+fn markdown(topic: &str) -> String {
+    typed(&["list", topic, "--markdown"]).exits(0).stdout
+}
+
+/// The generated pages of `docs/reference`: the topic, the file, and the text that begins each entry.
+const GENERATED_PAGES: [(&str, &str, &str); 5] = [
+    ("faults", "fault-settings.md", "\n## NAME\n"),
+    ("checks", "checks.md", "\n## NAME\n"),
+    ("commands", "commands.md", "\n## NAME\n"),
+    ("exit-codes", "exit-codes.md", "\n| NAME | "),
+    ("store-keys", "store-keys.md", "\n| `NAME` | "),
+];
+
+/// `UPDATE=1` rewrites the pages.
+#[test]
+fn the_generated_references_are_what_the_program_says() {
+    let advice = "run `UPDATE=1 cargo test --workspace --test command generated_references`";
+    for (topic, file, entry) in GENERATED_PAGES {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference").join(file);
+        let said = markdown(topic);
+        for name in names(topic) {
+            assert!(said.contains(&entry.replace("NAME", &name)), "{file} lacks {name}");
+        }
+        if std::env::var_os("UPDATE").is_some() {
+            std::fs::write(path, said).unwrap();
+        } else {
+            let is_current = std::fs::read_to_string(path).is_ok_and(|page| page == said);
+            assert!(is_current, "docs/reference/{file} is out of date: {advice}");
+        }
     }
     typed(&["list", "rules", "--markdown"]).exits(USAGE).complains("--markdown is for `faults`");
+}
+
+#[test]
+fn the_reference_of_the_commands_does_not_depend_on_the_width_of_the_terminal() {
+    let [narrow, wide] = ["40", "200"].map(|columns| {
+        finish(raftcheck(&["list", "commands", "--markdown"]).env("COLUMNS", columns)).exits(0).stdout
+    });
+    assert!(narrow.contains("Usage: raftcheck hunt") && narrow.contains("--keep-going"), "{narrow}");
+    assert_eq!(narrow, wide);
 }
 
 #[test]
 fn the_example_of_each_fault_is_accepted_in_a_suite() {
     let place = Place::new();
     let head = head(5).replace("nodes: 5", "nodes: 5, spares: 1, programs: { old: /bin/true }");
-    let reference = typed(&["list", "faults", "--markdown"]).exits(0).stdout;
+    let reference = markdown("faults");
     // The bundled store has no actions, and gives its members by address.
     for fault in names("faults").into_iter().filter(|fault| fault != "action" && fault != "change-address") {
         let example = reference.lines().filter(|line| line.starts_with(&format!("- {fault}:")));
@@ -197,7 +259,7 @@ fn paths_that_lead_nowhere_are_named() {
     let nowhere = place.path().join("nowhere");
     let empty = place.path().join("empty");
     std::fs::create_dir(&empty).expect("create");
-    let given = |command: &str, path: &std::path::Path| finish(raftcheck(&[command]).arg(path)).exits(USAGE);
+    let given = |command: &str, path: &Path| finish(raftcheck(&[command]).arg(path)).exits(USAGE);
     given("run", &nowhere).complains("nowhere");
     given("run", &empty).complains("holds no suite: no file in it ends in .yaml");
     given("check", &nowhere).complains("nowhere");
@@ -242,5 +304,5 @@ fn a_dry_run_reads_suites_and_starts_nothing() {
     assert!(done.stdout.lines().count() >= 2 && done.stdout.contains(": voted-for-lost "), "{done}");
     typed(&["run", "--dry-run", "--cell", "no-such", "--out", out, suite]).exits(USAGE);
     typed(&["run", "--dry-run", "--keep-running", suite]).exits(USAGE);
-    assert!(!std::path::Path::new(out).exists());
+    assert!(!Path::new(out).exists());
 }

@@ -51,7 +51,9 @@ const SECTIONS: [(&str, &str, Keys); 22] = [
     ("`limits`", "", schema::of_limits),
     (
         "Functions",
-        "Each is one request or a list of them. [Workloads](workloads.md#functions) says what they do.",
+        "Each is one request or a list of them, over HTTP or the Redis protocol, and all but `digest` can \
+         use `{key}`. Describe only the functions that your store has. [Workloads](workloads.md) says which \
+         of them each workload calls.",
         schema::functions,
     ),
     ("A request of a call", "It is a request with these keys.", || {
@@ -73,7 +75,10 @@ pub fn reference() -> String {
 fn row((name, form, meaning): &Key) -> String {
     let mut meaning = meaning.clone();
     for found in placeholders(&meaning.clone()).collect::<Vec<_>>().into_iter().rev() {
-        meaning.replace_range(found.range, &format!("`{{{}}}`", found.name));
+        let is_in_code = meaning[..found.range.start].matches('`').count() % 2 == 1;
+        if !is_in_code {
+            meaning.replace_range(found.range, &format!("`{{{}}}`", found.name));
+        }
     }
     let words: Vec<&str> =
         form["enum"].as_array().into_iter().flatten().filter_map(|word| word.as_str()).collect();

@@ -1,9 +1,12 @@
 //! The JSON schema of store files, for editors. The reference of the keys is made of its descriptions.
 
+mod function_docs;
+
 use checker::transactions::Isolation;
+use function_docs::FUNCTION_DOCS;
 use serde_json::{Value, json};
 use stores::described::maelstrom::Exercise;
-use stores::described::{DIGEST, FUNCTIONS, KnownAction, LOCAL_READ, StatusField};
+use stores::described::{FUNCTIONS, KnownAction, StatusField};
 use stores::logs::{LogEvent, shipped};
 use vocabulary::event::EventKinds;
 
@@ -462,15 +465,8 @@ pub(crate) fn of_limits() -> Vec<Key> {
 }
 
 pub(crate) fn functions() -> Vec<Key> {
-    FUNCTIONS
-        .map(|(name, arguments)| {
-            let meaning = match name {
-                LOCAL_READ => "For the audit: reads {key} from the state of the node that is asked, however old that is.".to_owned(),
-                DIGEST => "For the audit: a hash of all data of the node that is asked. Equal replicas must have equal hashes, and replicas must become equal without a read.".to_owned(),
-                _ => format!("Its requests can use {{{}}}.", arguments.join("}, {")),
-            };
-            (name, steps(), meaning)
-        })
+    FUNCTION_DOCS
+        .map(|(name, meaning, example)| (name, steps(), format!("{meaning} Example: `{example}`")))
         .into()
 }
 

@@ -28,13 +28,62 @@ pub enum Exit {
 }
 
 impl Exit {
+    /// Every result, in the order of the codes.
+    pub const ALL: [Exit; 9] = [
+        Exit::AsExpected,
+        Exit::Differs,
+        Exit::Inconclusive,
+        Exit::Vacuous,
+        Exit::Usage,
+        Exit::Harness,
+        Exit::Unavailable,
+        Exit::Thresholds,
+        Exit::Interrupted,
+    ];
+
+    /// The meaning in a few words, as `raftcheck --help` prints it.
+    pub fn summary(self) -> &'static str {
+        match self {
+            Exit::AsExpected => "as expected",
+            Exit::Differs => "a violation, or not as expected",
+            Exit::Inconclusive => "inconclusive",
+            Exit::Vacuous => "too little happened to tell",
+            Exit::Usage => "bad arguments or a bad file",
+            Exit::Harness => "raftcheck itself failed",
+            Exit::Unavailable => "this host cannot run it",
+            Exit::Thresholds => "only a threshold was missed",
+            Exit::Interrupted => "interrupted",
+        }
+    }
+
+    /// The meaning in full, for the reference of the exit codes.
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Exit::AsExpected => "Every verdict was as expected.",
+            Exit::Differs => "There is a violation, or an expected violation did not appear.",
+            Exit::Inconclusive => "A check could not decide, or a step was missed.",
+            Exit::Vacuous => "The result is vacuous: nothing was violated, but too little was tested.",
+            Exit::Usage => {
+                "The arguments, the suite or the store file are wrong, its `build` fails, or the store does \
+                 not come up although no fault was injected."
+            }
+            Exit::Harness => {
+                "The harness failed, or could not write its output. This says nothing about the store."
+            }
+            Exit::Unavailable => "The host lacks something that the run needs. Try `raftcheck doctor`.",
+            Exit::Thresholds => "The verdicts were as expected, but a measure missed its threshold.",
+            Exit::Interrupted => "You pressed Ctrl-C. The recording until then was still checked.",
+        }
+    }
+
     /// The more important of two results: a differing verdict wins over everything, then what prevents a verdict, in
     /// the order in which a person has to act on it.
     pub fn worst(self, other: Exit) -> Exit {
         if self.rank() >= other.rank() { self } else { other }
     }
 
-    fn rank(self) -> u8 {
+    /// The importance of a result: of several results, the one with the highest rank is the exit code.
+    pub fn rank(self) -> u8 {
         match self {
             Exit::Differs => 8,
             Exit::Interrupted => 7,

@@ -6,20 +6,24 @@
 use std::fmt::Write as _;
 
 use clap::{Arg, ArgAction, Command};
+use util::exit::Exit;
 
 mod sections;
 
-/// The commands by job, in the order in which a new user needs them.
-const GROUPS: [Group; 5] = [
+/// The most columns that the help takes.
+pub(super) const WIDTH: usize = 80;
+
+const FIRST_STEPS: &str = "New here? Try `raftcheck demo`. `raftcheck COMMAND --help` explains a command.";
+
+/// The commands by job, in the order in which a new user needs them. The commands for developing raftcheck
+/// are in no group, so `--help` leaves them out. They still have man pages and completions.
+pub(super) const GROUPS: [Group; 5] = [
     ("Start here", &["demo", "ask", "doctor"]),
     ("Describe your store", &["init", "try", "list"]),
     ("Break it", &["run", "hunt", "profile", "up"]),
     ("Understand a result", &["explain", "replay", "shrink", "check", "report", "summary"]),
     ("Set up your shell and editor", &["completions", "man", "schema"]),
 ];
-/// Only `--help` lists these commands. It cannot drop them, because scripts of users may look for them there.
-const FOR_DEVELOPERS: Group =
-    ("For developers of raftcheck", &["selftest", "book", "bench", "generate", "node", "design-node"]);
 
 /// A heading, and the names of its commands.
 type Group = (&'static str, &'static [&'static str]);
@@ -30,10 +34,39 @@ pub(super) fn arrange(command: Command) -> Command {
     let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{{before-help}}{header}Options:{header:#}\n{{options}}{{after-help}}"
     );
-    let short = commands(&command, &GROUPS);
-    let long = commands(&command, &[&GROUPS[..], &[FOR_DEVELOPERS]].concat());
-    let command = command.help_template(template).before_help(short).before_long_help(long);
+    let before = commands(&command);
+    let after = format!("{FIRST_STEPS}\n\n{}", exit_codes());
+    let command = command.help_template(template).before_help(before).after_help(after);
     command.mut_subcommands(with_one_name).mut_subcommands(with_sections)
+}
+
+/// The names of the commands that `--help` lists, in its order.
+pub(super) fn user_commands() -> impl Iterator<Item = &'static str> {
+    GROUPS.into_iter().flat_map(|(_, names)| names.iter().copied())
+}
+
+/// The line that describes the subcommand `name`.
+pub(super) fn about(command: &Command, name: &str) -> String {
+    command.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string).unwrap_or_default()
+}
+
+/// What `raftcheck NAME --help` prints, without colours and whatever the width of the terminal is.
+pub(super) fn text(command: &Command, name: &str) -> String {
+    // clap returns the help as an error. Parsing the flag lets each command choose its short or long form.
+    let parsed = command.clone().term_width(WIDTH).try_get_matches_from(["raftcheck", name, "--help"]);
+    parsed.err().map(|help| help.render().to_string()).unwrap_or_default()
+}
+
+/// All exit codes, in two columns.
+fn exit_codes() -> String {
+    let cells = Exit::ALL.map(|exit| format!("{:4}  {}", exit.code(), exit.summary()));
+    let (left, right) = cells.split_at(cells.len().div_ceil(2));
+    let width = left.iter().map(String::len).max().unwrap_or(0);
+    let mut text = "Exit codes:".to_owned();
+    for (row, cell) in left.iter().enumerate() {
+        text += format!("\n{cell:width$}{}", right.get(row).map_or("", String::as_str)).trim_end();
+    }
+    text
 }
 
 /// Sorts the options of a large command into sections, and adds its examples. Both `-h` and `--help` then print the compact form, because
@@ -62,18 +95,16 @@ fn with_sections(command: Command) -> Command {
     command.after_long_help(None).after_help(format!("{header}Examples:{header:#}\n{}{older}", page.examples))
 }
 
-/// The list of the commands in these groups.
-fn commands(command: &Command, groups: &[Group]) -> String {
+/// The list of the commands in their groups.
+fn commands(command: &Command) -> String {
     let header = command.get_styles().get_header();
     let literal = command.get_styles().get_literal();
-    let width = groups.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
+    let width = user_commands().map(str::len).max().unwrap_or(0);
     let mut text = format!("{header}Commands:{header:#}\n");
-    for (job, names) in groups {
+    for (job, names) in GROUPS {
         let _ = writeln!(text, " {header}{job}{header:#}");
-        // A build may leave some tools of developers out.
-        for one in names.iter().filter_map(|name| command.find_subcommand(name)) {
-            let about = one.get_about().map(ToString::to_string).unwrap_or_default();
-            let _ = writeln!(text, "  {literal}{:width$}{literal:#}  {about}", one.get_name());
+        for name in names {
+            let _ = writeln!(text, "  {literal}{name:width$}{literal:#}  {}", about(command, name));
         }
         text.push('\n');
     }

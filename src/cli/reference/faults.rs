@@ -10,30 +10,26 @@ use checker::params::{Param, Params, Setting, SettingType};
 use nemesis::fault::FaultKind;
 use nemesis::faults::registry;
 
-use super::list::{default, form};
+use super::{SETTINGS_HEADER, head, section_links, setting_row};
 
-const HEAD: &str = "# Reference of the faults
-
-<!-- Written by `raftcheck list faults --markdown` from the files in `nemesis/src/faults/`. Change those, not this page. -->
-
+const INTRODUCTION: &str = "\
 Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fault`.
 [faults.md](faults.md) lists them by family, and explains how several combine.
 
 The targets `leader` and `follower` need a store that reports its leader.
 ";
 
-const TABLE: &str = "| setting | value | default | meaning |\n|---|---|---|---|\n";
-
 /// A setting that at least this many faults share is described once, at the top.
 const COMMON_FROM: usize = 10;
 
-pub(super) fn faults() -> String {
-    let links: Vec<String> = registry().iter().map(|kind| format!("[`{0}`](#{0})", kind.name)).collect();
-    let rows: Vec<String> = registry().iter().flat_map(|kind| kind.settings).map(row).collect();
+pub(in crate::cli) fn page() -> String {
+    let head = head("Reference of the faults", "faults", "the files in `nemesis/src/faults/`");
+    let links = section_links(registry().iter().map(|kind| kind.name));
+    let rows: Vec<String> = registry().iter().flat_map(|kind| kind.settings).map(setting_row).collect();
     let is_common = |one: &&String| rows.iter().filter(|other| other == one).count() >= COMMON_FROM;
     let common: BTreeSet<&str> = rows.iter().filter(is_common).map(String::as_str).collect();
     let table: String = common.iter().copied().collect();
-    let mut page = format!("{HEAD}\n{}\n\n## Common settings\n\n{TABLE}{table}", links.join(", "));
+    let mut page = format!("{head}{INTRODUCTION}\n{links}\n\n## Common settings\n\n{SETTINGS_HEADER}{table}");
     for kind in registry() {
         let (does, proof) = kind.page_and_proof();
         let settings = settings(kind.settings, &common);
@@ -55,27 +51,18 @@ fn settings(settings: &[Setting], common: &BTreeSet<&str>) -> String {
     let mut own = String::new();
     let mut names = Vec::new();
     for setting in settings {
-        let row = row(setting);
+        let row = setting_row(setting);
         if common.contains(row.as_str()) {
             names.push(format!("`{}`", setting.name));
         } else {
             own += &row;
         }
     }
-    let mut text = if own.is_empty() { own } else { format!("{TABLE}{own}\n") };
+    let mut text = if own.is_empty() { own } else { format!("{SETTINGS_HEADER}{own}\n") };
     if !names.is_empty() {
         let _ = write!(text, "[Common settings](#common-settings): {}.\n\n", names.join(", "));
     }
     text
-}
-
-fn row(setting: &Setting) -> String {
-    let value = form(setting.kind).replace('|', "\\|");
-    let default = match setting.default {
-        Some(value) => format!("`{value}`"),
-        None => default(setting).trim_start_matches(", ").to_owned(),
-    };
-    format!("| `{}` | {value} | {default} | {} |\n", setting.name, setting.doc)
 }
 
 /// The requirements on the system or the host, in one sentence, followed by the extra requirements of single settings.
