@@ -46,13 +46,13 @@ const CHAIN: Switch = Switch {
     doc: "Whether a follower checks the hash of each command and its predecessors.",
 };
 
-/// The bytes of a MAC before a message, and of a link before a command.
+/// The size of the MAC before a message, and of the chain hash before a command.
 const TAG: usize = 32;
 
 #[derive(Default)]
 struct Member {
     store: Store,
-    /// A link needs the command before it in the log, so calls take turns.
+    /// Serializes the calls, because a command's chain hash depends on the previous command in the log.
     turn: Rc<Mutex<()>>,
 }
 
@@ -188,7 +188,7 @@ fn last_command(log: &Log, index: u64) -> &[u8] {
     log.range(1, index).iter().rev().find_map(command_of).unwrap_or_default()
 }
 
-/// A command after its link. The link is the hash of the command and of its predecessor.
+/// Prefixes a command with its link in the hash chain: the hash of its predecessor and of itself.
 fn linked(before: &[u8], command: &[u8]) -> Vec<u8> {
     [&hmac_sha256::Hash::hash(&[before, command].concat())[..], command].concat()
 }

@@ -25,7 +25,7 @@ pub(crate) const FENCING: Switch = Switch {
 
 const SILENCE: Duration = Duration::from_millis(300);
 
-/// A reign, or a ballot of Paxos. No two nodes use the same one.
+/// A leader's term, or a ballot of Paxos. No two nodes use the same epoch.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Epoch {
     pub(crate) number: u64,
@@ -43,7 +43,7 @@ impl Epoch {
 pub(crate) struct Leadership {
     /// The latest known epoch. It is durable.
     pub(crate) epoch: Epoch,
-    /// Whether this node leads that epoch. A restart ends that.
+    /// Whether this node leads `epoch`. A restart clears this flag.
     pub(crate) leads: bool,
     /// Whether the leader was heard since the last check.
     pub(crate) heard: bool,

@@ -74,7 +74,8 @@ impl<A: Application> Design for Groups<A> {
     type Response = ();
     type Record = Vec<GroupWrite>;
 
-    /// Only the recovery comes here. Later, the cores have their logs in memory.
+    /// Rebuilds the logs during recovery. It is not called later, because the cores keep their logs in
+    /// memory.
     fn apply(&mut self, writes: Self::Record) {
         for write in writes {
             let (hard_state, log) = self.recovered.entry(write.group).or_default();

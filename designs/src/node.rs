@@ -101,7 +101,7 @@ pub(crate) fn start<D: Design>(setup: Setup, host: Host) -> Result<(), String> {
 }
 
 impl<D: Design> Node<D> {
-    /// A client may be gone before its answer. That is no error.
+    /// Dispatches one event. A failure to send the answer is ignored, because the client may be gone.
     fn handle(self: Rc<Self>, event: HostEvent) {
         match event {
             HostEvent::Peer(from, bytes) => self.receive(from, bytes),

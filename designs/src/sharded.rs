@@ -74,7 +74,7 @@ enum Step {
 /// One group's copy of one shard.
 #[derive(Default)]
 struct Holding {
-    /// The move that brought it here.
+    /// The move that brought the shard to this group.
     since: usize,
     serves: bool,
     calls: u64,

@@ -42,9 +42,9 @@ type Transaction = u64;
 #[derive(Clone, Serialize, Deserialize)]
 enum Request {
     Prepare(Transaction, String, Content),
-    /// Whether it is committed.
+    /// The decision on a transaction: `true` commits it, and `false` aborts it.
     Decide(Transaction, bool),
-    /// A node that knows the decision sends it.
+    /// Asks for the decision on a transaction. A node that knows it replies with `Decide`.
     Inquire(Transaction),
 }
 

@@ -23,7 +23,7 @@ const WAL: &str = "wal";
 const PEERS: &str = "peers.json";
 /// The directory of snapshots.
 const SNAPSHOTS: &str = "snapshots";
-/// The folder of a state machine that is kept.
+/// The directory of a persistent state machine.
 const STATE: &str = "state";
 /// The version of the layout, and of every file in it that has none of its own.
 const FORMAT: u32 = 1;
@@ -34,10 +34,10 @@ pub enum DataDirError {
     /// The operating system refused.
     #[error("cannot {what} {}: {source}", .path.display())]
     Io { what: &'static str, path: PathBuf, source: std::io::Error },
-    /// Another process works in it.
+    /// Another process has locked the directory.
     #[error("{} is in use: its node is running; stop it first", .0.display())]
     InUse(PathBuf),
-    /// It was made for another node or cluster.
+    /// The directory was made for another node or cluster.
     #[error(
         "{} belongs to {found}, not to {wanted}: give this node its own directory, or an empty one", .path.display()
     )]
@@ -48,7 +48,7 @@ pub enum DataDirError {
         /// The identity of the node that wants to open the directory.
         wanted: Identity,
     },
-    /// It has no contents, and nobody said that it should not.
+    /// The directory is empty, and `--bootstrap` was not given.
     #[error(
         "{} holds no data. If this is the first start of a new cluster, start every node once with --bootstrap. If {node} \
          has run before, its disk was lost: it must not vote under its old name; remove it from the cluster and add a new \
@@ -59,10 +59,10 @@ pub enum DataDirError {
         /// The node that wants to open the directory.
         node: NodeId,
     },
-    /// A newer release has written it.
+    /// A newer release has written the directory.
     #[error("{}: {newer}", .path.display())]
     Newer { path: PathBuf, newer: Newer },
-    /// It has contents but does not say whose it is.
+    /// A file that identifies the node or its peers is missing or cannot be read.
     #[error(
         "{} {what}; restore the directory from a copy, or remove the node from the cluster and add a new member under another \
          id", .path.display()
@@ -78,7 +78,7 @@ impl DataDirError {
     }
 }
 
-/// Whose directory it is.
+/// The node and the cluster that a data directory belongs to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
     /// The version of the layout.
@@ -100,7 +100,7 @@ impl std::fmt::Display for Identity {
     }
 }
 
-/// Whether two names are the same cluster's, or nobody cares.
+/// Whether two cluster names are equal, or the rule `cluster_id_check` is off.
 pub fn same_cluster(rules: &Rules, one: &str, other: &str) -> bool {
     // Correct rule: messages are between the members of one cluster. Terms and indices of another one mean nothing here,
     // and a quorum counted across both is none.
@@ -120,7 +120,7 @@ pub enum FirstStart {
 struct IdentityFile {
     #[serde(flatten)]
     identity: Identity,
-    /// The number that the directory drew when it was made.
+    /// The random id that the directory got when it was created.
     #[serde(default = "drawn")]
     directory: String,
     #[serde(default)]
@@ -128,7 +128,7 @@ struct IdentityFile {
     /// The latest release that has worked here.
     #[serde(default)]
     release: String,
-    /// Whether the log holds promises, so that its loss is one.
+    /// Whether a log was created here, so that a missing log means lost data.
     #[serde(default)]
     has_log: bool,
 }
@@ -140,7 +140,7 @@ struct FormatFields {
     release: Option<String>,
 }
 
-/// A number that no other directory has drawn.
+/// A new random id for a directory.
 fn drawn() -> String {
     use std::hash::{BuildHasher, RandomState};
     // Each state is keyed by the system's random numbers.
@@ -221,7 +221,7 @@ impl DataDir {
         Ok(this)
     }
 
-    /// Notes that the log holds promises from now on.
+    /// Records in `identity.json` that the log exists, so that a later start notices its loss.
     pub(crate) fn log_was_begun(&mut self) -> Result<(), DataDirError> {
         match &mut self.identity_file {
             Some(identity_file) if !identity_file.has_log => identity_file.has_log = true,
@@ -266,7 +266,7 @@ impl DataDir {
         }
     }
 
-    /// The number that the directory drew when it was made.
+    /// The random id that the directory got when it was created.
     pub fn directory(&self) -> &str {
         self.identity_file.as_ref().map_or("", |identity_file| &identity_file.directory)
     }

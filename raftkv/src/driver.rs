@@ -89,9 +89,10 @@ pub(crate) struct Driver {
     /// The handover that has to end before the node stops.
     last_order: Option<RequestId>,
     flow: Flow,
-    /// Commands whose clients were answered in this step, while the point after that is armed.
+    /// The commands that were answered in this step, while [`Point::AfterReplyBeforeCommitBroadcast`] is
+    /// armed.
     replied: Vec<At>,
-    /// Messages of this step that wait for that point.
+    /// Messages of this step that wait for [`Point::AfterReplyBeforeCommitBroadcast`].
     unsent: Vec<(NodeId, Message)>,
     /// A received snapshot that the core knows of, and the state in it.
     received: Option<(SnapshotId, Box<Store>)>,
@@ -243,8 +244,8 @@ impl Driver {
         [core, self.next_sweep].into_iter().flatten().min()
     }
 
-    /// On a leader: proposes its clock when a key is due to end, so that it does although nobody writes. Whether the key has
-    /// ended is decided by the entry alone.
+    /// On a leader: proposes a tick with its clock when a key's TTL has run out, so that keys expire even
+    /// without writes. Only that entry decides whether the key has expired.
     fn end_what_is_due(&mut self) {
         let clock_ms = self.local.clock_ms;
         let is_due = self.machine.store().next_end_ms().is_some_and(|end| end <= clock_ms);
@@ -275,7 +276,8 @@ impl Driver {
         Ok(())
     }
 
-    /// The point between the answer to a client and the next word to a peer.
+    /// Hits the failpoint between the replies to clients and the next messages to peers, and then sends those
+    /// messages.
     async fn pass_replies(&mut self) {
         // The runtime runs every task that was woken before it comes back here: the tasks that write the answers.
         for _ in 0..steps::TASKS_BETWEEN {
@@ -371,7 +373,7 @@ impl Driver {
         RequestId(self.next_request)
     }
 
-    /// When what begins now is open for too long.
+    /// The deadline of a request that begins now. Also schedules a sweep, if none is due.
     fn expiry(&mut self) -> Instant {
         let now = Instant::now();
         self.next_sweep.get_or_insert(now + self.sweep_interval());
@@ -464,7 +466,7 @@ impl Driver {
         }
     }
 
-    /// Hands a job to the writer; what depends on no open write is said at once.
+    /// Hands a job to the writer. If no write is pending, a job without data is traced and sent at once.
     fn write(&mut self, job: WriteJob) -> Result<(), String> {
         if let Some(persist) = &job.persist {
             self.issued = Some(persist.id);
@@ -613,7 +615,7 @@ impl Driver {
         self.next_sweep = open.then(|| now + self.sweep_interval());
     }
 
-    /// Often enough to be punctual.
+    /// The time between two sweeps. It is at most a quarter of the request timeout.
     fn sweep_interval(&self) -> Duration {
         SWEEP_INTERVAL.min(self.request_timeout / 4)
     }
@@ -634,7 +636,7 @@ impl Driver {
 
 /// The end of a log, as far as a status shows it.
 fn log_tail(log: &Log) -> Vec<(u64, u64, &'static str)> {
-    /// More than any experiment by hand looks at, and little to write.
+    /// The most entries that a status lists.
     const ENTRIES_MAX: u64 = 64;
     let from = log.first_index().max((log.last_index() + 1).saturating_sub(ENTRIES_MAX));
     let kind = |payload: &Payload| match payload {

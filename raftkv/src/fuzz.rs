@@ -24,7 +24,7 @@ use crate::sim::pool::{Pool, PoolAction};
 use crate::snapshot::{self, Verified};
 use crate::wal::{self, Sizes, Wal};
 
-/// A body and its name, which is that of its target and of its corpus.
+/// A fuzz target: its name, which also names its corpus, and its function.
 pub type Target = (&'static str, fn(&[u8]));
 
 pub const TARGETS: &[Target] = &[
@@ -266,7 +266,8 @@ impl Script<'_> {
         byte
     }
 
-    /// Small numbers, which meet each other, and the ends of the range.
+    /// Mostly a small number, so that terms and indexes often coincide, and sometimes a number near
+    /// `u64::MAX`.
     fn number(&mut self) -> u64 {
         match self.byte() {
             small @ 0..=239 => u64::from(small) % 24,
@@ -326,7 +327,8 @@ impl Script<'_> {
         })
     }
 
-    /// A message of any kind with numbers that meet each other; the rest come as encoded bytes.
+    /// A message whose fields come from `number`. Votes and appends are decoded from raw bytes in `input`
+    /// instead.
     fn message(&mut self) -> Message {
         let term = self.number();
         match self.byte() % 12 {

@@ -4,9 +4,10 @@
 //! thread (HTTP, peers) as well as other threads (the writer, whatever works in the background). The driver takes all that is there at
 //! once, so what arrives together shares one step of the core and one write to the disk.
 //!
-//! A new kind of input is a variant of [`NodeEvent`] and an arm of `Driver::take`. A new question of clients is a variant of
-//! [`ClientRequest`] and an arm of `Driver::call`; it is answered with an [`RequestResult`] through the sender that came with it. What the
-//! core wants done is carried out in `Driver::carry_out` and nowhere else.
+//! A new kind of input is a variant of [`NodeEvent`] and an arm of `Driver::handle_event`. A new question of
+//! clients is a variant of [`ClientRequest`] and an arm of `Driver::call`; it is answered with a
+//! [`RequestResult`] through the sender that came with it. What the core wants done is carried out in
+//! `Driver::carry_out` and nowhere else.
 //!
 //! Invariant: order is kept, and putting never blocks. The queue itself has no limit; each of its sources has one: clients
 //! by their connections, peers by [`Backlog`](crate::peers::Backlog), the writer by the jobs that it was given.
@@ -66,7 +67,7 @@ pub enum RequestResult {
     Done { index: u64, reply: CommandReply },
     /// Refused without effect.
     Refused(Refusal),
-    /// Nobody knows.
+    /// The request may or may not take effect. Holds the reason.
     Unknown(&'static str),
 }
 

@@ -25,7 +25,7 @@ use crate::store::Store;
 
 /// Bytes before a record.
 const HEADER: usize = 8;
-/// A journal that is not longer than this is not worth a new one.
+/// A journal of at most this many bytes is never rewritten.
 const SHORT: u64 = 4 << 20;
 
 #[derive(Serialize, Deserialize)]
@@ -36,7 +36,7 @@ enum Record {
     Entry(u64, Option<Vec<u8>>),
 }
 
-/// The files of a state machine that is kept.
+/// The files of a persistent state machine.
 #[derive(Debug)]
 pub struct Journal {
     directory: PathBuf,
@@ -46,13 +46,13 @@ pub struct Journal {
     /// Entries up to this are in the state according to what was found at the start, and are not applied again.
     counted: u64,
     bytes: u64,
-    /// How long it was when it held nothing but a state.
+    /// The size of the journal when it held only its initial state.
     base_bytes: u64,
 }
 
 impl Journal {
-    /// Opens the files below `directory`. The state is the one that they hold, or that of the snapshot up to `index` if that is
-    /// newer.
+    /// Opens the files below `directory`. Returns the state that they hold, or `snapshot`, which reaches up
+    /// to `index`, if that is newer.
     pub fn open(
         rules: &Rules,
         directory: &Path,
@@ -99,7 +99,8 @@ impl Journal {
         index <= self.counted
     }
 
-    /// Keeps what an entry did, which is the command `done` or nothing. `between` is called where a crash hurts most.
+    /// Appends an applied entry to the journal, without its command if it was `skipped`. `between` is the
+    /// failpoint: where the index is stored separately, it is called between the two writes.
     pub fn keep(&mut self, entry: &Entry, skipped: bool, between: impl FnOnce()) -> Result<(), String> {
         let done = match &entry.payload {
             Payload::Command(command) if !skipped => Some(command.as_bytes().to_vec()),
@@ -179,7 +180,7 @@ fn frame(record: &Record) -> Vec<u8> {
     frame
 }
 
-/// Writes a journal that holds a state and nothing else, in the place of the one that there is.
+/// Atomically replaces the journal by a new file that holds only this state.
 fn new_journal(directory: &Path, last: u64, store: &Store) -> Result<File, String> {
     let path = directory.join("journal");
     let base = frame(&Record::State(last, store.encode()));
@@ -216,7 +217,8 @@ fn next_frame(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     Some((payload, rest))
 }
 
-/// The state that a journal leads to, and the last entry in it; nothing without the state that it begins with.
+/// Replays a journal, and returns the last applied index and the state. `None` if the journal does not begin
+/// with a whole state.
 fn replay(rules: &Rules, mut bytes: &[u8]) -> Result<Option<(u64, Store)>, String> {
     let Some((Record::State(mut last, image), rest)) = next_record(bytes)? else { return Ok(None) };
     let mut store = Store::decode(&image, rules).map_err(|error| error.to_string())?;

@@ -63,18 +63,18 @@ impl Machine {
         &self.store
     }
 
-    /// The index of the last entry in it.
+    /// The index of the last applied entry.
     pub fn applied(&self) -> u64 {
         self.applied
     }
 
-    /// Informs it of its process and the time.
+    /// Passes this process's clock, seed and node id to the store.
     pub fn observe(&mut self, local: Local) {
         self.store.observe(local);
     }
 
-    /// Takes over a state that contains everything up to `index`: that of a snapshot. Returns the one before, because it takes
-    /// a while to free a large one, which is not for the thread that answers clients.
+    /// Replaces the state by that of a snapshot up to `index`. Returns the previous state, so that another
+    /// thread can free it: freeing a large state would delay clients.
     pub fn restore(&mut self, index: u64, store: Store) -> Result<Store, String> {
         if let Some(journal) = &mut self.journal {
             journal.replace(index, &store)?;
@@ -122,7 +122,8 @@ impl Machine {
         Ok(result)
     }
 
-    /// Results that an earlier call reported as committed have been asked for.
+    /// Drops the results of entries that an earlier call reported as committed. The driver has collected them
+    /// by now.
     fn forget_answered(&mut self) {
         let open = self.applied.saturating_sub(self.committed) as usize;
         let answered = self.results.len().saturating_sub(open);
@@ -167,7 +168,7 @@ impl Machine {
         self.results.get(self.position(index)?)
     }
 
-    /// Takes the result of the entry at `index` out, for the one that asked for it.
+    /// Takes the result of the entry at `index`, to answer its client.
     pub fn take_result(&mut self, index: u64) -> Option<Applied> {
         let position = self.position(index)?;
         Some(std::mem::replace(self.results.get_mut(position)?, nothing()))

@@ -16,10 +16,10 @@ const LOADED_PER_SECOND: f64 = 4000.0;
 /// The way in which a thread wants to be woken.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Wakeups {
-    /// It may take the core from a running thread.
+    /// The woken thread may preempt a running thread.
     #[default]
     Prompt,
-    /// It waits for its turn.
+    /// The woken thread waits for its turn.
     Batched,
 }
 

@@ -27,7 +27,7 @@ const FIRST_SEQUENCE_MAX: u64 = 1;
 pub struct SessionCall {
     /// The session, a number that its client drew.
     pub client: u64,
-    /// The number of the command in it, from 1; a client has at most one command open.
+    /// The number of the command in its session, from 1; a client has at most one command open.
     pub sequence: u64,
 }
 
@@ -43,9 +43,9 @@ pub(crate) struct SessionUse {
 /// The result of checking a command against the sessions.
 #[derive(Debug, PartialEq)]
 pub(crate) enum SessionCheck {
-    /// It was not applied before.
+    /// The command was not applied before.
     Fresh,
-    /// It is not to be applied: this is the answer.
+    /// The command must not be applied, and gets this reply.
     Answered(CommandReply),
 }
 
@@ -53,9 +53,9 @@ pub(crate) enum SessionCheck {
 struct Session {
     sequence: u64,
     reply: CommandReply,
-    /// The log index of its last use.
+    /// The log index of the session's last use.
     used: u64,
-    /// The time of its last use.
+    /// The time of the session's last use.
     used_ms: u64,
 }
 
@@ -108,7 +108,7 @@ impl FrozenSessions {
         Self { by_client: Shards::default(), ended: 0, hash: 0 }
     }
 
-    /// A hash of what they would answer.
+    /// A hash of all sessions, with their sequence numbers and stored replies.
     pub(crate) fn hash(&self) -> u64 {
         self.hash
     }
@@ -137,12 +137,12 @@ impl Sessions {
         Self { max, timeout_ms, by_client, by_use, ended: 0, hash: 0 }
     }
 
-    /// How many are kept.
+    /// The number of sessions.
     pub(crate) fn len(&self) -> usize {
         self.by_client.len()
     }
 
-    /// A hash of what they would answer.
+    /// A hash of all sessions, with their sequence numbers and stored replies.
     pub(crate) fn hash(&self) -> u64 {
         self.hash
     }
@@ -213,13 +213,13 @@ impl Sessions {
         FrozenSessions { by_client: self.by_client.clone(), ended: self.ended, hash: self.hash }
     }
 
-    /// Exactly the sessions of an image.
+    /// Replaces all sessions by those of `image`.
     pub(crate) fn restore(&mut self, image: SessionImage) {
         *self = Self { ended: image.ended, ..Self::new(self.max, self.timeout_ms) };
         self.extend(image);
     }
 
-    /// More sessions of the same state.
+    /// Adds the sessions of a further image of the same snapshot.
     pub(crate) fn extend(&mut self, image: SessionImage) {
         for (client, session) in image.sessions {
             self.insert(client, session);
@@ -244,7 +244,7 @@ impl LeaderMemory {
         self.last.insert(call.client, (call.sequence, reply.clone()));
     }
 
-    /// Whether there is anything to look for.
+    /// Whether no result is remembered.
     pub fn is_empty(&self) -> bool {
         self.last.is_empty()
     }

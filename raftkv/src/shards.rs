@@ -56,7 +56,7 @@ impl<K: Eq + Hash + Clone, V: Clone> Shards<K, V> {
         if part.contains_key(key) { Arc::make_mut(part).get_mut(key) } else { None }
     }
 
-    /// Binds a key; what it was bound to before.
+    /// Inserts a value, and returns the previous value of the key.
     pub(crate) fn insert(&mut self, key: K, value: V) -> Option<V> {
         let before = Arc::make_mut(&mut self.parts[part_of(&key)]).insert(key, value);
         self.len += usize::from(before.is_none());

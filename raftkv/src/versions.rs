@@ -26,9 +26,9 @@ pub struct Newer {
     pub what: &'static str,
     /// The number of the format that was found.
     pub found: u32,
-    /// The highest that this release reads.
+    /// The highest format that this release reads.
     pub known: u32,
-    /// The release that wrote it, if that is known.
+    /// The release that wrote the data, if that is known.
     pub release: Option<String>,
 }
 
@@ -49,7 +49,8 @@ impl fmt::Display for Newer {
     }
 }
 
-/// Whether a release is later than another one. What is no version is not.
+/// Whether release `one` is later than `other`. A text that is not a version counts as earlier than any
+/// version.
 pub fn is_later(one: &str, other: &str) -> bool {
     fn numbers(release: &str) -> Option<[u64; 3]> {
         let release = release.split(['-', '+']).next()?;

@@ -31,9 +31,9 @@ const GROUP_BYTES_MAX: usize = 1 << 20;
 pub(crate) struct WriteJob {
     /// The batch to write; `None` for a job that only waits for earlier writes.
     pub(crate) persist: Option<Persist>,
-    /// Trace lines of what holds then.
+    /// The trace events to write once the batch is durable.
     pub(crate) trace: Vec<RaftEvent>,
-    /// Messages that may leave then.
+    /// The messages to send once the batch is durable.
     pub(crate) send: Vec<(NodeId, Message)>,
     /// How the writer is to be woken from now on.
     pub(crate) wakeups: Wakeups,
@@ -49,7 +49,7 @@ pub(crate) enum WriteReport {
         /// The messages of these jobs, which may leave now.
         send: Vec<(NodeId, Message)>,
     },
-    /// There is no room for what waits, or there is again.
+    /// The disk has become full, or has room again.
     Disk(DiskSpace),
     /// Nothing can be written any more.
     Failed(String),
@@ -62,7 +62,7 @@ pub(crate) struct WalWriter {
     trace: Option<Arc<TraceFile>>,
     /// Jobs that arrived while the disk was full.
     waiting: VecDeque<WriteJob>,
-    /// The sync that was not made yet, and when it has to be.
+    /// The deadline of a deferred sync, and the trace event to write after it.
     late: Option<(Instant, Option<RaftEvent>)>,
 }
 
@@ -70,7 +70,7 @@ pub(crate) struct WalWriter {
 #[derive(Default)]
 struct Group {
     jobs: Vec<WriteJob>,
-    /// A hard state that is written after them, without a sync.
+    /// A hard state that is written after the jobs, without a sync.
     cached: Option<HardState>,
 }
 
@@ -225,7 +225,8 @@ impl WalWriter {
         Ok(asks)
     }
 
-    /// Takes out of the group what claims a sync that was not made, and makes sure that it is made in time.
+    /// Removes the `fsync` trace events from a group that was not synced, and schedules a deferred sync if a
+    /// job asks for it.
     fn remember_sync(&mut self, group: &mut Group) {
         for job in &mut group.jobs {
             let claims = |event: &mut RaftEvent| matches!(event.kind, EventKind::Fsync(_));
@@ -296,7 +297,7 @@ impl WalWriter {
         }
     }
 
-    /// Gives up what a snapshot covers before its turn: the room that is waited for may be there.
+    /// Compacts the log up to `index` ahead of the queued jobs, to free space on a full disk.
     fn make_room(&mut self, index: u64) -> Result<(), String> {
         self.wal.sync().and_then(|()| self.wal.compact(index)).map_err(|error| error.to_string())?;
         self.wal.remove_spares();

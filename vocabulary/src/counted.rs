@@ -1,7 +1,7 @@
 //! Counts with the word for what was counted.
 
-/// "3 votes", "1 vote", "1 term with a leader": `things` is the plural. Of several words, the first that ends in s is the
-/// one that counts.
+/// Formats a count with its noun: "3 votes", "1 vote", "1 term with a leader". `things` is the plural. For a
+/// count of 1, its first word that ends in s is made singular.
 pub fn counted(count: u64, things: &str) -> String {
     if count != 1 {
         return format!("{count} {things}");

@@ -12,7 +12,7 @@ macro_rules! event_kinds {
         impl EventKind {
             pub const ALL: &[EventKind] = &[$(EventKind::$variant),*];
 
-            /// Its name in traces and in conditions.
+            /// The kind's name in traces and in conditions.
             pub fn name(self) -> &'static str {
                 [$($name),*][self as usize]
             }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::value::{TEXT_SHOWN, Value, by_its_ends, visible};
 
-/// How the keys begin that a workload writes only once. The final reads take a sample of them.
+/// The prefix of the keys that a workload writes only once. The final reads take a sample of them.
 pub const WRITE_ONCE_PREFIX: &str = "once-";
 
 /// A key of the store. Cheap to clone.
@@ -46,7 +46,7 @@ pub enum Op {
     /// Any other function, which a model knows by its name: `enqueue`, `acquire`, one of a model of your own. The reply is
     /// [`Reply::Value`] where there is a result, and [`Reply::Done`] otherwise.
     Other {
-        /// Which queue, lock...
+        /// The queue, lock or other object that the call works on.
         key: Key,
         function: Arc<str>,
         /// The argument of the call; [`Value::Nil`] if there is none.
@@ -93,7 +93,7 @@ impl fmt::Debug for Key {
     }
 }
 
-/// For people: nothing in it acts on a terminal. The name itself is the field.
+/// Escapes control characters and shortens a long key, for display. The field holds the exact name.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&by_its_ends(&visible(&self.0), TEXT_SHOWN))

@@ -30,14 +30,14 @@ impl Value {
         Value::Word(if value { "true" } else { "false" }.into())
     }
 
-    /// The set of these.
+    /// A set of these items, sorted and without duplicates.
     pub fn set(mut items: Vec<Value>) -> Self {
         items.sort_unstable();
         items.dedup();
         Value::Set(items.into())
     }
 
-    /// The map of these.
+    /// A map of these entries, sorted by key.
     pub fn map(mut entries: Vec<(Value, Value)>) -> Self {
         entries.sort_unstable();
         Value::Map(entries.into())
@@ -104,7 +104,7 @@ impl fmt::Debug for Value {
     }
 }
 
-/// For people: nothing in it acts on a terminal, and a long value is shown by its ends. [`Value::edn`] has all of it.
+/// Escapes control characters and shortens a long value, for display. [`Value::edn`] gives the whole value.
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (whole, most) = match self {

@@ -27,7 +27,8 @@ pub(crate) const EMPTY_VALUES: Setting = Setting {
     doc: "Whether some writes get the empty value. The store must tell it from an absent key.",
 };
 
-/// The small writes between two of these: at least, at most, and one for this many bytes.
+/// The number of small writes between two sized writes: its minimum, its maximum, and the bytes of a sized
+/// value that add one small write.
 const PAUSE_WRITES_MIN: u64 = 4;
 const PAUSE_WRITES_MAX: u64 = 200;
 const BYTES_PER_PAUSE_WRITE: u64 = 16 << 10;
@@ -35,14 +36,14 @@ const BYTES_PER_PAUSE_WRITE: u64 = 16 << 10;
 const KEPT_BYTES_MAX: u64 = 1 << 20;
 /// A store adds a key and a header to a value. So its record fills a buffer exactly if the value is up to this much smaller.
 const HEADER_BYTES_MAX: u64 = 128;
-/// The keys that are overwritten.
+/// The number of keys whose sized values are overwritten.
 const REGISTERS: u64 = 2;
 
 pub(crate) struct ValueSizes {
     largest_bytes: u64,
     has_empty: bool,
     random: ChaCha8Rng,
-    /// The small writes before the next one of these.
+    /// The number of small writes that remain before the next sized write.
     pause_writes: u64,
     kept_bytes: u64,
     /// The key whose write was acknowledged last, until it is read.
@@ -52,7 +53,7 @@ pub(crate) struct ValueSizes {
 }
 
 impl ValueSizes {
-    /// Stored plans may lack the settings.
+    /// Reads the settings `value-size` and `empty-values`, which stored plans may lack.
     pub(crate) fn of(params: &Params, seed: u64) -> Result<Self, String> {
         let largest_bytes = match params.0.get(VALUE_SIZE.name) {
             Some(Param::Count(bytes)) => *bytes,
@@ -75,7 +76,7 @@ impl ValueSizes {
         })
     }
 
-    /// The write that takes the place of a write of this unique number, if it is the turn of one.
+    /// Returns a sized write to replace the write of this unique number, if a sized write is due.
     pub(crate) fn write_for(&mut self, unique: &Value) -> Option<Op> {
         let Value::Int(number) = *unique else { return None };
         if self.largest_bytes == 0 && !self.has_empty {

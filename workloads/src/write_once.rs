@@ -18,7 +18,7 @@ pub(crate) const SETTING: Setting = Setting {
     doc: "The share of the writes that go to keys which nobody overwrites. These keys are read at the end, so a lost write shows.",
 };
 
-/// The most final reads of such keys.
+/// The most final reads of write-once keys.
 const READS_MAX: usize = 2000;
 
 /// The keys that were written once.
@@ -32,13 +32,13 @@ pub(crate) struct WriteOnce {
 }
 
 struct Client {
-    /// Grows by the share with each write. A whole one pays for a key.
+    /// Grows by `share` with each write. When it reaches 1, the write goes to a write-once key.
     credit: f64,
     latest: Option<usize>,
 }
 
 impl WriteOnce {
-    /// Stored plans may lack the setting.
+    /// Reads the setting `write-once`, which stored plans may lack.
     pub(crate) fn of(params: &Params, clients: usize) -> Self {
         let share = match params.0.get(SETTING.name) {
             Some(Param::Number(share)) => *share,
@@ -50,7 +50,7 @@ impl WriteOnce {
         Self { share, clients, acknowledged: Vec::new(), before_failure: Vec::new() }
     }
 
-    /// A new key for this write of a unique value, if it is the turn of one.
+    /// Returns a new write-once key for this unique value, if the client is due to write one.
     pub(crate) fn key_for(&mut self, client: usize, value: &Value) -> Option<Key> {
         let credit = &mut self.clients[client].credit;
         *credit += self.share;
@@ -73,7 +73,8 @@ impl WriteOnce {
         }
     }
 
-    /// The keys to read. Writes before a failure take turns with the others, and each beginning of either is spread over the run.
+    /// The keys to read. Writes just before a failure alternate with the others. Both kinds are ordered so
+    /// that any prefix is spread evenly over the run.
     pub(crate) fn final_reads(&self) -> impl Iterator<Item = Key> {
         let mut suspects = evenly(self.before_failure.len()).map(|at| self.before_failure[at]);
         let turns = evenly(self.acknowledged.len()).flat_map(move |other| [suspects.next(), Some(other)]);

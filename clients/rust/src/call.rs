@@ -13,7 +13,7 @@ use crate::{Cluster, Error, Result};
 #[must_use = "a call that you do not complete has an unknown outcome"]
 pub struct Call<'a> {
     cluster: &'a Cluster,
-    /// `None` once it is complete.
+    /// The number that raftcheck gave the call, or `None` once the call is complete.
     number: Option<u64>,
 }
 
@@ -54,12 +54,12 @@ impl Cluster {
 }
 
 impl Call<'_> {
-    /// It has taken effect.
+    /// Records that the call took effect.
     pub fn ok(mut self) -> Result {
         self.complete(json!({ "type": "ok" }))
     }
 
-    /// A read has returned this.
+    /// Records that a read returned `value`.
     pub fn saw(mut self, value: impl Into<Value>) -> Result {
         self.complete(json!({ "type": "ok", "value": value.into() }))
     }
@@ -69,12 +69,12 @@ impl Call<'_> {
         self.complete(json!({ "type": "ok", "mismatch": true }))
     }
 
-    /// It has certainly had no effect. A timeout does not prove that.
+    /// Records that the call certainly had no effect. A timeout does not prove that.
     pub fn failed(mut self, why: impl Display) -> Result {
         self.complete(json!({ "type": "fail", "error": why.to_string() }))
     }
 
-    /// It may have taken effect, or may still do so.
+    /// Records that the call may have taken effect, or may still do so.
     pub fn unknown(mut self, why: impl Display) -> Result {
         self.complete(json!({ "type": "unknown", "error": why.to_string() }))
     }

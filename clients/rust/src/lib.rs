@@ -117,7 +117,7 @@ impl Cluster {
         self.leader_other_than("")
     }
 
-    /// Waits for another leader. One that is cut off may go on saying that it leads.
+    /// Waits for a leader other than `old`. A leader that is cut off may go on saying that it leads.
     pub fn leader_other_than(&self, old: impl Display) -> Result<Node> {
         let old = old.to_string();
         let others = || Ok(self.nodes()?.into_iter().filter(|node| node.port != 0 && node.name != old));

@@ -26,13 +26,13 @@ pub(crate) const SNAPSHOTS: &str = "snapshots";
 /// The registry of this process.
 static NODE: Registry = Registry::new();
 
-/// Whether hits of `point` are worth a look: to be asked before anything is done only for the sake of a point.
+/// Whether `point` is armed. Check this before any work that only the failpoint needs.
 #[inline]
 pub fn armed(point: Point) -> bool {
     NODE.armed(point)
 }
 
-/// The node is at `point`.
+/// Triggers `point` if it is armed.
 #[inline]
 pub fn hit(point: Point) {
     if NODE.armed(point) {
@@ -40,7 +40,7 @@ pub fn hit(point: Point) {
     }
 }
 
-/// The node is at `point` with what `at` says, which is asked for only if the point is armed.
+/// Triggers `point` if it is armed. Only then is `at` called, to describe the entry or peer concerned.
 #[inline]
 pub fn hit_at(point: Point, at: impl FnOnce() -> At) {
     if NODE.armed(point) {
@@ -105,7 +105,7 @@ pub struct HeldAtPoint {
 enum Verdict {
     Pass,
     Crash,
-    /// Until the plan of this number is gone.
+    /// Block the thread until the plan with this number is disarmed.
     Hold(u64),
 }
 
@@ -176,7 +176,7 @@ impl Registry {
         tracing::warn!("failpoint: released at {point}");
     }
 
-    /// Makes the set of armed points that of the plans.
+    /// Recomputes the bit set `armed` from the plans.
     fn publish(&self, state: &State) {
         let set = state.plans.iter().fold(0, |set, armed| set | armed.plan.point.bit());
         self.armed.store(set, Ordering::Relaxed);

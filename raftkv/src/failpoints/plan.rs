@@ -40,7 +40,7 @@ impl FromStr for PointAction {
     }
 }
 
-/// An order to a point.
+/// The action of a failpoint, and the hits that trigger it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FailpointPlan {
@@ -72,7 +72,7 @@ pub struct At {
 }
 
 impl FailpointPlan {
-    /// Whether a hit is meant. A filter on what the place does not know matches nothing.
+    /// Whether this plan applies to a hit. A filter on a field that the hit lacks does not match.
     pub(super) fn matches(&self, point: Point, at: &At) -> bool {
         self.point == point
             && (self.index.is_none() || self.index == at.index)

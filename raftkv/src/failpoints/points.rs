@@ -24,7 +24,7 @@ macro_rules! points {
                 }
             }
 
-            /// Where it lies, in one sentence.
+            /// Where the point lies, in one sentence.
             pub fn place(self) -> &'static str {
                 match self {
                     $(Point::$variant => concat!($($doc),+).trim_ascii(),)+

@@ -21,8 +21,8 @@ pub(crate) fn before_step(role: Role, effects: &Effects) {
     configurations(Point::ConfigCommit, &effects.apply);
 }
 
-/// Whether what may usually be said at once has to wait for the disk, so that a point after a write is before every word
-/// about it.
+/// Whether all messages must wait for the disk, so that a failpoint after a write is hit before any peer
+/// hears of that write.
 #[inline]
 pub(crate) fn sends_wait_for_the_disk() -> bool {
     armed(Point::AfterLocalAppend) || armed(Point::ConfigAppend)
@@ -62,8 +62,8 @@ pub(crate) fn applying(entry: &Entry) {
     configurations(Point::ConfigApply, std::slice::from_ref(entry));
 }
 
-/// How often the runtime gets the chance to run other tasks before the point after an answer: a few more than the one
-/// that writes it.
+/// How often the driver yields before the failpoint after a reply, so that the task that writes the reply has
+/// run.
 pub(crate) const TASKS_BETWEEN: usize = 8;
 
 /// The point before the answer to the client that waits for the entry at `index`. Returns the command, if the point after the

@@ -92,7 +92,7 @@ fn failpoints(method: &Method, point: &str, body: &[u8]) -> Result<AdminRequest,
     }
 }
 
-/// A held disk is a hold where its writes wait.
+/// Holds or releases the syncs of the log, by arming or disarming the failpoint before them.
 fn fsync(method: &Method, body: Result<Fsync, Refused>) -> Result<AdminRequest, Refused> {
     const POINT: Point = Point::BeforeFsync;
     let plan = || FailpointPlan {
@@ -118,7 +118,7 @@ pub(super) fn list() -> Answer {
     object(StatusCode::OK, &json!({ "armed": registry.plans(), "held": registry.held(), "points": points }))
 }
 
-/// The response of a node whose core says nothing.
+/// The response to `/status` while the core is held at a failpoint or busy.
 pub(super) fn held(gate: &gate::Gate) -> Answer {
     let held = failpoints::registry().held();
     let messages = messages::status(gate);
@@ -131,7 +131,7 @@ pub(super) fn held(gate: &gate::Gate) -> Answer {
 
 /// Waits until the thread of the core stands at a failpoint, from where it answers nobody.
 pub(super) async fn core_is_held() {
-    /// Between two looks. A core that is not held answers long before the second.
+    /// The polling interval. A core that is not held normally answers before the second poll.
     const INTERVAL: Duration = Duration::from_millis(5);
     while failpoints::registry().held().iter().all(|held| DISK_THREADS.contains(&held.thread.as_str())) {
         sleep(INTERVAL).await;

@@ -50,9 +50,9 @@ pub(super) struct ClientWrite {
 enum Attempt {
     /// The leader's answer.
     Answered(Answer),
-    /// It provably had no effect.
+    /// The write provably had no effect.
     NotTaken,
-    /// Nobody knows.
+    /// The write may or may not have taken effect.
     Unclear,
 }
 
@@ -124,8 +124,9 @@ fn carries_number(write: &ClientWrite) -> bool {
     write.head.headers.contains_key(SESSION)
 }
 
-/// Waits until somebody else leads than who was asked. One that is cut off, or stands still, may never answer; a write that
-/// carries its number need not wait for it. Any other one does, because only that leader can tell what became of it.
+/// Waits until a node other than `asked` leads. A leader that is partitioned or paused may never answer, and
+/// a write with a sequence number can safely be retried elsewhere. Any other write keeps waiting, because
+/// only that leader knows its outcome.
 async fn superseded(inbox: &Inbox, asked: Option<NodeId>) {
     loop {
         sleep(POLL_INTERVAL).await;

@@ -25,7 +25,7 @@ const HEADERS_MAX: usize = 12;
 /// These headers change nothing about a request here.
 const IGNORED: [&str; 5] = ["host", "accept", "accept-encoding", "content-type", "user-agent"];
 
-/// A connection on the short way.
+/// A connection on the fast path, which bypasses hyper.
 pub(super) struct PlainConnection<'s> {
     stream: &'s mut TcpStream,
     /// The bytes that were read and belong to no request that was taken.

@@ -91,9 +91,9 @@ pub(super) enum HttpRoute {
 /// How the answer to a read looks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReadShape {
-    /// As what it is.
+    /// The answer has the shape of the stored value's type.
     Any,
-    /// As the members of a set.
+    /// The answer lists the members of a set.
     Set,
 }
 
@@ -256,8 +256,8 @@ struct Parameters {
     token: Option<u64>,
 }
 
-/// `ttl=500ms`, for what can end by itself, `only=n2`, for what is made to panic, `lock=l&token=7`, for a write of the holder
-/// of a lock.
+/// Parses the query of a write: `ttl=500ms` for a key or lock that expires, `only=n2` for a poison command,
+/// and `lock=l&token=7` for a fenced write.
 fn parameters(query: Option<&str>, verb: WriteVerb) -> Result<Parameters, Refused> {
     let mut found = Parameters::default();
     for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {

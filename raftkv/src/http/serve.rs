@@ -50,7 +50,7 @@ pub(super) async fn run(listener: TcpListener, config: HttpConfig, inbox: Inbox)
     }
 }
 
-/// How long a node may be busy before its silence is the answer.
+/// How long `/status` waits for the core before it reports the node as busy.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The answer to a connection too many.
@@ -79,12 +79,12 @@ struct Server {
     inbox: Inbox,
 }
 
-/// When a connection was last of use.
+/// Counters that show whether a connection is idle.
 #[derive(Default)]
 struct Activity {
-    /// Requests on it that are being answered.
+    /// The number of requests in progress on the connection.
     open: AtomicUsize,
-    /// How often that number has changed.
+    /// How often `open` has changed.
     changes: AtomicUsize,
 }
 
@@ -134,7 +134,8 @@ impl Server {
         }
     }
 
-    /// Serves the usual requests. Returns the unread bytes when another one comes, and `None` when the client has gone.
+    /// Serves requests on the fast path. Returns the unread bytes at the first request that needs hyper, or
+    /// `None` when the client has gone.
     async fn serve_plainly(
         &self,
         stream: &mut TcpStream,

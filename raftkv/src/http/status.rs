@@ -11,7 +11,8 @@ use crate::inbox::NodeStatus;
 use crate::raft::io::NodeId;
 use crate::versions::RELEASE;
 
-/// The two long parts stand apart, so that they need no tree of JSON values.
+/// The body of `/status`. The log and the rules are long, so they are serialized without a tree of JSON
+/// values.
 #[derive(Serialize)]
 struct Body<'a> {
     #[serde(flatten)]

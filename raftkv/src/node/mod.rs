@@ -49,7 +49,7 @@ use crate::writer::{WalWriter, WriteJob};
 /// How much of a snapshot goes into one message: small enough that heartbeats after it are not late on a slow link, large
 /// enough that four under way fill a fast one.
 const CHUNK_BYTES: usize = 64 << 10;
-/// How many entries are applied before others are heard again: a few milliseconds.
+/// The most entries that one step applies, so that messages are handled in between.
 const APPLY_MAX: usize = 1 << 14;
 
 /// Why a node does not run.
@@ -402,9 +402,9 @@ impl Parts {
 /// Whether a node has had a log before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PastLog {
-    /// It has, and nothing but a hand or a broken disk can have taken it.
+    /// The node had a log, and only an operator or a broken disk can have removed it.
     Certain,
-    /// Nobody knows.
+    /// The node may never have had a log, or a power failure may have removed it.
     Unknown,
 }
 
@@ -413,7 +413,8 @@ fn past_log(rules: &Rules, data_dir: &DataDir) -> PastLog {
     if data_dir.has_log() && syncs_names(rules) { PastLog::Certain } else { PastLog::Unknown }
 }
 
-/// Why log and snapshot cannot be of one node's making, if they cannot.
+/// Says what is missing if the log and the snapshot do not fit together. `snapshot` is the snapshot's last
+/// index.
 fn what_is_missing(snapshot: Option<u64>, recovered: &Recovered, past: PastLog) -> Option<&'static str> {
     let begins = recovered.first_index();
     match snapshot {

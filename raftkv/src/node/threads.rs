@@ -63,8 +63,8 @@ pub(super) fn run_snapshots(
     })
 }
 
-/// A thread that serves what the node's thread serves: while that is held, it would not hear the order to go on, nor a
-/// signal.
+/// A second HTTP server with its own thread. While the node's thread is held at a failpoint, it can handle
+/// neither the command that releases it nor a signal.
 #[derive(Debug)]
 pub(super) struct ControlThread {
     stop: Option<oneshot::Sender<()>>,

@@ -21,7 +21,7 @@ fn failed(what: &'static str, path: &Path) -> impl FnOnce(io::Error) -> EditErro
     move |source| EditError::Io { what, path: path.into(), source }
 }
 
-/// Removes everything in the directory, whose it is included. Returns the line of proof.
+/// Removes everything in the directory, including its identity. Returns the line of proof.
 pub fn wipe(data_dir: &Path) -> Result<String, EditError> {
     let (_dir, identity) = DataDir::open_stopped(data_dir)?;
     let removed = files(data_dir)?.len();
@@ -77,7 +77,7 @@ pub enum Flip {
     /// This many bits of the written part, drawn from this seed.
     Drawn {
         count: u32,
-        /// Where the drawing begins.
+        /// The seed of the random choice.
         seed: u64,
     },
 }
@@ -110,7 +110,7 @@ pub fn flip_bits(data_dir: &Path, file: &Path, flip: Flip) -> Result<String, Edi
     Ok(format!("flipped in {} (byte.bit): {}{how}", file.display(), flipped.join(" ")))
 }
 
-/// Different bytes, or a second flip might undo the first.
+/// Draws the offsets and bits to flip. All offsets differ, because a second flip could undo the first.
 fn draw(written: u64, count: u32, seed: u64) -> Vec<(u64, u8)> {
     let mut random = ChaCha8Rng::seed_from_u64(seed);
     let mut places: Vec<(u64, u8)> = Vec::new();

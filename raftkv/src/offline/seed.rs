@@ -75,7 +75,7 @@ pub fn seed_log(data_dir: &Path, seeds: &[Seed]) -> Result<String, EditError> {
     ))
 }
 
-/// The terms in one line; long rows of the same are counted.
+/// The terms as one line of text. A long run of the same term is abbreviated with its count.
 fn terms(seeds: &[Seed]) -> String {
     /// A run of up to this many is written out in full.
     const WRITTEN_OUT: usize = 4;
@@ -89,7 +89,7 @@ fn terms(seeds: &[Seed]) -> String {
 /// A change of the vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VoteEdit {
-    /// Leave it.
+    /// Keep the vote, unless the term changes.
     Keep,
     /// Nobody was voted for.
     Nobody,
@@ -100,11 +100,11 @@ pub enum VoteEdit {
 /// A change of the term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Term {
-    /// Leave it.
+    /// Keep the term.
     Keep,
-    /// Make it this one.
+    /// Set the term to this value.
     Set(u64),
-    /// Raise it by this much.
+    /// Raise the term by this much.
     Raise(u64),
 }
 

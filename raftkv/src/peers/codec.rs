@@ -34,11 +34,11 @@ pub struct Hello {
     pub cluster: String,
     /// The node that connects.
     pub from: NodeId,
-    /// Where it listens, for one who has not heard of it yet.
+    /// The sender's listening address, for a receiver that does not know it yet.
     pub at: SocketAddr,
-    /// Whom it takes the other side for.
+    /// The node that the sender expects to reach.
     pub to: NodeId,
-    /// Which start of which data directory it is.
+    /// Identifies the sender's data directory and process.
     pub incarnation: Incarnation,
 }
 
@@ -48,7 +48,7 @@ pub struct RefusalFrame {
     /// The newest protocol that the refusing node speaks.
     pub protocol: u32,
     pub release: String,
-    /// Why it refuses, in words.
+    /// The reason for the refusal.
     pub why: String,
 }
 
@@ -130,7 +130,7 @@ pub fn decode_under<T: for<'de> Deserialize<'de>>(
     }
 }
 
-/// Takes the first frame of a connection. One of another protocol is not read any further than that.
+/// Decodes the first frame of a connection. For another protocol version, only the version number is read.
 pub fn decode_hello(rules: &Rules, bytes: &[u8]) -> Result<Option<(Hello, usize)>, FrameError> {
     let Some((payload, _)) = payload(rules, bytes, HELLO_MAX)? else { return Ok(None) };
     match postcard::take_from_bytes(payload) {

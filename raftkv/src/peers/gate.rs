@@ -27,7 +27,7 @@ use crate::task;
 /// How many messages are held and recorded at most, and their bytes.
 const KEPT_MAX: usize = 4096;
 const KEPT_BYTES_MAX: usize = 64 << 20;
-/// How many may be late at one time.
+/// The most messages that may be delayed at one time.
 const LATE_MAX: u64 = 4096;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -35,15 +35,15 @@ const LATE_MAX: u64 = 4096;
 pub enum MessageType {
     /// [`Message::RequestPreVote`].
     PreVote,
-    /// A [`Message::VoteReply`] to such a request.
+    /// A [`Message::VoteReply`] to a pre-vote request.
     PreVoteReply,
     /// [`Message::RequestVote`].
     RequestVote,
-    /// A [`Message::VoteReply`] to such a request.
+    /// A [`Message::VoteReply`] to a vote request.
     VoteReply,
     /// [`Message::AppendEntries`] with entries.
     AppendEntries,
-    /// [`Message::AppendEntries`] without, which asks whether the logs agree.
+    /// [`Message::AppendEntries`] without entries, which asks whether the logs agree.
     Probe,
     /// [`Message::AppendReply`].
     AppendReply,
@@ -77,7 +77,7 @@ pub struct MessageSummary {
     pub entries: Option<(u64, u64)>,
 }
 
-/// Which messages; what is absent matches everything.
+/// Selects messages. A field that is not set matches every message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GateFilter {
     /// Of one of these types; of any if empty.
@@ -92,15 +92,15 @@ pub struct GateFilter {
 /// The treatment of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GateAction {
-    /// It waits until it is released.
+    /// The message waits until it is released.
     Hold,
-    /// It is lost.
+    /// The message is lost.
     Drop,
-    /// It arrives twice.
+    /// The message arrives twice.
     Duplicate,
-    /// It is delayed by this much.
+    /// The message is delayed by this much.
     Delay(Duration),
-    /// It passes, and a copy is kept.
+    /// The message passes, and a copy is kept.
     Record,
 }
 
@@ -113,7 +113,7 @@ pub struct GateRule {
     pub skip: u64,
     /// After this many matches the rule does nothing more. Its count stays until it is disarmed.
     pub count: Option<u64>,
-    /// The share of those that it is done to, in parts of a million.
+    /// The share of the matching messages that the action applies to, in parts per million.
     pub share_ppm: u32,
 }
 
@@ -126,9 +126,9 @@ pub enum GateOrder {
     Disarm(Option<GateFilter>),
     /// Let this many of the matching held messages through, oldest first, or all of them. They are recorded.
     Release(GateFilter, Option<u64>),
-    /// Lose them instead.
+    /// Drop this many of the matching held messages, or all of them.
     Discard(GateFilter, Option<u64>),
-    /// Let copies of recorded ones arrive again.
+    /// Let copies of recorded messages arrive again.
     Replay(GateFilter, Option<u64>),
     /// Forget rules and records, and let through what is held.
     Clear,
@@ -152,13 +152,13 @@ pub struct Totals {
 /// The state and the counters of the gate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GateState {
-    /// In the order in which they came.
+    /// The held messages, in the order of their arrival.
     pub held: Vec<MessageSummary>,
-    /// In the order in which they came.
+    /// The recorded messages, in the order of their recording.
     pub recorded: Vec<MessageSummary>,
-    /// How many are late now.
+    /// The number of messages that are being delayed.
     pub late: u64,
-    /// The rules that nobody has disarmed, over or not, and to how many messages each was done.
+    /// The armed rules, including exhausted ones, each with the number of messages that it has affected.
     pub rules: Vec<(GateRule, u64)>,
     pub totals: Totals,
 }
@@ -187,9 +187,9 @@ struct Contents {
 
 struct Armed {
     rule: GateRule,
-    /// How many messages matched it.
+    /// How many messages matched the rule.
     hits: u64,
-    /// To how many of them it was done.
+    /// How many messages the rule's action was applied to.
     done: u64,
 }
 
@@ -236,8 +236,8 @@ impl Gate {
         }
     }
 
-    /// Carries out an order. Returns how many messages, or rules, it concerned; `Err` if there were none, and nothing was
-    /// done. All that is held may be nothing; a number of held messages has to be there.
+    /// Carries out an order, and returns how many messages or rules it affected. Fails if nothing matches,
+    /// except that releasing or discarding without a count, and clearing, always succeed.
     pub fn order(&self, order: GateOrder) -> Result<u64, String> {
         let mut contents = self.lock();
         let concerned = match order {

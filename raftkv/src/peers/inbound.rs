@@ -1,9 +1,10 @@
 //! The receiving side: accepting, checking who speaks, and reading frames.
 //!
-//! Invariant: a member of the cluster is served whether this node has heard of it or not, and nobody is served who is not the
-//! one that made the promises under its name (`known`). The members may have changed while this node was away, and only a
-//! leader that it does not know may be left to tell it: "a server accepts AppendEntries requests from a leader that is not
-//! part of the server's latest configuration" and "grants its vote to a candidate that is not" (thesis, section 4.1).
+//! Invariant: a member of the cluster is served whether this node has heard of it or not, and nobody is
+//! served who is not the node that made the promises under its name (`known`). The members may have changed
+//! while this node was away, and only a leader that it does not know may be left to tell it: "a server
+//! accepts AppendEntries requests from a leader that is not part of the server's latest configuration" and
+//! "grants its vote to a candidate that is not" (thesis, section 4.1).
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -30,9 +31,9 @@ use crate::task;
 const HELLO_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a refused connection is held, so that its node does not try again at once.
 const REFUSAL_PAUSE: Duration = Duration::from_secs(1);
-/// How often a full disk is asked again to remember who was heard.
+/// How often the write of the known peers is retried while the disk is full.
 const ROOM_INTERVAL: Duration = Duration::from_secs(1);
-/// Connections beyond the one of each peer: replaced ones that end, and strangers.
+/// How many connections are allowed beyond one for each peer, for replaced connections and unknown nodes.
 const SPARE_CONNECTIONS: usize = 32;
 
 /// The connection that each peer opened last.
@@ -143,8 +144,9 @@ impl Receiver {
         Ok(())
     }
 
-    /// Whether `node` is a member, as far as this node knows or can tell. One that is to join comes before it is added, again and
-    /// again, and is silent; it is not remembered, so that it may still begin from scratch. A node that speaks does so as a member.
+    /// Accepts `node` if it is known, or if it sends a message. A node that waits to be added connects
+    /// repeatedly but stays silent. It is refused and not remembered, so that it may still start with a new
+    /// data directory.
     async fn is_member(&self, reader: &mut Reader, node: NodeId) -> Result<(), Closed> {
         if self.outbox.knows(node) {
             return Ok(());
@@ -208,7 +210,7 @@ async fn write_when_there_is_room(known: KnownPeers) {
     }
 }
 
-/// Where a node is that says that it listens `at` and whose connection comes from there.
+/// The address of a peer that listens `at`. An unspecified IP is replaced by the source of its connection.
 fn reachable(at: SocketAddr, comes_from: SocketAddr) -> SocketAddr {
     if at.ip().is_unspecified() { SocketAddr::new(comes_from.ip(), at.port()) } else { at }
 }
@@ -239,8 +241,8 @@ impl Reader {
         }
     }
 
-    /// Tells the other side why it is refused; the reason for closing, once that has to be done. Not at once, because the other
-    /// side would come back at once.
+    /// Sends the peer the reason for its refusal, and returns `closed`. It waits first, because the peer
+    /// would reconnect at once.
     async fn refuse(&mut self, why: &str, closed: Closed) -> Closed {
         sleep(REFUSAL_PAUSE).await;
         let mut bytes = Vec::new();

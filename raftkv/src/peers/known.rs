@@ -1,5 +1,5 @@
-//! The last known identity of each other member: how a wiped, cloned or restored node is distinguished from the one that
-//! made the promises.
+//! The last known identity of each other member: how a wiped, cloned or restored node is distinguished from
+//! the node that made the promises.
 //!
 //! Invariants:
 //! * A data directory draws a number of its own when it is made ([`Incarnation::directory`]), and counts its starts. Both
@@ -30,13 +30,13 @@ use crate::raft::rules::Rules;
 /// One start of one data directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Incarnation {
-    /// The number that the directory drew.
+    /// The random id of the data directory.
     pub directory: String,
-    /// How often it was started.
+    /// How often a node was started on this directory.
     pub boot: u64,
-    /// A number that this start drew.
+    /// The random id of this start.
     pub start: u64,
-    /// Whether the node speaks for the promises made under its name.
+    /// Whether the node still has its earlier votes and entries, and so may vote.
     pub standing: RecoveryStatus,
 }
 
@@ -44,22 +44,22 @@ pub struct Incarnation {
 #[derive(Clone, Debug, Default)]
 pub struct KnownPeers {
     rules: Rules,
-    /// Where they are kept; nowhere in tests.
+    /// The file that stores the known peers. Tests have none.
     path: Option<PathBuf>,
-    /// Never held while the disk works.
+    /// The last incarnation of each peer. This lock is never held during disk IO.
     known: Arc<Mutex<BTreeMap<NodeId, Incarnation>>>,
-    /// Held by who writes them down.
+    /// Serializes the writes of the file.
     writing: Arc<Mutex<()>>,
 }
 
 /// Whether a member is listened to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum PeerAdmission {
-    /// Nothing new.
+    /// The peer is accepted, and nothing has to be stored.
     Known,
-    /// It has to be remembered first.
+    /// The peer is accepted once its new incarnation is stored.
     New,
-    /// It is not the one it says it is.
+    /// The peer is a wiped, cloned or restored node. Holds the explanation.
     Refused(String),
 }
 
@@ -118,7 +118,8 @@ impl KnownPeers {
         PeerAdmission::New
     }
 
-    /// Keeps what was judged to be new, on disk before anybody knows it, if that has room. Blocks for the disk.
+    /// Stores a new incarnation on disk, and only then in memory. On a full disk it is kept in memory alone.
+    /// Blocks for the write.
     pub(super) fn remember(&self, node: NodeId, now: Incarnation) -> Result<IncarnationStore, String> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         // Another connection may have come first, also that of a copy.

@@ -42,12 +42,13 @@ pub type Deliver = Arc<dyn Fn(NodeId, Message) -> bool + Send + Sync>;
 #[derive(Clone, Debug)]
 pub struct PeersConfig {
     pub id: NodeId,
-    /// Where the others reach it. An unspecified IP stands for the one that its connections come from.
+    /// The address at which peers reach this node. An unspecified IP stands for the source address of its
+    /// connections.
     pub at: SocketAddr,
     pub cluster: String,
     /// The other members that are known from the start, and their peer addresses.
     pub others: BTreeMap<NodeId, SocketAddr>,
-    /// How much may wait for a slow one.
+    /// How much may wait for a slow peer.
     pub queue_limit: QueueLimit,
     /// Which start of which data directory this node is.
     pub incarnation: Incarnation,
@@ -131,8 +132,8 @@ impl Backlog {
 #[derive(Clone, Debug)]
 pub struct Outbox {
     config: Arc<PeersConfig>,
-    /// One for each node that was ever known to be a member, or spoke as one. Who was removed stays here, since it may still
-    /// ask.
+    /// A queue for each node that was ever known as a member or has sent messages. Removed members stay,
+    /// because they may still send requests.
     queues: Arc<Mutex<FxHashMap<NodeId, Arc<Queue>>>>,
 }
 
@@ -144,8 +145,8 @@ impl Outbox {
         }
     }
 
-    /// Talks to this node at this address from now on, and listens to it. A node that is known elsewhere has moved, for
-    /// example because it was removed and added again: what waits for it goes there. To be called in the runtime.
+    /// Connects to the node `id` at `address`, and accepts its connections. If the node had another address,
+    /// its queued messages go to the new address. Call this inside the runtime.
     pub fn know(&self, id: NodeId, address: SocketAddr) {
         let mut queues = self.lock();
         let known = queues.get(&id);
@@ -189,7 +190,7 @@ struct Waiting {
     messages: VecDeque<Message>,
     bytes: usize,
     connected: Connected,
-    /// Where they go, and the task that carries them.
+    /// The peer's address, and the task that sends the messages there.
     sender: Option<(SocketAddr, AbortHandle)>,
 }
 
@@ -202,10 +203,11 @@ enum Connected {
 }
 
 impl Queue {
-    /// Messages that may wait for a connection that is there.
+    /// The most messages that are queued for a connected peer.
     const MESSAGES_MAX: usize = 4096;
     const BYTES_MAX: usize = 16 << 20;
-    /// Messages that are kept for a connection that is not there: the last ones, for a first contact without delay.
+    /// How many of the latest messages are kept for a disconnected peer, so that they go out as soon as it
+    /// connects.
     const OFFLINE_MAX: usize = 16;
 
     fn new(limit: QueueLimit) -> Self {

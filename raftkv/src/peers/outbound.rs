@@ -122,7 +122,7 @@ async fn drive(stream: &mut TcpStream, address: SocketAddr, hello: &Hello, queue
 
 /// Writes what is queued. All that waits goes out in one write.
 async fn send(mut write: WriteHalf<'_>, hello: &Hello, queue: &Queue) -> io::Error {
-    /// A buffer that one burst made is not kept.
+    /// The buffer shrinks back to this capacity after a burst.
     const KEPT: usize = 1 << 20;
     let mut bytes = Vec::new();
     codec::encode(hello, &mut bytes);

@@ -23,13 +23,14 @@ const INTERVAL_MS: u64 = 500;
 /// This node's knowledge of its own state and of the states of other nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agreement {
-    /// Index and hash, by index.
+    /// The hashes of this node's recent states, as pairs of index and hash in ascending order.
     own: VecDeque<(u64, u64)>,
     due: Micros,
-    /// On a leader: what it has asked about, and the answers.
+    /// On a leader: the index that it last asked about, and its own hash at that index.
     asked: Option<(u64, u64)>,
     answers: BTreeMap<NodeId, u64>,
-    /// On a follower: what was asked about, and by whom, before this node was there. Only the latest counts to the leader.
+    /// On a follower: the latest request for a hash, with its sender, until the follower has applied that
+    /// index.
     open: Option<(NodeId, StateHash)>,
 }
 
@@ -56,7 +57,8 @@ impl Raft {
         }
     }
 
-    /// A new leader asks only when its followers have had the time to follow.
+    /// Resets the comparison for a new leader. The first request waits one interval, so that followers can
+    /// catch up.
     pub(super) fn begin_to_compare(&mut self, now: Micros) {
         self.agreement.asked = None;
         self.agreement.answers.clear();
@@ -116,8 +118,8 @@ impl Raft {
         self.answer_about_state();
     }
 
-    /// On a follower: answers what its leader asked about as soon as this node has applied that. A leader whose log grows
-    /// always asks about what its followers have yet to apply, and soon asks about something else.
+    /// On a follower: answers the pending request for a hash once its index is applied. The request has to be
+    /// kept, because a busy leader asks about entries that its followers have not applied yet.
     pub(super) fn answer_about_state(&mut self) {
         let asked = self.agreement.open.take();
         let Some((from, question)) =

@@ -28,8 +28,9 @@ const ROUNDS_MAX: u32 = 10;
 /// A learner that has not answered for this many of the longest election timeouts is given up.
 const SILENT_TIMEOUTS_MAX: u64 = 10;
 
-/// A learner that answers but makes no progress for this many timeouts is given up too: its disk is full, or a snapshot does not arrive
-/// whole. Other changes wait meanwhile, also the one that would remove it. It takes a while to verify a large snapshot.
+/// The leader also gives up on a learner that answers but makes no progress for this many election timeouts,
+/// as with a full disk. Other changes wait meanwhile, even the removal of that learner. The limit is high
+/// because verifying a large snapshot takes time.
 const STUCK_TIMEOUTS_MAX: u64 = 100;
 
 /// A learner on its way to the end of the log. A round copies what the leader had when the round began.
@@ -38,22 +39,23 @@ struct CatchUp {
     round: u32,
     target: u64,
     began: Micros,
-    /// How far it has got, and when it got there. What it gets again after a mishap does not count.
+    /// The furthest position that the learner has reached. Data that it receives a second time is no
+    /// progress.
     reached: FollowerPosition,
     moved: Micros,
 }
 
-/// An order that is being carried out.
+/// A membership change in progress.
 #[derive(Clone, Debug)]
 struct Ongoing {
     request: RequestId,
     change: MembershipChange,
-    /// The last entry that it made.
+    /// The index of the last configuration entry that was appended for this change.
     index: Option<u64>,
     catch_ups: BTreeMap<NodeId, CatchUp>,
 }
 
-/// The orders of a leader, in the order of their arrival.
+/// A leader's membership changes in progress, in the order of their arrival.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Changes(VecDeque<Ongoing>);
 
@@ -105,7 +107,7 @@ impl MembershipChange {
         }
     }
 
-    /// Why it makes no sense under `latest`, if it does not.
+    /// The reason why this change is invalid in the configuration `latest`, or `None` if it is valid.
     fn invalid_because(&self, latest: &Configuration) -> Option<String> {
         match self {
             MembershipChange::Add { node, .. } if latest.voters().contains(node) => {
@@ -129,7 +131,7 @@ impl MembershipChange {
     }
 }
 
-/// Orders.
+/// Accepting requests for membership changes.
 impl Raft {
     /// Begins a change; it is answered when the last configuration that it needs is committed.
     pub(super) fn change(&mut self, now: Micros, request: RequestId, change: MembershipChange) {
@@ -233,9 +235,10 @@ impl Raft {
     }
 }
 
-/// Steps.
+/// Carrying out a membership change, one configuration at a time.
 impl Raft {
-    /// A leader goes on with what is half done.
+    /// On a leader: leaves a committed joint configuration, answers finished changes and advances the oldest
+    /// open change.
     pub(super) fn continue_changes(&mut self, now: Micros) {
         if self.role != Role::Leader {
             return;
@@ -281,8 +284,8 @@ impl Raft {
         self.out.ordered.extend(done);
     }
 
-    /// Appends the next configuration that an order needs, unless somebody has to catch up first; why it is given
-    /// up, if it is.
+    /// Appends the next configuration that a change needs, unless a learner has to catch up first. An error
+    /// says why the change is abandoned.
     fn take_next_step(&mut self, now: Micros, ongoing: &mut Ongoing) -> Result<(), String> {
         if let Next::Wait(learners) = self.next_step(&ongoing.change) {
             for learner in learners {
@@ -351,7 +354,8 @@ impl Raft {
             && self.rules.membership.promote_check == PromoteCheck::CaughtUp
     }
 
-    /// Sees how far a learner is. Its round ends when it has what the leader had at the beginning.
+    /// Tracks a learner's rounds of catching up, and fails if it is silent, stuck or too slow. A round ends
+    /// when the learner has all entries that the leader had at the start of that round.
     fn check_catch_up(&mut self, now: Micros, learner: NodeId, ongoing: &mut Ongoing) -> Result<(), String> {
         let timeout = self.election_timeout.range;
         let last_index = self.log.last_index();
@@ -385,7 +389,7 @@ impl Raft {
         Ok(())
     }
 
-    /// A leader that is not a member gives up.
+    /// Steps down if this leader is no longer a voter, at the moment that `step_down_when_removed` sets.
     pub(super) fn step_down_if_removed(&mut self, now: Micros) {
         let (index, configuration) = self.in_force();
         if self.role != Role::Leader || configuration.is_voter(self.id) {
@@ -402,7 +406,7 @@ impl Raft {
             StepDownWhenRemoved::Never => false,
         };
         if is_over {
-            // The last word names the commit index.
+            // A final heartbeat tells the followers the commit index.
             self.send_heartbeats();
             self.become_follower(now, self.term);
         }

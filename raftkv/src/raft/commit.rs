@@ -79,7 +79,7 @@ impl Raft {
         }
     }
 
-    /// Whether the next step has something to hand out although nothing happens.
+    /// Whether entries are waiting to be applied, so that another step is needed even without input.
     pub(super) fn has_more_to_apply(&self) -> bool {
         !self.log.range(self.applied + 1, self.may_be_applied()).is_empty()
     }
@@ -104,8 +104,9 @@ impl Raft {
         self.answer_open();
     }
 
-    /// Hands the state machine what it lacks: the entries that were just applied, and on a node that was a witness until now all
-    /// those that it did without. A witness compacts its log only after a snapshot whose state it has, so they are there.
+    /// Hands the state machine all entries up to `applied` that it lacks. On a former witness, these include
+    /// the entries that it skipped. They are still in the log, because a witness compacts only up to a
+    /// snapshot whose state it has.
     fn hand_out_applied(&mut self) {
         let entries = self.log.range(self.handed_out + 1, self.applied).to_vec();
         let Some(last) = entries.last() else { return };
@@ -145,8 +146,8 @@ impl Raft {
         leading.acknowledged = leading.acknowledged.max(safe);
     }
 
-    /// A leader's log holds the entries that it appended itself, so an open request at an index that is
-    /// committed and applied is done.
+    /// Answers the pending requests whose index is committed and applied. The index is enough to identify
+    /// them, because a leader never replaces its own entries.
     fn answer_open(&mut self) {
         let Some(leading) = &mut self.leading else { return };
         let done = self.applied.min(self.commit);

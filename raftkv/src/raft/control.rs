@@ -13,7 +13,7 @@ pub use super::timeout::Timer;
 pub enum AdminCommand {
     /// Start an election now, whatever the timers say.
     Campaign,
-    /// Hand leadership to this member, or to the one that is furthest.
+    /// Transfer leadership to this member, or with `None` to a voter that the leader chooses.
     Transfer(Option<NodeId>),
     /// Change who the members are.
     Change(MembershipChange),
@@ -31,7 +31,7 @@ pub enum MembershipChange {
     /// Add a member.
     Add {
         node: NodeId,
-        /// Where it is, for the transport.
+        /// The new member's address, for the transport.
         address: String,
         /// The role of the new member.
         part: MemberKind,
@@ -40,7 +40,7 @@ pub enum MembershipChange {
     Promote(NodeId),
     /// Remove a member.
     Remove(NodeId),
-    /// Exactly these voters; the addresses of new ones.
+    /// Make exactly these nodes the voters. New nodes come with their addresses.
     Replace(Vec<(NodeId, Option<String>)>),
 }
 
@@ -48,9 +48,9 @@ pub enum MembershipChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberKind {
     Voter,
-    /// It gets the log and does not count.
+    /// A member that receives the log but does not count for a quorum.
     Learner,
-    /// It counts and keeps no state machine.
+    /// A voter without a state machine.
     Witness,
 }
 
@@ -63,14 +63,15 @@ pub enum Poke {
     MatchIndex(NodeId, u64),
 }
 
-/// How an order ended.
+/// The outcome of an [`AdminCommand`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OrderOutcome {
-    /// It was carried out, or begun where it takes longer; the index of the entry that it made, if it made one.
+    /// The command was carried out or, like an election, started. Holds the index of the resulting
+    /// configuration or snapshot, if there is one.
     Done(Option<u64>),
     /// Nothing was done.
     Refused(String),
-    /// It was begun, and this node can no longer say what becomes of it, or it does not come to its end.
+    /// The command was started, but it did not finish or this node can no longer tell whether it will.
     Unknown(String),
 }
 

@@ -22,7 +22,7 @@ impl Raft {
         }
     }
 
-    /// Whether nothing can be promised at present.
+    /// Whether the disk is full, so that the node can neither vote nor acknowledge entries.
     pub(super) fn disk_is_full(&self) -> bool {
         self.disk_space == DiskSpace::Full
     }

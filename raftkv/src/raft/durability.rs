@@ -31,13 +31,14 @@ struct InFlight {
 pub(super) struct RequiredOnDisk {
     /// The term and vote that a crash must leave.
     pub(super) hard_state: HardState,
-    /// The term and vote that are only written. They equal `hard_state` if nothing may be forgotten.
+    /// The term and vote to write without a sync. They differ from `hard_state` only if the rules allow a
+    /// vote to be lost.
     pub(super) cached: HardState,
     /// The commit index, if it is kept.
     pub(super) commit: Option<u64>,
     /// Whether entries are written at all.
     pub(super) entries: Entries,
-    /// When all that has to be on the disk.
+    /// When the write has to be synced.
     pub(super) flush: Flush,
 }
 
@@ -64,7 +65,7 @@ pub(super) struct Durability {
     truncate_from: Option<u64>,
     compact: Option<u64>,
     in_flight: VecDeque<InFlight>,
-    /// The size of all entries in there.
+    /// The total size of the entries in `in_flight`.
     in_flight_bytes: usize,
     durable_id: PersistId,
     durable_index: u64,
@@ -104,8 +105,8 @@ impl Durability {
         }
     }
 
-    /// A durable snapshot has replaced the log up to `base`, and all of it. A crash leaves the snapshot, whatever
-    /// becomes of the entries on the disk, so everything up to `base` is durable already.
+    /// Records that a durable snapshot up to `base` has replaced the whole log. The snapshot survives a crash
+    /// whatever happens to the entries on disk, so everything up to `base` is already durable.
     pub(super) fn reset(&mut self, base: Position) {
         (self.reset, self.truncate_from, self.compact) = (Some(base), None, None);
         (self.issued_index, self.durable_index) = (base.index, base.index);
@@ -230,7 +231,8 @@ impl Durability {
 
 /// The state that must be on disk before a message may be sent.
 impl Raft {
-    /// A write is handed out: says so, and to whom it matters.
+    /// Records that `persist` goes to the disk: ties a candidate's own vote to it, and queues its `fsync`
+    /// trace event.
     pub(super) fn announce(&mut self, persist: &Persist) {
         self.own_vote.issued(persist.id);
         if persist.writes() {
@@ -276,7 +278,8 @@ impl Raft {
         self.wanted_on_disk().hard_state
     }
 
-    /// Sends what depends on the disk. To wait for a full disk would be without bound, and a message may always be lost.
+    /// Sends a message once all writes so far are durable. While the disk is full, the message is dropped,
+    /// because the queue would grow without bound and Raft tolerates lost messages.
     pub(super) fn send_durable(&mut self, to: NodeId, message: Message) {
         if self.disk_is_full() {
             return;

@@ -34,14 +34,14 @@ impl VoteTally {
     }
 }
 
-/// Where a candidate's vote for itself is. It counts like any other: once it is on disk.
+/// The progress of a candidate's vote for itself. Like any other vote, it counts only once it is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OwnVote {
-    /// There is none, or it has been counted.
+    /// The node has not voted for itself, or that vote has been counted.
     None,
-    /// It is part of the next write.
+    /// The vote will be part of the next write.
     Cast,
-    /// It is part of this write.
+    /// The vote is part of this write, which is not durable yet.
     Issued(PersistId),
 }
 
@@ -68,7 +68,7 @@ impl Raft {
         if term < self.term && self.rules.vote.term_check { TermCheck::Stale } else { TermCheck::Current }
     }
 
-    /// Whether a reply counts. A newer term is adopted first, as above.
+    /// Whether a reply counts. A newer term is adopted first, as in [`Self::admit_request`].
     pub(super) fn admit_reply(&mut self, now: Micros, term: u64) -> TermCheck {
         if term > self.term {
             self.become_follower(now, term);
@@ -113,7 +113,7 @@ impl Raft {
         }
     }
 
-    /// Gives others a whole new election timeout.
+    /// Restarts the election timer with a newly drawn timeout.
     pub(super) fn wait_again(&mut self, now: Micros) {
         self.election_due = now.plus_millis(self.election_timeout.draw(&mut self.random));
     }
@@ -235,8 +235,9 @@ impl Raft {
         self.send_durable(from, Message::VoteReply(reply));
     }
 
-    /// Whether this candidate has this node's vote of the present term already. Another process under its name has not, and after
-    /// a start nobody knows which of them asked.
+    /// Whether this process of the candidate already has this node's vote in the current term. Another
+    /// process with the same node id does not. After a restart, this node no longer knows which process
+    /// asked.
     fn has_voted_for(&self, candidate: NodeId, asker: u64) -> bool {
         let is_same = self.voted_asker == Some(asker);
         self.voted_for == Some(candidate) && (is_same || recovery::name_is_enough(&self.rules))
@@ -282,7 +283,7 @@ impl Raft {
         }
     }
 
-    /// Whether the candidate's log may lead this node's.
+    /// Whether the candidate's log is up-to-date enough for this node's vote (the election restriction).
     fn satisfies_restriction(&self, request: &VoteRequest) -> bool {
         // Correct rule: "the voter denies its vote if its own log is more up-to-date than that of the
         // candidate" (section 5.4.1 of the paper).
@@ -384,7 +385,7 @@ impl Raft {
         self.postpone_offer(now);
     }
 
-    /// Adopts a newer term, or gives up in the present one.
+    /// Becomes a follower, and adopts `term` if it is newer.
     pub(super) fn become_follower(&mut self, now: Micros, term: u64) {
         if term > self.term {
             self.enter_term(term);
@@ -425,8 +426,8 @@ impl Raft {
         }
     }
 
-    /// A deposed leader can no longer speak for what is open: proposals may still be committed by its
-    /// successor, reads had no effect.
+    /// Ends the pending requests of a deposed leader. Proposals get an unknown outcome, because the next
+    /// leader may still commit them. Reads are refused, because they had no effect.
     fn stop_leading(&mut self) {
         let Some(leading) = self.leading.take() else { return };
         let reads = leading.reads.into_requests();
@@ -444,7 +445,8 @@ impl Raft {
         }
     }
 
-    /// A leader's clock: heartbeats, and whether anybody still listens.
+    /// Runs when a leader's heartbeat is due. Steps down if the quorum is lost or the disk is too slow, and
+    /// otherwise sends heartbeats and does the other periodic work.
     pub(super) fn keep_leading(&mut self, now: Micros) {
         if self.has_lost_its_quorum(now) || self.disk_is_slow(now) {
             self.become_follower(now, self.term);
@@ -498,7 +500,7 @@ impl Raft {
         }
     }
 
-    /// Everybody that counts but this node.
+    /// All voters except this node.
     pub(super) fn peers(&self) -> Vec<NodeId> {
         self.configuration().others(self.id).collect()
     }

@@ -126,7 +126,8 @@ impl Raft {
         }
     }
 
-    /// A promise leaves when the disk has kept it; a refusal promises only its term.
+    /// Replies to AppendEntries. An acknowledgement waits until the entries are durable, and a rejection only
+    /// until the term is.
     fn answer_append(&mut self, to: NodeId, outcome: AppendOutcome) {
         let promises = matches!(outcome, AppendOutcome::Matched(_));
         let reply = Message::AppendReply(AppendReply { term: self.term, outcome });

@@ -16,10 +16,10 @@ use super::reads::ReadRequester;
 use super::rules::{ReadMode, Toggle};
 use super::{Raft, Random};
 
-/// A question that has no answer after this long counts as lost.
+/// A ReadIndex request is sent again if it has no reply after this long.
 const ASK_AGAIN_AFTER_MS: u64 = 100;
 
-/// Reads for which one index is asked.
+/// One ReadIndex request to the leader, with the reads that share it.
 #[derive(Clone, Debug)]
 struct Question {
     tag: u64,
@@ -36,20 +36,21 @@ struct Late {
     arrived: Micros,
 }
 
-/// The state that a node keeps for such reads.
+/// The reads that wait for a read index from the leader, or for an index to be applied.
 #[derive(Clone, Debug)]
 pub(super) struct FollowerReads {
     next_tag: u64,
-    /// In the order of their arrival.
+    /// The open ReadIndex requests, oldest first.
     questions: VecDeque<Question>,
-    /// By the index that they wait for.
+    /// The reads that wait for an index to be applied, ordered by that index.
     late: BTreeMap<(u64, RequestId), Late>,
-    /// Not later than the first of those is given up.
+    /// A lower bound for the time at which the first read in `late` times out.
     late_due: Option<Micros>,
 }
 
 impl FollowerReads {
-    /// None yet. Tags begin at a place that depends on the seed, because answers to an earlier process may still arrive.
+    /// Starts without reads. The first tag depends on the seed, because replies to an earlier process may
+    /// still arrive.
     pub(super) fn new(seed: u64) -> Self {
         let next_tag = Random(!seed).between(0, u64::MAX / 2);
         Self { next_tag, questions: VecDeque::new(), late: BTreeMap::new(), late_due: None }
@@ -121,7 +122,7 @@ impl Raft {
         reads.late_due = Some(reads.late_due.map_or(due, |earlier| earlier.min(due)));
     }
 
-    /// Asks for what is not asked yet, and answers what this node has applied by now.
+    /// Sends the ReadIndex requests that are due, and answers the reads whose index has been applied.
     pub(super) fn advance_follower_reads(&mut self, now: Micros) {
         if !self.follower_reads.questions.is_empty() {
             self.ask_leader(now);
@@ -180,7 +181,7 @@ impl Raft {
         asked.map(|(_, at)| at.plus_millis(ASK_AGAIN_AFTER_MS)).min()
     }
 
-    /// When the first of these reads is given up.
+    /// When the first read in [`FollowerReads`] times out.
     pub(super) fn follower_reads_due(&self) -> Option<Micros> {
         let questions = &self.follower_reads.questions;
         let asked = questions.front().map(|question| question.arrived.plus_millis(self.read_timeout_ms()));

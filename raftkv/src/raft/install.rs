@@ -31,7 +31,8 @@ const STALL_TIMEOUT_MS: u64 = 200;
 /// A transfer to a follower that has been silent for this many of the longest election timeouts is given up.
 const SILENT_TIMEOUTS_MAX: u64 = 100;
 
-/// The pause after a snapshot that arrived in vain begins with [`STALL_TIMEOUT_MS`] and doubles this many times: up to 6.4 s.
+/// The pause after a failed installation of a snapshot starts at [`STALL_TIMEOUT_MS`] and doubles at most
+/// this many times, up to 6.4 s.
 const FAILURE_DOUBLINGS_MAX: u32 = 5;
 
 /// A snapshot on its way to a follower.
@@ -39,11 +40,11 @@ const FAILURE_DOUBLINGS_MAX: u32 = 5;
 pub(super) struct Sending {
     pub(super) id: SnapshotId,
     total: u64,
-    /// Up to where the follower has it.
+    /// The offset up to which the follower has acknowledged the snapshot.
     acknowledged: u64,
-    /// Up to where it was sent.
+    /// The offset up to which the snapshot was sent.
     sent: u64,
-    /// When it last got on.
+    /// When the transfer last made progress or was resumed.
     moved: Micros,
     entries: Entries,
 }
@@ -51,9 +52,10 @@ pub(super) struct Sending {
 /// The handling of a follower's entries while the follower is being sent a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Entries {
-    /// They wait, because those before them are in the snapshot only.
+    /// Replication waits, because the follower lacks entries that exist only in the snapshot.
     Wait,
-    /// They go on: it has those before them.
+    /// Replication continues, because the follower is a witness that gets the snapshot only to compact its
+    /// log.
     GoOn,
 }
 
@@ -67,7 +69,7 @@ impl Sending {
         self.entries == Entries::Wait
     }
 
-    /// Up to where the follower has it.
+    /// The offset up to which the follower has acknowledged the snapshot.
     pub(super) fn acknowledged(&self) -> u64 {
         self.acknowledged
     }
@@ -97,22 +99,22 @@ impl Sending {
 pub(super) struct Receiving {
     id: SnapshotId,
     total: u64,
-    /// The bytes that are there, from the first on.
+    /// The number of bytes received so far.
     offset: u64,
     /// The leader's term.
     term: u64,
 }
 
 impl Receiving {
-    /// All parts were handed on; what they make is not known yet.
+    /// Whether all chunks were handed to the driver. The snapshot may still fail its verification.
     fn is_complete(&self) -> bool {
         self.offset == self.total
     }
 }
 
-/// Snapshots that arrived in vain, one after the other: what the disk keeps is not what the leader named, or the disk keeps
-/// nothing. Each is the whole state, so the node lets twice as much time pass after each of them before it takes parts
-/// again; the leader, which gets no answer to its question how far it is, sends none meanwhile.
+/// The exponential backoff after received snapshots that could not be verified or stored. Each attempt
+/// transfers the whole state, so the follower ignores InstallSnapshot during the pause. The leader sends no
+/// more data until the follower answers again.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct FailedInstalls {
     count: u32,
@@ -145,7 +147,8 @@ impl Raft {
         progress.sending = latest.map(|meta| Sending::of(meta, now, Entries::Wait));
     }
 
-    /// Begins to send the latest snapshot to those that have its entries and cannot make it themselves.
+    /// Starts sending the latest snapshot to the witnesses that keep a log, because they cannot take
+    /// snapshots themselves.
     fn send_to_witnesses(&mut self, now: Micros) {
         let witnesses = match self.witness() {
             Witness::None | Witness::VoteOnly => return,
@@ -173,8 +176,9 @@ impl Raft {
         }
     }
 
-    /// Gives up what is being sent to followers that have been silent for long, so that nothing of the log is kept for them any
-    /// more. Who answers again is sent the snapshot that is the latest then, and of the same one only what it lacks.
+    /// Abandons snapshot transfers to followers that have long been silent, so that they no longer hold up
+    /// compaction. A follower that returns gets the latest snapshot, and resumes at its offset if that is
+    /// still the same snapshot.
     pub(super) fn give_up_silent_transfers(&mut self, now: Micros) {
         let election_timeout = SILENT_TIMEOUTS_MAX * self.election_timeout.range.max;
         let Some(leading) = &mut self.leading else { return };
@@ -185,7 +189,8 @@ impl Raft {
         }
     }
 
-    /// A follower has answered a heartbeat: if its transfer does not get on, it is asked how far it is.
+    /// Asks a follower for its offset if its snapshot transfer has stalled. Called when it answers a
+    /// heartbeat.
     pub(super) fn ask_how_far(&mut self, now: Micros, to: NodeId) {
         let Some(progress) = self.leading.as_mut().and_then(|leading| leading.progress.get_mut(&to)) else {
             return;
@@ -400,7 +405,7 @@ impl Raft {
     }
 }
 
-/// Whether a message makes sense at all.
+/// Whether the index, term, size and offset in an InstallSnapshot message are consistent.
 fn is_possible(part: &InstallSnapshot) -> bool {
     let end = part.offset.checked_add(part.data.len() as u64);
     let last = part.id.last;

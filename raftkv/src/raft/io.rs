@@ -14,7 +14,7 @@ use super::rules::ReadMode;
 use super::snapshot_io::{SnapshotId, SnapshotReport, SnapshotWork};
 use super::trace::RaftEvent;
 
-/// The readings of a node's clocks at one moment. Timers and promises go by the first, a leader's lease by the second.
+/// The readings of a node's clocks at one moment. Timers use `monotonic`, and a leader's lease uses `lease`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Now {
     /// A clock that nobody sets.
@@ -24,7 +24,7 @@ pub struct Now {
 }
 
 impl From<Micros> for Now {
-    /// Where there is only one clock.
+    /// Uses one reading for both clocks.
     fn from(now: Micros) -> Self {
         Self { monotonic: now, lease: now }
     }
@@ -70,7 +70,7 @@ pub enum Input {
 /// A client's options for a read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadAsk {
-    /// How it is answered; as the rules say if the client does not choose.
+    /// The read mode that the client chose. With `None`, the rule `read_mode` decides.
     pub mode: Option<ReadMode>,
     /// The highest index whose effects the client has seen, 0 if it does not say. The rule `session_index` makes a
     /// node heed it.
@@ -82,15 +82,15 @@ pub struct ReadAsk {
 pub struct HardState {
     /// The latest term that this node has seen.
     pub term: u64,
-    /// Whom it voted for in that term.
+    /// The candidate that this node voted for in `term`.
     pub voted_for: Option<NodeId>,
 }
 
-/// Whether the disk has room. While it has none, what was handed out stays open: it is written once there is room again,
-/// and nothing that depends on it is said before.
+/// Whether the disk has room. While it is full, issued writes stay pending, and so do the messages that
+/// depend on them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskSpace {
-    /// It takes writes.
+    /// The disk accepts writes.
     Free,
     Full,
 }
@@ -98,10 +98,10 @@ pub enum DiskSpace {
 /// When a write has to be forced to the disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Flush {
-    /// Before it is reported as [`Input::Persisted`].
+    /// Before the write is reported as [`Input::Persisted`].
     #[default]
     Now,
-    /// At the latest this many milliseconds after that.
+    /// At most this many milliseconds after the write is reported as persisted.
     Within(u64),
     /// Whenever the operating system does it.
     Never,
@@ -113,8 +113,8 @@ pub struct Persist {
     pub id: PersistId,
     /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,
-    /// A durable snapshot that reaches to here has replaced the log: remove all entries, and go on after this
-    /// place. Before everything that follows.
+    /// Remove all entries and continue the log after this position, because a durable snapshot has replaced
+    /// them. This comes before the truncation and the append.
     pub reset: Option<Position>,
     /// Remove entries with an index >= this, before appending.
     pub truncate_from: Option<u64>,
@@ -125,14 +125,14 @@ pub struct Persist {
     pub compact: Option<u64>,
     /// The commit index, if it is to be remembered.
     pub commit: Option<u64>,
-    /// A hard state to be written after all this, for which the disk is not waited.
+    /// A hard state to write after the rest of the batch, without a sync.
     pub cached: Option<HardState>,
     /// When everything but `cached` has to be on the disk.
     pub flush: Flush,
 }
 
 impl Persist {
-    /// Carries it out on a log in memory, as the disks of scripts and of the simulation hold it.
+    /// Applies this batch to a log in memory, for the simulated disks of scripts and of the simulation.
     pub fn write_to(self, log: &mut Vec<Entry>) {
         if self.reset.is_some() {
             log.clear();
@@ -146,12 +146,12 @@ impl Persist {
         }
     }
 
-    /// Whether it has to be forced to the disk before it is reported.
+    /// Whether this batch must be synced before it is reported as persisted.
     pub fn must_be_synced(&self) -> bool {
         self.flush == Flush::Now && self.writes()
     }
 
-    /// Whether anything in it has to become durable, sooner or later.
+    /// Whether anything in this batch has to become durable, sooner or later.
     pub fn writes(&self) -> bool {
         self.hard_state.is_some()
             || self.reset.is_some()
@@ -168,13 +168,14 @@ pub enum Refusal {
         /// The leader, as far as this node knows.
         leader: Option<NodeId>,
     },
-    /// It leads, but cannot take the request now (too much in flight, a transfer is under way).
+    /// This node cannot take the request at present, for example because too much is in flight or leadership
+    /// is being transferred.
     Busy(&'static str),
     /// The entry would be larger than the rules allow.
     TooLarge {
-        /// How many bytes it would have.
+        /// The size of the command, in bytes.
         bytes: usize,
-        /// How many it may have.
+        /// The largest size that the rules allow, in bytes.
         max: usize,
     },
 }
@@ -182,7 +183,7 @@ pub enum Refusal {
 /// The work for the driver, in this order.
 #[derive(Clone, Debug, Default)]
 pub struct Effects {
-    /// The node must stop, and do nothing of the rest: why.
+    /// The reason why the node must stop. The driver then writes `trace` and carries out nothing else.
     pub halt: Option<String>,
     /// Trace lines, before anything that they describe becomes visible to others.
     pub trace: Vec<RaftEvent>,
@@ -195,12 +196,12 @@ pub struct Effects {
     /// the fsync itself, then votes and acknowledgements. To be written then, before `send_durable` leaves.
     /// The driver leaves [`super::trace::EventKind::Fsync`] out if it did not really sync.
     pub trace_durable: Vec<RaftEvent>,
-    /// Messages that may leave only then: granted votes, acknowledged appends, vote requests (the candidate's
-    /// own vote must be durable), and every answer that depends on a term that is not durable yet. After them
-    /// the driver reports [`Input::Persisted`].
+    /// Messages that may leave only once `persist` and all earlier writes are durable: granted votes,
+    /// acknowledged appends, vote requests (the candidate's own vote must be durable), and every answer that
+    /// depends on a term that is not durable yet. After them the driver reports [`Input::Persisted`].
     pub send_durable: Vec<(NodeId, Message)>,
-    /// Writes whose entry at this index is neither committed nor applied, and that are answered anyway:
-    /// what `ack_at` weakens. Each comes again in `applied`, unless this node is deposed before.
+    /// Writes to acknowledge early, with their indexes, although they are not committed. Only unsafe values
+    /// of `ack_at` produce them. Each comes again in `applied`, unless this node is deposed first.
     pub acknowledged: Vec<(RequestId, u64)>,
     /// Before anything else is applied, the state of this snapshot, which [`SnapshotReport::Received`] announced,
     /// replaces the state machine's.
@@ -210,7 +211,7 @@ pub struct Effects {
     pub apply: Vec<Entry>,
     /// The commit index after `apply`.
     pub commit: u64,
-    /// Requests whose own entry is the one with this index in `apply` or in an earlier one: to be answered
+    /// Requests with the index of their entry, which is in this or an earlier `apply`. They are answered
     /// with the result of applying it.
     pub applied: Vec<(RequestId, u64)>,
     /// Reads that may be answered from the state machine once it has applied this index; never above the last

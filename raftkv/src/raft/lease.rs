@@ -50,7 +50,8 @@ impl Rounds {
 }
 
 impl Raft {
-    /// Whether this leader may answer without asking. To be asked after the read has arrived.
+    /// Whether this leader may answer a read without a round of heartbeats. Call it after the read has
+    /// arrived.
     pub(super) fn holds_lease(&self) -> bool {
         // Without the rule nobody has promised anything.
         self.uses_leases() && self.lease_end().is_some_and(|end| self.leases.clock < end)
@@ -92,17 +93,18 @@ impl Raft {
         self.rules.read.lease_revoke_on_transfer && self.transferring()
     }
 
-    /// Whether nodes of this cluster rely on each other's promises.
+    /// Whether the rules answer reads by lease.
     fn uses_leases(&self) -> bool {
         self.read_mode() == ReadMode::Lease
     }
 
-    /// This node has heard a leader, and its answer is a promise.
+    /// Promises not to elect another leader for the shortest election timeout. A leader's lease relies on
+    /// this promise.
     pub(super) fn promise(&mut self, now: Micros) {
         self.leases.bound_until = Some(now.plus_millis(self.election_timeout.range.min));
     }
 
-    /// This node starts. It cannot know what it promised before.
+    /// Renews the promise not to vote after a restart, because an earlier promise is not on disk.
     pub(super) fn promise_at_start(&mut self, now: Micros) {
         // Correct rule: a follower that answered a heartbeat votes for nobody else for the shortest election timeout, also if
         // it restarts in between; the lease argument of the thesis (section 6.4.1) assumes it without saying so.
@@ -111,8 +113,8 @@ impl Raft {
         }
     }
 
-    /// Whether this node has promised a leader to elect nobody else at this time. Unlike what it knows of its leader, that
-    /// outlives the term.
+    /// Whether this node's promise not to elect another leader still holds. The promise outlasts a change of
+    /// term.
     pub(super) fn is_bound(&self, now: Micros) -> bool {
         self.uses_leases() && self.is_sticky() && self.leases.bound_until.is_some_and(|until| now < until)
     }

@@ -88,7 +88,7 @@ pub enum Payload {
 pub struct Entry {
     /// The position in the log, from 1.
     pub index: u64,
-    /// The term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: u64,
     pub payload: Payload,
 }
@@ -127,7 +127,7 @@ impl Entry {
         state ^ (state >> 32)
     }
 
-    /// About how many bytes it takes in a message.
+    /// About how many bytes the entry takes in a message.
     pub fn size_bytes(&self) -> usize {
         match &self.payload {
             Payload::Noop => 16,
@@ -137,7 +137,7 @@ impl Entry {
         }
     }
 
-    /// Whether its command is gone and only its hash is left.
+    /// Whether the entry's command is gone and only its hash is left.
     pub(super) fn is_digest(&self) -> bool {
         matches!(self.payload, Payload::Digest(_))
     }

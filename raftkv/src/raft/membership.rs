@@ -20,7 +20,7 @@ use super::trace::{ConfigEvent, ConfigState, EventKind};
 #[derive(Clone, Debug)]
 pub(super) struct Configurations {
     known: Vec<(u64, Configuration)>,
-    /// Grows with every change of `known`, so that others notice.
+    /// Grows with every change of `known`, so that a leader notices when to update its list of followers.
     revision: u64,
 }
 
@@ -38,16 +38,16 @@ impl Configurations {
         (*index, configuration)
     }
 
-    /// The configuration in force once everything up to `index` is applied, and its index. After the oldest that
-    /// is known, that one.
+    /// The configuration in force once everything up to `index` is applied, and its index. If all known
+    /// configurations are later than `index`, returns the oldest.
     pub(super) fn at(&self, index: u64) -> (u64, &Configuration) {
         let (at, configuration) =
             self.known.iter().rev().find(|(at, _)| *at <= index).unwrap_or(&self.known[0]);
         (*at, configuration)
     }
 
-    /// The latest configuration that the log proves committed when `commit` is known to be: a leader adds one only
-    /// once the one before is committed.
+    /// The index of the latest configuration that must be committed, given the commit index. A leader appends
+    /// a configuration only after its predecessor is committed, so all but the last are committed.
     pub(super) fn surely_committed(&self, commit: u64) -> u64 {
         let before_the_last = self.known.len().checked_sub(2).map_or(0, |position| self.known[position].0);
         self.at(commit).0.max(before_the_last)
@@ -71,7 +71,7 @@ impl Configurations {
         }
     }
 
-    /// All entries with an index >= `from` were removed. Whether a configuration was among them.
+    /// Forgets the configurations at index `from` and later. Returns whether there were any.
     fn truncated(&mut self, from: u64) -> bool {
         let before = self.known.len();
         while self.known.len() > 1 && self.known[self.known.len() - 1].0 >= from {
@@ -132,7 +132,7 @@ impl Raft {
         self.configurations.latest().1
     }
 
-    /// Where in the log that stands; 0 for the initial one.
+    /// The log index of the latest configuration, or 0 for the initial configuration.
     pub fn latest_index(&self) -> u64 {
         self.configurations.latest().0
     }
@@ -160,7 +160,8 @@ impl Raft {
         }
     }
 
-    /// A node that counts by an older configuration than its log proves to be committed applies that first.
+    /// Refuses a campaign while a configuration is known to be committed but is not in force yet. Raises the
+    /// commit index, so that this configuration gets applied.
     fn apply_what_is_surely_committed(&mut self) -> Result<(), &'static str> {
         // Correct rule: a leader appends a configuration only after the one before is committed (thesis, section 4.1). So the log
         // proves more than the commit index, which a restart resets.
@@ -203,8 +204,8 @@ impl Raft {
         }
     }
 
-    /// A snapshot up to `last`, whose configuration stood at an index of the log or is not known, has replaced the log
-    /// up to there; what follows is in the log.
+    /// Rebuilds the list of configurations after a snapshot has replaced the log up to `last`. `recorded` is
+    /// the snapshot's configuration with its index, if it has one.
     pub(super) fn configurations_replaced(&mut self, last: u64, recorded: Option<(u64, Configuration)>) {
         let before = (self.configurations.latest().0, self.configurations.latest().1.clone());
         // Without one only what this node started with is left.
@@ -234,8 +235,8 @@ impl Raft {
         self.trace(EventKind::Config(Box::new(ConfigEvent { index, configuration, state })));
     }
 
-    /// A leader feeds everybody who is a member, and who was one until it has the entry that removes it and is told
-    /// that this is committed; unless it has been silent for an election timeout.
+    /// On a leader: updates the set of followers to replicate to. A removed member stays in it until it has
+    /// the entry that removes it and was sent the commit index, or has been silent for an election timeout.
     pub(super) fn track_members(&mut self, now: Micros) {
         let view = (self.configurations.revision, self.configurations.at(self.commit).0);
         if self.leading.as_ref().is_none_or(|leading| leading.members_as_of == Some(view)) {
@@ -282,7 +283,8 @@ impl Raft {
         self.configuration().elects(self.quorum_sizes().election, votes_of)
     }
 
-    /// A value of each node: a leader's own, what it knows of those that it feeds, and that of a stranger.
+    /// Returns a function from node to value, for counting quorums. It gives `own` for this leader, the
+    /// result of `known` for a tracked follower, and `stranger` for any other node.
     pub(super) fn of_members<'a, T: Copy + 'a>(
         &self,
         leading: &'a LeaderState,
@@ -298,7 +300,7 @@ impl Raft {
         }
     }
 
-    /// The largest value that enough members have reached to make it permanent, given the value of each.
+    /// The largest value that a replication quorum has reached, given the value of each member.
     pub(super) fn replicated<T: Ord + Copy>(&self, value_of: impl Fn(NodeId) -> T) -> Option<T> {
         self.configuration().reached(self.quorum_sizes().replication, value_of)
     }

@@ -36,7 +36,7 @@ pub enum Message {
     InstallReply(InstallReply),
     /// "What must I have applied to answer a read that has arrived here?"
     ReadIndex(ReadIndex),
-    /// The answer to it, once the leader is confirmed.
+    /// The reply to [`ReadIndex`], sent once the leader has confirmed its leadership.
     ReadIndexReply(ReadIndexReply),
     /// A message of another design that uses this transport. A Raft node never sends it, and ignores it.
     Guest(ForeignKind, #[serde(with = "bytes")] Vec<u8>),
@@ -45,11 +45,11 @@ pub enum Message {
 /// The purpose of a [`Message::Guest`], so that experiments can hold back one phase of a protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ForeignKind {
-    /// It asks for state or for a promise. Experiments call it `probe`.
+    /// A request for state or for a promise. Experiments call it `probe`.
     Question,
-    /// It carries data to store. Experiments call it `append-entries`.
+    /// Data to store. Experiments call it `append-entries`.
     Write,
-    /// It answers either. Experiments call it `append-reply`.
+    /// The reply to a `Question` or a `Write`. Experiments call it `append-reply`.
     Answer,
 }
 
@@ -74,31 +74,31 @@ impl Message {
     }
 }
 
-/// The arguments of RequestVote and of its rehearsal.
+/// The arguments of RequestVote and of PreVote.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRequest {
     /// The term in which the candidate wants to lead.
     pub term: u64,
-    /// The index of its last entry.
+    /// The index of the candidate's last entry.
     pub last_index: u64,
-    /// The term of its last entry.
+    /// The term of the candidate's last entry.
     pub last_term: u64,
-    /// Why it asks.
+    /// Why the candidate asks for votes.
     pub occasion: CampaignReason,
-    /// Names the start of the node that asks.
+    /// Identifies the candidate's process. Each start of a node has a different value.
     pub asker: u64,
 }
 
 /// Why a candidate asks for votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CampaignReason {
-    /// It has not heard of a leader for long enough.
+    /// The candidate's election timeout expired, or an operator ordered the election.
     Timeout,
     /// The candidate's leader told it to: voters need not protect that leader (thesis, section 4.2.3).
     Transfer,
 }
 
-/// Which question a vote answers.
+/// Whether a vote belongs to a pre-vote or to an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ballot {
     /// The pre-vote, which binds nobody.
@@ -112,10 +112,10 @@ pub enum Ballot {
 pub struct VoteReply {
     /// The voter's term; for a granted pre-vote the term that was asked for.
     pub term: u64,
-    /// Which question it answers.
+    /// Whether this answers a pre-vote or a vote request.
     pub ballot: Ballot,
     pub granted: bool,
-    /// The asker, from the request: more than one process may run under a name.
+    /// The `asker` of the request. Several processes may run under one node id.
     pub asker: u64,
     /// With a refusal: how much the voter knows to be committed, where a candidate may need to hear that; else index 0.
     pub committed: Position,
@@ -184,7 +184,7 @@ pub struct Heartbeat {
 pub struct HeartbeatReply {
     /// The follower's term.
     pub term: u64,
-    /// The round that it answers.
+    /// The round of the heartbeat that this reply answers.
     pub round: u64,
     /// The follower's last index, so that the leader learns of a log that has become shorter than
     /// acknowledged.
@@ -205,9 +205,9 @@ pub struct StateHash {
     pub term: u64,
     /// The index of the entry.
     pub index: u64,
-    /// The hash of the leader's state after it.
+    /// The hash of the leader's state after the entry at `index`.
     pub hash: u64,
-    /// Whether a majority of the voters is known to have the same.
+    /// Whether a majority of the voters is known to have the leader's hash.
     pub is_agreed: bool,
 }
 
@@ -218,7 +218,7 @@ pub struct StateHashReply {
     pub term: u64,
     /// The index of the entry.
     pub index: u64,
-    /// The hash of the member's state after it.
+    /// The hash of the member's state after the entry at `index`.
     pub hash: u64,
 }
 
@@ -227,9 +227,9 @@ pub struct StateHashReply {
 pub struct InstallSnapshot {
     /// The leader's term.
     pub term: u64,
-    /// Of which snapshot it is a part.
+    /// The snapshot that this part belongs to.
     pub id: SnapshotId,
-    /// The size of that in bytes.
+    /// The size of the whole snapshot, in bytes.
     pub total: u64,
     /// Where the part begins.
     pub offset: u64,
@@ -268,18 +268,19 @@ pub struct ReadIndex {
     pub tag: u64,
 }
 
-/// The answer to [`ReadIndex`]. It is as good after any delay: the question had arrived when the leader was confirmed.
+/// The reply to [`ReadIndex`]. It stays valid after any delay, because the leader confirmed its leadership
+/// after the request had arrived.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadIndexReply {
     /// The leader's term.
     pub term: u64,
-    /// The question.
+    /// The tag of the request.
     pub tag: u64,
     /// Everything that was acknowledged before the question is at or below this index.
     pub index: u64,
 }
 
-/// Bytes as one piece, not one by one.
+/// Serializes a `Vec<u8>` as one byte string instead of a sequence of numbers.
 mod bytes {
     use std::fmt;
 
@@ -315,7 +316,7 @@ mod bytes {
 /// Whether a message may still be acted upon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TermCheck {
-    /// It is of the present term.
+    /// The message counts as belonging to the current term.
     Current,
     /// The term of the message is over.
     Stale,

@@ -1,35 +1,35 @@
-//! A Raft node without IO, clock or randomness of its own.
+//! The Raft protocol as a pure state machine, without IO, a clock or randomness of its own.
 //!
-//! To learn Raft from it, read `io` (what goes in and comes out) and `message` first, then down to `finish` in this file: one
-//! step is a batch of inputs, and what follows from them. Then follow a term: `election`, `replication` with `progress`,
-//! `follower`, `commit`, `durability`, `recovery`; that is figure 2 of the paper, and `log` is what all of them speak
-//! about. After that each file stands for itself, in the order of this table. Where a rule can be switched off, a comment says
-//! "Correct rule" beside the one place that consults its rule.
+//! A driver passes the time and a batch of [`Input`]s to [`Raft::steps`], and carries out the [`Effects`]
+//! that it returns. The same core therefore runs in the real node, the simulation and the fuzzers. Each input
+//! changes the state in memory. `finish` then commits, applies and replicates once for the batch, so that
+//! many proposals share their messages and one write. The core never waits for the disk: votes and
+//! acknowledgements go into `send_durable`, which the driver holds back until the write is durable. A leader
+//! sends entries while it writes them, and counts its own copy only after [`Input::Persisted`].
 //!
-//! | rule | file |
+//! Experiments switch rules of the protocol off to show what breaks. Each rule is read in one place, where a
+//! comment "Correct rule" explains it. The core knows nothing of clients, keys, sessions or files.
+//!
+//! Invariant: [`Raft::steps`] is a function of the node's state, the time and the inputs. Neither a peer's
+//! message nor a weakened rule causes a panic: an impossible state is a finding of the experiment.
+//!
+//! To learn Raft from this code, read `io`, `message`, and this file down to `finish`. Then follow the table.
+//! Its first four rows are figure 2 of the paper, and the other files can be read on their own.
+//!
+//! | topic | files |
 //! |---|---|
-//! | terms, votes, timeouts, who becomes a leader and who is taken for one | `election`, `timeout` |
-//! | the role after a start, who leads if it can, handing over | `start`, `priority`, `transfer` |
-//! | the entries, and where two logs agree | `log` |
-//! | what a leader sends and what its followers keep | `replication`, `progress`, `follower` |
-//! | what is committed and applied | `commit` |
-//! | linearizable reads, at other nodes, and by leases | `reads`, `follower_reads`, `lease` |
-//! | whether replicas still have the same state | `agreement` |
-//! | snapshots, and what of the log may go | `snapshot`, `install` |
-//! | who counts, and which configuration is in force | `quorum`, `membership` |
-//! | how the members change | `change` |
-//! | voters without a state machine | `witness` |
-//! | what an operator may order | `control` |
-//! | what must be on disk before something may be said | `durability` |
-//! | what a restarted node makes of what it found | `recovery` |
-//! | what a node does while its disk is full or slow | `disk` |
-//! | what is reported, for the checks and for people | `trace`, `status` |
-//! | which rules can be switched off, and how that is written | `rules`, `switch` |
+//! | terms, votes and election timeouts | `election`, `timeout` |
+//! | the log and its replication | `log`, `replication`, `progress`, `follower` |
+//! | committing and applying | `commit` |
+//! | what must be on disk before a reply, and restarts | `durability`, `recovery` |
+//! | the role after a start, preferred leaders, leadership transfer | `start`, `priority`, `transfer` |
+//! | linearizable reads: at the leader, at followers, by lease | `reads`, `follower_reads`, `lease` |
+//! | snapshots and compaction | `snapshot`, `install` |
+//! | quorums, configurations, membership changes, witnesses | `quorum`, `membership`, `change`, `witness` |
+//! | diverged replicas, and full or slow disks | `agreement`, `disk` |
+//! | an operator's commands, and reports for checks and people | `control`, `trace`, `status` |
+//! | the rules that can be switched off, and their text form | `rules`, `switch` |
 //!
-//! Invariant: [`Raft::steps`] is a function of the node's state, the time and the inputs. A node never panics
-//! over what others say, nor over what weakened rules let happen: an impossible state is a finding of the
-//! experiment, not a crash.
-//! Deliberately without knowledge of clients, keys, sessions and files.
 //! References: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended
 //! Version)", 2014 ("the paper"); Ongaro, "Consensus: Bridging Theory and Practice", 2014 ("the thesis").
 
@@ -106,7 +106,7 @@ pub struct Config {
     pub log: Vec<Entry>,
     /// The recovered commit index, 0 if none was kept.
     pub commit: u64,
-    /// Whether it remembers what it promised.
+    /// Whether the node still has its earlier votes and entries, and so may vote.
     pub standing: RecoveryStatus,
     /// How many bytes of a snapshot go into one message.
     pub chunk_bytes: usize,
@@ -127,12 +127,12 @@ pub struct Raft {
 
     term: u64,
     voted_for: Option<NodeId>,
-    /// Which start of that candidate asked for the vote; unknown after a start of this node.
+    /// The `asker` of the candidate in `voted_for`. It is not stored, so a restart of this node forgets it.
     voted_asker: Option<u64>,
     log: Log,
     durability: Durability,
     disk_space: DiskSpace,
-    /// The term that it started with, and whether it may vote at all.
+    /// The term that this node started with.
     recovered_term: u64,
     standing: RecoveryStatus,
 
@@ -157,7 +157,7 @@ pub struct Raft {
     follower_reads: FollowerReads,
     tally: VoteTally,
     own_vote: OwnVote,
-    /// Distinguishes this start of the node from every other, in what it asks of voters.
+    /// Identifies this process in its vote requests. Each start of the node has a different value.
     asker: u64,
     /// The role to take up with the first input.
     starts_as: Option<StartRole>,
@@ -246,7 +246,7 @@ impl Raft {
         }
     }
 
-    /// Names entries in the trace, or not.
+    /// Sets whether the trace lists appended and applied entries.
     pub fn trace_in(&mut self, detail: Detail) {
         self.detail = detail;
     }
@@ -306,8 +306,9 @@ impl Raft {
         self.finish(now)
     }
 
-    /// An acknowledgement promises that its entries reach the disk. The leader of a new term may remove them again, so
-    /// whatever may begin one does not share their write.
+    /// Whether `next` has to wait for the next step. A queued acknowledgement promises that its entries reach
+    /// the disk. The leader of a new term could truncate them before they are written, so an input that may
+    /// start a term does not join such a batch.
     fn must_not_join(&self, next: &Input) -> bool {
         let may_begin_a_term = match next {
             Input::Message { message: Message::TimeoutNow(_), .. } => true,
@@ -373,7 +374,8 @@ impl Raft {
         }
     }
 
-    /// Draws the conclusions from what was taken in, and hands out what has to be done.
+    /// Ends a step: commits, applies, replicates and answers reads once for all its inputs, and returns the
+    /// effects.
     fn finish(&mut self, now: Micros) -> Effects {
         self.commit_what_a_quorum_has();
         self.hand_out_committed();

@@ -11,7 +11,8 @@
 use super::Raft;
 use super::ids::{Micros, NodeId};
 
-/// A leader offers its place again after this many of the longest election timeouts.
+/// A leader retries the transfer to a voter of higher priority after this many of the longest election
+/// timeouts.
 const OFFER_EVERY_TIMEOUTS: u64 = 10;
 /// The pause doubles with each offer that led to nothing, this many times at most: to three minutes with the default timeouts.
 const DOUBLINGS_MAX: u32 = 6;
@@ -19,11 +20,11 @@ const DOUBLINGS_MAX: u32 = 6;
 /// The record of how a node has given way to nodes with a higher priority.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PriorityState {
-    /// Election timeouts that it let pass since it last heard of a leader.
+    /// How many election timeouts this node has let pass since it last heard from a leader.
     passed: usize,
-    /// When it offers its place next, if it leads.
+    /// The earliest time at which this node, as leader, tries to transfer leadership to a preferred voter.
     next_offer: Micros,
-    /// How often it has done so since one that is preferred to it led.
+    /// How many transfers this node has tried since a node of higher priority last led.
     offers: u32,
 }
 
@@ -35,7 +36,7 @@ impl PriorityState {
 }
 
 impl Raft {
-    /// How much `node` should lead.
+    /// The election priority of `node`. Higher values are preferred.
     pub(super) fn priority(&self, node: NodeId) -> i32 {
         // Nothing depends on it but time (see above), so every value is honest.
         self.rules.vote.election_priority.of(node)
@@ -51,7 +52,8 @@ impl Raft {
         gives_way
     }
 
-    /// `leader` was heard, so the preferred node had its chance; and if it is preferred itself, it can win.
+    /// Resets the count of skipped timeouts when `leader` is heard. If that leader has a higher priority than
+    /// this node, the backoff of transfers is reset too.
     pub(super) fn reset_priority_state(&mut self, now: Micros, leader: NodeId) {
         self.priority_state.passed = 0;
         if self.priority(leader) > self.priority(self.id) {
@@ -59,8 +61,8 @@ impl Raft {
         }
     }
 
-    /// This node begins to lead. Others get the time to be heard before it looks for a better one. A node that could not win from it
-    /// before may have deposed it by trying, so that changes nothing about the wait.
+    /// Delays a new leader's first transfer by an election timeout, so that it hears from its followers
+    /// first. A longer backoff stays, because a failed transfer may itself have caused this election.
     pub(super) fn postpone_offer(&mut self, now: Micros) {
         self.priority_state.next_offer =
             self.priority_state.next_offer.max(now.plus_millis(self.election_timeout.range.max));

@@ -10,16 +10,16 @@ use std::collections::VecDeque;
 use super::ids::Micros;
 use super::install::Sending;
 
-/// How a leader feeds a follower.
+/// How a leader replicates to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReplicationMode {
-    /// It does not know where the logs agree: one message, then wait for the answer.
+    /// The leader does not know where the logs agree: one message, then wait for the answer.
     Probe(ProbeState),
-    /// It knows: messages follow each other without waiting.
+    /// The leader knows where the logs agree, and sends messages without waiting for replies.
     Pipeline,
 }
 
-/// The one message of a probing leader.
+/// The state of the single message that a probing leader may have in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ProbeState {
     /// To be sent.
@@ -36,14 +36,14 @@ pub(super) enum ProbeState {
 pub(super) struct Bounds {
     /// Unanswered messages with entries.
     pub(super) messages: usize,
-    /// The size of those entries; one message may exceed it.
+    /// The most bytes of unanswered entries. One message may exceed this limit.
     pub(super) bytes: usize,
 }
 
 /// The unanswered messages with entries.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Inflight {
-    /// The last index and the size of each.
+    /// The last index and the size of each message.
     sent: VecDeque<(u64, usize)>,
     bytes: usize,
 }
@@ -53,7 +53,7 @@ impl Inflight {
         self.sent.len()
     }
 
-    /// The size of their entries.
+    /// The total size of the unanswered entries.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -88,9 +88,9 @@ pub(super) struct Progress {
     pub(super) match_index: u64,
     /// The next entry to send.
     pub(super) next_index: u64,
-    /// How to send it.
+    /// Whether the leader probes the follower's log or pipelines entries.
     pub(super) mode: ReplicationMode,
-    /// Where a search by halves ends: the follower does not have the leader's entry there.
+    /// The upper bound of a binary search: an index at which the follower does not have the leader's entry.
     refused_at: Option<u64>,
     /// How many unanswered messages with entries are allowed at present. It falls to one when messages were
     /// lost or overtook each other and doubles with every step forward, or else each such mishap would send
@@ -98,13 +98,14 @@ pub(super) struct Progress {
     pub(super) window: usize,
     /// The messages that were sent and not answered yet.
     pub(super) inflight: Inflight,
-    /// The snapshot that it is being sent; nothing else meanwhile, unless it is a witness that has the entries before.
+    /// The snapshot that is being sent to the follower. Entries wait meanwhile, unless a witness gets the
+    /// snapshot only to compact its log.
     pub(super) sending: Option<Sending>,
-    /// When anything was heard from it in this term.
+    /// When anything was heard from the follower in this term.
     pub(super) heard: Micros,
     /// When entries were last sent or acknowledged.
     pub(super) moved: Micros,
-    /// The last round of heartbeats that it answered.
+    /// The last round of heartbeats that the follower answered.
     pub(super) round: u64,
 }
 
@@ -154,7 +155,7 @@ impl Progress {
         }
     }
 
-    /// How far it is.
+    /// The follower's position in the log and in a snapshot transfer.
     pub(super) fn reached(&self) -> FollowerPosition {
         let snapshot_bytes = self.sending.as_ref().map_or(0, Sending::acknowledged);
         FollowerPosition { match_index: self.match_index, snapshot_bytes }
@@ -169,7 +170,7 @@ impl Progress {
         self.inflight = Inflight::default();
     }
 
-    /// Whether the next probe only asks, because entries could still be sent in vain.
+    /// Whether a binary search is in progress. Its probes carry no entries, because those might be rejected.
     pub(super) fn is_searching(&self) -> bool {
         self.refused_at.is_some_and(|refused| self.next_index < refused)
     }
@@ -204,7 +205,8 @@ impl Progress {
         }
     }
 
-    /// A probe was answered: the next one if a search by halves is not at its end, entries otherwise.
+    /// Continues after a successful probe: with the next probe of an unfinished binary search, or else by
+    /// pipelining entries.
     fn go_on_from_match(&mut self) {
         match self.refused_at {
             Some(refused) if self.match_index + 1 < refused => {

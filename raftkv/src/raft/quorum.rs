@@ -106,7 +106,8 @@ impl Configuration {
         Self { outgoing: Vec::new(), ..self.clone() }.tidy()
     }
 
-    /// A voter is no learner, and what is known about strangers is forgotten.
+    /// Removes voters from the learners, and forgets the addresses and witness marks of nodes that are not
+    /// members.
     fn tidy(mut self) -> Self {
         let voters = &self.voters;
         self.learners.retain(|node| !voters.contains(node));
@@ -148,12 +149,12 @@ impl Configuration {
         !self.outgoing.is_empty()
     }
 
-    /// Whether it names nobody: the state of a node that has not heard of its cluster yet.
+    /// Whether there are no members, as on a node that has not heard from its cluster yet.
     pub fn is_empty(&self) -> bool {
         self.voters.is_empty() && self.outgoing.is_empty() && self.learners.is_empty()
     }
 
-    /// Whether `node` counts.
+    /// Whether `node` is a voter, in either half of a joint configuration.
     pub fn is_voter(&self, node: NodeId) -> bool {
         self.voters.contains(&node) || self.outgoing.contains(&node)
     }
@@ -168,22 +169,23 @@ impl Configuration {
         self.is_voter(node) || self.learners.contains(&node)
     }
 
-    /// Everybody that counts, in either half, ascending.
+    /// The voters of both halves of a joint configuration, in ascending order.
     pub fn all_voters(&self) -> Vec<NodeId> {
         ascending([self.voters.as_slice(), &self.outgoing].concat())
     }
 
-    /// Everybody that counts but `node`.
+    /// All voters except `node`.
     pub fn others(&self, node: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         self.all_voters().into_iter().filter(move |&voter| voter != node)
     }
 
-    /// Everybody, ascending.
+    /// All voters and learners, in ascending order.
     pub fn members(&self) -> Vec<NodeId> {
         ascending([self.voters.as_slice(), &self.outgoing, &self.learners].concat())
     }
 
-    /// Everything that it says as numbers, each list led by its length, for a hash that never changes.
+    /// Feeds the configuration to a stable hash as a sequence of numbers. Each list is preceded by its
+    /// length.
     pub(super) fn words(&self, word: &mut impl FnMut(u64)) {
         for nodes in [&self.voters, &self.outgoing, &self.learners, &self.witnesses] {
             word(nodes.len() as u64);
@@ -197,7 +199,7 @@ impl Configuration {
         }
     }
 
-    /// About how many bytes it takes in a message.
+    /// About how many bytes the configuration takes in a message.
     pub fn size_bytes(&self) -> usize {
         let named = self.voters.len() + self.outgoing.len() + self.learners.len() + self.witnesses.len();
         2 * named + self.addresses.values().map(|address| 4 + address.len()).sum::<usize>()
@@ -205,7 +207,8 @@ impl Configuration {
 }
 
 impl Configuration {
-    /// The groups that must agree, each on its own. Nobody is no group.
+    /// The non-empty sets of voters that each need a quorum: two in a joint configuration, otherwise at most
+    /// one.
     fn groups(&self) -> impl Iterator<Item = &[NodeId]> {
         [self.voters.as_slice(), &self.outgoing].into_iter().filter(|group| !group.is_empty())
     }
@@ -227,7 +230,8 @@ impl Configuration {
         self.groups().filter_map(reached).min()
     }
 
-    /// The largest value reached by as many members as meet every quorum of `election`.
+    /// The largest value that enough voters have reached to intersect every election quorum of size
+    /// `election`.
     pub fn met<T: Ord + Copy>(&self, election: QuorumSize, value_of: impl Fn(NodeId) -> T) -> Option<T> {
         let reached = |group: &[NodeId]| {
             let mut values: Vec<T> = group.iter().map(|&node| value_of(node)).collect();
@@ -246,7 +250,7 @@ impl Configuration {
         })
     }
 
-    /// The smallest number of members in one of its groups.
+    /// The number of voters, or the size of the smaller half of a joint configuration.
     pub fn smallest_group(&self) -> usize {
         self.groups().map(<[NodeId]>::len).min().unwrap_or(0)
     }
@@ -257,8 +261,8 @@ pub fn majority(members: usize) -> usize {
     members / 2 + 1
 }
 
-/// Whether every `first` of the nodes `one` has a member in common with every `second` of the nodes `other`: two that have none
-/// take those first that the other group does not know.
+/// Whether every quorum of size `first` in `one` intersects every quorum of size `second` in `other`. In the
+/// worst case, each quorum uses as few of the shared nodes as it can.
 fn meet(one: &[NodeId], first: QuorumSize, other: &[NodeId], second: QuorumSize) -> bool {
     let shared = one.iter().filter(|node| other.contains(node)).count();
     let of_the_shared = |group: &[NodeId], size: QuorumSize| {
@@ -278,8 +282,8 @@ fn meeting(election: QuorumSize, members: usize) -> usize {
     }
 }
 
-/// The largest value that at least `enough` have reached, given the value of every member. Nobody is too few for
-/// anything, and everybody is enough for everything.
+/// The largest value that at least `enough` members have reached. `enough` is clamped between 1 and the
+/// number of members.
 fn reached_by<T: Ord + Copy>(values: &mut [T], enough: usize) -> Option<T> {
     values.sort_unstable_by(|a, b| b.cmp(a));
     values.get(enough.clamp(1, values.len().max(1)) - 1).copied()

@@ -19,7 +19,7 @@ use super::rules::{ReadIndexConfirm, ReadMode, Toggle};
 use super::trace::EventKind;
 use super::witness::{EntryRetention, WITNESS_HAS_NO_STATE};
 
-/// A leader that is not confirmed takes no more questions of followers than these.
+/// A leader ignores its followers' ReadIndex requests while this many reads wait for confirmation.
 const QUESTIONS_MAX: usize = 1 << 16;
 
 /// The requester that waits for a read index.
@@ -37,9 +37,9 @@ struct Waiting {
     asker: ReadRequester,
     mode: ReadMode,
     arrived: Micros,
-    /// The commit index at its arrival; unknown until the leader has committed in its term.
+    /// The commit index at the read's arrival; unknown until the leader has committed in its term.
     index: Option<u64>,
-    /// The first round of heartbeats that began after its arrival and may confirm it.
+    /// The first round of heartbeats that began after the read's arrival and may confirm it.
     round: u64,
 }
 

@@ -12,14 +12,14 @@ use super::log::Log;
 use super::message::Heartbeat;
 use super::rules::{NodeIdentity, OnLogRegression, Rules, VoteLossGuard};
 
-/// Whether a node may speak for the promises that were made under its name.
+/// Whether a node still has the votes and entries that it acknowledged under its id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RecoveryStatus {
-    /// It remembers them, or never made any.
+    /// The node has kept its durable state, or is new.
     #[default]
     Voter,
-    /// It lost them with its disk. It takes the log like anybody, and neither votes nor asks for votes.
+    /// The node has lost its disk. It receives the log, but neither votes nor asks for votes.
     Learner,
 }
 
@@ -48,8 +48,8 @@ pub(super) fn keeps_commit_index(rules: &Rules) -> bool {
     rules.storage.persist_commit_index
 }
 
-/// The commit index to start with: what was written down, if it is kept, as far as the log reaches. Why the node must not start,
-/// if it must not.
+/// The commit index to start with: the stored index, capped at the end of the log, or 0 if the rules do not
+/// store it. Fails if committed entries are missing and the rules refuse such a start.
 pub(super) fn recovered_commit(rules: &Rules, found: u64, log: &Log) -> Result<u64, String> {
     if !keeps_commit_index(rules) {
         return Ok(0);
@@ -74,7 +74,8 @@ fn refuses_lost_entries(rules: &Rules) -> bool {
 }
 
 impl Raft {
-    /// Whether this node knows that it has not voted yet in the present term, if it has no vote there.
+    /// Whether this node trusts its record of the vote in the current term. The rule `vote_loss_guard` can
+    /// make it distrust a missing vote after a restart.
     fn remembers_its_vote(&self) -> bool {
         let may_have_voted = self.term == self.recovered_term && self.voted_for.is_none();
         // Correct rule: a vote is on disk before it is given (figure 2), so that its absence proves that there was

@@ -67,16 +67,17 @@ pub(super) struct LeaderState {
     pub(super) heartbeat_due: Micros,
     /// The number of the last round of heartbeats that was sent.
     pub(super) round: u64,
-    /// When the latest of them began.
+    /// When the recent rounds of heartbeats began.
     pub(super) rounds: Rounds,
-    /// In the order of their indices.
+    /// The pending client requests, in the order of their indexes.
     pub(super) open: VecDeque<PendingRequest>,
-    /// The size of the entries that it appended and has not handed out to be applied.
+    /// The size of the entries that this leader appended and has not handed out to be applied.
     uncommitted_bytes: usize,
     /// Up to where `open` was answered before its entries were committed.
     pub(super) acknowledged: u64,
     pub(super) reads: PendingReads,
-    /// Which state of the configurations `progress` reflects.
+    /// The revision of the configurations, and the index of the committed configuration, for which `progress`
+    /// is up to date.
     pub(super) members_as_of: Option<(u64, u64)>,
     /// The orders to change the members that are under way.
     pub(super) changes: Changes,
@@ -120,7 +121,8 @@ impl LeaderState {
         self.progress.iter().map(status).collect()
     }
 
-    /// These entries were handed out to be applied. Those of earlier terms were not counted.
+    /// Subtracts applied entries from `uncommitted_bytes`, which counts only entries of the leader's own
+    /// `term`.
     pub(super) fn committed(&mut self, entries: &[Entry], term: u64) {
         let own = entries.iter().filter(|entry| entry.term == term);
         let bytes = own.map(Entry::size_bytes).sum();

@@ -25,41 +25,42 @@ use super::witness::EntryRetention;
 pub(super) struct Snapshots {
     /// The newest durable snapshot.
     pub(super) latest: Option<SnapshotMeta>,
-    /// The one that a leader is sending.
+    /// The snapshot that this node is receiving from a leader.
     pub(super) receiving: Option<Receiving>,
     /// The received snapshots that could not be used, since the last one that could.
     pub(super) failed_installs: FailedInstalls,
-    /// The last entry of the one that is being taken.
+    /// The last entry of the snapshot that is being taken.
     taking: Option<u64>,
     /// The requests that ordered the snapshot that is being taken.
     orders: Vec<RequestId>,
-    /// The last applied entry when the last one was begun.
+    /// The last applied entry when the last snapshot was begun.
     begun_at: u64,
-    /// The size of the entries that were applied since.
+    /// The size of the entries that were applied after `begun_at`.
     bytes: u64,
     /// Up to where the log may go although the snapshot is not durable yet.
     early: Option<u64>,
 }
 
 impl Snapshots {
-    /// A node that found this one on its disk.
+    /// The state of a node that found the snapshot `latest` on its disk.
     pub(super) fn recovered(latest: Option<SnapshotMeta>) -> Self {
         let begun_at = latest.as_ref().map_or(0, |latest| latest.id.last.index);
         Self { latest, begun_at, ..Self::default() }
     }
 
-    /// The last entry that the newest one covers, 0 without one.
+    /// The last entry that the newest snapshot covers, 0 without one.
     pub(super) fn index(&self) -> u64 {
         self.latest.as_ref().map_or(0, |latest| latest.id.last.index)
     }
 
-    /// Whether it is time for another one, when `since` entries were applied after the last.
+    /// Whether a snapshot is due, given that `since` entries were applied after the last snapshot began.
     fn due(&self, every: SnapshotEvery, since: u64) -> bool {
         match every {
             SnapshotEvery::Off => false,
-            // "Take a snapshot once the size of the log exceeds the size of the previous snapshot times a configurable
-            // expansion factor" (thesis, section 5.1.2); the factor is 1. So however large the state is, snapshots write
-            // about as much as the log does; after a fixed number of entries, each would write the whole state.
+            // "Take a snapshot once the size of the log exceeds the size of the previous snapshot times a
+            // configurable expansion factor" (thesis, section 5.1.2). So the cost of snapshots stays
+            // proportional to that of the log, however large the state is. A fixed number of entries would
+            // not ensure that.
             SnapshotEvery::Outgrown => {
                 // Section 5.1.2 of the thesis: with this factor, snapshots take about a fifth of the writes to the disk.
                 const EXPANSION: u64 = 4;
@@ -71,7 +72,7 @@ impl Snapshots {
         }
     }
 
-    /// One from a leader is this node's newest: it need not take one of its own at once.
+    /// Makes a leader's snapshot this node's newest, and restarts the count towards the next snapshot.
     pub(super) fn installed(&mut self, meta: SnapshotMeta) {
         (self.begun_at, self.bytes) = (meta.id.last.index, 0);
         self.latest = Some(meta);
@@ -83,9 +84,9 @@ impl Snapshots {
     }
 }
 
-/// While a follower is being sent a snapshot, at most this many entries after it are kept for it,
+/// The most entries that compaction keeps for a follower while it is being sent a snapshot.
 const KEPT_FOR_TRANSFERS_MAX: usize = 1 << 16;
-/// and no more bytes of entries than these, until the transfer is given up.
+/// The most bytes of entries that compaction keeps for a follower while it is being sent a snapshot.
 const KEPT_FOR_TRANSFERS_BYTES_MAX: usize = 64 << 20;
 
 impl Raft {
@@ -135,7 +136,7 @@ impl Raft {
         due || !self.snapshots.orders.is_empty()
     }
 
-    /// Nothing, if the last snapshot holds it all.
+    /// Describes the snapshot to take, or returns `None` if the latest snapshot already covers as much.
     fn what_a_snapshot_holds(&self) -> Option<SnapshotRequest> {
         // Correct rule: a snapshot covers applied entries only, "the last entry the state machine had applied"
         // (section 7 of the paper). An entry that is not committed may be replaced by another; a state cannot.
@@ -170,7 +171,7 @@ impl Raft {
         })
     }
 
-    /// A snapshot of this node's own is durable, or failed.
+    /// Records that this node's own snapshot is durable, and compacts the log.
     pub(super) fn snapshot_taken(&mut self, meta: SnapshotMeta) {
         let last = meta.id.last;
         self.snapshots.taking = None;
@@ -183,7 +184,7 @@ impl Raft {
         self.answer_snapshot_orders(&OrderOutcome::Done(Some(last.index)));
     }
 
-    /// The next one is due after the usual interval: whatever was wrong may have passed by then.
+    /// Records that taking a snapshot failed. The next attempt follows after the usual interval.
     pub(super) fn snapshot_not_taken(&mut self, reason: String) {
         self.snapshots.taking = None;
         self.answer_snapshot_orders(&OrderOutcome::Refused(reason));
@@ -218,8 +219,8 @@ impl Raft {
         self.trace(EventKind::Snapshot(SnapshotState::Compacted, self.log.base()));
     }
 
-    /// Up to where the log may go, at most up to `index`, so that a follower finds what it needs once it has what it is being
-    /// sent, within reason.
+    /// The index up to which the log may be compacted, at most `index`. Within limits, this keeps the entries
+    /// that followers will need after the snapshots that they are being sent.
     fn kept_for_transfers(&self, index: u64) -> u64 {
         let transfers = self.leading.iter().flat_map(|leading| leading.progress.values());
         let oldest = transfers.filter_map(|progress| Some(progress.sending.as_ref()?.id.last.index)).min();

@@ -10,7 +10,7 @@ use super::quorum::Configuration;
 /// The identity of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SnapshotId {
-    /// The last entry that it covers.
+    /// The last entry that the snapshot covers.
     pub last: Position,
     /// The checksum of the whole file.
     pub checksum: u32,
@@ -43,11 +43,11 @@ pub enum SnapshotWork {
 /// The parts of a snapshot beside the state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotRequest {
-    /// The last entry that it covers.
+    /// The last entry that the snapshot covers.
     pub last: Position,
-    /// Entries after the applied ones that it also covers. None, under the correct rules.
+    /// Unapplied entries that the snapshot also covers. Empty under the correct rules.
     pub beyond: Vec<Entry>,
-    /// The configuration in force there, and the index of the entry that it came from.
+    /// The configuration in force at `last`, and the index of the entry that it came from.
     pub configuration: Option<(u64, Configuration)>,
     /// The treatment of the clients' sessions.
     pub sessions: SnapshotSessions,
@@ -64,7 +64,7 @@ pub enum SnapshotSessions {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verification {
     Whole,
-    /// It is taken as it came.
+    /// The snapshot is used without that comparison.
     None,
 }
 
@@ -72,7 +72,7 @@ pub enum Verification {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chunk {
     pub id: SnapshotId,
-    /// Where it begins.
+    /// The offset of `data` in the snapshot.
     pub offset: u64,
     pub data: Vec<u8>,
 }
@@ -81,14 +81,14 @@ pub struct Chunk {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SendChunk {
     pub to: NodeId,
-    /// The leader's term when it decided so.
+    /// The leader's term when it asked for the part to be sent.
     pub term: u64,
     pub id: SnapshotId,
     /// The size of the whole snapshot.
     pub total: u64,
     /// Where the part begins.
     pub offset: u64,
-    /// How long it is; 0 to ask how far the follower is.
+    /// The length of the part. An empty part asks the follower for its offset.
     pub len: usize,
 }
 
@@ -104,11 +104,11 @@ impl SendChunk {
 pub enum SnapshotReport {
     /// A snapshot of this node's own state is durable.
     Taken(SnapshotMeta),
-    /// It could not be taken.
+    /// A snapshot could not be taken, for this reason.
     NotTaken(String),
     /// A received snapshot is durable, and its state is ready to replace the state machine's.
     Received(SnapshotMeta),
-    /// It could not be completed: it is not what its leader named, or the disk failed.
+    /// A received snapshot could not be used, because it failed verification or the disk failed.
     NotReceived(SnapshotId, String),
     /// A part that was to be sent could not be read.
     NotSent(NodeId, SnapshotId),

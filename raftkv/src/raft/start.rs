@@ -11,7 +11,7 @@ use super::message::CampaignReason;
 use super::rules::{PreVote, StartRole};
 
 impl Raft {
-    /// The role in which this node starts, if it is not the usual one.
+    /// The role in which this node starts, if it is not follower.
     pub(super) fn unusual_start(&self) -> Option<StartRole> {
         // Correct rule: "when servers start up, they begin as followers" (section 5.2 of the paper). A candidate would
         // not listen for the present leader first.
@@ -31,10 +31,10 @@ impl Raft {
         recovered == HardState::default() && self.log.last_index() == 0
     }
 
-    /// A new cluster need not wait for a leader that it cannot have. A node without a past asks after a third of its first
-    /// election timeout already, and only whether it could win: where there is a leader, that changes nothing (thesis,
-    /// section 9.6). A node with a past waits for the whole time, because its vote may have been promised to a leader's
-    /// lease. Where nobody else votes, there is nobody to wait for.
+    /// Shortens the first election timeout, so that a new cluster gets a leader sooner. A node without term,
+    /// vote or log starts its pre-vote after a third of the timeout, which does not disturb an existing
+    /// leader (thesis, section 9.6). Any other node waits for the whole time, because a leader's lease may
+    /// rely on it. A sole voter does not wait at all.
     pub(super) fn shorten_first_wait(&mut self, now: Micros) {
         if self.configuration().all_voters() == [self.id] && self.election_timeout.is_random() {
             self.election_due = now;
@@ -44,7 +44,7 @@ impl Raft {
         }
     }
 
-    /// Takes up that role, with the first input.
+    /// Takes up the role in `starts_as`, at the first step.
     pub(super) fn take_up_role(&mut self, now: Micros) {
         match self.starts_as.take() {
             None | Some(StartRole::Follower) => {}

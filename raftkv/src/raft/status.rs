@@ -13,9 +13,9 @@ pub struct Status {
     /// `follower`, `pre_candidate`, `candidate` or `leader`.
     pub role: &'static str,
     pub term: u64,
-    /// The leader of that term, as far as it knows.
+    /// The leader of the current term, as far as the node knows.
     pub leader: Option<NodeId>,
-    /// The node's vote in that term.
+    /// The node's vote in the current term.
     pub voted_for: Option<NodeId>,
     pub commit: u64,
     /// The last entry handed out to be applied.
@@ -30,9 +30,9 @@ pub struct Status {
     pub snapshot_index: u64,
     /// How far its log is on disk.
     pub durable_index: u64,
-    /// The members that count; of a joint configuration those of C-new.
+    /// The voters. In a joint configuration, these are the voters of C-new.
     pub members: Vec<NodeId>,
-    /// The members that count as well, as C-old, in a joint configuration.
+    /// The voters of C-old in a joint configuration.
     pub outgoing: Vec<NodeId>,
     /// The members that get the log and do not count.
     pub learners: Vec<NodeId>,
@@ -40,7 +40,7 @@ pub struct Status {
     pub witnesses: Vec<NodeId>,
     /// Where in the log the configuration in force stands; 0 for the initial one.
     pub config_index: u64,
-    /// Whether that is committed, as far as the node knows.
+    /// Whether the configuration in force is committed, as far as the node knows.
     pub config_committed: bool,
     /// To whom leadership is being handed.
     pub transfer: Option<NodeId>,
@@ -54,13 +54,13 @@ pub struct Status {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct PeerStatus {
     pub id: NodeId,
-    /// The last entry that it is known to have.
+    /// The last entry that the follower is known to have.
     pub match_index: u64,
     /// The next entry to send.
     pub next_index: u64,
     /// Unanswered messages with entries.
     pub inflight: usize,
-    /// The size of those entries.
+    /// The size of the unanswered entries.
     pub inflight_bytes: usize,
 }
 

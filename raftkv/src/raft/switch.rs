@@ -12,8 +12,8 @@ pub trait RuleValue: Sized + Clone + Debug + PartialEq {
     fn text(&self) -> String;
 }
 
-/// Defines an enum of the values of a rule: words, and after `or` what holds another value, with the prefix that it is
-/// written with and an example.
+/// Defines the enum of a rule's values. Plain words come first. Variants that hold a value follow after `or`,
+/// each with the prefix of its text form and an example.
 macro_rules! switch {
     ($(#[$doc:meta])* $name:ident { $( $(#[$vdoc:meta])* $variant:ident = $text:literal, )* }
      $( or { $( $(#[$hdoc:meta])* $held:ident($inner:ty) = $prefix:literal $example:literal, )* } )?) => {

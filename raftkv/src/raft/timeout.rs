@@ -15,7 +15,7 @@ pub enum Timer {
 /// How long a follower waits for its leader before it asks for votes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ElectionTimeout {
-    /// From which it is drawn.
+    /// The range from which the timeout is drawn.
     pub(super) range: MillisRange,
     /// Whether the timer fires by itself when the timeout ends, or only by order.
     pub(super) timer: Timer,
@@ -36,7 +36,7 @@ impl ElectionTimeout {
         Self { range, timer, drawn: range.max }
     }
 
-    /// Whether it ends at a random time, as nodes do on their own.
+    /// Whether the timer fires by itself, after a time that is not fixed.
     pub(super) fn is_random(&self) -> bool {
         self.timer == Timer::Armed && self.range.min < self.range.max
     }

@@ -21,12 +21,12 @@ pub struct RaftEvent {
     pub kind: EventKind,
 }
 
-/// How much of a trace somebody reads.
+/// How much detail the trace has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Detail {
     #[default]
     Everything,
-    /// Nobody asks which entries were appended and applied: their hashes are not computed.
+    /// Appended and applied entries are left out, which saves computing their hashes.
     NoEntries,
 }
 
@@ -104,11 +104,11 @@ pub struct CommitEvent {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigState {
-    /// It was added to the log.
+    /// The configuration was added to the log.
     Append,
-    /// It was committed.
+    /// The configuration was committed.
     Commit,
-    /// A later one was removed from the log, and it is the latest again.
+    /// The configuration is the latest again, because a later configuration was truncated from the log.
     Rollback,
 }
 
@@ -126,13 +126,13 @@ impl ConfigState {
 /// How far a handover of leadership is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Handover {
-    /// The leader has begun it.
+    /// The leader has begun the transfer.
     Begun,
     /// The target was told to stand for election.
     Told,
     /// The target leads.
     Done,
-    /// It did not come to that.
+    /// The transfer was abandoned.
     GivenUp,
 }
 
@@ -151,7 +151,7 @@ impl Handover {
 /// A configuration of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigEvent {
-    /// Where it stands.
+    /// The log index of the configuration.
     pub index: u64,
     pub configuration: Configuration,
     pub state: ConfigState,
@@ -193,11 +193,11 @@ pub enum EventKind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotState {
-    /// The node has a durable one of its own state.
+    /// The node has a durable snapshot of its own state.
     Taken,
-    /// One from a leader has replaced its state.
+    /// A leader's snapshot has replaced the node's state.
     Installed,
-    /// The log up to there is gone.
+    /// The log was compacted up to the event's position.
     Compacted,
 }
 
@@ -228,7 +228,7 @@ pub struct VoteEvent {
 pub struct FsyncEvent {
     /// The highest durable index of the log.
     pub index: u64,
-    /// Whether term and vote were in it.
+    /// Whether term and vote were part of the write.
     pub hard_state: bool,
 }
 

@@ -32,14 +32,15 @@ struct Transfer {
     manner: LeaderTransfer,
     /// The order that waits for the end; none if the leader decided by itself.
     request: Option<RequestId>,
-    /// When it is given up.
+    /// When the transfer times out.
     due: Micros,
 }
 
 /// A node's state for leadership transfers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Transfers {
-    /// It outlives the leader's term: whether it succeeded is known when the next leader is heard.
+    /// The transfer in progress. It outlives the leader's term, because its outcome is known only when the
+    /// next leader is heard.
     under_way: Option<Transfer>,
     /// The last term in which a target was told to take over.
     offered_in: Option<u64>,
@@ -48,7 +49,7 @@ pub(super) struct Transfers {
 }
 
 impl Transfers {
-    /// When the present one is given up.
+    /// When the transfer in progress times out.
     pub(super) fn due(&self) -> Option<Micros> {
         self.under_way.as_ref().map(|transfer| transfer.due)
     }
@@ -58,7 +59,7 @@ impl Transfers {
         self.under_way.as_ref().map(|transfer| transfer.target)
     }
 
-    /// Whether this node did not take over the last time, so that others come first.
+    /// Whether the last transfer went to `node` and failed. Other targets are then preferred.
     pub(super) fn was_missed_by(&self, node: NodeId) -> bool {
         self.missed_by == Some(node)
     }
@@ -100,7 +101,7 @@ impl Raft {
         }
     }
 
-    /// The voter that needs the least to take over, preferred ones first.
+    /// Among the voters that were heard lately, picks the highest priority and then the highest match index.
     fn furthest_voter(&self, now: Micros) -> Option<NodeId> {
         let leading = self.leading.as_ref()?;
         let heard = |node: &NodeId| {
@@ -145,9 +146,9 @@ impl Raft {
         self.role == Role::Leader && self.transfers.under_way.as_ref().is_some_and(checked)
     }
 
-    /// Whether voters may have been released from their loyalty to this leader, so that nothing may be concluded from
-    /// it any more: a lease is over. A TimeoutNow that was sent may arrive at any later time, so this holds for the rest
-    /// of the term.
+    /// Whether a transfer may have released the voters from their promise to this leader, which ends its
+    /// lease. A TimeoutNow that was sent may arrive at any later time, so this holds for the rest of the
+    /// term.
     pub fn transferring(&self) -> bool {
         self.transfers.under_way.is_some() || self.transfers.offered_in == Some(self.term)
     }

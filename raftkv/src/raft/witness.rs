@@ -24,9 +24,9 @@ pub(super) const WITNESS_HAS_NO_STATE: &str = "this node is a witness and has no
 /// The way in which a node handles the entries that it receives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EntryRetention {
-    /// It keeps and applies them.
+    /// The node keeps the entries and applies them.
     Everything,
-    /// It keeps them, as far as the rule says, and applies nothing.
+    /// The node is a witness. It keeps as much as the rule `witness` says, and applies nothing.
     Log(Witness),
 }
 
@@ -72,7 +72,8 @@ impl Raft {
         }
     }
 
-    /// On a witness that forgets: promises all of `append` and keeps nothing. Whether this node is one.
+    /// Whether this node is a witness that acknowledges entries without keeping them. If so, notes the last
+    /// index of `append`.
     pub(super) fn only_promises(&mut self, append: &AppendEntries) -> bool {
         let forgets = self.retention() == EntryRetention::Log(Witness::VoteOnly);
         if forgets {
@@ -88,7 +89,7 @@ impl Raft {
         keeps_a_log && index > self.snapshots.index().max(self.handed_out)
     }
 
-    /// On a witness that has the entries of a durable snapshot: goes on without them, as those do who took it.
+    /// On a witness: adopts a leader's durable snapshot of entries that it already has, and compacts its log.
     pub(super) fn keep_as_witness(&mut self, meta: SnapshotMeta) {
         let last = meta.id.last;
         // Should it become an ordinary voter, its state goes on from there.

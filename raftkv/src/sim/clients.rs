@@ -18,7 +18,7 @@ use crate::raft::rules::Rules;
 use crate::sessions::{LeaderMemory, SessionCall};
 use crate::store::{Command, CommandReply, Local, Proposal};
 
-/// How many clients count.
+/// The number of clients, each of which increments its own counter.
 const CLIENTS: usize = 6;
 /// A client sends its command again after this long.
 const RESEND_AFTER_MS: u64 = 120;
@@ -158,12 +158,12 @@ impl SimClients {
 }
 
 impl SentCommand {
-    /// Whether this is what an entry carries.
+    /// Whether `entry` carries this command.
     pub(super) fn is_in(&self, entry: &Entry) -> bool {
         matches!(&entry.payload, Payload::Command(command) if command.as_bytes() == self.command)
     }
 
-    /// Whether it can be answered before it is applied.
+    /// Whether the command can be answered before it is applied.
     pub(super) fn is_blind(&self) -> bool {
         self.blind
     }

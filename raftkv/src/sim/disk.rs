@@ -13,7 +13,8 @@ use crate::raft::log::Entry;
 use crate::raft::message::Message;
 use crate::raft::trace::{EventKind, RaftEvent};
 
-/// A write, or a place in the row of writes, with what waits for it.
+/// A queued write with the events and messages that wait for it. Without `persist`, they only wait for
+/// earlier writes.
 #[derive(Debug)]
 pub(super) struct SimWrite {
     pub(super) due: Micros,
@@ -73,9 +74,9 @@ pub(super) struct SimDisk {
 /// How a write ended.
 #[derive(Debug)]
 pub(super) enum WriteResult {
-    /// It is as durable as it asked for; what may be said now, and the number to report.
+    /// The write is as durable as it asked for. Holds what waited for it, and the id to report as persisted.
     Written(Box<SimWrite>, Option<PersistId>),
-    /// The disk refused to sync it.
+    /// The sync of the write failed.
     Failed,
 }
 
@@ -93,7 +94,7 @@ impl SimDisk {
         self.open.push_back(SimWrite { due, persist, events, messages });
     }
 
-    /// Nothing goes wrong with it any more.
+    /// Ends all faults of the disk.
     pub(super) fn heal(&mut self) {
         (self.full_until, self.swallows_until, self.fails_next_sync) = (Micros(0), Micros(0), false);
     }
@@ -184,7 +185,8 @@ impl SimDisk {
         }
     }
 
-    /// The node ends at `now`; the first `kept` of the writes at stake reach the disk, even if a message waited for them.
+    /// Crashes the node at `now`. The first `kept` of the writes at stake reach the disk, even if a message
+    /// waited for them.
     pub(super) fn crash(&mut self, now: Micros, crash: Crash, kept: usize) {
         self.sync_what_is_due(now);
         let cached: Vec<Persist> = self.cached.drain(..).map(|(persist, _)| persist).collect();

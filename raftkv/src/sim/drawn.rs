@@ -10,7 +10,7 @@ use super::fault_patterns::FaultPattern;
 use crate::raft::io::NodeId;
 use crate::raft::rules::Rules;
 
-/// The rules and what is drawn for them; oftener named, oftener drawn.
+/// The rules that are drawn, with their values. A value that is listed more often is drawn more often.
 const HARMLESS: &[(&str, &[&str])] = &[
     ("election_priority", &["none", "none", "n1=10", "n3=10,n2=5"]),
     ("backtrack", &["term_hint", "term_hint", "binary"]),
@@ -38,10 +38,12 @@ fn leases_are_safe(chosen: &Rules) -> bool {
     chosen.vote == honest.vote && chosen.read == honest.read && chosen.membership == honest.membership
 }
 
-/// Together with a message per entry these would take longer to catch up than a run waits.
+/// Rules that slow replication down. Combined with small messages, they would keep a follower from catching
+/// up within a run.
 const SLOW: &[&str] = &["pipelining", "batching", "max_inflight"];
 
-/// Draws a value for each of those rules. A rule that the caller has chosen is left out of the result.
+/// Draws a value for each of the rules in [`HARMLESS`]. A rule that the caller has chosen is left out of the
+/// result.
 pub(super) fn rules(
     random: &mut ChaCha8Rng,
     chosen: &Rules,
@@ -91,7 +93,8 @@ fn prefer_short_timeouts(chosen: &Rules, drawn: &mut Vec<(&'static str, &'static
     }
 }
 
-/// The fault pattern for leaders is about entries that arrive before those that follow them.
+/// Sends one entry per message in the pattern `Leaders`, which needs entries to arrive without their
+/// successors.
 pub(super) fn prefer_one_at_a_time(pattern: FaultPattern, shape: &mut Scenario) {
     if pattern == FaultPattern::Leaders && !shape.rules.iter().any(|(rule, _)| SLOW.contains(rule)) {
         shape.entries_per_append = 1;

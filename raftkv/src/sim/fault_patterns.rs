@@ -65,7 +65,7 @@ impl fmt::Display for FaultPattern {
     }
 }
 
-/// Oftener named, oftener drawn.
+/// The patterns to draw from. A pattern that is listed twice is drawn twice as often.
 const PATTERNS: [FaultPattern; 10] = [
     FaultPattern::Members,
     FaultPattern::Members,
@@ -114,9 +114,9 @@ pub(super) enum PatternAction {
 pub(super) struct PatternState {
     pub(super) pattern: FaultPattern,
     random: ChaCha8Rng,
-    /// Something has been begun that is not over.
+    /// Whether an injected fault has not been healed yet.
     busy: bool,
-    /// Whose entries of this step arrive at which time, whatever becomes of its links.
+    /// The node whose entries of this step are delayed, and the time until which they are delayed.
     held_back: Option<(NodeId, Micros)>,
 }
 
@@ -168,7 +168,7 @@ impl PatternState {
         self.held_back = None;
     }
 
-    /// Nothing more is begun.
+    /// Stops the pattern from injecting further faults.
     pub(super) fn calm_down(&mut self) {
         self.pattern = FaultPattern::None;
     }
@@ -178,7 +178,7 @@ impl PatternState {
     }
 }
 
-/// Where everything else takes its time, no race is close.
+/// Makes the network and the disks fast and reliable, because long delays would hide close races.
 fn be_quick(shape: &mut Scenario) {
     shape.latency_us_max = shape.latency_us_max.min(200);
     shape.fsync_us_max = shape.fsync_us_max.min(100);

@@ -9,7 +9,7 @@ use super::world::{SimEvent, World};
 use crate::raft::control::AdminCommand;
 use crate::raft::io::NodeId;
 
-/// For this long after it lost everybody, about one election, a deserted leader gets only reads.
+/// For this long after it is isolated, about one election, a leader gets only reads.
 const LULL_MS: u64 = 700;
 
 impl World {
@@ -120,7 +120,7 @@ impl World {
         self.order(leader, AdminCommand::Transfer(target));
     }
 
-    /// A leader loses everybody.
+    /// Isolates `leader`. Depending on `rest`, all nodes except `leader` and `other` then crash and restart.
     pub(super) fn desert(&mut self, leader: NodeId, other: NodeId, rest: AfterDesertion) {
         self.separate(&[leader]);
         if let AfterDesertion::Restarts(outage) = rest {

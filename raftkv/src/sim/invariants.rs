@@ -203,8 +203,8 @@ impl InvariantChecker {
         self.votes.get(&(node, term)) == Some(&candidate)
     }
 
-    /// A node that has not heard of the term in which an entry was committed may still follow an older leader, whose
-    /// messages are late. It was not among those that were counted.
+    /// Checks that a truncation removes no committed entry. A node in an earlier term than that of the commit
+    /// is exempt: it was not part of the quorum, and may still follow an older leader.
     fn saw_truncate(&mut self, node: NodeId, own_term: u64, from: u64) -> Judged {
         let removed = self.logs.entry(node).or_default().split_off(&from);
         for EntryMark(index, term, hash) in removed.into_values() {

@@ -27,7 +27,7 @@ pub struct MembershipPlan {
     pub spares: u16,
     /// The mean time between orders to change the members, in milliseconds.
     pub every_ms: u64,
-    /// How they change: the rule `membership`, drawn if it was the default.
+    /// How the members change: the rule `membership`, drawn if it was the default.
     pub way: Membership,
     /// Whether new members learn first: the rule `learners`, drawn if it was the default.
     pub learners: bool,
@@ -164,14 +164,15 @@ impl Members {
         self.agreed.1.contains(node)
     }
 
-    /// Whether it also has to have applied it.
+    /// Whether `node` must also have applied all entries at the end. A witness need not.
     pub(super) fn applies(&self, node: NodeId, rules: &Rules) -> bool {
         rules.membership.witness == Witness::None || !self.agreed.1.is_witness(node)
     }
 
-    /// Those that an operator would switch off: no member by what was agreed upon, nor by what a node that knows of it has
-    /// in its log. Older logs name many who are gone. Where a configuration counts when it is applied, those stay who have a
-    /// say in what still counts for a member: of two, one cannot lead alone before it knows that the other is removed.
+    /// The removed nodes that an operator would switch off. They are neither in the last committed
+    /// configuration, nor in the latest configuration of a node that has reached it. If configurations take
+    /// effect when they are applied, the voters of a lagging member's configuration stay too: in a cluster of
+    /// two, one node cannot lead alone until it knows that the other is removed.
     pub(super) fn gone<'a>(&self, all: &[NodeId], running: impl Iterator<Item = &'a Raft>) -> Vec<NodeId> {
         let mut named = BTreeSet::new();
         for raft in running {

@@ -75,7 +75,7 @@ pub struct Scenario {
     pub duplicate_permille: u32,
     /// Messages that take up to half a second, of 1000.
     pub straggler_permille: u32,
-    /// The longest usual way of a message, in microseconds.
+    /// The longest usual latency of a message, in microseconds.
     pub latency_us_max: u64,
     /// The longest usual write, in microseconds.
     pub fsync_us_max: u64,

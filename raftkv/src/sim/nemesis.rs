@@ -44,9 +44,9 @@ pub(super) enum SimFault {
 /// The fate of the nodes that heard a deserted leader until the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AfterDesertion {
-    /// They go on.
+    /// The nodes keep running.
     Stays,
-    /// They crash and come back after this many milliseconds.
+    /// The nodes crash and come back after this many milliseconds.
     Restarts(u64),
 }
 

@@ -9,7 +9,7 @@ use super::Scenario;
 use crate::raft::io::{Micros, NodeId};
 use crate::raft::message::{Ballot, Message};
 
-/// The shortest way of a message, in microseconds.
+/// The shortest latency of a message, in microseconds.
 pub(super) const LATENCY_US_MIN: u64 = 50;
 
 /// The directed links.
@@ -72,7 +72,7 @@ pub(super) fn arrivals(
     copies.into_iter().map(|late| Micros(now.0 + delay(late.max(overtaken)))).collect()
 }
 
-/// Whether a message may be late while others are not.
+/// Whether a message carries entries or a part of a snapshot.
 pub(super) fn is_bulk(message: &Message) -> bool {
     match message {
         Message::AppendEntries(append) => !append.entries.is_empty(),
@@ -81,7 +81,7 @@ pub(super) fn is_bulk(message: &Message) -> bool {
     }
 }
 
-/// Whether a message is about votes that bind.
+/// Whether a message is a vote request or its reply. Pre-votes do not count.
 pub(super) fn is_vote(message: &Message) -> bool {
     match message {
         Message::RequestVote(_) => true,

@@ -63,7 +63,7 @@ impl World {
         self.saw_latest(id)
     }
 
-    /// Nobody is elected while an older leader may answer without asking.
+    /// Checks that no leader of an earlier term still holds a lease when `id` is elected.
     fn saw_election(&self, id: NodeId, term: u64) -> Judged {
         for other in self.ids().into_iter().filter(|&other| other != id) {
             let Some(raft) = &self.nodes[other.0 as usize - 1].raft else { continue };
@@ -174,7 +174,7 @@ impl World {
         Ok(())
     }
 
-    /// Acknowledgements are about to leave a node.
+    /// Checks that the entries that a node is about to acknowledge are on its disk.
     pub(super) fn saw_acks(&self, id: NodeId, events: &[RaftEvent]) -> Judged {
         let disk = &self.nodes[id.0 as usize - 1].disk;
         for event in events {
@@ -191,7 +191,7 @@ impl World {
         Ok(())
     }
 
-    /// A configuration came into a log; a leader chose it.
+    /// Checks that the quorums of a leader's new configuration intersect those of its predecessor.
     fn saw_configuration(&mut self, id: NodeId, new: &Configuration) -> Judged {
         let old = self.latest.0.insert(id, new.clone()).unwrap_or_default();
         if old.is_empty() || new.is_empty() || !self.leaders().contains(&id) {
@@ -214,7 +214,8 @@ fn may_stand(node: NodeId, raft: &Raft) -> bool {
     configuration.is_voter(node) && !configuration.is_witness(node) && configuration == raft.latest()
 }
 
-/// Nodes that are a quorum of `old` while the others are one of `new`, of two kinds of which one elects.
+/// Finds a quorum of `old` whose complement is a quorum of `new`. At least one of the two is an election
+/// quorum.
 fn disjoint(old: &Configuration, new: &Configuration, sizes: QuorumSizes) -> Option<Vec<NodeId>> {
     let QuorumSizes { election, replication } = sizes;
     let kinds: [(QuorumSize, QuorumSize); 3] =

@@ -24,7 +24,7 @@ const MESSAGES_MAX: usize = 2_000;
 
 #[derive(Clone, Debug)]
 pub(crate) enum PoolAction {
-    /// The message so far back, counted from the latest, arrives; it stays in the pool.
+    /// The message at this distance from the latest arrives. It stays in the pool.
     Deliver(usize),
     /// This many milliseconds pass, and a node looks at its timers.
     Pass(NodeId, u64),

@@ -17,7 +17,8 @@ use crate::raft::trace::Role;
 
 /// After the faults the cluster gets this long to converge.
 const RECOVERY_MS: u64 = 8_000;
-/// An election in a healed network takes less, even if nodes let their inputs gather.
+/// The time that each node gets to win an election. A healed network needs less, even if nodes batch their
+/// inputs.
 const TURN_MS: u64 = 100;
 
 impl World {
@@ -92,9 +93,10 @@ impl World {
         self.report.writes > writes && self.has_converged()
     }
 
-    /// Whether nobody leads, and a candidate that lags asks the members of an old configuration for votes and not one that needs
-    /// its own. Without pre-vote it votes for itself in term after term, the other learns of a term only when it is refused in it,
-    /// and nothing but chance ends that: the protocol of the paper promises no time (`split_vote_across_configurations`).
+    /// Whether there is no leader, and a lagging candidate's old configuration lacks a node that needs the
+    /// candidate's vote. Without pre-vote, the candidate votes for itself in every term, and the other node
+    /// learns of a term only from a refusal. Only chance ends that, because the paper's protocol gives no
+    /// time bound (`split_vote_across_configurations`).
     fn talks_past_a_candidate(&self) -> bool {
         let running = || self.nodes.iter().filter_map(|node| node.raft.as_ref());
         let is_passed_over = |candidate: &Raft| {

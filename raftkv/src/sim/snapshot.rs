@@ -104,14 +104,14 @@ enum Work {
 /// The snapshots of one node.
 #[derive(Debug, Default)]
 pub(super) struct SimSnapshots {
-    /// The newest that has a name.
+    /// The newest snapshot that has its final file name.
     newest: Option<Snapshot>,
-    /// The one before, for those who still read it.
+    /// The previous snapshot, for transfers that still read it.
     before: Option<Snapshot>,
-    /// Whether the newest has only a name so far.
+    /// Whether the newest snapshot was renamed without a sync of its contents.
     unsynced: bool,
     received: Vec<u8>,
-    /// The last one that was received, in memory.
+    /// The last snapshot that was received, in memory.
     loaded: Option<Snapshot>,
     work: VecDeque<(Micros, Work)>,
 }
@@ -241,7 +241,7 @@ impl SimSnapshots {
         self.loaded.take().filter(|snapshot| snapshot.meta.id == id)
     }
 
-    /// The last entry that the newest one covers, 0 without one.
+    /// The last entry that the newest snapshot covers, 0 without one.
     pub(super) fn covered(&self) -> u64 {
         self.newest.as_ref().map_or(0, |snapshot| snapshot.meta.id.last.index)
     }

@@ -73,7 +73,7 @@ pub(super) struct SimNode {
     pub(super) disk: SimDisk,
     /// The inputs that the node has received but not handled yet.
     pub(super) inbox: VecDeque<Input>,
-    /// When it takes that in.
+    /// When the node handles its inbox.
     pub(super) wakes: Option<Micros>,
     pub(super) applied: u64,
     pub(super) host: Host,
@@ -112,8 +112,9 @@ pub(super) struct World {
     pub(super) members: Members,
     pub(super) pattern_state: PatternState,
     pub(super) latest: LatestConfigs,
-    /// Once in a run: until then nobody writes at this leader that some node no longer hears, and nothing else goes wrong. Else
-    /// that node's log is soon too old for it to be elected, and the leader is safe by accident.
+    /// A partitioned leader that gets no writes, and the time until which that lasts. Random faults pause
+    /// too. Otherwise the log of the node that it cannot reach would soon be too old to win an election, and
+    /// the leader would be safe by accident.
     pub(super) lull: Option<(NodeId, Micros)>,
     /// Nodes that are no members any more are switched off.
     pub(super) tidy: bool,

@@ -32,7 +32,7 @@ const RECEIVED: &str = "received.tmp";
 pub(super) enum SaveStep {
     /// A part of this file was written.
     Wrote(PathBuf),
-    /// All of it was.
+    /// The whole file was written.
     Whole(PathBuf),
     /// The file is durable.
     Synced(PathBuf),

@@ -32,9 +32,9 @@ const BLOCK: usize = 64 << 10;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Header {
     pub(super) format: u32,
-    /// The last entry that it covers.
+    /// The last entry that the snapshot covers.
     pub(super) last: Position,
-    /// The configuration in force there, and the index of the entry that it came from.
+    /// The configuration in force at `last`, and the index of the entry that it came from.
     pub(super) configuration: Option<(u64, Configuration)>,
 }
 
@@ -119,7 +119,7 @@ pub(super) fn write(
 pub(super) enum BlockChecks {
     /// A block that differs is refused.
     Verified,
-    /// It is taken as it is.
+    /// Blocks are accepted without a check.
     Believed,
 }
 

@@ -32,7 +32,7 @@ pub enum SnapshotError {
          a new member under another id", .path.display()
     )]
     Damaged { path: PathBuf, what: String },
-    /// A newer release has written it.
+    /// A newer release has written the snapshot.
     #[error("{}: {newer}", .path.display())]
     Newer { path: PathBuf, newer: Newer },
 }

@@ -15,7 +15,7 @@ pub(super) struct SteadyFile {
     file: File,
     /// How many bytes were written.
     written: i64,
-    /// How many of them were handed to the disk.
+    /// How many bytes were handed to the disk.
     handed_over: i64,
 }
 

@@ -20,7 +20,8 @@ use crate::store::{Frozen, Store};
 
 #[derive(Debug)]
 pub(crate) enum SnapshotJob {
-    /// Write a snapshot of the state as it was. A caller that waits for its end learns of it by the end of the channel.
+    /// Write a snapshot of this frozen state. The sender is dropped afterwards, which wakes a caller that
+    /// waits.
     Take(Box<SnapshotRequest>, Box<Frozen>, Option<Sender<()>>),
     /// Everything else that the core asks for.
     Work(SnapshotWork),
@@ -30,7 +31,7 @@ pub(crate) enum SnapshotJob {
 
 #[derive(Debug)]
 pub(crate) enum SnapshotResult {
-    /// For the core; with a received snapshot the state in it.
+    /// A report for the core. A received snapshot comes with its state.
     Report(SnapshotReport, Option<Box<Store>>),
     /// A message to be sent.
     Send(NodeId, Message),
@@ -147,8 +148,9 @@ impl Worker {
         )
     }
 
-    /// A snapshot is the newest now. A file that was replaced takes its room on the disk for as long as it is open, so one from
-    /// which nothing was read since the last time is closed: its receiver has it, or begins again with the newest.
+    /// Records the newest snapshot, and closes the files that were not read since the previous call. A
+    /// replaced file uses disk space while it is open. Its receiver either has it or starts again with the
+    /// newest snapshot.
     fn remember(&mut self, meta: &SnapshotMeta) -> Result<(), SnapshotError> {
         self.newest = self.directory.newest()?.map(|path| (meta.id, path));
         self.open.retain(|_, sending| std::mem::replace(&mut sending.used, Used::NotLately) == Used::Lately);

@@ -35,7 +35,7 @@ pub enum Command {
     Lock(Lock),
     /// Give the lock under a key back, if this owner has it.
     Unlock(String, Arc<str>),
-    /// Nothing but the proposer's clock, so that what has ended is removed although nobody writes.
+    /// Carries only the proposer's clock, so that keys expire even without writes.
     Tick,
     /// A command whose application panics: what a bug in a state machine looks like. Only an experiment sends it.
     Poison(Poison),
@@ -43,7 +43,8 @@ pub enum Command {
     PutFenced(Fenced),
 }
 
-/// Reads a text as the one piece that it is kept as. The usual way leads through a `Box` and copies it once more.
+/// Deserializes a string directly into an `Arc<str>`. Serde's own way goes through a `Box`, which costs
+/// another copy.
 fn shared<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<str>, D::Error> {
     struct Text;
     impl Visitor<'_> for Text {
@@ -59,7 +60,7 @@ fn shared<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<str>, D::Err
 }
 
 impl Command {
-    /// The key that it is about; empty if it is about none.
+    /// The key of the command, or the empty string if it has none.
     pub fn key(&self) -> &str {
         match self {
             Command::Get(key)
@@ -98,9 +99,9 @@ pub struct Cas {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Lock {
     pub key: String,
-    /// The client that wants it. Who has it already gets the same token again.
+    /// The client that wants the lock. The current holder gets the same token again.
     pub owner: Arc<str>,
-    /// After how many milliseconds it expires; `None`: never.
+    /// After how many milliseconds the lock expires; `None`: never.
     pub ttl_ms: Option<u64>,
 }
 
@@ -112,7 +113,7 @@ pub struct Fenced {
     pub value: Arc<str>,
     /// The key of the lock.
     pub lock: String,
-    /// The token under which it was taken.
+    /// The token under which the lock was taken.
     pub token: u64,
 }
 
@@ -122,7 +123,7 @@ pub struct Poison {
     pub key: String,
     /// The new value at the replicas that can apply it.
     pub value: Arc<str>,
-    /// The number of the one node that panics; `None`: all do.
+    /// The number of the only node that panics; `None`: all do.
     pub only: Option<u16>,
 }
 
@@ -181,7 +182,7 @@ pub enum CommandReply {
     Value(Option<StoredValue>),
     /// The compare-and-set took effect.
     Swapped,
-    /// It did not: the key is bound to this.
+    /// The compare-and-set failed, because the key has this value.
     NotSwapped(Option<StoredValue>),
     /// The key is bound to something that the command does not work on. No effect.
     WrongType(String),
@@ -198,8 +199,8 @@ pub enum CommandReply {
     Number(i64),
     /// The lock is the asker's, under this fencing token.
     Locked(u64),
-    /// Somebody else has the lock, or, for who wants to give it back or to write under it, this is what its key is bound to.
-    /// No effect.
+    /// The client does not hold the lock, so its lock, unlock or fenced write had no effect. Holds the value
+    /// of the lock's key.
     NotLocked(Option<StoredValue>),
     /// Applying the command panicked, and the rules say that the entry is left out.
     Skipped,

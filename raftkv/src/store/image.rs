@@ -25,9 +25,9 @@ const VERSION: u8 = 2;
 pub(crate) enum Piece<'a> {
     /// The time in the log and the first sessions.
     Base(u64, SessionImage),
-    /// A key, what it is bound to, since which entry and until when.
+    /// A key, its value, its version and its expiry time.
     Key(Cow<'a, str>, Cow<'a, StoredValue>, u64, Option<u64>),
-    /// The hash of it all.
+    /// The hash of the whole state.
     Hash(u64),
     /// More sessions.
     Sessions(SessionImage),
@@ -40,7 +40,7 @@ pub(crate) struct ImageBuilder {
 }
 
 impl ImageBuilder {
-    /// Nothing yet.
+    /// Starts with an empty state.
     pub(crate) fn new(rules: &Rules) -> Self {
         Self { store: Store::new(rules), hash: None }
     }
@@ -60,7 +60,7 @@ impl ImageBuilder {
         }
     }
 
-    /// The state, if it is what was written.
+    /// Returns the state if it matches the hash in the image.
     pub(crate) fn verified(self) -> Result<Store, ImageError> {
         let actual = self.store.hash();
         match self.hash {
@@ -70,7 +70,7 @@ impl ImageBuilder {
         }
     }
 
-    /// The state, whatever it is.
+    /// Returns the state without checking its hash.
     pub(crate) fn believed(self) -> Store {
         self.store
     }
@@ -79,23 +79,23 @@ impl ImageBuilder {
 /// Why bytes are not a state.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ImageError {
-    /// They begin differently.
+    /// The bytes do not begin with the magic number and a known version.
     #[error("this is no state of the store")]
     Magic,
-    /// A newer release has written them.
+    /// A newer release has written the image.
     #[error("{0}")]
     Newer(Newer),
-    /// They end early or have impossible contents.
+    /// The image is truncated or malformed.
     #[error("the state of the store cannot be read: {0}")]
     Damaged(String),
-    /// They can be read and are not what was written.
+    /// The image can be decoded, but its state does not match the stored hash.
     #[error("the state of the store hashes to {actual:016x}, and {expected:016x} was written: it is damaged")]
     Hash { expected: u64, actual: u64 },
 }
 
-/// A state as it was at one moment, to be written. It shares keys and sessions with the state that goes on, until that
-/// changes them, and lacks what only a state that goes on needs: by when what ends. So making it costs the same for a
-/// state of any size.
+/// A copy-on-write view of the state at one moment, for writing a snapshot. It shares keys and sessions with
+/// the live state and omits the indexes by expiry time, so creating it costs the same for a state of any
+/// size.
 #[derive(Debug)]
 pub(crate) struct Frozen {
     log_time_ms: u64,

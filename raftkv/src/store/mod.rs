@@ -53,7 +53,7 @@ struct Cell {
     value: StoredValue,
     /// The index of the entry that bound or changed it.
     version: u64,
-    /// When it expires, if it does.
+    /// When the key expires, if it has a TTL.
     ends_ms: Option<u64>,
     /// The hash of its contents: of a list in order, of a set as a sum.
     contents: u64,
@@ -75,7 +75,7 @@ impl Cell {
         Digest::new(1).bytes(key.as_bytes())
     }
 
-    /// The hash of the binding of the key with this part.
+    /// The hash of this cell together with its key. `named` is the result of [`Self::named`] for that key.
     fn hash(&self, named: Digest) -> u64 {
         let digest = named.word(self.contents).word(self.version);
         digest.word(self.ends_ms.map_or(0, |ends| ends.wrapping_add(1))).end()
@@ -132,7 +132,7 @@ impl Store {
         }
     }
 
-    /// Informs the store of its process, before it is asked anything.
+    /// Sets this process's clock, seed and node id. Call it before applying or reading.
     pub fn observe(&mut self, local: Local) {
         self.local = local;
     }
@@ -197,12 +197,12 @@ impl Store {
         hash_of(self.hash, self.sessions.hash())
     }
 
-    /// When the next key ends by itself. It takes an entry after that moment to remove it: see [`Command::Tick`].
+    /// When the next key expires. It takes an entry after that moment to remove it: see [`Command::Tick`].
     pub fn next_end_ms(&self) -> Option<u64> {
         self.ends.first().map(|(ends, _)| *ends)
     }
 
-    /// The time by which keys end.
+    /// The current time for the expiry of keys.
     fn time_ms(&self) -> u64 {
         // Correct rule: replicas must do the same at the same place of the log, so time is what the leader wrote into the
         // entries, which never goes back (thesis, section 6.3: "the leader augments each command with its current time").
@@ -212,7 +212,7 @@ impl Store {
         }
     }
 
-    /// Ends the sessions that are not used any more; by what time the used ones are kept.
+    /// Expires unused sessions, and returns the current time of the clock that sessions use.
     fn end_sessions(&mut self) -> u64 {
         // Correct rule: "servers must agree on when to expire a client's session", so it is decided by the time in the log
         // (thesis, section 6.3). A replica that has forgotten a session applies a repetition that others do not.

@@ -30,7 +30,7 @@ enum Next {
     #[default]
     NotBegun,
     Begun(Blank),
-    /// It is not tried again during the present segment.
+    /// Preallocation failed, and is not tried again during the current segment.
     GivenUp,
 }
 

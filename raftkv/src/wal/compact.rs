@@ -20,7 +20,7 @@ use crate::raft::io::Persist;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Closed {
     sequence: u64,
-    /// No entry of the log with a higher index stands in it.
+    /// An upper bound for the indexes of the live entries in this segment.
     last: u64,
 }
 
@@ -30,9 +30,11 @@ pub(super) struct Spans {
     closed: VecDeque<Closed>,
     /// The last entry that was staged.
     last: u64,
-    /// The last one in the present segment: what is staged may go into the next.
+    /// The index of the last written entry. Staged entries do not count, because they may go into the next
+    /// segment.
     written: u64,
-    /// The last one that what is staged leaves of those before it. Until that is written the others count.
+    /// The last index that survives the staged truncations and resets. The entries after it stay live until
+    /// those records are written.
     left: Option<u64>,
 }
 
@@ -60,7 +62,7 @@ impl Spans {
         self.written = self.last;
     }
 
-    /// Entries from here on are gone, which the present segment says.
+    /// Notes that a record in the current segment truncates the log from index `from` on.
     pub(super) fn truncated(&mut self, from: u64) {
         self.reset(from.saturating_sub(1).min(self.last));
     }

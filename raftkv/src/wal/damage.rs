@@ -49,7 +49,8 @@ struct Place {
     term: u64,
 }
 
-/// The last byte of the record with another bit. Flipping the same one twice would repair the frame.
+/// Returns the last byte of the record with one bit flipped. It picks a bit that leaves the frame invalid,
+/// because flipping the same bit twice would repair it.
 fn damaged(segment: &mut [u8], place: &Place) -> u8 {
     let whole = segment[place.last];
     let flips = (0..8).map(|bit| whole ^ 1 << bit);

@@ -70,7 +70,7 @@ pub(super) fn remove(path: &Path) -> Result<(), WalError> {
     call().map_err(|e| WalError::io("remove", path, e))
 }
 
-/// Whether a file whose name was made durable once is there for good.
+/// Whether the rules sync a directory after its entries have changed.
 pub(crate) fn syncs_names(rules: &Rules) -> bool {
     rules.storage.fsync_dir
 }

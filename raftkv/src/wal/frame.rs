@@ -55,7 +55,7 @@ pub(super) enum FrameScan<'a> {
         /// The number of the frame.
         ordinal: u64,
         payload: &'a [u8],
-        /// Where the next one would start.
+        /// Where the next frame would start.
         end: usize,
     },
     /// Nothing was ever written from here on: zeros, or the end of the file.
@@ -81,7 +81,7 @@ struct Head {
     synced: u64,
 }
 
-/// The head at `offset`, if it is possible.
+/// The frame header at `offset`, if it fits and has a plausible length.
 fn head_at(segment: &[u8], offset: usize) -> Option<Head> {
     let header = segment.get(offset..)?.get(..HEADER)?;
     let number = |range: std::ops::Range<usize>| {

@@ -1,19 +1,35 @@
-//! The write-ahead log: the log of entries, term and vote, and the count of starts, in one sequence of checksummed frames.
+//! The write-ahead log: entries, term and vote, and the count of starts, in one sequence of frames.
 //!
-//! Invariants:
-//! * What [`Wal::commit`] reported as done is there after any crash. All that was staged since the commit before is one
-//!   frame, one `pwrite` and one `fdatasync` (group commit), and comes back whole or not at all.
-//! * Term and vote are records of the same log, not a file of their own: a vote costs one `fdatasync` and is ordered with
-//!   the entries around it for free. Each new segment begins with a copy of them.
-//! * After an error of a write or a sync nothing is written any more ([`WalError::Poisoned`]): after a failed `fsync` the
-//!   kernel may have dropped the dirty pages and report success the next time (Rebello et al., "Can applications recover
-//!   from fsync failures?", ATC 2020). The node has to stop.
-//! * Only the tail can be torn; a damaged frame with a whole one after it is corruption, and the node refuses to start.
+//! The log is a directory of numbered files (`segment`). A segment holds checksummed frames (`frame`), and a
+//! frame holds records (`record`). [`Wal::stage`] encodes records into a buffer, and [`Wal::commit`] writes
+//! them as one frame with one `pwrite` and one `fdatasync` (group commit). Records are only appended: even a
+//! truncation is a record, so it is atomic with the entries that replace the old ones. Term and vote are
+//! records too, so a vote costs one `fdatasync` and is ordered with the entries around it.
 //!
-//! Left out on purpose: any way to write less than it was given. A rule that promises more than it keeps is the core's
-//! business, which then does not hand the write out. Damage to the last frame of all cannot be distinguished from a torn
-//! write, here as in any log without a second copy; it is detected once another frame stands after it, which is after the
-//! next start at the latest. Nor can a file that was cut off exactly between two frames be distinguished from a whole one.
+//! Segments are filled with zeros in advance (`blank`), so that a sync need not allocate blocks or change the
+//! file size. Each begins with a copy of the term, the vote and the count of starts. So `compact` can drop
+//! the oldest segments as whole files once a snapshot covers their entries.
+//!
+//! [`Wal::open`] replays the frames (`recover`). It has to tell a torn write, which was never acknowledged
+//! and can be erased, from damage to acknowledged data. For that, each frame names the last frame that was
+//! synced before it was written. `damage`, `tear` and `rewrite` serve only to edit a stopped node's log.
+//!
+//! Invariants, under the correct rules:
+//!
+//! * What [`Wal::commit`] reported as done survives any crash. A frame is recovered whole or not at all.
+//! * After a failed write or sync, nothing more is written ([`WalError::Poisoned`]) and the node has to stop.
+//!   The kernel may have dropped the dirty pages, and report success for the next `fsync` (Rebello et al.,
+//!   "Can applications recover from fsync failures?", ATC 2020). Only a write to a full disk may be retried
+//!   ([`WalError::Full`]).
+//! * Only the tail can be torn. A damaged frame with a whole frame after it is corruption, and the node
+//!   refuses to start.
+//!
+//! The log has no mode that writes less than it was given. If a rule keeps some state off the disk, the core
+//! leaves that state out of the write.
+//!
+//! As in any log without a second copy, damage to the very last frame looks like a torn write. Damage is
+//! detected once another frame follows, and every start appends one. A file that was cut off exactly between
+//! two frames also looks whole.
 
 mod blank;
 mod compact;
@@ -73,7 +89,7 @@ pub enum WalError {
          and add a new member under another id", .path.display()
     )]
     Corrupt { path: PathBuf, offset: u64, what: String },
-    /// A newer release has written it.
+    /// A newer release has written the log.
     #[error("{}: {newer}", .path.display())]
     Newer { path: PathBuf, newer: Newer },
     /// There is no room. What was staged stays staged.
@@ -117,7 +133,7 @@ fn hint(error: &std::io::Error) -> &'static str {
 pub struct Sizes {
     /// The first segment, which is zeroed while the node starts.
     pub first: u64,
-    /// Each later one is twice the one before, up to this.
+    /// The size of each later segment doubles, up to this limit.
     pub max: u64,
 }
 
@@ -250,8 +266,8 @@ impl Wal {
         }
     }
 
-    /// Believes a hard state in a file of its own, if an earlier start has made one, and takes it into the log unless the
-    /// rules still want that file.
+    /// Takes the term and vote from the separate file `hard-state`, if an earlier start wrote it. Moves them
+    /// into the log, unless the rules still ask for that file.
     fn adopt_separate_hard_state(&mut self, recovered: &mut Recovered) -> Result<(), WalError> {
         let Some(found) = hard_state::read(&self.directory) else { return Ok(()) };
         recovered.hard_state = found;
@@ -296,7 +312,7 @@ impl Wal {
         Ok(())
     }
 
-    /// There is no room for what is staged.
+    /// Handles a write that failed on a full disk, as the rule `on_disk_full` says.
     fn give_up_writing(&mut self, error: WalError) -> Result<(), WalError> {
         // Correct rule: what is not on disk was not promised. Nothing of the frame counts before it is whole and synced,
         // so it may be written again once there is room.
@@ -437,7 +453,7 @@ impl Wal {
     }
 
     fn clear(&mut self) {
-        /// A buffer that one huge batch made is not kept.
+        /// The buffer shrinks back to this capacity after a large batch.
         const KEPT: usize = 4 << 20;
         self.buffer.clear();
         self.buffer.shrink_to(KEPT);
@@ -445,7 +461,7 @@ impl Wal {
     }
 }
 
-/// More than the first frame of a segment without entries takes.
+/// An upper bound for the size of a segment's first frame, if that frame has no entries.
 const HEAD_ROOM: u64 = 256;
 
 /// The first frame of a segment.

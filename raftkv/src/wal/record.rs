@@ -73,7 +73,7 @@ pub(super) fn decode(payload: &[u8]) -> Option<Vec<WalRecord<'static>>> {
     records(payload).collect()
 }
 
-/// Reads them one after the other. `None` stands for whatever is no record, and is the last.
+/// Iterates over the records of a payload. Malformed bytes yield one `None` item, which ends the iteration.
 pub(super) fn records(mut payload: &[u8]) -> impl Iterator<Item = Option<WalRecord<'static>>> {
     std::iter::from_fn(move || {
         if payload.is_empty() {
@@ -86,7 +86,7 @@ pub(super) fn records(mut payload: &[u8]) -> impl Iterator<Item = Option<WalReco
     })
 }
 
-/// Passes the points that lie in the middle of a write with this payload.
+/// Hits the failpoints that lie in the middle of a write with this payload.
 pub(super) fn hit_points(payload: &[u8]) {
     for record in decode(payload).unwrap_or_default() {
         match record {

@@ -48,8 +48,8 @@ impl Recovered {
         begins.or(self.base.map(|base| base.index.saturating_add(1)))
     }
 
-    /// Writes down where the log begins, before entries are taken out of it by hand. The term there is not known any more
-    /// if the front was removed, and nobody asks for it.
+    /// Fixes `base` before an offline edit removes entries. If the front of the log was compacted, the term
+    /// at the base is unknown and is set to 0.
     pub fn pin(&mut self) {
         let before = self.first_index().map(|first| Position { index: first - 1, term: 0 });
         self.base = self.base.or(before);
@@ -62,9 +62,9 @@ pub struct TornTail {
     pub path: PathBuf,
     /// Where the write began.
     pub offset: u64,
-    /// Up to where bytes of it reached the file.
+    /// The length of the torn write, in bytes.
     pub bytes: u64,
-    /// Later segments that go with it. Only under weakened rules.
+    /// The later segments that are discarded with the torn write. Only weakened rules leave any.
     pub later: Vec<u64>,
 }
 
@@ -210,7 +210,7 @@ fn replay_from(
 /// The allowed state of the end of a segment.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tail {
-    /// It is the last one: the write under way may be there in part.
+    /// This is the last segment, so its last write may be incomplete.
     MayBeTorn,
     /// A later segment exists, which was begun when this one was durable.
     MustBeWhole,
@@ -219,7 +219,7 @@ enum Tail {
 struct Replay<'a> {
     rules: &'a Rules,
     recovered: Recovered,
-    /// The number of the last frame, and where it begins.
+    /// The ordinal of the last frame that was read.
     ordinal: Option<u64>,
     last: u64,
     spans: Spans,

@@ -16,7 +16,7 @@ use crate::raft::rules::Rules;
 pub fn rewrite(directory: &Path, contents: &Recovered) -> Result<(), WalError> {
     /// Entries go into frames of about this size.
     const FRAME: usize = 1 << 20;
-    /// Zeroed space left after them.
+    /// Zeroed space left after the last frame.
     const SPARE: usize = 256 << 10;
     let old = segment::list(directory)?;
     let sequence = old.last().map_or(1, |last| last + 1);

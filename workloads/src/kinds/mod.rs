@@ -36,18 +36,19 @@ pub struct WorkloadKind {
     pub example: &'static str,
     /// The settings, apart from those that all workloads have (clients, rate, op-timeout).
     pub settings: &'static [Setting],
-    /// The functions of [`vocabulary::Op`], by name, that it calls with these settings, final reads included.
+    /// The functions of [`vocabulary::Op`], by name, that the workload calls with these settings, final reads
+    /// included.
     pub functions: fn(&Params) -> Vec<&'static str>,
     /// The model, by name, that its histories are judged against.
     pub model: &'static str,
-    /// The checks of client histories, by name, that make sense for it.
+    /// The checks of client histories, by name, that make sense for the workload.
     pub checks: &'static [&'static str],
-    /// Builds it for a number of clients.
+    /// Builds the workload for a number of clients.
     pub build: WorkloadBuilder,
 }
 
 impl WorkloadKind {
-    /// Checks that fit it too, but are made only if the suite or the store asks for them.
+    /// Checks that also fit the workload, but are made only if the suite or the store asks for them.
     pub fn optional_checks(&self) -> &'static [&'static str] {
         // This is no field, because programs written for 0.1.0 may build the struct.
         match self.name {

@@ -93,19 +93,19 @@ switch! {
 switch! {
     /// How a node reacts to a panic while it applies an entry.
     OnApplyPanic {
-        /// It stops.
+        /// The node stops.
         StopNode = "stop_node",
-        /// It goes on without the entry.
+        /// The node goes on without the entry.
         SkipEntry = "skip_entry",
     }
 }
 
 switch! {
-    /// Which leader a node names that does not lead.
+    /// The leader that a follower names in a redirect.
     LeaderHint {
         /// The leader of the present term, if it knows one.
         DropOnTermChange = "drop_on_term_change",
-        /// The last that it has known, in whatever term.
+        /// The last leader that the node has known, in any term.
         Keep = "keep",
     }
 }
@@ -123,19 +123,19 @@ switch! {
 switch! {
     /// How a node handles a write when it is not the leader.
     ForwardWrites {
-        /// It tells its client who leads.
+        /// The node redirects the client to the leader.
         Redirect = "redirect",
-        /// It asks the leader for its client.
+        /// The node forwards the write to the leader.
         Proxy = "proxy",
     }
 }
 
 switch! {
-    /// Under which number a node repeats a write that it carries to the leader.
+    /// The sequence number with which a node retries a forwarded write.
     ClientRetry {
-        /// Under the one that the client gave it; without one it is not repeated.
+        /// The client's sequence number. A write without a number is not retried.
         SameSeq = "same_seq",
-        /// Under a new one of a session of its own.
+        /// The first sequence number of a new session.
         NewSeq = "new_seq",
     }
 }

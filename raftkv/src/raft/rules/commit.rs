@@ -48,9 +48,9 @@ switch! {
 switch! {
     /// The reaction of a follower to a lower commit index than its own.
     FollowerCommit {
-        /// It keeps its own.
+        /// The follower keeps its own commit index.
         OnlyRises = "only_rises",
-        /// It takes the lower one (PySyncObj#2 in the SandTable paper).
+        /// The follower takes the lower index (PySyncObj#2 in the SandTable paper).
         AsTold = "as_told",
     }
 }
@@ -78,9 +78,9 @@ switch! {
 switch! {
     /// How a new leader handles entries that it does not know to be committed.
     UncommittedOnElection {
-        /// It keeps them and commits them below an entry of its own term.
+        /// The leader keeps the entries, and commits them together with an entry of its own term.
         Keep = "keep",
-        /// It removes them.
+        /// The leader removes the entries.
         Discard = "discard",
     }
 }

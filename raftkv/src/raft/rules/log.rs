@@ -47,15 +47,15 @@ group! {
 switch! {
     /// The fate of uncommitted entries when a node hears of a new term.
     LogOnNewTerm {
-        /// They stay until a leader replaces them.
+        /// The entries stay until a leader replaces them.
         Keep = "keep",
-        /// They are removed (CCF#5674).
+        /// The entries are removed (CCF#5674).
         DropUncommitted = "drop_uncommitted",
     }
 }
 
 switch! {
-    /// When a follower removes the entries after the one that agrees.
+    /// When a follower truncates its log after `prev_index`.
     AppendConflict {
         /// Only from the first entry that differs.
         OnConflict = "on_conflict",
@@ -95,7 +95,7 @@ switch! {
         One = "one",
         /// One term per message.
         TermHint = "term_hint",
-        /// Half of what is in doubt per message.
+        /// A binary search, which halves the range with each message.
         Binary = "binary",
     }
 }

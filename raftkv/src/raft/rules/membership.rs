@@ -109,7 +109,7 @@ impl QuorumSizes {
     /// The sizes of the paper.
     pub const MAJORITIES: Self = Self { election: QuorumSize::Majority, replication: QuorumSize::Majority };
 
-    /// The largest number that it names.
+    /// The largest fixed size, or 0 if neither size is a fixed number.
     pub fn largest(self) -> usize {
         let named = |size| if let QuorumSize::Of(count) = size { count } else { 0 };
         named(self.election).max(named(self.replication))
@@ -160,7 +160,7 @@ switch! {
 switch! {
     /// How many members confirm that a leader still leads.
     ReadConfirmQuorum {
-        /// As many as meet every quorum that could have elected another.
+        /// Enough members to intersect every quorum that could have elected another leader.
         Auto = "auto",
     } or {
         /// This many.
@@ -193,13 +193,13 @@ switch! {
 switch! {
     /// When a leader that is not in the new configuration gives up.
     StepDownWhenRemoved {
-        /// Once that is committed.
+        /// Once the new configuration is committed.
         OnCommit = "on_commit",
-        /// Once that is in its log; it may be elected again.
+        /// Once the new configuration is in its log. The node may be elected again.
         OnAppend = "on_append",
-        /// It never leads while its log says that it is no member.
+        /// The node never leads while its log says that it is no member.
         OnAppendStrict = "on_append_strict",
-        /// It goes on.
+        /// The removed leader keeps leading.
         Never = "never",
     }
 }

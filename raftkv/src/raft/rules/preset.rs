@@ -30,7 +30,7 @@ pub const PRESETS: &[(&str, &str)] = &[
 /// A rule and its value.
 type Change = (&'static str, &'static str);
 
-/// The protocol of the paper has none of these.
+/// The changes for the preset `paper`, which switch off the extensions that the paper lacks.
 const PAPER: &[Change] = &[
     ("pre_vote", "off"),
     ("check_quorum", "off"),
@@ -41,7 +41,7 @@ const PAPER: &[Change] = &[
 
 const THESIS: &[Change] = &[("pre_vote", "off"), ("check_quorum", "off")];
 
-/// Of etcd 3.5 with its raft library.
+/// The changes that imitate etcd 3.5 and its Raft library.
 const ETCD_LIKE: &[Change] = &[
     // `applyConfChange` is called when the entry is applied; hence its guard "cannot campaign ... since there are still
     // pending configuration changes to apply".

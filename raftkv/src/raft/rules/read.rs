@@ -48,7 +48,7 @@ group! {
 switch! {
     /// How a read is made linearizable, or not.
     ReadMode {
-        /// It goes through the log like a write.
+        /// The read goes through the log like a write.
         Log = "log",
         /// The leader confirms that it still leads, then answers at the commit index of the read's arrival.
         ReadIndex = "read_index",

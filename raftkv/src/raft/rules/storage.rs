@@ -89,7 +89,7 @@ switch! {
     VoteLossGuard {
         /// Nothing: the vote is on disk.
         None = "none",
-        /// It gives no vote in the term that it started with.
+        /// The node gives no vote in the term that it started with.
         AbstainTerm = "abstain_term",
     }
 }
@@ -117,11 +117,11 @@ switch! {
 switch! {
     /// How a node reacts when the disk refuses to sync.
     OnFsyncError {
-        /// It stops: nobody knows what of the write is there.
+        /// The node stops, because it is unknown how much of the write is on disk.
         Crash = "crash",
-        /// It asks the disk once more, and believes it.
+        /// The node retries the sync once, and trusts the result.
         Retry = "retry",
-        /// It goes on as if nothing had happened.
+        /// The node goes on as if nothing had happened.
         Ignore = "ignore",
     }
 }
@@ -129,9 +129,10 @@ switch! {
 switch! {
     /// How a node handles a damaged frame of the log.
     WalTailRepair {
-        /// It goes if it is the last and was never synced; otherwise the node does not start.
+        /// The frame is discarded if it is a torn tail that was never synced. Otherwise the node does not
+        /// start.
         TruncateTornLast = "truncate_torn_last",
-        /// It goes, and everything after it.
+        /// The frame and everything after it are discarded.
         TruncateAtFirstBad = "truncate_at_first_bad",
         /// The node does not start.
         Refuse = "refuse",
@@ -151,11 +152,11 @@ switch! {
 switch! {
     /// How a node reacts when there is no room for its log.
     OnDiskFull {
-        /// It promises nothing until there is room again.
+        /// The node acknowledges nothing until there is room again.
         StopAccepting = "stop_accepting",
-        /// It stops.
+        /// The node stops.
         Crash = "crash",
-        /// It goes on as if it had written.
+        /// The node goes on as if it had written.
         Ignore = "ignore",
     }
 }
@@ -163,11 +164,11 @@ switch! {
 switch! {
     /// How a node reacts to an empty data directory when it was not told that this is its first start.
     OnEmptyDir {
-        /// It takes part as if it had never promised anything.
+        /// The node joins as a voter, as if it had never voted or acknowledged an entry.
         JoinAsVoter = "join_as_voter",
-        /// It does not start.
+        /// The node does not start.
         Refuse = "refuse",
-        /// It takes the log and keeps out of elections for as long as this directory lives.
+        /// The node receives the log and keeps out of elections for as long as this directory lives.
         RejoinAsLearner = "rejoin_as_learner",
     }
 }
@@ -185,9 +186,9 @@ switch! {
 switch! {
     /// How a node reacts when it learns that its log was once longer.
     OnLogRegression {
-        /// It takes the entries again and goes on.
+        /// The node receives the entries again and goes on.
         Accept = "accept",
-        /// It stops: a disk that lost these entries may have lost others.
+        /// The node stops: a disk that lost these entries may have lost others.
         Refuse = "refuse",
     }
 }
@@ -195,7 +196,7 @@ switch! {
 switch! {
     /// When a write is forced to the disk.
     Fsync {
-        /// Before anything that depends on it is said.
+        /// Before any message that depends on the write is sent.
         BeforeAck = "before_ack",
         /// When the operating system likes to.
         Never = "never",
@@ -208,9 +209,9 @@ switch! {
 switch! {
     /// Whether the state machine outlives its process.
     StateMachine {
-        /// It is built again from snapshot and log.
+        /// The state is built again from snapshot and log.
         Volatile = "volatile",
-        /// It has files of its own.
+        /// The state machine has files of its own.
         Persistent = "persistent",
     }
 }

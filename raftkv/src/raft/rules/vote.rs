@@ -81,9 +81,9 @@ group! {
 switch! {
     /// The reaction of a leader to a heartbeat of a later term.
     HeartbeatTerm {
-        /// It takes the term and follows.
+        /// The leader adopts the term and becomes a follower.
         StepDown = "step_down",
-        /// It takes the term and goes on as the leader (hashicorp/raft#695).
+        /// The leader adopts the term and keeps leading (hashicorp/raft#695).
         AdoptOnly = "adopt_only",
     }
 }
@@ -133,13 +133,13 @@ switch! {
 }
 
 switch! {
-    /// Whether a candidate rehearses, and what a voter demands of the rehearsal.
+    /// Whether a candidate runs a pre-vote, and what a voter requires to grant it.
     PreVote {
-        /// No rehearsal.
+        /// There is no pre-vote.
         Off = "off",
         /// A log that is as new as the voter's.
         LogOnly = "log_only",
-        /// That, and the voter has not heard of a leader lately.
+        /// The candidate's log is as new as the voter's, and the voter has not heard from a leader lately.
         Full = "full",
         /// A log that is strictly newer than the voter's.
         StrictGt = "strict_gt",
@@ -159,11 +159,11 @@ switch! {
 switch! {
     /// How a candidate handles its own vote.
     VoteSelf {
-        /// It records it, and counts it once it is on disk.
+        /// The candidate records its vote, and counts it once it is on disk.
         Yes = "yes",
-        /// It neither gives nor counts it, and may give it to another candidate of the term.
+        /// The candidate does not vote for itself, and may vote for another candidate of the term.
         NoCount = "no_count",
-        /// It counts it without having recorded it.
+        /// The candidate counts its vote without recording it.
         CountNotRecorded = "count_not_recorded",
     }
 }
@@ -171,17 +171,17 @@ switch! {
 switch! {
     /// The role in which a node starts.
     StartRole {
-        /// It waits for a leader.
+        /// The node waits for a leader.
         Follower = "follower",
-        /// It stands for election at once.
+        /// The node stands for election at once.
         Candidate = "candidate",
-        /// It takes itself for the leader.
+        /// The node acts as the leader without an election.
         Leader = "leader",
     }
 }
 
 switch! {
-    /// How a follower's patience is drawn.
+    /// How a follower's election timeout is drawn.
     ElectionTimer {
         /// Uniformly from the rule `election_timeout`.
         Random = "random",
@@ -205,7 +205,7 @@ switch! {
     }
 }
 
-/// How much each node should lead; a node that is not named has the priority 0.
+/// The election priority of each node. A node that is not named has the priority 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ElectionPriority(BTreeMap<NodeId, i32>);
 
