@@ -3,8 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use hunt::finding::Finding;
 use judge::{JudgeLimits, Judgement};
 use report::Style;
+use report::terminal::wrap;
 use report::timeline::{self, Focus, RunTimeline};
 use rundir::layout::{LATEST, PLAN, RunDir};
 use util::exit::{Exit, Failure};
@@ -12,9 +14,10 @@ use util::{shell, stdout};
 
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// The directory of a run, or the id of a finding
+    /// The directory of a run, the id of a finding, or `latest` for the newest run with a violation
+    #[arg(default_value = LATEST)]
     run: PathBuf,
-    /// The --out folder of the hunt, to look for an id in
+    /// The --out folder in which to look for an id, or for the newest run
     #[arg(long, value_name = "DIR", default_value = super::finding::OUT)]
     out: PathBuf,
     /// The violated check to explain [default: that of the finding, or the first one]
@@ -77,7 +80,11 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         from.zip(timeline.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
     let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
     let width = report::terminal::width(&std::io::stdout()).unwrap_or(Focus::default().width);
-    let focus = Focus { from, to, nodes: args.node.clone(), lines: args.lines as usize, width };
+    let title = run.title.filter(|_| args.check.is_none()).map(|title| wrap(&(title + "\n"), width));
+    let title = title.unwrap_or_default();
+    let lines = (args.lines as usize).saturating_sub(title.lines().count());
+    let focus = Focus { from, to, nodes: args.node.clone(), lines, width };
+    stdout::print(&title);
     stdout::print(&timeline.text(&focus, Style::of(&std::io::stdout())));
     Ok(Exit::AsExpected)
 }
@@ -85,8 +92,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The draft of a bug report about a run.
 pub(super) fn draft(run: &Path) -> Result<String, Failure> {
     let (dir, judgement) = read(run)?;
-    let rate = super::finding::of_run(run).and_then(|finding| finding.rate);
-    timeline::draft(&dir, &judgement, rate.map(|rate| (rate.failed, rate.runs)))
+    let finding = super::finding::of_run(run);
+    let title = finding.as_ref().map(Finding::title);
+    let rate = finding.and_then(|finding| finding.rate);
+    timeline::draft(&dir, &judgement, title.as_deref(), rate.map(|rate| (rate.failed, rate.runs)))
         .ok_or_else(|| Failure::usage(format!("{}: this run has no violation to report", run.display())))
 }
 

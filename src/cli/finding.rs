@@ -1,15 +1,18 @@
-//! Finds the run of a finding by its id, for every command that takes a run directory.
+//! Finds the run that the id of a finding or the word `latest` stands for, for every command that takes a run directory.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use checker::history::visible;
 use hunt::finding::Finding;
-use hunt::results::{self, Stored};
+use hunt::results::{self, StoredResult};
+use judge::Check;
 use report::terminal;
 use rundir::layout::{LATEST, PLAN};
 use util::exit::Failure;
 use util::{shell, suggest};
+
+use super::overview::folder::Results;
 
 /// The usual `--out` folder.
 pub(super) const OUT: &str = "raftcheck-runs";
@@ -26,12 +29,25 @@ pub(super) struct NamedRun {
     pub(super) directory: PathBuf,
     /// The check that shows the finding. Its run may have violated others too, for another cause.
     pub(super) check: Option<String>,
+    /// The title of the finding, if the run is the example of one.
+    pub(super) title: Option<String>,
+}
+
+impl NamedRun {
+    fn new(directory: &Path, finding: Option<&Finding>) -> Self {
+        let check = finding.and_then(Finding::main_check).map(str::to_owned);
+        Self { directory: directory.to_owned(), check, title: finding.map(Finding::title) }
+    }
 }
 
 pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     if word.symlink_metadata().is_ok() || word.components().count() != 1 {
-        let check = of_run(word).and_then(|finding| finding.main_check().map(str::to_owned));
-        return Ok(NamedRun { directory: word.to_owned(), check });
+        return Ok(NamedRun::new(word, of_run(word).as_ref()));
+    }
+    if word == Path::new(LATEST) {
+        let run = newest_violation(out)?;
+        terminal::note(&format!("note: the newest run with a violation is {}", shell::near(&run)));
+        return look_up(&run, out);
     }
     let id = hunt::id::as_typed(&word.to_string_lossy());
     let results = results::near(out);
@@ -56,8 +72,7 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     let mut runs = named.iter().map(|one| one.directory()).chain([of_kept_suite.as_path()]);
     if let Some(run) = runs.find(|run| run.join(PLAN).is_file()) {
         terminal::note(&format!("note: the run of this finding is {}", shell::near(run)));
-        let check = named.first().and_then(|one| one.main_check()).map(str::to_owned);
-        return Ok(NamedRun { directory: run.to_owned(), check });
+        return Ok(NamedRun::new(run, named.first().copied()));
     }
     let shown = visible(&word.to_string_lossy()).into_owned();
     let known: BTreeSet<String> = findings.iter().map(|one| one.id()).collect();
@@ -75,6 +90,19 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     }))
 }
 
+/// The run below `out` that began last among those with a violation. The name of a run begins with its time.
+fn newest_violation(out: &Path) -> Result<PathBuf, Failure> {
+    let Results { runs, answers, .. } = Results::below(out).unwrap_or_default();
+    let violated = runs.into_iter().chain(answers).filter(|run| run.judged.checks.iter().any(Check::is_violated));
+    let newest = violated.map(|run| run.directory).max_by(|run, other| run.file_name().cmp(&other.file_name()));
+    newest.ok_or_else(|| {
+        Failure::usage(format!(
+            "{} has no run with a violation. Name a run directory, or another folder with --out",
+            out.display()
+        ))
+    })
+}
+
 /// The finding whose example is this run. The results of a hunt lie two folders above its runs.
 pub(super) fn of_run(run: &Path) -> Option<Finding> {
     let run = run.canonicalize().ok()?;
@@ -83,7 +111,7 @@ pub(super) fn of_run(run: &Path) -> Option<Finding> {
     results.iter().rev().flat_map(findings_of).find(is_its_run).cloned()
 }
 
-fn findings_of(result: &Stored) -> impl Iterator<Item = &Finding> {
+fn findings_of(result: &StoredResult) -> impl Iterator<Item = &Finding> {
     result.summary.all_findings()
 }
 

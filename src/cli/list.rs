@@ -164,7 +164,7 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Fai
 fn see_also(topic: Topic) -> String {
     let page = match topic {
         Topic::Suites | Topic::Measures => "reference/suites.md",
-        Topic::Stores => "start/your-store.md",
+        Topic::Stores => "reference/built-in-stores.md",
         Topic::StoreKeys => "reference/store-keys.md",
         Topic::Workloads => "reference/workloads.md",
         Topic::Faults => "reference/fault-settings.md",

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 
 use checker::verdict::counted;
 use hunt::finding::Finding;
-use hunt::results::Stored;
+use hunt::lifecycle::record::Record;
+use hunt::results::StoredResult;
 use hunt::summary::Summary;
 use hunt::text::{Detail, known_findings};
 use judge::Judged;
@@ -74,26 +75,15 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         );
         return Ok(Exit::AsExpected);
     }
+    let of_part = if part_note.is_some() { Exit::Inconclusive } else { Exit::AsExpected };
+    let exits = current().map(Summary::exit).chain(runs.iter().map(|run| run.exit)).chain([of_part]);
+    let verdict = exits.fold(super::overview::verdict(&args.dir)?, Exit::worst);
+    stdout::print(&ci::verdict(verdict));
     for (hunt, summary) in &shown {
-        // The newest hunt lists the known findings.
-        let is_own =
-            |id: &str| summary.findings.iter().flat_map(Finding::members).any(|finding| finding.id() == id);
-        let mut summary = summary.clone();
-        summary.earlier.retain(|review| args.all || !hunt.is_earlier() || is_own(&review.id));
-        let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
-        let reminder =
-            hunt.reminder(&record).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
-        stdout::print(&format!(
-            "### {title}\n\n{}",
-            ci::code_block(&(summary.text(Detail::All, Language::En) + &reminder))
-        ));
+        stdout::print(&section_of_hunt(hunt, summary.clone(), &record, args));
     }
     if !runs.is_empty() {
-        let mut beside = current().fold(of_unread, |worst, hunt| worst.worst(hunt.exit()));
-        if part_note.is_some() {
-            beside = beside.worst(Exit::Inconclusive);
-        }
-        stdout::print(&ci::markdown(&runs, beside));
+        stdout::print(&ci::markdown(&runs, verdict));
     }
     if !known.is_empty() {
         stdout::print(&format!("Known findings:\n\n{}", ci::code_block(&known.join("\n"))));
@@ -113,8 +103,21 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
+fn section_of_hunt(hunt: &StoredResult, mut summary: Summary, record: &Record, args: &Args) -> String {
+    // The newest hunt lists the known findings.
+    let own = Vec::from_iter(summary.findings.iter().flat_map(Finding::members).map(Finding::id));
+    summary.earlier.retain(|review| args.all || !hunt.is_earlier() || own.contains(&review.id));
+    let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
+    let reminder = hunt.reminder(record).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
+    format!(
+        "### {title}\n\n{}{}",
+        ci::code_block(&(summary.text(Detail::Short, Language::En) + &reminder)),
+        ci::folded("What the hunt has and has not tested", &summary.coverage_text(Language::En))
+    )
+}
+
 /// The runs that count, and those that later runs have replaced.
-fn current_and_earlier(stored: Vec<StoredRun>, hunts: &[Stored], args: &Args) -> (Vec<Judged>, Vec<Judged>) {
+fn current_and_earlier(stored: Vec<StoredRun>, hunts: &[StoredResult], args: &Args) -> (Vec<Judged>, Vec<Judged>) {
     let mut runs = Vec::new();
     let mut earlier = Vec::new();
     let failing = || hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);

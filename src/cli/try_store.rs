@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use report::terminal;
+use stores::described::UNKNOWN_VERSION;
 use util::exit::{Exit, Failure};
 use util::files::named;
 use util::{files, shell};
@@ -21,8 +22,11 @@ const NODES: u16 = 3;
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// A store file, or the name of a built-in store
-    #[arg(value_name = "FILE|NAME")]
-    store: PathBuf,
+    #[arg(value_name = "FILE|NAME", required_unless_present = "store_option")]
+    store: Option<PathBuf>,
+    /// The store, given as an option
+    #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
+    store_option: Option<PathBuf>,
     /// How many nodes to start [default: `nodes` of the store file, or 3]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
@@ -34,15 +38,22 @@ pub(super) struct Args {
     out: PathBuf,
 }
 
+impl Args {
+    fn store(&self) -> &Path {
+        self.store.as_deref().or(self.store_option.as_deref()).expect("clap demands one of them")
+    }
+}
+
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let name = args.store.display().to_string();
-    let vocabulary = super::stores::with_file(suite::vocabulary(), &args.store, &name)?;
+    let name = args.store().display().to_string();
+    let vocabulary = super::stores::with_file(suite::vocabulary(), args.store(), &name)?;
     let mut suite = read(args, &name, &vocabulary)?;
     let directory = fresh(&args.out.join("try").join(&suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
     interrupt::watch()?;
     let version = runner().probe(&suite, &name)?;
-    terminal::print(&format!("{}  {version}\n", suite.system.system));
+    let version = if version == UNKNOWN_VERSION { String::new() } else { format!("  {version}") };
+    terminal::print(&format!("{}{version}\n", suite.system.system));
     let mut exit = carry_out(&directory, &suite)?;
     if let Some(store) = &mut suite.system.described
         && store.had_wrong_node_names(&directory)
@@ -69,7 +80,7 @@ fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Opti
     };
     let suite =
         ["partition", "kill", "pause", "race"].into_iter().filter_map(builtin_suites::find).find(fits)?;
-    let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(&args.store));
+    let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(args.store()));
     command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
     if args.out != Path::new(OUT) {

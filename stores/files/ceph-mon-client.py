@@ -1,4 +1,4 @@
-"""A client of Ceph's monitors for raftcheck. One JSON object a line in, one out: see docs/start/your-store.md of raftcheck.
+"""A client of Ceph's monitors for raftcheck. One JSON object a line in, one out: see docs/reference/store-clients.md of raftcheck.
 
 librados waits as long as there is no quorum. raftcheck keeps the time, and then starts a new client.
 """

@@ -1,4 +1,4 @@
-"""A client of MariaDB for raftcheck. One JSON object a line in, one out: see docs/start/your-store.md of raftcheck."""
+"""A client of MariaDB for raftcheck. One JSON object a line in, one out: see docs/reference/store-clients.md of raftcheck."""
 import functools
 import json
 import sys

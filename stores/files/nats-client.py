@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A client of a NATS JetStream key-value bucket for raftcheck. Needs no packages.
 
-One JSON object a line in, one out. The protocol is in docs/start/your-store.md of raftcheck.
+One JSON object a line in, one out. The protocol is in docs/reference/store-clients.md of raftcheck.
 """
 import base64
 import json

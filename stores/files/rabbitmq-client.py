@@ -1,4 +1,4 @@
-"""A client of RabbitMQ for raftcheck. One JSON object a line in, one out: see docs/start/your-store.md of raftcheck.
+"""A client of RabbitMQ for raftcheck. One JSON object a line in, one out: see docs/reference/store-clients.md of raftcheck.
 
 pika can wait for minutes after a node has died. raftcheck keeps the time, and then starts a new client.
 """

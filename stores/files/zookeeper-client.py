@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A client of ZooKeeper for raftcheck. Needs no packages.
 
-One JSON object a line in, one out. The protocol is in docs/start/your-store.md of raftcheck. Each connection has a new session.
+One JSON object a line in, one out. The protocol is in docs/reference/store-clients.md of raftcheck. Each connection has a new session.
 A lock or a lease has a session of its own, which outlives its connection until it expires.
 """
 import json

@@ -45,7 +45,7 @@ linearizable: read x -> 1 saw an old value: write x = 3 had replaced 1 before th
     - a ended at 2.000 ms, before b began at 3.000 ms: so a comes first
     - b ended at 4.000 ms, before c began at 5.000 ms: so b comes first
   What the answers say:
-    - c read 1: x held it at that moment, and of these only a wrote it
+    - c read 1 from x, and of these only a wrote it
   What would make it hold:
     - without b, or without c the others can be explained
     - c reading 3 instead of 1

@@ -34,7 +34,7 @@ fn a_violation_reaches_the_summary_the_annotations_and_the_diagram() {
     place
         .typed("summary runs")
         .exits(0)
-        .prints("0 of 1 run as expected")
+        .prints("## raftcheck: FAIL\n\n### raftcheck: 0 of 1 run as expected")
         .prints("write 100% = 1")
         .complains("hunt-1-of-1.json");
     let done = place.typed("summary runs --annotations --file a,b.yaml")
@@ -47,6 +47,24 @@ fn a_violation_reaches_the_summary_the_annotations_and_the_diagram() {
 }
 
 #[test]
+fn explain_alone_explains_the_newest_run_with_a_violation() {
+    saved_run("passing").0.typed("explain --out runs").exits(64).complains("has no run with a violation");
+    let (place, _) = saved_run("stale");
+    let named = place.typed("explain runs/stale/saved").exits(0).stdout;
+    for line in ["explain --out runs", "explain latest --out runs"] {
+        assert_eq!(place.typed(line).exits(0).complains("runs/stale/saved").stdout, named);
+    }
+}
+
+#[test]
+fn every_command_that_takes_a_store_takes_it_as_an_option() {
+    for command in ["try", "up", "profile", "hunt", "run partition", "ask majority-down"] {
+        let done = Place::new().typed(&format!("{command} --store absent.yaml")).exits(64).complains("absent.yaml");
+        assert!(!done.stderr.contains("unexpected argument"), "{done}");
+    }
+}
+
+#[test]
 fn public_commands_have_man_pages() {
     let place = Place::new();
     place.typed("man man1").exits(0);
@@ -54,37 +72,6 @@ fn public_commands_have_man_pages() {
     assert!(!place.path().join("man1/raftcheck-record.1").exists());
 }
 
-#[test]
-fn every_link_of_the_docs_leads_to_a_file_and_a_heading() {
-    let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    let pages = ["", "docs", "checker", "raftkv", "real-stores", "real-stores/runs"]
-        .into_iter()
-        .flat_map(|folder| root.join(folder).read_dir().unwrap());
-    for page in pages
-        .map(|entry| entry.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|end| end == "md"))
-    {
-        let text = std::fs::read_to_string(&page).unwrap();
-        for link in text
-            .split("](")
-            .skip(1)
-            .filter_map(|rest| rest.split(')').next())
-            .filter(|link| !link.contains("://"))
-        {
-            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
-            let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
-            // GitHub drops the punctuation of a heading.
-            let is_heading = |line: &str| {
-                line.to_lowercase()
-                    .replace([',', ':', '`', '\''], "")
-                    .replace(' ', "-")
-                    .ends_with(&format!("#-{anchor}"))
-            };
-            let has_heading = || std::fs::read_to_string(&target).unwrap().lines().any(is_heading);
-            assert!(target.exists() && (anchor.is_empty() || has_heading()), "{}: {link}", page.display());
-        }
-    }
-}
 
 #[test]
 fn a_store_file_may_have_a_long_timeout_without_a_recovery_time() {

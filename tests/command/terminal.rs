@@ -1,5 +1,6 @@
 //! What people see: the help, and a terminal of 80 columns that is never silent.
 
+use crate::support::manual::{files_below, root};
 use crate::support::terminal::{Screen, assert_fits};
 use crate::support::{Done, Place, finish, raftcheck};
 
@@ -21,22 +22,17 @@ fn commands(of: &clap::Command) -> Vec<String> {
 }
 
 #[test]
-fn every_command_is_in_one_group_and_has_a_man_page_and_a_completion() {
+fn every_command_is_in_at_most_one_group_and_has_a_man_page_and_a_completion() {
     let place = Place::new();
     finish(raftcheck(&["man"]).arg(place.path())).exits(0);
     let help = typed("--help").exits(0).stdout;
     let completions = typed("completions fish").exits(0).stdout;
     for name in commands(&raftcheck::cli::command()).iter().filter(|name| !name.contains(' ')) {
-        assert_eq!(
-            help.matches(&format!("\n  {name} ")).count(),
-            1,
-            "give `{name}` a group in help/mod.rs\n{help}"
-        );
+        assert!(help.matches(&format!("\n  {name} ")).count() <= 1, "`{name}` is listed twice\n{help}");
         assert!(place.path().join(format!("raftcheck-{name}.1")).exists(), "{name}");
         assert!(completions.contains(&format!("-a \"{name}\"")), "{name}");
     }
-    let order =
-        ["  demo ", "  run ", "  explain ", "For developers", "  generate "].map(|text| help.find(text));
+    let order = ["  demo ", "  run ", "  explain ", "  schema "].map(|text| help.find(text));
     assert!(order[0].is_some() && order.is_sorted(), "{help}");
 }
 
@@ -95,12 +91,9 @@ fn the_help_and_the_docs_use_the_words_of_the_field() {
         let help = typed(&line).exits(0).stdout;
         texts.push((line, help));
     }
-    let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    for entry in ["", "docs"].into_iter().flat_map(|folder| root.join(folder).read_dir().unwrap()) {
-        let path = entry.unwrap().path();
-        if path.extension().is_some_and(|extension| extension == "md") {
-            texts.push((path.display().to_string(), std::fs::read_to_string(&path).unwrap()));
-        }
+    let pages = files_below("docs", "md").into_iter().filter(|page| !page.starts_with(root().join("docs/answers")));
+    for page in pages.chain(["README.md", "CHANGELOG.md"].map(|name| root().join(name))) {
+        texts.push((page.display().to_string(), std::fs::read_to_string(&page).unwrap()));
     }
     let found: Vec<String> = texts
         .iter()

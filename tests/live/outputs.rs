@@ -28,10 +28,10 @@ fn the_command_that_repeats_a_run_can_be_pasted_whatever_the_file_is_called() {
     let mut command = raftcheck(&["run", "--cell", "two", "--net", "switch", "--set", "read_mode=local"]);
     command.args(["--seed", "7", "--out"]).arg(out).arg("--").arg(file).current_dir(place.path());
     let first = finish(&mut command).exits(1);
-    let line = first.stdout.lines().last().expect("a line");
+    let line = first.stdout.lines().nth_back(1).expect("a line");
     let typed = line.strip_prefix("REPRODUCE WITH: ").unwrap_or_else(|| panic!("{first}"));
     let again = finish(&mut shell(typed, &place)).exits(1);
-    assert_eq!(again.stdout.lines().last(), Some(line), "{again}");
+    assert_eq!(again.stdout.lines().nth_back(1), Some(line), "{again}");
     assert!(again.stdout.starts_with("fails/two  seed 7"), "{again}");
 
     // A run in a directory whose name is not UTF-8 is judged like any other.

@@ -46,13 +46,13 @@ fn a_pass_is_a_few_lines_and_claims_nothing_for_a_check_of_nothing() {
 }
 
 #[test]
-fn a_violation_ends_with_the_next_command_and_no_narrower_check_is_ok() {
+fn a_violation_ends_with_the_next_command_and_the_verdict_and_no_narrower_check_is_ok() {
     let place = Place::new();
     let (text, _) = shown(&place, STALE_SUITE, 1);
     let run = place.only_run();
     let near = run.strip_prefix(place.path()).unwrap().display();
     assert!(
-        text.ends_with(&format!("NEXT: raftcheck explain {near}\n")) && !text.contains("  ok "),
+        text.contains(&format!("NEXT: raftcheck explain {near}\nFAIL violated: ")) && !text.contains("  ok "),
         "{text}"
     );
     finish(raftcheck(&["check", "--all-checks"]).arg(&run))

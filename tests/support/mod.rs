@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 pub(crate) use testkit::not_tested;
 
+pub(crate) mod manual;
 pub(crate) mod minimal_store;
 pub(crate) mod processes;
 pub(crate) mod saved;

@@ -44,6 +44,8 @@ impl std::fmt::Display for UnitError {
 
 impl std::error::Error for UnitError {}
 
+const MILLISECOND_NS: u64 = 1_000_000;
+
 /// The units of time in nanoseconds, the smallest first.
 const TIME: [(&str, u64); 6] = [
     ("ns", 1),
@@ -115,13 +117,17 @@ pub fn bytes(text: &str) -> Result<u64, UnitError> {
     })
 }
 
-/// Nanoseconds as one writes them: `1m30s`, `250ms`.
+/// Nanoseconds as one writes them: `1m30s`, `1.6s`, `250ms`.
 pub fn duration_text(mut ns: u64) -> String {
     if ns == 0 {
         return "0s".to_owned();
     }
     let mut text = String::new();
     for (unit, factor) in TIME.iter().rev() {
+        let milliseconds = ns / MILLISECOND_NS;
+        if *unit == "s" && ns > *factor && ns.is_multiple_of(MILLISECOND_NS) {
+            return format!("{text}{}s", milliseconds as f64 / 1e3);
+        }
         if ns >= *factor {
             text.push_str(&format!("{}{unit}", ns / factor));
             ns %= factor;
@@ -218,6 +224,12 @@ mod tests {
             (bytes_text(64 << 20), bytes_text(1536 << 10)),
             ("64MiB".to_owned(), "1536KiB".to_owned())
         );
+    }
+
+    #[test]
+    fn milliseconds_after_seconds_are_a_decimal_fraction() {
+        assert_eq!([1600, 2020, 90_000, 61_500].map(|ms| duration_text(ms * MS)), ["1.6s", "2.02s", "1m30s", "1m1.5s"]);
+        assert!((0..=61_000).all(|ms| duration(&duration_text(ms * MS)) == Ok(ms * MS)));
     }
 
     #[test]

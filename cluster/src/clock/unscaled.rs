@@ -46,10 +46,10 @@ impl Unscaled {
 
     pub(super) fn in_words(self) -> &'static str {
         match self {
-            Self::RingTimeout => "uses a timeout of io_uring, which keeps the true time",
-            Self::HiddenRing => "uses an io_uring whose timeouts cannot be seen, and they keep the true time",
+            Self::RingTimeout => "uses a timeout of io_uring, which keeps the real time",
+            Self::HiddenRing => "uses an io_uring whose timeouts cannot be seen, and they keep the real time",
             Self::PosixTimer => "calls timer_settime, and this kernel does not show the clock of that timer",
-            Self::SocketTimestamps => "asks for the timestamps of packets, which keep the true time",
+            Self::SocketTimestamps => "asks for the timestamps of packets, which keep the real time",
         }
     }
 }

@@ -138,7 +138,7 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
         Time::Millis => {
             (scaled(u64::try_from(value as i32).ok()?, speed)?.min(i32::MAX as u64), Left::NotReturned)
         }
-        Time::Spec(until) => (one(Unit::Nanos, &|time| in_true_time(time, until, page))?, Left::NotReturned),
+        Time::Spec(until) => (one(Unit::Nanos, &|time| in_real_time(time, until, page))?, Left::NotReturned),
         Time::Countdown(unit) => (one(unit, &|length| scaled(length, speed))?, Left::Countdown(value, unit)),
         Time::Sleep(_, left) => {
             let change = |length| if is_short(length) { None } else { scaled(length, speed) };
@@ -167,7 +167,7 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
 fn timer(thread: i32, address: u64, until: Until, unit: Unit, page: &ClockPage) -> Option<[[u8; 16]; 2]> {
     let interval = load(thread, address, unit)?;
     let expiry = load(thread, address.wrapping_add(16), unit).filter(|expiry| *expiry > 0)?;
-    let changed = [scaled(interval, page.run_speed()), in_true_time(expiry, until, page)];
+    let changed = [scaled(interval, page.run_speed()), in_real_time(expiry, until, page)];
     let times = [changed[0].unwrap_or(interval), changed[1].unwrap_or(expiry)];
     (changed != [None; 2]).then(|| times.map(|time| encode(time, unit)))
 }
@@ -202,7 +202,7 @@ fn scratch(stack: u64) -> u64 {
 }
 
 /// `None` if the clock needs no change.
-fn in_true_time(time: u64, until: Until, page: &ClockPage) -> Option<u64> {
+fn in_real_time(time: u64, until: Until, page: &ClockPage) -> Option<u64> {
     match until {
         Until::Length(clock) => scaled(time, page.record(clock).speed_after),
         Until::Instant(clock) => when(time, &page.record(clock)),

@@ -41,9 +41,9 @@ pub struct Calibration {
     pub late_code: LateCode,
     /// `None`: no other node was seen to take over.
     pub failover_ns: Option<u64>,
-    /// The median time of a call, in true time.
+    /// The median time of a call, in wall-clock time.
     pub call_ns: u64,
-    /// From the start to a cluster that works, in true time. 0 if a copy of its files does not shorten that.
+    /// From the start to a cluster that works, in wall-clock time. 0 if a copy of its files does not shorten that.
     pub start_ns: u64,
     /// The highest speed that a hunt may choose. It is 1 after faster clocks have harmed the store.
     pub speed: u32,

@@ -1,6 +1,6 @@
 //! Draws one episode: cluster, clients, and a few faults at moments. The subject, the seed, the guide and the options determine it.
 
-mod maintenance;
+mod topic;
 pub mod plain;
 mod rounds;
 
@@ -23,7 +23,7 @@ use super::crash_points::CrashPointChoice;
 use super::fault_patterns::{self, WITHIN_FAILOVERS, round};
 use super::grown::{AuditDraw, Start};
 use super::leases::{self, LeaseTimes};
-use super::maintenance::Maintenance;
+use super::topic::EpisodeTopic;
 use super::options::{EpisodeOptions, SearchOptions};
 use super::situations::{Pair, READ_ERROR};
 use super::subject::{FaultSource, Subject, can_spare_a_node};
@@ -50,7 +50,7 @@ pub struct Guide {
     /// If there are any, the episode is about these crash points.
     pub crash_points: Option<CrashPointChoice>,
     /// If there is one, the episode is about this topic, provided that the store can take it.
-    pub maintenance: Option<Maintenance>,
+    pub topic: Option<EpisodeTopic>,
     /// If there are any, the episode has one round for each of these pairs.
     pub rounds: Vec<Pair>,
     /// The workload whose first episode this is. The store's actions come before its rounds, and all nodes restart after them,
@@ -119,13 +119,13 @@ fn candidate(
     let mut random = ChaCha12Rng::seed_from_u64(seed);
     random.set_stream(stream);
     let is_wanted = |base: &&Suite| {
-        let fits_topic = match guide.maintenance {
+        let fits_topic = match guide.topic {
             _ if guide.introduced_workload.is_some() => {
                 return guide.introduced_workload.as_ref() == Some(&base.workload.kind);
             }
             _ if guide.has_sized_values => value_sizes::takes_sizes(base),
-            Some(Maintenance::StuckLeader) => leases::has_leases(base),
-            Some(Maintenance::DeposedLeader) => base.workload.kind == "register",
+            Some(EpisodeTopic::StuckLeader) => leases::has_leases(base),
+            Some(EpisodeTopic::DeposedLeader) => base.workload.kind == "register",
             None if guide.crash_points.is_none() => true,
             // Other workloads show more of what a crash point, a shutdown or a damaged file loses.
             _ => !leases::has_leases(base),
@@ -149,7 +149,7 @@ fn candidate(
     draft.add_upgrades(&mut plan.steps);
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
     if let Some(times) = draft.lease_times
-        && !guide.maintenance.is_some_and(Maintenance::looks_for_leaks)
+        && !guide.topic.is_some_and(EpisodeTopic::looks_for_leaks)
     {
         times.add_calm_end(&mut draft.suite, &mut plan, &options.episode.leases);
     }
@@ -246,7 +246,7 @@ impl<'a> Draft<'a> {
         } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
             return Some(plan);
         } else if let Some(plan) =
-            guide.maintenance.and_then(|topic| self.of_maintenance(topic, &options.maintenance))
+            guide.topic.and_then(|topic| self.of_topic(topic, &options.topics))
         {
             return Some(plan);
         } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| self.of_crash_points(choice))
@@ -346,7 +346,7 @@ impl<'a> Draft<'a> {
             let has_sizes = guide.has_sized_values || self.chance(self.options.value_sizes.share);
             if has_sizes
                 && !guide.has_racing_clients
-                && guide.maintenance.is_none_or(Maintenance::takes_large_values)
+                && guide.topic.is_none_or(EpisodeTopic::takes_large_values)
             {
                 self.subject.value_range.draw(
                     &mut self.suite,
@@ -366,7 +366,7 @@ impl<'a> Draft<'a> {
         let clients =
             self.facts.serving(self.suite.system.nodes).len() * self.pick(self.options.clients_per_node);
         self.suite.workload.clients = clients.min(limits.clients.unwrap_or(usize::MAX));
-        // The rate is bounded by the processors, so it is drawn in true time.
+        // The rate is bounded by the processors, so it is drawn in wall-clock time.
         let timer_ratio = self.subject.failover_ns as f64 / self.failover_ns as f64;
         let rate = timer_ratio
             * self.pick(self.options.rate_shares)

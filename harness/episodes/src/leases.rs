@@ -67,7 +67,7 @@ impl LeaseTimes {
 mod tests {
     use super::*;
     use crate::episode::{self, Guide};
-    use crate::maintenance::Maintenance;
+    use crate::topic::EpisodeTopic;
     use crate::options::SearchOptions;
     use crate::subject::Subject;
 
@@ -76,7 +76,7 @@ mod tests {
         let subject = Subject { failover_ns: 1_000_000_000, ..subject };
         let draw = |seed| {
             let guide =
-                Guide { maintenance: (seed < 6).then_some(Maintenance::StuckLeader), ..Guide::default() };
+                Guide { topic: (seed < 6).then_some(EpisodeTopic::StuckLeader), ..Guide::default() };
             episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap()
         };
         (0..testkit::quick_or_full(10, 30))

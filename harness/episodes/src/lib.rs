@@ -15,7 +15,7 @@ pub mod fault_patterns;
 pub mod grown;
 pub mod leaks;
 mod leases;
-pub mod maintenance;
+pub mod topic;
 pub mod method;
 pub mod optional_fault;
 pub mod options;

@@ -26,7 +26,7 @@ pub struct SearchOptions {
     pub points: PointOptions,
     pub findings: FindingOptions,
     pub episode: EpisodeOptions,
-    pub maintenance: MaintenanceOptions,
+    pub topics: TopicOptions,
     pub audit: AuditOptions,
 }
 
@@ -69,7 +69,7 @@ impl RoundOptions {
 
 /// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck or deposed leader, and leaks.
 #[derive(Clone, Debug)]
-pub struct MaintenanceOptions {
+pub struct TopicOptions {
     pub deposed_leader_failovers_max: f64,
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
@@ -85,7 +85,7 @@ pub struct MaintenanceOptions {
     pub leak_seconds_max: f64,
 }
 
-impl MaintenanceOptions {
+impl TopicOptions {
     const USUAL: Self = Self {
         deposed_leader_failovers_max: 30.0,
         restarts_failovers: 24.0,
@@ -108,7 +108,7 @@ pub struct AuditOptions {
     pub rate_shares: &'static [f64],
     /// With crash points, the audit takes this share of its rate away from the workload.
     pub crash_point_rate_share: f64,
-    /// The most keys that are read from each replica, of a new cluster and of a grown one, and the true time for a slow store.
+    /// The most keys that are read from each replica, of a new cluster and of a grown one, and the wall-clock time for a slow store.
     pub reads: u64,
     pub grown_reads: u64,
     pub reading_seconds: f64,
@@ -116,7 +116,7 @@ pub struct AuditOptions {
     pub reads_min: u64,
     /// The share of new clusters whose leaders may be paused to read the other replicas. Each pause costs a failover.
     pub pausing_share: f64,
-    /// The timeout for a new leader or a lagging replica, and its minimum in true time.
+    /// The timeout for a new leader or a lagging replica, and its minimum in wall-clock time.
     pub within_failovers: f64,
     pub within_seconds_min: f64,
     /// The keys of an episode that begins with many, and its writes per wall-clock second.
@@ -244,10 +244,10 @@ pub struct EpisodeOptions {
 #[derive(Clone, Debug)]
 pub struct ValueSizeOptions {
     pub share: f64,
-    /// The share of those that go up to the limit of the store, in true time. The others keep their speed, and go up to `modest_bytes`.
+    /// The share of those that go up to the limit of the store, in wall-clock time. The others keep their speed, and go up to `modest_bytes`.
     pub full_range_share: f64,
     pub modest_bytes: u64,
-    /// The least timeout of a call, in true time, for each KiB of the largest value.
+    /// The least timeout of a call, in wall-clock time, for each KiB of the largest value.
     pub timeout_ns_per_kib: u64,
 }
 
@@ -274,7 +274,7 @@ impl SearchOptions {
         points: PointOptions::TUNED,
         findings: FindingOptions::TUNED,
         episode: EpisodeOptions::USUAL,
-        maintenance: MaintenanceOptions::USUAL,
+        topics: TopicOptions::USUAL,
         audit: AuditOptions::USUAL,
     };
 

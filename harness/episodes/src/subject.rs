@@ -79,7 +79,7 @@ pub struct Subject {
     pub slower_timers: Option<Timers>,
     /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
     pub has_given_speed: bool,
-    /// The usual time of a call, in true time. 0 if it was not measured.
+    /// The usual time of a call, in wall-clock time. 0 if it was not measured.
     pub call_ns: u64,
     /// The wall-clock time from the start of a new cluster to its first fault. 0 if it was not measured.
     pub start_ns: u64,

@@ -69,7 +69,7 @@ impl ValueRange {
         }
         let is_full = random.random_bool(options.full_range_share);
         let bytes = if is_full { self.largest_bytes } else { self.largest_bytes.min(options.modest_bytes) };
-        // Copying bytes takes true time. With faster clocks it would look like a node that hangs.
+        // Copying bytes takes wall-clock time. With faster clocks it would look like a node that hangs.
         if bytes > options.modest_bytes && !subject.has_given_speed {
             suite.system.speed = 1;
         }
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn some_episodes_get_sizes_and_the_largest_run_in_true_time() {
+    fn some_episodes_get_sizes_and_the_largest_run_in_real_time() {
         let mut subject = Subject::of_store("nats", &[], &suite::vocabulary()).unwrap();
         subject.failover_ns = 2_000_000_000;
         subject.value_range = ValueRange { largest_bytes: 1023 * KIB, has_empty: true };

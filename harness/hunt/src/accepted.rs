@@ -17,7 +17,7 @@ use super::dedup::milliseconds;
 use super::finding::Finding;
 use super::found;
 use super::id::{self, ANY, covers};
-use super::results::Stored;
+use super::results::StoredResult;
 
 const FILE: &str = "accepted.txt";
 const UTF16_MARK_BYTES: usize = 2;
@@ -103,7 +103,7 @@ impl Accepted {
     }
 
     /// Learns from earlier results and from the kept suites which messages the old ids were written for.
-    pub fn learn_origins(&mut self, results: &[Stored], kept: &[PathBuf]) {
+    pub fn learn_origins(&mut self, results: &[StoredResult], kept: &[PathBuf]) {
         // People write a line for a finding that failed their hunt. One that was accepted may have slipped in under that line.
         let failing = results.iter().flat_map(|one| &one.summary.findings).flat_map(Finding::members);
         let accepted = results.iter().flat_map(|one| one.summary.accepted());

@@ -154,7 +154,7 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
     let Judgement { judged, recorded, plan, .. } = judgement;
     let Some(record) = &recorded.record else { return Vec::new() };
     let subject = Subject::of_suite(plan.suite.clone(), "");
-    let run = Violated { subject: &subject, plan, judged, record };
+    let run = FailedRun { subject: &subject, plan, judged, record };
     run.causes(&violated_checks(judged), 0.0).unwrap_or_default()
 }
 
@@ -201,14 +201,14 @@ fn has_only_graceful_stops(timed: &[TimedFault], injections: &[&CrashPointHitRec
 }
 
 /// A run with a violation.
-pub(super) struct Violated<'a> {
+pub(super) struct FailedRun<'a> {
     pub(super) subject: &'a Subject,
     pub(super) plan: &'a Plan,
     pub(super) judged: &'a Judged,
     pub(super) record: &'a RunRecord,
 }
 
-impl Violated<'_> {
+impl FailedRun<'_> {
     /// The causes of these violations, of which the worst comes first. Each different message of its check is a cause, so that an
     /// accepted one hides no other.
     pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {

@@ -9,7 +9,7 @@ use super::accepted::{Accepted, Decision};
 use super::dedup;
 use super::finding::Finding;
 use super::keep_going_tests::finding;
-use super::results::Stored;
+use super::results::StoredResult;
 use super::summary::Summary;
 use super::tests::clean;
 
@@ -76,7 +76,7 @@ fn an_old_id_accepts_only_the_message_that_an_earlier_result_or_a_kept_suite_rec
     let own = format!("{PREFIX} no vote");
     let other = format!("{PREFIX} no term");
     let result =
-        Stored::new("hunt-1-of-1.json".into(), Summary { findings: vec![old_crash(&own)], ..clean(1) });
+        StoredResult::new("hunt-1-of-1.json".into(), Summary { findings: vec![old_crash(&own)], ..clean(1) });
     let folder = tempfile::tempdir().unwrap();
     let suite = folder.path().join(format!("{}.yaml", crash(&own).id()));
     fs::write(&suite, format!("# message: {own}\n# old-id: {OLD_ID}\nversion: 1\n")).unwrap();

@@ -12,11 +12,11 @@ use util::shell;
 
 use super::finding::Finding;
 use super::lifecycle::record::Record;
-use super::results::Stored;
+use super::results::StoredResult;
 use super::same_cause;
 use super::summary::{FORMAT, Problem, Summary};
 
-impl Stored {
+impl StoredResult {
     /// Whether one of its findings is gone or accepted since.
     pub fn is_closed(&self, finding: &Finding, record: &Record) -> bool {
         record.is_closed(&self.summary.subject, &finding.id(), self.summary.fingerprint.as_deref())
@@ -62,16 +62,16 @@ impl Stored {
 }
 
 /// Joins results. `Err` names each one that is about another subject.
-pub fn merge(results: &[Stored], record: &Record) -> Result<Summary, Vec<String>> {
+pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<String>> {
     let Some(newest) =
         results.iter().max_by_key(|one| (!one.is_earlier(), one.summary.fingerprint.is_some(), one.time))
     else {
         return Ok(Summary { format: FORMAT, ..Summary::default() });
     };
     let subject = &newest.summary.subject;
-    let parts: Vec<&Stored> = results.iter().filter(|one| !one.is_earlier()).collect();
+    let parts: Vec<&StoredResult> = results.iter().filter(|one| !one.is_earlier()).collect();
     let foreign =
-        parts.iter().filter(|one| one.summary.subject != *subject).map(|Stored { file, summary, .. }| {
+        parts.iter().filter(|one| one.summary.subject != *subject).map(|StoredResult { file, summary, .. }| {
             format!("{}: it is about {}, and the others are about {subject}", file.display(), summary.subject)
         });
     let foreign: Vec<String> = foreign.collect();
@@ -107,7 +107,7 @@ pub fn merge(results: &[Stored], record: &Record) -> Result<Summary, Vec<String>
 }
 
 /// The parts without a result: "2/5".
-fn missing_parts(parts: &[&Stored], count: u64) -> Vec<String> {
+fn missing_parts(parts: &[&StoredResult], count: u64) -> Vec<String> {
     /// A stored result may name any number of parts, but no hunt has more than this.
     const PARTS_MAX: u64 = 1000;
     let is_missing = |index: &u64| parts.iter().all(|one| !one.summary.parts.contains(&(*index, count)));
@@ -115,7 +115,7 @@ fn missing_parts(parts: &[&Stored], count: u64) -> Vec<String> {
 }
 
 /// Why a part keeps the merge of this many results from passing. A finding says that by itself, and so does a result that is alone.
-fn problem(part: &Stored, newest: &Stored, results: usize) -> Option<Problem> {
+fn problem(part: &StoredResult, newest: &StoredResult, results: usize) -> Option<Problem> {
     let file = part.file.display();
     if part.has_other_store(newest) {
         let why = format!(
@@ -140,8 +140,8 @@ fn problem(part: &Stored, newest: &Stored, results: usize) -> Option<Problem> {
 }
 
 /// For each result, why its episodes do not count. Of two with the same episodes, the newer or else the longer one counts.
-fn left_out(results: &[Stored], newest: &Stored, record: &Record) -> Vec<Option<String>> {
-    let mut order: Vec<(usize, &Stored)> = results.iter().enumerate().collect();
+fn left_out(results: &[StoredResult], newest: &StoredResult, record: &Record) -> Vec<Option<String>> {
+    let mut order: Vec<(usize, &StoredResult)> = results.iter().enumerate().collect();
     order.sort_by_key(|(_, one)| {
         (one.is_earlier(), one.summary.unfinished, Reverse((one.summary.parts.len(), one.summary.episodes)))
     });

@@ -6,14 +6,14 @@ use nemesis::traits::FaultClass;
 use util::files::shown;
 
 use super::cause::{
-    Anomaly, Cause, DAMAGE_CHECKS, Violated, is_read_check, rests_on_unconfirmed_outage, symptom_of,
+    Anomaly, Cause, DAMAGE_CHECKS, FailedRun, is_read_check, rests_on_unconfirmed_outage, symptom_of,
     violated_checks,
 };
 use super::finding::Finding;
 use super::severity::Severity;
 use super::true_speed::{TrueSpeed, is_refusal_of_own_files};
 
-impl Violated<'_> {
+impl FailedRun<'_> {
     /// One occurrence for each cause, the worst first. They have no suite yet.
     pub(super) fn occurrences(&self, after_seconds: f64) -> Vec<Finding> {
         self.occurrences_of(violated_checks(self.judged), after_seconds)

@@ -21,7 +21,7 @@ use super::summary::{FORMAT, Summary};
 const EARLIER: &str = ".earlier-";
 
 /// A result that was read from its file.
-pub struct Stored {
+pub struct StoredResult {
     pub file: PathBuf,
     pub summary: Summary,
     /// When the hunt began. For a result of an older release, this is the earliest time that its runs and its name allow.
@@ -100,7 +100,7 @@ impl ResultFile {
 
     /// Like [`Self::fail`], for a hunt that does not even know its subject. Without an earlier result, there is nothing to replace.
     pub fn fail_early(folder: &Path, part: Part, failure: &Failure) {
-        if let Ok(before) = Stored::read(&newest_file(folder, (part.index(), part.count()))) {
+        if let Ok(before) = StoredResult::read(&newest_file(folder, (part.index(), part.count()))) {
             Self::begin(folder, &before.summary.subject, part, 0).fail(failure);
         }
     }
@@ -147,16 +147,16 @@ pub fn below(folder: &Path, depth: usize) -> Vec<PathBuf> {
 }
 
 /// The results among these files that can be read, the oldest first.
-pub fn read_all(files: Vec<PathBuf>) -> Vec<Stored> {
-    let mut results: Vec<Stored> = files.iter().filter_map(|file| Stored::read(file).ok()).collect();
+pub fn read_all(files: Vec<PathBuf>) -> Vec<StoredResult> {
+    let mut results: Vec<StoredResult> = files.iter().filter_map(|file| StoredResult::read(file).ok()).collect();
     infer_times(&mut results);
     results.sort_by_key(|result| result.time);
     results
 }
 
 /// Where an older release has recorded no time, the names of the files still give the order within one part.
-pub fn infer_times(results: &mut [Stored]) {
-    let mut ordered: Vec<&mut Stored> = results.iter_mut().collect();
+pub fn infer_times(results: &mut [StoredResult]) {
+    let mut ordered: Vec<&mut StoredResult> = results.iter_mut().collect();
     ordered.sort_by_key(|result| result.position());
     for at in 1..ordered.len() {
         if ordered[at].summary.started.is_none() && ordered[at].position().0 == ordered[at - 1].position().0 {
@@ -166,7 +166,7 @@ pub fn infer_times(results: &mut [Stored]) {
 }
 
 /// The results in an `--out` folder, in the working directory, and directly below both. The oldest comes first.
-pub fn near(out: &Path) -> Vec<Stored> {
+pub fn near(out: &Path) -> Vec<StoredResult> {
     let files = [out, Path::new(".")].into_iter().flat_map(|folder| below(folder, 1));
     let distinct: BTreeSet<PathBuf> = files.filter_map(|file| file.canonicalize().ok()).collect();
     read_all(distinct.into_iter().collect())
@@ -190,7 +190,7 @@ fn text(summary: &Summary) -> String {
     format!("{:#}\n", serde_json::json!(summary))
 }
 
-impl Stored {
+impl StoredResult {
     /// Reads a result. `Err` says what is wrong with the file.
     pub fn read(file: &Path) -> Result<Self, String> {
         let name = file.display().to_string();

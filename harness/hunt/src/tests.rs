@@ -10,7 +10,7 @@ use util::exit::{Exit, Failure};
 
 use super::finding::Finding;
 use super::lifecycle::record::Record;
-use super::results::{self, ResultFile, Stored};
+use super::results::{self, ResultFile, StoredResult};
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
 use crate::text::Detail;
@@ -80,7 +80,7 @@ pub(super) fn merged(folder: &Path) -> Summary {
     merge(&results::read_all(results::in_folder(folder)))
 }
 
-fn merge(results: &[Stored]) -> Summary {
+fn merge(results: &[StoredResult]) -> Summary {
     super::merge::merge(results, &Record::of(results, &[])).unwrap()
 }
 
@@ -131,7 +131,7 @@ fn a_merge_passes_only_if_every_part_has_passed_on_one_build() {
         let mut summary =
             Summary { parts: vec![(index, 2)], fingerprint: Some("0000000a".to_owned()), ..clean(1) };
         change(&mut summary);
-        Stored::new(format!("hunt-{index}-of-2.json").into(), summary)
+        StoredResult::new(format!("hunt-{index}-of-2.json").into(), summary)
     };
     type Change<'a> = &'a dyn Fn(&mut Summary);
     let rows: [(Change<'_>, Exit); 9] = [
@@ -173,7 +173,7 @@ fn a_later_hunt_hides_no_finding_and_says_how_to_remove_it() {
 
         let all = merged(folder.path());
         let earlier = folder.path().join("hunt-1-of-1.earlier-1.json");
-        assert_eq!(Stored::read(&earlier).unwrap().summary.calls, 7);
+        assert_eq!(StoredResult::read(&earlier).unwrap().summary.calls, 7);
         assert_eq!((all.exit(), all.subject.as_str()), (Exit::Differs, "etcd"));
         for command in
             [format!("rm {}", earlier.display()), format!("shrink {}/hunt/run-1", folder.path().display())]
@@ -203,7 +203,7 @@ fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
 #[test]
 fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
     let stored =
-        |folder: &str, run| Stored::new(Path::new(folder).join("hunt-1-of-1.json"), failed("etcd", run));
+        |folder: &str, run| StoredResult::new(Path::new(folder).join("hunt-1-of-1.json"), failed("etcd", run));
     let copies = [stored("a", "x"), stored("b", "x"), stored("c", "y")];
     let all = merge(&copies);
     assert_eq!((all.episodes, all.findings.len(), all.faults["kill"]), (4, 2, 9));

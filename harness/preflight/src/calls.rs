@@ -11,10 +11,11 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome, ProcessId, Reply};
 use recording::warm_up_failure::CallErrors;
 use stores::client::{Client, Completion};
+use stores::obstacle::excerpt;
 use stores::system::NodeId;
 
 use super::pace::back_off;
-use super::report::{self, took};
+use super::report::{self, CallReport, took};
 
 /// How long a call that has only had errors is tried at other nodes.
 const ERROR_LIMIT: Duration = Duration::from_secs(1);
@@ -111,8 +112,8 @@ pub(super) struct Round<'a> {
     /// The client that is asked first.
     pub(super) first: &'a NodeClient,
     pub(super) evidence: &'a mut Vec<Evidence>,
-    /// Takes a line for each call.
-    pub(super) show: &'a dyn Fn(&str),
+    /// Takes the report of each call.
+    pub(super) show: &'a dyn Fn(CallReport),
     /// Whether the store is known to be as the script thinks.
     pub(super) is_sure: bool,
 }
@@ -160,15 +161,24 @@ impl Round<'_> {
             line += &format!("; answered by {}", first.node);
         }
         if !self.is_sure {
-            (self.show)(&line);
+            (self.show)(CallReport { line, is_right: false, answered_by: first.node, detour: None });
             return None;
         }
         let at = self.position_of(aim, &op);
         self.note_error(at, &op, &first);
+        let detour = match &first.outcome {
+            Outcome::Failed(why) => excerpt(why).to_string(),
+            _ => "the first answer was stale".to_owned(),
+        };
         let (last, repeated) = self.persist(at, &op, judge, first).await;
         let later = (repeated > 0 && last.fit.is_some())
             .then(|| format!("; then at {} {}", last.node, report::meant(&last.outcome)));
-        (self.show)(&(line + &later.unwrap_or_default()));
+        (self.show)(CallReport {
+            is_right: self.is_right(at, &last),
+            answered_by: if last.fit.is_some() { last.node } else { self.first.0 },
+            detour: later.is_some().then_some(detour),
+            line: line + &later.unwrap_or_default(),
+        });
         self.conclude(at, &op, last)
     }
 
@@ -236,10 +246,14 @@ impl Round<'_> {
         }
     }
 
+    fn is_right(&self, at: usize, attempt: &Attempt) -> bool {
+        let is_refusal = self.evidence[at].aim.may_be_refused && matches!(attempt.outcome, Outcome::Failed(_));
+        attempt.fit == Some(Fit::Right) || is_refusal
+    }
+
     fn conclude(&mut self, at: usize, op: &Op, last: Attempt) -> Option<Reply> {
+        let is_right = self.is_right(at, &last);
         let evidence = &mut self.evidence[at];
-        let is_refusal = evidence.aim.may_be_refused && matches!(last.outcome, Outcome::Failed(_));
-        let is_right = last.fit == Some(Fit::Right) || is_refusal;
         evidence.was_right |= is_right;
         self.is_sure = is_right || (op.is_read() && last.fit.is_none());
         if !is_right && let Some(fit) = last.fit {

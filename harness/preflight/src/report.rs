@@ -2,10 +2,13 @@
 //!
 //! Invariant: the words of a store are cut short, and act on no terminal.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use checker::history::{Op, Outcome, Reply, Value};
+use checker::verdict::counted;
 use stores::obstacle::excerpt;
+use stores::system::NodeId;
 use util::stdout;
 
 /// One entry of the report. Further lines of the text stand below the first.
@@ -24,6 +27,37 @@ pub(super) fn took(since: Instant) -> String {
         short if short < Duration::from_secs(1) => format!("{} ms", short.as_millis()),
         long => format!("{:.1} s", long.as_secs_f64()),
     }
+}
+
+/// What became of one call.
+pub(super) struct CallReport {
+    /// The call with its answers and its time.
+    pub(super) line: String,
+    pub(super) is_right: bool,
+    /// The node whose answer counts.
+    pub(super) answered_by: NodeId,
+    /// Why the first answer did not count, in the store's words if it refused the call.
+    pub(super) detour: Option<String>,
+}
+
+/// The rows for the calls that were sent to one node. If all answers were right, one row sums them up.
+/// Otherwise each call has its row, because the earlier calls explain a wrong answer.
+pub(super) fn rows_of_node(node: NodeId, calls: Vec<CallReport>) -> Vec<String> {
+    if calls.is_empty() || calls.iter().any(|call| !call.is_right) {
+        return calls.into_iter().map(|call| call.line).collect();
+    }
+    let mut row = format!("{} answered correctly", counted(calls.len() as u64, "calls"));
+    let (here, elsewhere): (Vec<_>, Vec<_>) = calls.iter().partition(|call| call.answered_by == node);
+    let repeated = Vec::from_iter(here.into_iter().filter(|call| call.detour.is_some()));
+    let others = BTreeSet::from_iter(elsewhere.iter().map(|call| call.answered_by.to_string()));
+    let redirected = format!("redirected to {}", Vec::from_iter(others).join(" "));
+    for (calls, verb) in [(elsewhere, redirected.as_str()), (repeated, "repeated")] {
+        if !calls.is_empty() {
+            row += &format!("; {} {verb}", calls.len());
+            row.extend(calls.iter().find_map(|call| call.detour.as_ref()).map(|why| format!(" ({why})")));
+        }
+    }
+    vec![row]
 }
 
 /// A call as one would say it.

@@ -1,5 +1,6 @@
 //! A store on trial: its running cluster, its clients, and the calls at each node.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -14,7 +15,7 @@ use stores::system::{Direct, NodeId, Obstacle, Outlook, System};
 use super::calls::{Clients, Evidence, NodeClient, Round};
 use super::leases;
 use super::pace::back_off;
-use super::report::say;
+use super::report::{CallReport, rows_of_node, say};
 use super::script::{self, Group};
 
 /// How long the nodes may take until one of them leads.
@@ -189,8 +190,9 @@ impl Trial {
                 })
         };
         for first in &self.at_nodes {
-            let show = |line: &str| say(&format!("at {}", first.0), line);
-            self.round(first.0.0.into(), first, &mut evidence, &show).await;
+            let calls = RefCell::new(Vec::new());
+            self.round(first.0.0.into(), first, &mut evidence, &|call| calls.borrow_mut().push(call)).await;
+            rows_of_node(first.0, calls.take()).iter().for_each(|row| say(&format!("at {}", first.0), row));
         }
         if is_open(&evidence) && self.first_update(&nodes, 4000, ELECTION_LIMIT).await.is_ok() {
             for (number, first) in
@@ -247,7 +249,7 @@ impl Trial {
         number: i64,
         first: &NodeClient,
         evidence: &mut Vec<Evidence>,
-        show: &dyn Fn(&str),
+        show: &dyn Fn(CallReport),
     ) {
         let nodes: Vec<NodeId> = self.nodes().collect();
         for group in self.groups.iter().take_while(|_| self.ended(&nodes).is_none()) {

@@ -279,8 +279,12 @@ async fn a_line_names_the_node_that_answered_in_the_place_of_another() {
     let all = [1, 2].map(|home| (NodeId(home), Arc::clone(&at_leader)));
     let clients = &Clients::new(all.into(), FUNCTIONS, Duration::ZERO);
     for first in &clients.all {
-        let show = &|line: &str| assert_eq!(line.ends_with("; answered by n1"), first.0 == NodeId(2));
+        let calls = std::cell::RefCell::new(Vec::new());
+        let show = &|call| calls.borrow_mut().push(call);
         let evidence = &mut Vec::new();
         Group::Echo.play(&mut Round { number: 1, clients, first, evidence, show, is_sure: true }).await;
+        let redirected = if first.0 == NodeId(2) { "; 1 redirected to n1" } else { "" };
+        let rows = crate::report::rows_of_node(first.0, calls.take());
+        assert_eq!(rows, [format!("1 call answered correctly{redirected}")]);
     }
 }

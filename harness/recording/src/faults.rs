@@ -28,7 +28,7 @@ use super::clock::RunClock;
 use super::error::{Result, failed};
 use super::output;
 use super::recorder::LineFile;
-use super::speed::in_true_time;
+use super::speed::in_real_time;
 
 /// A fault of the registry that is due, and has no target yet.
 pub(super) struct FaultRequest<'a, R> {
@@ -149,7 +149,7 @@ impl FaultExecutor {
         let FaultRequest { kind, settings, actor, recorded, random } = request;
         let entry = nemesis::faults::find(kind).ok_or_else(|| format!("no fault is called {kind}"))?;
         let written = aim(settings, actor, self.nodes)?;
-        let settings = in_true_time(entry, written.clone(), self.clock.speed());
+        let settings = in_real_time(entry, written.clone(), self.clock.speed());
         if self.is_ordered {
             snapshot.active.0.retain(|(_, target)| !target.is_ambient());
         }

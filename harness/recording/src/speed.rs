@@ -9,7 +9,7 @@ const SHORTEST_NS: u64 = 1_000_000;
 
 /// The settings of a fault in wall-clock time, in which the switch, the disks and the nemesis work. `grace`
 /// is a timeout, and is not scaled.
-pub(super) fn in_true_time(fault: &FaultKind, mut settings: Params, speed: u32) -> Params {
+pub(super) fn in_real_time(fault: &FaultKind, mut settings: Params, speed: u32) -> Params {
     let needs = (fault.needs)(&settings);
     if needs.clocks || needs.order == Some(OrderKind::Messages) {
         // The nodes measure these durations by their own clocks, which go faster already.

@@ -16,6 +16,19 @@ const PROOF_CHARACTERS: usize = 8_000;
 /// GitHub keeps only this many UTF-16 units of an annotation.
 const ANNOTATION_UNITS: usize = 4_096;
 
+/// The heading of a whole summary, which gives its verdict.
+pub fn verdict(exit: Exit) -> String {
+    format!("## raftcheck: {}\n\n", word(exit))
+}
+
+/// A code block that stays closed until the reader clicks its title. An empty text gives no block.
+pub fn folded(title: &'static str, text: &str) -> String {
+    if text.is_empty() {
+        return String::new();
+    }
+    format!("<details><summary>{title}</summary>\n\n{}</details>\n\n", code_block(text))
+}
+
 /// The count of the runs, and the proof of each unexpected result. `beside` is the worst of the other results of the same summary.
 pub fn markdown(runs: &[Judged], beside: Exit) -> String {
     let (passed, mut others): (Vec<&Judged>, Vec<&Judged>) =
@@ -87,7 +100,7 @@ fn headline(run: &Judged) -> String {
 fn proof(run: &Judged) -> String {
     let checks = run.checks.iter().filter(|check| !matches!(check.verdict, Verdict::Holds(_)));
     let parts: Vec<String> = checks
-        .map(|check| crate::check_text(check).trim_end().to_owned())
+        .map(|check| crate::check_text_once(check, run).trim_end().to_owned())
         .chain([&run.missed, &run.unavailable, &run.harness_failure].into_iter().flatten().cloned())
         .collect();
     let shown = cut::to(PROOF_CHARACTERS, &cut::lines(&parts.join("\n")));

@@ -76,6 +76,21 @@ pub fn check_text(check: &Check) -> String {
     render_in_seconds(&check.name, &verdict)
 }
 
+/// Like [`check_text`], but without the proof if an earlier check of the run has shown the same wrong answer.
+/// One stale read often violates four checks.
+fn check_text_once(check: &Check, judged: &Judged) -> String {
+    let wrong_answer = |check: &Check| match &check.verdict {
+        Verdict::Violated(found) => found.evidence.last().filter(|call| call.caller().is_some()).cloned(),
+        _ => None,
+    };
+    let own = wrong_answer(check);
+    let mut earlier = judged.checks.iter().take_while(|other| other.name != check.name);
+    match earlier.find(|other| own.is_some() && wrong_answer(other) == own) {
+        Some(first) => format!("{}: VIOLATED by the same answer as {}\n", check.name, first.name),
+        None => check_text(check),
+    }
+}
+
 /// The heading of [`Judged::failure`].
 fn failure_heading(exit: Exit) -> &'static str {
     if exit == Exit::Usage { "setup error" } else { "harness failure" }

@@ -1,4 +1,4 @@
-//! Guests: people and programs that take part in a run over its socket. `docs/guides/own-tests.md` has the protocol.
+//! Guests: people and programs that take part in a run over its socket. `docs/reference/socket.md` has the protocol.
 //!
 //! Invariant: the record holds all that the judge needs to know of them.
 

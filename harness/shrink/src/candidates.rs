@@ -92,7 +92,7 @@ pub(super) struct CandidateTable<'a> {
     pub(super) hits: Vec<Hit>,
     /// Why a draft could not be run, the first time that happened.
     pub(super) trouble: Option<Failure>,
-    /// The true time of the recorded run, and of each run since.
+    /// The wall-clock time of the recorded run, and of each run since.
     times: Vec<Duration>,
     has_measured: bool,
 }

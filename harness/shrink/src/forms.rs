@@ -17,7 +17,7 @@ pub(super) const TURNS_MAX: u32 = 200;
 const NEW_FUNCTIONS_MAX: usize = 20;
 
 /// What a hunt knows about a finding that it wants to make reliable.
-pub struct Forms<'a> {
+pub struct CandidateSuites<'a> {
     pub subject: &'a Subject,
     /// The faults that the user or the host leaves out.
     pub banned: Vec<String>,
@@ -30,7 +30,7 @@ pub struct Forms<'a> {
     pub new_functions: Vec<String>,
 }
 
-impl Forms<'_> {
+impl CandidateSuites<'_> {
     /// The classes of the faults of a suite and its varied settings, without the stalls.
     pub(super) fn classes_of(&self, suite: &Suite) -> BTreeSet<String> {
         let of_faults = suite.faults.iter().flat_map(FaultPlan::uses).map(class_of);

@@ -29,7 +29,7 @@ mod trials;
 pub use candidates::{Limits, Listener};
 pub use draft::Draft;
 pub use faults::class_of;
-pub use forms::Forms;
+pub use forms::CandidateSuites;
 pub use recorded_faults::RecordedFaults;
 pub use same_violation::SameViolation;
 pub use search::{Reliable, make_reliable, shrink};

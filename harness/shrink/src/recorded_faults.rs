@@ -34,7 +34,7 @@ pub struct RecordedFaults {
     pub(super) turns_max: u32,
     pub(super) played_max: usize,
     pub(super) hits: Vec<Hit>,
-    /// The true time that the run took.
+    /// The wall-clock time that the run took.
     pub(super) took: Duration,
 }
 
@@ -63,9 +63,9 @@ impl RecordedFaults {
         Self { start: moved(self.start), last: self.last.map(moved), whole: suite.into(), ..self }
     }
 
-    /// Whether a result has any fewer faults, or anything plainer, than the recorded suite with its needless checks left out.
+    /// Whether a result has fewer faults or turns, or anything plainer, than the recorded suite with its needless checks left out.
     pub fn is_reduced_in(&self, result: &Draft) -> bool {
-        result.faults() < self.whole.faults() || ![&self.whole, &self.start].contains(&result)
+        result.faults() < self.whole.faults() || result.turns() < self.whole.turns() || ![&self.whole, &self.start].contains(&result)
     }
 
     pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {

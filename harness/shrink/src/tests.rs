@@ -199,7 +199,7 @@ fn a_kill_that_never_hits_again_becomes_its_crash_point() {
     let crash_at = "crash-at: { target: actor, point: \"rename a\", how: kill, side: after, down: 20ms }";
     assert_eq!(
         steps_of(&given.hits[0].in_suite(&given.start.suite).unwrap()),
-        format!("wait: write, {crash_at}, wait: 2s20ms")
+        format!("wait: write, {crash_at}, wait: 2.02s")
     );
     let result = shrunk(&given, |text, _, _| text.contains("rename a"), 1, 3600).0.unwrap();
     assert_eq!(result.without[0].fault, crash_at);

@@ -51,16 +51,16 @@ pub enum FaultPattern {
 impl fmt::Display for FaultPattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            FaultPattern::None => "no storm",
-            FaultPattern::Members => "a storm of members",
-            FaultPattern::Restarts => "a storm of restarts",
-            FaultPattern::Leases => "a storm of leases",
-            FaultPattern::Disks => "a storm of disks",
-            FaultPattern::Echoes => "a storm of echoes",
-            FaultPattern::Overtaking => "a storm of overtaking",
-            FaultPattern::Votes => "a storm of votes",
-            FaultPattern::Leaders => "a storm of leaders",
-            FaultPattern::Ghosts => "a storm of ghosts",
+            FaultPattern::None => "no fault pattern",
+            FaultPattern::Members => "the fault pattern for members",
+            FaultPattern::Restarts => "the fault pattern for restarts",
+            FaultPattern::Leases => "the fault pattern for leases",
+            FaultPattern::Disks => "the fault pattern for disks",
+            FaultPattern::Echoes => "the fault pattern for echoes",
+            FaultPattern::Overtaking => "the fault pattern for overtaking",
+            FaultPattern::Votes => "the fault pattern for votes",
+            FaultPattern::Leaders => "the fault pattern for leaders",
+            FaultPattern::Ghosts => "the fault pattern for ghosts",
         })
     }
 }

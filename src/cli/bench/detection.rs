@@ -156,7 +156,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .collect();
     if values.is_empty() {
         return Err(Failure::usage(
-            "no unsafe rule value contains a text of --only; docs/planted-bugs.csv lists them",
+            "no unsafe rule value contains a text of --only; docs/raft/rules.md lists the rules",
         ));
     }
     interrupt::watch()?;

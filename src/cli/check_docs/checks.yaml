@@ -305,7 +305,7 @@
         The time for that is the suite's `quiesce`, whose default is the `recovery` of the store file. A
         node may stay down if a fault has damaged its data.
       needs: Nothing. It is part of every run that heals its faults.
-      see: suites.md#after-the-healing
+      see: results.md#after-the-healing
       anomaly: |
         A partition cuts off the leader, and then heals.
         All nodes run, but they never elect a leader again.

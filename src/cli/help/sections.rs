@@ -54,7 +54,7 @@ pub(super) const PAGES: [Page; 4] = [
     Page {
         command: "profile",
         sections: &[
-            ("The columns", &["set", "vary", "nodes", "title", "columns", "column"]),
+            ("The columns", &["store", "set", "vary", "nodes", "title", "columns", "column"]),
             ("The rows", &["question", "skip", "outage-limit", "notes"]),
             ("The runs", &["update", "fresh", "dry-run", "jobs", "seed"]),
             ("In CI", &["baseline", "part", "merge"]),

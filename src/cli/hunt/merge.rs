@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use super::Args;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::record::Record;
-use crate::hunt::results::{self, Stored};
+use crate::hunt::results::{self, StoredResult};
 
 /// Artifacts of a CI lie a few folders deep.
 const DEPTH: usize = 3;
@@ -25,7 +25,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut stored = Vec::new();
     let mut problems = Vec::new();
     for file in files {
-        match Stored::read(&file) {
+        match StoredResult::read(&file) {
             Ok(result) => stored.push(result),
             Err(why) => problems.push(format!("{}: {why}", file.display())),
         }

@@ -25,11 +25,12 @@ use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
 use crate::hunt::found::{self, KeptSuite};
 use crate::hunt::lifecycle::record::Record;
-use crate::hunt::results::{self, ResultFile, Stored};
+use crate::hunt::results::{self, ResultFile, StoredResult};
 use crate::hunt::search::Search;
 use crate::hunt::summary::Summary;
 use crate::hunt::text::Detail;
 use crate::interrupt::runner;
+use crate::report::html;
 use crate::report::terminal::{self, note};
 use crate::runs::part::Part;
 use crate::suite::{self, Language, Replaced, Suite};
@@ -146,7 +147,7 @@ fn exit(result: Result<Exit, Failure>) -> Exit {
 
 impl Args {
     /// The result for people. `results` are those that its known findings may have come from.
-    fn text(&self, summary: &Summary, results: &[Stored]) -> String {
+    fn text(&self, summary: &Summary, results: &[StoredResult]) -> String {
         let detail = if self.details { Detail::All } else { Detail::Short };
         summary.with_quotes_in(self.lang, results).text(detail, self.lang)
     }
@@ -202,6 +203,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
             return Err(failure);
         }
     };
+    title_pages(&summary);
     let record = Record::read(out);
     for reminder in results::read_all(results::in_folder(out)).iter().filter_map(|one| one.reminder(&record))
     {
@@ -212,6 +214,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     // The live view has named the page, and the verdict stays the last line.
     super::overview::update(out);
     Ok(ending)
+}
+
+/// Gives the page of each finding its title. Of two findings that share a run, the worse one names the page.
+fn title_pages(summary: &Summary) {
+    for finding in Vec::from_iter(summary.all_findings()).into_iter().rev() {
+        // The run may have been removed to save disk space.
+        let _ = html::replace_heading(&finding.directory().join(html::FILE), &finding.title());
+    }
 }
 
 /// The subject with the options applied, and its name.
@@ -291,7 +301,7 @@ fn search(
 fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failure> {
     let mut accepted = Accepted::read(folder)?;
     accepted.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
-    let earlier: Vec<Stored> =
+    let earlier: Vec<StoredResult> =
         results::near(out).into_iter().filter(|one| one.summary.subject == subject).collect();
     accepted.learn_origins(&earlier, &found::files(folder));
     Ok(accepted)

@@ -21,7 +21,7 @@ use crate::hunt::lifecycle::record::Record;
 use crate::judge::Required;
 use crate::report::terminal::{self, Busy, note};
 use crate::shrink::replay::Recorded;
-use crate::shrink::{Limits, Listener, RecordedFaults, SameViolation, Shrunk, WorkerTrials, shrink};
+use crate::shrink::{Draft, Limits, Listener, RecordedFaults, SameViolation, Shrunk, WorkerTrials, shrink};
 use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;
@@ -88,6 +88,21 @@ pub(super) fn after_hunt(
     let options = Options { to: to.map(Path::to_owned), ..Options::default() };
     Task::new(Instant::now(), Some(Source::name_of(run)), Recorded::read(run)?, &options)?
         .carry_out(pool, common)
+}
+
+/// A line with the counts that shrinking has changed. It is empty if only the settings of the faults differ.
+fn changes(before: &Draft, after: &Draft) -> String {
+    let counts = |draft: &Draft| {
+        [
+            ("faults", draft.faults()),
+            ("turns", draft.turns() as usize),
+            ("nodes", draft.suite.system.nodes.into()),
+            ("clients", draft.suite.workload.clients),
+        ]
+    };
+    let changed = counts(before).into_iter().zip(counts(after)).filter(|(old, new)| old != new);
+    let parts = Vec::from_iter(changed.map(|((name, old), (_, new))| format!("{name} from {old} to {new}")));
+    if parts.is_empty() { String::new() } else { format!("Changed: {}.\n", parts.join(", ")) }
 }
 
 /// Shows the progress, with the seconds since the start.
@@ -228,7 +243,9 @@ impl<'a> Task<'a> {
             shrunk.comment(&self.check).iter().map(|line| format!("{}\n", visible(line))).collect();
         let mut text = format!("\n{}\n{table}", shrunk.draft.text(&self.store.word));
         let is_reduced = self.recorded_faults.is_reduced_in(&shrunk.draft);
-        if !is_reduced {
+        if is_reduced {
+            text += &changes(&self.recorded_faults.whole, &shrunk.draft);
+        } else {
             text += "Nothing was reduced: this suite has all the faults and the load of the recorded run.\n";
         }
         if !shrunk.is_complete {

@@ -8,7 +8,7 @@ use std::{fs, io};
 use answers::profile;
 use hunt::lifecycle::Source;
 use hunt::lifecycle::record::Record;
-use hunt::results::{self, Stored};
+use hunt::results::{self, StoredResult};
 use judge::Judged;
 use report::html::{self, overview};
 use report::terminal;
@@ -28,7 +28,7 @@ use crate::cli::run::part_file::RunPart;
 #[derive(Default)]
 pub(in crate::cli) struct Results {
     pub(in crate::cli) runs: Vec<StoredRun>,
-    pub(in crate::cli) hunts: Vec<Stored>,
+    pub(in crate::cli) hunts: Vec<StoredResult>,
     /// The observations of findings that those runs and hunts carry.
     pub(in crate::cli) record: Record,
     /// The runs of `ask`. Any outcome answers a question, so they neither pass nor fail.
@@ -104,7 +104,7 @@ impl Results {
         if self.hunts.iter().any(|hunt| hunt.summary.error.is_some()) {
             self.runs.retain(|run| !is_undecided_episode(run));
         }
-        for Stored { summary, .. } in &self.hunts {
+        for StoredResult { summary, .. } in &self.hunts {
             for kept in summary.runs_without_finding() {
                 let name = Path::new(kept).file_name();
                 self.runs.retain(|run| run.request.is_some() || run.directory.file_name() != name);
@@ -158,7 +158,7 @@ impl Results {
             let read = if path.is_dir() {
                 self.collect(path, depth - 1).map_err(|error| error.to_string())
             } else if results::is_result(path) {
-                Stored::read(path).map(|hunt| self.hunts.push(hunt))
+                StoredResult::read(path).map(|hunt| self.hunts.push(hunt))
             } else if RunPart::has_name(path) {
                 RunPart::read(path).map(|part| self.run_parts.push(part)).map_err(|failure| failure.message)
             } else {

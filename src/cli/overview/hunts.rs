@@ -9,7 +9,7 @@ use episodes::situations::{PairCounts, Situation};
 use hunt::finding::Finding;
 use hunt::lifecycle::record::Record;
 use hunt::lifecycle::{FindingState, Review};
-use hunt::results::Stored;
+use hunt::results::StoredResult;
 use hunt::summary::Summary;
 use report::html::Tone;
 use report::html::overview::{self, Grid, Part, Reach, Run, State};
@@ -23,11 +23,11 @@ const OUTDATED: &str = "This hunt has tested an older store, and its findings no
 /// Takes the runs of the findings out of `runs`.
 pub(super) fn parts(
     folder: &Path,
-    hunts: Vec<Stored>,
+    hunts: Vec<StoredResult>,
     record: &Record,
     runs: &mut Vec<StoredRun>,
 ) -> Vec<Part> {
-    let mut subjects: BTreeMap<String, Vec<Stored>> = BTreeMap::new();
+    let mut subjects: BTreeMap<String, Vec<StoredResult>> = BTreeMap::new();
     for hunt in hunts {
         subjects.entry(hunt.summary.subject.clone()).or_default().push(hunt);
     }
@@ -47,7 +47,7 @@ pub(in crate::cli) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
     run.directory.file_name() == Path::new(&finding.directory).file_name()
 }
 
-fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {
+fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {
     // A merge only refuses results of different stores. One part alone is a whole hunt to its reader.
     let summary = match results {
         [only] if !only.is_earlier() => only.today(record),

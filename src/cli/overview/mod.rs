@@ -125,10 +125,17 @@ fn page_of_run(path: &Path) -> Result<PathBuf, Failure> {
     }
     let judgement = judge::again(&dir, &JudgeLimits::default()).map_err(unreadable)?;
     let page = path.join(html::FILE);
-    html::write(&page, &html::page_of_run(&dir, &judgement)).map_err(|error| {
+    let mut content = html::page_of_run(&dir, &judgement);
+    content.heading = super::finding::of_run(path).map(|finding| finding.title()).or(content.heading);
+    html::write(&page, &content).map_err(|error| {
         Failure::harness(format!("{error}. `raftcheck check RUN --html FILE` writes the page elsewhere"))
     })?;
     Ok(page)
+}
+
+/// The verdict that the overview of a folder shows.
+pub(super) fn verdict(folder: &Path) -> Result<Exit, Failure> {
+    Ok(of(folder, Results::below(folder)?).exit)
 }
 
 fn write(folder: &Path, results: Results) -> io::Result<PathBuf> {

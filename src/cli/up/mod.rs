@@ -41,11 +41,14 @@ Examples:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 #[command(group = clap::ArgGroup::new("guest").multiple(true).args(["attach", "steps", "socket"])
-    .conflicts_with_all(["store", "nodes", "spares", "set", "checks", "disks", "clocks", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
+    .conflicts_with_all(["store", "store_option", "nodes", "spares", "set", "checks", "disks", "clocks", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
 pub(super) struct Args {
     /// A store file, or the name of a built-in store
     #[arg(value_name = "FILE|NAME", default_value = "raftkv")]
     store: PathBuf,
+    /// The store, given as an option
+    #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
+    store_option: Option<PathBuf>,
     /// The number of nodes; by default that of the store file, or 3
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
@@ -100,6 +103,12 @@ pub(super) struct Args {
     command: Vec<OsString>,
 }
 
+impl Args {
+    fn store(&self) -> &Path {
+        self.store_option.as_deref().unwrap_or(&self.store)
+    }
+}
+
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     program::must_exist(&args.command)?;
     if args.attach || args.socket.is_some() || !args.steps.is_empty() {
@@ -112,7 +121,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     interrupt::watch()?;
     let version = {
         let _waiting = terminal::busy(&format!("preparing {}", suite.system.system));
-        runner().probe(&suite, &args.store.display().to_string())?
+        runner().probe(&suite, &args.store().display().to_string())?
     };
     let request = RunRequest {
         version: &version,
@@ -123,9 +132,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let host = Host { out: &args.out, reporter: reporter.as_ref(), format: args.output.format };
     let judged = [session(args, &host, request)?];
     rundir::layout::make_latest(&judged[0].directory);
+    let saved = failure::exit_of(keep(&judged[0], args));
     reporter.judged(&shown(&judged[0], args));
     reporter.finished(&judged);
-    let saved = failure::exit_of(keep(&judged[0], args));
     Ok(judged[0].exit.worst(saved).worst(failure::exit_of(args.output.write_junit(&judged, &[]))))
 }
 
@@ -140,13 +149,17 @@ fn shown(judged: &Judged, args: &Args) -> Judged {
         };
         let steps = judged.steps.iter().enumerate().filter(|(at, step)| !is_internal(*at, step));
         shown.steps = steps.map(|(_, step)| step.clone()).collect();
+        // Whoever has typed the steps needs the explanation next, and the page has the command that repeats them.
+        if args.command.is_empty() && judged.exit == Exit::Differs {
+            shown.reproduce.clear();
+        }
     }
     shown
 }
 
 fn opening(args: &Args) -> Result<(Suite, String), Failure> {
-    let store = args.store.display().to_string();
-    let vocabulary = stores::with_file(suite::vocabulary(), &args.store, &store)?;
+    let store = args.store().display().to_string();
+    let vocabulary = stores::with_file(suite::vocabulary(), args.store(), &store)?;
     let opening = Opening {
         store: &store,
         nodes: args.nodes,
@@ -165,7 +178,7 @@ fn command_line(args: &Args) -> String {
     if args.command.is_empty() {
         return String::new();
     }
-    let mut line = format!("raftcheck up {}", shell::path(&args.store));
+    let mut line = format!("raftcheck up {}", shell::path(args.store()));
     line.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     if args.spares > 0 {
         line += &format!(" --spares {}", args.spares);
@@ -214,7 +227,7 @@ fn session(args: &Args, host: &Host<'_>, request: RunRequest<'_>) -> Result<Judg
 fn keep(judged: &Judged, args: &Args) -> Result<(), Failure> {
     let recorded = judged.directory.join("suite.yaml");
     let Some(file) = &args.save else {
-        if args.command.is_empty() && judged.steps.len() > 1 {
+        if args.command.is_empty() && judged.steps.len() > 1 && judged.exit == Exit::AsExpected {
             terminal::note(&format!("To replay it: raftcheck run {}", shell::near(&recorded)));
         }
         return Ok(());

@@ -52,7 +52,7 @@ fn a_draft_says_what_was_not_measured_and_changes_no_verdict() {
     run.typed("explain .").exits(0);
     run.typed("report . --format markdown")
         .exits(0)
-        .prints("# A node crashes: ValueError")
+        .prints(" crashed: ValueError")
         .prints("## What was promised")
         .prints("!! crash-at n2")
         .prints("This suite was not shrunk")

@@ -206,10 +206,10 @@ fn nothing_in_a_history_acts_on_the_terminal() {
     done.prints("process 0 via n\\u{1b}[2J  read a\\u{1b}[31m\\nPASS -> 5");
 }
 
-/// The lines and the program of docs/reference/histories.md do what it says.
+/// The lines and the program of docs/guides/histories.md do what it says.
 #[test]
 fn the_example_in_the_docs_is_a_history() {
-    let manual = include_str!("../../../docs/reference/histories.md");
+    let manual = include_str!("../../../docs/guides/histories.md");
     let block = |language: &str| {
         manual.split(&format!("```{language}\n")).nth(1).and_then(|rest| rest.split("```").next())
     };

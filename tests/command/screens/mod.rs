@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use hunt::results::Stored;
+use hunt::results::StoredResult;
 use hunt::summary::Summary;
 use hunt::text::Detail;
 use report::terminal::wrap;
@@ -16,9 +16,9 @@ const COLUMNS: usize = 80;
 /// A screen has 25 rows. A hunt prints three before its result, and an empty one.
 const RESULT_ROWS_MAX: usize = 21;
 
-fn saved(name: &str) -> Stored {
+fn saved(name: &str) -> StoredResult {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/command/screens/hunt-{name}.json"));
-    Stored::read(&file).unwrap()
+    StoredResult::read(&file).unwrap()
 }
 
 /// Compares the result with its snapshot in each language, and returns the rows of both screens.

@@ -99,7 +99,6 @@ fn goes_to_the_moments(browser: &mut Browser) {
     assert!(browser.texts("tr.wrong .faults")[0].contains("active: partition"));
     assert_eq!(browser.texts("h1"), ["n3 missed an acknowledged write to k"]);
     assert_eq!(browser.ask(r"/\d ms\b/.test(document.querySelector('.found').textContent)"), false);
-    assert_eq!(browser.texts(".served"), ["n1 answered a. n3 answered b."]);
     assert!(browser.texts(".story .bandname")[0].starts_with("partition"));
     assert!(!browser.texts(".story .traffic path").is_empty());
 

@@ -1,18 +1,19 @@
-//! Runs the commands of both READMEs and of the tutorial, as they are written there.
+//! Runs the commands of both READMEs and of the tutorial as they are written there, and the guides' live examples.
 //!
 //! Invariant: a shell gets the text of the page, plus a directory for `RUN`. A command that no table below names is a live test, so a
 //! new one cannot be forgotten.
 
 mod page;
 
-use std::fs::{self, File};
+use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
 use page::{Command, Edit, Instruction, instructions};
 use testkit::Case;
 
-use crate::support::{Done, Place, install};
+use crate::support::install;
+use crate::support::manual::{self, Origin, Reader};
 
 const READMES: [&str; 2] = [include_str!("../../../README.md"), include_str!("../../../README.zh.md")];
 const TUTORIAL: &str = include_str!("../../../docs/start/tutorial.md");
@@ -46,33 +47,7 @@ def test_a_write_survives_a_failover(cluster):
     cluster.step("get x sees=1")
 "#;
 
-/// A reader in an empty directory, with `raftcheck` on the path.
-struct Reader {
-    place: Place,
-}
-
 impl Reader {
-    fn new() -> Self {
-        let place = Place::new();
-        fs::create_dir(place.path().join(".bin")).expect("create");
-        symlink(env!("CARGO_BIN_EXE_raftcheck"), place.path().join(".bin/raftcheck")).expect("link");
-        Self { place }
-    }
-
-    fn types(&self, line: &str, input: &[String]) -> Done {
-        let path =
-            format!("{}:{}", self.place.path().join(".bin").display(), std::env::var("PATH").expect("PATH"));
-        let input = File::open(self.place.write(".input", input.join("\n"))).expect("open");
-        let mut shell = std::process::Command::new("timeout");
-        shell.args(["20m", "sh", "-c", line]).current_dir(self.place.path()).stdin(input);
-        shell.env("PATH", path).env("NO_COLOR", "1").env("CI", "1").env("LC_ALL", "C.UTF-8");
-        let output = shell.output().expect("a shell");
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        // A failing test prints this, and so shows what was typed.
-        let stderr = format!("$ {line}\n{}", text(&output.stderr));
-        Done { status: output.status, stdout: text(&output.stdout), stderr }
-    }
-
     fn edits(&self, edit: &Edit) {
         let text = fs::read_to_string(self.place.path().join(&edit.file)).expect("the file of a diff");
         assert_eq!(text.matches(&edit.before).count(), 1, "{edit:?}");
@@ -177,6 +152,12 @@ fn the_tutorial_ends_with_a_green_gate() {
             }
         }
     }
+}
+
+#[cases]
+#[ignore = "slow: they start real stores, and some have to bring a violation back"]
+fn a_live_example_of_the_manual_prints_its_lines() -> Vec<Case> {
+    manual::cases(Origin::Live)
 }
 
 #[test]

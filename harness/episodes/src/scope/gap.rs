@@ -1,11 +1,16 @@
 //! What a hunt has not tested for one reason, and how much it would gain from the remedy.
 
+use std::cmp::Reverse;
+
 use judge::NotTested;
 
 use super::{Item, Topic};
 
 /// Without these keys, no fault can aim at a leader or at a snapshot, which is where most bugs are.
 const KEYS_THAT_AIM_FAULTS: [&str; 2] = ["leader", "logs"];
+
+/// The faults that every cluster meets in production. A reader takes it for granted that a hunt injects them.
+const COMMON_FAULTS: [&str; 6] = ["kill", "partition", "pause", "power-failure", "stop", "network"];
 
 /// The items that one remedy would add.
 pub struct Gap<'a> {
@@ -22,16 +27,31 @@ pub struct Gap<'a> {
 pub enum Priority {
     /// The user expects these faults of every hunt, and nothing else tells that this host lacks them.
     Host,
+    /// A longer hunt would inject a common fault, or hit its first crash point.
+    CommonFault,
+    /// A longer hunt would test it. That always helps, whereas a store may have nothing to put under a key.
+    Time,
     /// The store file lacks a key without which many faults miss their moment.
     KeyThatAimsFaults,
-    /// A longer hunt would test it without any change.
-    Time,
     /// The store file lacks a call or an action.
     OtherKey,
     /// An option would add it, or has left it out.
     Option,
     /// Nothing would add it.
     Impossible,
+}
+
+/// Sorts the gaps by priority, and then by the number of items that their remedies add. Within a gap, the
+/// common faults come first, because the short form of a result names only its first items.
+pub(super) fn rank(gaps: &mut [Gap<'_>]) {
+    let is_common = |(topic, name): &(Topic, &str)| *topic == Topic::Faults && COMMON_FAULTS.contains(name);
+    for gap in gaps.iter_mut() {
+        gap.items.sort_by_key(|item| !is_common(item));
+        if gap.priority == Priority::Time && gap.items.iter().any(is_common) {
+            gap.priority = Priority::CommonFault;
+        }
+    }
+    gaps.sort_by_key(|gap| (gap.priority, Reverse(gap.items.len())));
 }
 
 impl Priority {

@@ -37,6 +37,11 @@ fn lacks(problems: &Problems) -> impl Iterator<Item = &StoreLack> {
     problems.all().iter().flat_map(|problem| &problem.lacks)
 }
 
+/// Whether more keys in the store file would solve these problems.
+fn lacks_only_keys(problems: &Problems) -> bool {
+    lacks(problems).next().is_some() && lacks(problems).all(|lack| matches!(lack, StoreLack::Key(_)))
+}
+
 impl Scope {
     /// A suite says itself what it tests, so only a hunt of a store lists what it does not.
     pub fn of(subject: &Subject, offer: &Offer) -> Self {
@@ -130,8 +135,8 @@ impl Scope {
                 continue;
             }
             let reason = match subject.store.read_steps(&format!("{}: {{}}", kind.name), &system) {
-                Ok(_) => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned() },
-                Err(_) => unsupported(NOT_OF_THIS_STORE),
+                Err(problems) if !lacks_only_keys(&problems) => unsupported(NOT_OF_THIS_STORE),
+                _ => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned() },
             };
             self.leave_out(Topic::Faults, kind.name, reason);
         }
@@ -167,7 +172,7 @@ impl Scope {
                 Some(Moment::Snapshot | Moment::Install) => add_keys(&["logs"]),
                 Some(_) => add_keys(&["leader"]),
                 None if situation == Situation::NewMembers && subject.without.is_empty() => {
-                    add_keys(&["actions.remove-member", "actions.add-member"])
+                    add_keys(&["actions.add-member", "actions.remove-member"])
                 }
                 None if subject.without.is_empty() => unsupported(NOT_OF_THIS_STORE),
                 None => super::without(),

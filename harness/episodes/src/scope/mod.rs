@@ -155,7 +155,7 @@ impl Scope {
         &self.unaudited
     }
 
-    /// What was not tested, with one entry for each remedy.
+    /// What was not tested, with one entry for each remedy. The gap that is most worth closing comes first.
     pub fn gaps(&self) -> Vec<Gap<'_>> {
         let mut gaps: Vec<Gap<'_>> = Vec::new();
         for (topic, items) in &self.items {
@@ -172,6 +172,7 @@ impl Scope {
                 }
             }
         }
+        gap::rank(&mut gaps);
         gaps
     }
 }
@@ -223,6 +224,16 @@ mod tests {
             assert!(remedies(&scope)[item].contains(remedy), "{item}: {:#?}", remedies(&scope));
         }
         assert!(scope.tested().is_empty());
+    }
+
+    #[test]
+    fn a_common_fault_that_was_not_injected_is_the_first_gap() {
+        let mut scope = scope_of(&minimal_store());
+        for fault in ["kill", "partition", "power-failure", "stop", "network"] {
+            scope.count(Topic::Faults, fault, 1);
+        }
+        assert_eq!(scope.gaps()[0].items[0], (Topic::Faults, "pause"));
+        assert!(!remedies(&scope)["add-member"].contains("not possible"));
     }
 
     #[test]

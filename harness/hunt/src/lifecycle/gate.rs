@@ -21,7 +21,7 @@ use super::retest::Aim;
 use super::retest::Retests;
 use super::review::StoreChange;
 use super::{FindingState, Observation, Review, legacy};
-use crate::cause::Violated;
+use crate::cause::FailedRun;
 use crate::finding::Finding;
 use crate::found::KeptSuite;
 use crate::results;
@@ -146,7 +146,7 @@ fn occurrences_in(judged: &Judged, kept: &KeptSuite) -> Vec<Finding> {
     let files = RunDir::open(&judged.directory).and_then(|dir| Ok((dir.plan()?, dir.record()?)));
     let (Exit::Differs, Ok((plan, record))) = (judged.exit, files) else { return Vec::new() };
     let subject = Subject::of_suite(plan.suite.clone(), "");
-    let occurrences = Violated { subject: &subject, plan: &plan, judged, record: &record }.occurrences(0.0);
+    let occurrences = FailedRun { subject: &subject, plan: &plan, judged, record: &record }.occurrences(0.0);
     occurrences.into_iter().map(|one| Finding { file: Some(kept.file.clone()), ..one }).collect()
 }
 

@@ -11,7 +11,7 @@ use super::observation::{FindingRef, Observation, Observed};
 use crate::finding::Finding;
 use crate::found::{self, Header, KeptSuite};
 use crate::id::{self, covers};
-use crate::results::Stored;
+use crate::results::StoredResult;
 
 /// The usual `--out` folder.
 const OUT: &str = "raftcheck-runs";
@@ -31,7 +31,7 @@ pub(super) struct Known {
 pub(super) struct Sources<'a> {
     pub(super) subject: &'a str,
     /// The earlier results, the oldest first.
-    pub(super) results: &'a [Stored],
+    pub(super) results: &'a [StoredResult],
     pub(super) kept: &'a [KeptSuite],
     /// A hunted suite that runs as it is. It is the suite of all its findings.
     pub(super) hunted: Option<&'a Suite>,

@@ -8,7 +8,7 @@ use std::path::Path;
 use super::observation::{FindingRef, Observation, Observed, run_name};
 use super::review::Outcome;
 use super::{FindingState, Review, Timestamp, run_time};
-use crate::results::Stored;
+use crate::results::StoredResult;
 
 fn observation(review: &Review, subject: &str, store: Option<String>, time: Timestamp) -> Observation {
     let Review { id, title, same_as, suite, before: rate, .. } = review.clone();
@@ -30,9 +30,9 @@ pub(super) fn of_gate(review: &Review, store: &str, run: &Path) -> Observation {
 }
 
 /// The conclusions of hunts. A hunt that passed names no run, so its time may be far too early. `gates` can correct that.
-pub(super) fn of_results(results: &[Stored], gates: &[Observation]) -> Vec<Observation> {
+pub(super) fn of_results(results: &[StoredResult], gates: &[Observation]) -> Vec<Observation> {
     let mut all: Vec<Observation> = Vec::new();
-    for Stored { summary, time, .. } in results.iter().filter(|result| result.summary.started.is_none()) {
+    for StoredResult { summary, time, .. } in results.iter().filter(|result| result.summary.started.is_none()) {
         for review in &summary.earlier {
             // After a fix, a gate would have said "fixed" or "back again". So the gates that said neither came before it.
             let precedes = |gate: &&Observation| {

@@ -14,7 +14,7 @@ use super::observation::{FindingRef, Observation, Observed, run_name};
 use super::review::Outcome;
 use super::state::{self, is_same_store};
 use super::{FindingState, Review, Source, Timestamp, legacy};
-use crate::results::{self, Stored};
+use crate::results::{self, StoredResult};
 
 /// A run lies in SUITE/CELL/RUN below its `--out` folder.
 const RUN_DEPTH: usize = 3;
@@ -36,10 +36,10 @@ impl Record {
     }
 
     /// The record of these results and run directories. The newest parts of one hunt count as one command.
-    pub fn of(results: &[Stored], runs: &[PathBuf]) -> Self {
+    pub fn of(results: &[StoredResult], runs: &[PathBuf]) -> Self {
         let mut all = collect(results, runs);
         for one in &mut all {
-            let is_its = |result: &&Stored| {
+            let is_its = |result: &&StoredResult| {
                 result.time == one.command && result.summary.subject == one.finding.subject
             };
             if let Some(part) = results.iter().filter(|result| !result.is_earlier()).find(is_its) {
@@ -153,7 +153,7 @@ fn find_runs(folder: &Path, depth: usize, runs: &mut Vec<PathBuf>) {
     }
 }
 
-fn collect(results: &[Stored], runs: &[PathBuf]) -> Vec<Observation> {
+fn collect(results: &[StoredResult], runs: &[PathBuf]) -> Vec<Observation> {
     let mut all: Vec<Observation> = runs.iter().flat_map(|run| GateFile::observations(run)).collect();
     let of_older_hunts = legacy::of_results(results, &all);
     all.extend(of_older_hunts);
@@ -169,7 +169,7 @@ fn collect(results: &[Stored], runs: &[PathBuf]) -> Vec<Observation> {
 }
 
 /// The findings that a result lists.
-fn reports(result: &Stored) -> impl Iterator<Item = Observation> {
+fn reports(result: &StoredResult) -> impl Iterator<Item = Observation> {
     let summary = &result.summary;
     summary.all_findings().map(|finding| Observation {
         finding: FindingRef {

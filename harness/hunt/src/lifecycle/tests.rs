@@ -14,7 +14,7 @@ use super::review::Outcome;
 use super::*;
 use crate::found::{self, Header, KeptSuite};
 use crate::keep_going_tests::finding;
-use crate::results::{self, Stored};
+use crate::results::{self, StoredResult};
 use crate::summary::Summary;
 use crate::tests::{clean, merged, save};
 use crate::text::known_findings;
@@ -271,7 +271,7 @@ fn the_parts_of_a_hunt_add_their_passes_and_a_failure_in_any_part_counts() {
                 parts: vec![(number as u64 + 1, 2)],
                 ..hunt("b", Some(at(1 + number)))
             };
-            Stored::new(format!("hunt-{}-of-2.json", number + 1).into(), summary)
+            StoredResult::new(format!("hunt-{}-of-2.json", number + 1).into(), summary)
         };
         Record::of(&[part(0), part(1)], &[]).reviews(None)[0].state()
     };

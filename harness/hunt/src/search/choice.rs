@@ -6,7 +6,7 @@ use episodes::crash_points::{CrashPointChoice, CrashPointChooser};
 use episodes::episode::Guide;
 use episodes::fault_patterns;
 use episodes::grown::Start;
-use episodes::maintenance::Maintenance;
+use episodes::topic::EpisodeTopic;
 use episodes::method::Method;
 use episodes::situations::PairCounts;
 use episodes::situations::choice::PairChooser;
@@ -91,17 +91,17 @@ impl Hunt<'_> {
                 match random.random_range(0..5) {
                     0 | 1 => guide.crash_points = self.crash_points(&guide, &avoided.points, random),
                     2 | 3 => self.add_rounds(&mut guide, random),
-                    _ => guide.maintenance = Some(Maintenance::Restarts),
+                    _ => guide.topic = Some(EpisodeTopic::Restarts),
                 }
             }
             Strategy::Leaks => {
                 let topic =
-                    Maintenance::of_leak_check(turn, &subject, self.time_for_faults(), &options.maintenance);
-                guide.maintenance = Some(topic?);
+                    EpisodeTopic::of_leak_check(turn, &subject, self.time_for_faults(), &options.topics);
+                guide.topic = Some(topic?);
             }
             _ => {
-                let topics = Maintenance::topics(strategy, &subject);
-                guide.maintenance = Some(topics[turn.checked_rem(topics.len())?]);
+                let topics = EpisodeTopic::topics(strategy, &subject);
+                guide.topic = Some(topics[turn.checked_rem(topics.len())?]);
             }
         }
         Some(guide)

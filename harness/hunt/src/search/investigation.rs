@@ -14,7 +14,7 @@ use episodes::workers::task;
 use nemesis::traits::FaultClass;
 use rundir::audit::START_FILES;
 use shrink::replay::Recorded;
-use shrink::{Forms, Listener, RecordedFaults, Reliable, WorkerTrials};
+use shrink::{CandidateSuites, Listener, RecordedFaults, Reliable, WorkerTrials};
 use suite::Suite;
 use util::exit::Failure;
 
@@ -132,7 +132,7 @@ impl Hunt<'_> {
             || (has_kept_id && !is_only_finding);
         let suite = self.suite_of(first).filter(|_| self.search.reduces_findings && !has_suite);
         let Some((suite, cause)) = suite.zip(first.cause.as_ref()) else { return Ok(()) };
-        let forms = Forms {
+        let forms = CandidateSuites {
             subject: &subject,
             banned: self.state().left_out(&subject),
             is_only_finding,

@@ -16,7 +16,7 @@ use suite::Suite;
 use util::exit::{Exit, Failure};
 
 use super::{Hunt, deadline};
-use crate::cause::{Violated, rests_on_unconfirmed_outage, violated_checks};
+use crate::cause::{FailedRun, rests_on_unconfirmed_outage, violated_checks};
 use crate::finding::Finding;
 use crate::found;
 use crate::lifecycle::retest::Aim;
@@ -148,7 +148,7 @@ impl Hunt<'_> {
             return true;
         }
         if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {
-            // The store may need more true time to start.
+            // The store may need more wall-clock time to start.
             state.do_without(Lack::Other, &judged.headline, subject, &plan.suite);
             return true;
         }
@@ -198,7 +198,7 @@ impl Hunt<'_> {
     pub(super) fn occurrences_in(&self, run: &Run, purpose: &Purpose) -> Vec<Finding> {
         let Some(record) = run.record.as_ref().filter(|_| run.is_violated()) else { return Vec::new() };
         let violated =
-            Violated { subject: self.search.subject, plan: &run.plan, judged: &run.judged, record };
+            FailedRun { subject: self.search.subject, plan: &run.plan, judged: &run.judged, record };
         let seconds = self.workers.now().as_secs_f64();
         let has_gone_on = purpose.kept_file().is_none()
             && violated_checks(&run.judged).iter().any(|check| !self.known.ends_episode(check));

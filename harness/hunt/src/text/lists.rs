@@ -33,6 +33,12 @@ fn list(title: &str, lines: impl IntoIterator<Item = String>) -> List {
     (title.to_owned(), lines.into_iter().collect())
 }
 
+fn text_of_lists(lists: impl Iterator<Item = List>, language: Language) -> String {
+    let colon = language.pick("：", ":");
+    let lists = lists.filter(|(_, lines)| !lines.is_empty());
+    lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+}
+
 /// The first lines, and how many others there are.
 fn first(mut lines: Vec<String>, shown: usize, place_of_others: &str, language: Language) -> Vec<String> {
     if lines.len() > shown {
@@ -74,10 +80,12 @@ impl Summary {
             Detail::Short => vec![list(language.pick("未测试", "Not tested"), self.main_gaps(language))],
             Detail::All => self.coverage_lists(language),
         };
-        let lists =
-            coverage.into_iter().chain(self.news(detail, language)).filter(|(_, lines)| !lines.is_empty());
-        let colon = language.pick("：", ":");
-        lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+        text_of_lists(coverage.into_iter().chain(self.news(detail, language)), language)
+    }
+
+    /// The lists of all that was and was not tested, of which [`Detail::Short`] names only the main gaps.
+    pub fn coverage_text(&self, language: Language) -> String {
+        text_of_lists(self.coverage_lists(language).into_iter(), language)
     }
 
     /// What was tested and how often, with one line for each topic.
@@ -166,6 +174,7 @@ impl Summary {
         let mut ranked: Vec<(Priority, String)> =
             gaps.iter().map(|gap| (gap.priority, scope::short_line(gap, language))).collect();
         if self.has_searched() {
+            ranked.extend(self.lack_of_crash_points(language).map(|line| (Priority::CommonFault, line)));
             let assertions = self.unreached_assertions(language).map(|assertion| {
                 localized!(language, "从未到达{assertion}", "{assertion} was never reached")
             });
@@ -179,6 +188,18 @@ impl Summary {
         ranked.sort_by_key(|(priority, _)| *priority);
         let in_details = language.pick("见 --details 或总览页面", "which --details and the overview list");
         first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, in_details, language)
+    }
+
+    fn lack_of_crash_points(&self, language: Language) -> Option<String> {
+        let (0, known @ 1..) = self.coverage.share_of_points() else { return None };
+        let is_left_out = self.scope.faults_left_out().contains_key(rundir::CRASH_AT);
+        (!is_left_out).then(|| {
+            localized!(
+                language,
+                "{known} 个崩溃点均未命中：请用 --for 延长搜索时间",
+                "no crash point was hit, of {known}: give the hunt more time with --for"
+            )
+        })
     }
 
     fn unreached_moments(&self, language: Language) -> impl Iterator<Item = String> {

@@ -53,7 +53,7 @@ pub(crate) fn reducing(step: &str, time_left: Duration, language: Language) -> S
 pub(crate) fn trying_at_true_speed(id: &str, language: Language) -> String {
     localized!(
         language,
-        "{id} 是在时钟加速时发现的，正在以 1x 重试",
-        "{id} was found with faster clocks, so it is tried at 1x"
+        "{id} 出现在一个为节省时间而加速了时钟的集群中，正在以 1x 重试",
+        "{id} came from a cluster whose clocks the hunt had sped up, so it is tried at 1x"
     )
 }

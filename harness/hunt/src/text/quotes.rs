@@ -6,12 +6,12 @@ use rundir::layout::RunDir;
 use suite::Language;
 
 use crate::finding::Finding;
-use crate::results::Stored;
+use crate::results::StoredResult;
 use crate::summary::Summary;
 
 impl Summary {
     /// A copy to print, never to store. A quote stays in English if its run is gone, or its finding is in none of `results`.
-    pub fn with_quotes_in(&self, language: Language, results: &[Stored]) -> Summary {
+    pub fn with_quotes_in(&self, language: Language, results: &[StoredResult]) -> Summary {
         let mut copy = self.clone();
         if language == Language::En {
             return copy;

@@ -21,7 +21,10 @@ pub(super) enum GoOn {
 pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
     let item = |topic, (name, count): (&str, u64)| {
         let name = if name == LARGE_VALUES {
-            let size = units::bytes_text(scope.value_bytes_max());
+            let size = match scope.value_bytes_max() {
+                bytes if bytes > 1000 && !bytes.is_multiple_of(1024) => format!("{} kB", bytes / 1000),
+                bytes => units::bytes_text(bytes),
+            };
             localized!(language, "最大 {size} 的值", "values of up to {size}")
         } else {
             item_name(topic, name, language)
@@ -108,6 +111,11 @@ fn phrase(items: &[(Topic, &str)], language: Language) -> String {
 
 fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
     match (gap.reason, gap.remedy, go_on) {
+        (Some(NotTested::MissingKeys { keys }), ..) if *keys == ["leader"] => localized!(
+            language,
+            "如果存储有 leader，请在存储文件中添加 `leader`",
+            "if the store has a leader, add `leader` to the store file"
+        ),
         (Some(NotTested::MissingKeys { keys }), ..) if language == Language::Zh => {
             format!("请在存储文件中添加 `{}`", keys.join("`、`"))
         }

@@ -154,6 +154,6 @@ fn other_proofs_stay_as_they_are() {
 fn clients_with_large_numbers_get_names() {
     assert_eq!(
         with_client_names("process 7, process 1000000 via n1, process 1000000002 and process x"),
-        "client 7, last client via n1, step client 3 and process x"
+        "client 7, last client via n1, scenario client 3 and process x"
     );
 }

@@ -13,7 +13,7 @@ const MILLISECOND_NS: u64 = 1_000_000;
 
 /// Some clients have large numbers only to stay clear of the others. These are the first number of each such kind, and its names.
 const SPECIAL_CLIENTS: [(u64, &str, &str); 3] = [
-    (STEP_PROCESSES_FROM, "step client", "步骤客户端"),
+    (STEP_PROCESSES_FROM, "scenario client", "场景客户端"),
     (2_000_000, "test client", "测试客户端"),
     (1_000_000, "last client", "收尾客户端"),
 ];
@@ -143,7 +143,11 @@ pub(super) fn calls_in_chinese(calls: &[Operation<'_>]) -> String {
 
 /// Who made a call, and how it ended.
 fn sentence(call: &Operation<'_>, language: Language) -> String {
-    let client = client(call.process, language);
+    // The numbers of a scenario's clients stand nowhere in its steps, so they would tell the reader nothing.
+    let client = match call.process {
+        ProcessId(STEP_PROCESSES_FROM..) => language.pick("某客户端", "a client").to_owned(),
+        process => client(process, language),
+    };
     let node = node(call, language);
     let at = answered_at(call);
     let (did_en, did_zh) = action(call);

@@ -151,8 +151,11 @@ fn says(
         (Op::Members { key }, Reply::Value(_)) => {
             Some(format!("{name} saw the whole set {key}: exactly these elements were added before it"))
         }
+        (Op::Read { key }, Reply::Value(Value::Nil)) => {
+            Some(format!("{name} found no value in {key}, and {}", origin(&Value::Nil)))
+        }
         (Op::Read { key }, Reply::Value(value)) => {
-            Some(format!("{name} read {}: {key} held it at that moment, and {}", short(value), origin(value)))
+            Some(format!("{name} read {} from {key}, and {}", short(value), origin(value)))
         }
         (Op::Cas { key, expected, new }, Reply::Done) => Some(format!(
             "{name} swapped: {key} held {} just before it ({}) and {} just after it",
@@ -183,9 +186,9 @@ fn origin(value: &Value, core: &[Operation<'_>], actors: &[Actor]) -> String {
     let writers: Vec<&str> =
         core.iter().zip(actors).filter(|(o, _)| puts(o)).map(|(_, a)| a.letter.as_str()).collect();
     match (writers.as_slice(), value) {
-        ([], Value::Nil) => "it is absent only before the first write".to_owned(),
+        ([], Value::Nil) => "the key is absent only before the first write".to_owned(),
         ([], _) => "none of the calls shown here wrote it".to_owned(),
-        (_, Value::Nil) => format!("it is absent at first and after {}", writers.join(", ")),
+        (_, Value::Nil) => format!("the key is absent at first and after {}", writers.join(", ")),
         ([only], _) => format!("of these only {only} wrote it"),
         (several, _) => format!("{} wrote it", several.join(" and ")),
     }

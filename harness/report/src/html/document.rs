@@ -128,9 +128,6 @@ fn further(text: &mut String, cards: &[&VerdictCard], page: &Page) {
 
 fn proof(text: &mut String, card: &VerdictCard, page: &Page) {
     let explanation = &card.explanation;
-    if let Some(served) = served(&explanation.actors) {
-        let _ = writeln!(text, "<p class=\"served\">{}</p>", html(&served));
-    }
     if explanation.actors.len() > 1 {
         bars(text, card);
     }
@@ -157,22 +154,6 @@ fn bars(text: &mut String, card: &VerdictCard) {
     text.push_str("</p>\n");
 }
 
-/// Which node answered which calls: "n1 answered a and b. n3 answered c."
-fn served(actors: &[Actor]) -> Option<String> {
-    let mut nodes: Vec<(&str, Vec<&str>)> = Vec::new();
-    for actor in actors.iter().filter(|actor| actor.end.is_some()) {
-        let Some(node) = actor.node() else { continue };
-        match nodes.iter_mut().find(|(known, _)| *known == node) {
-            Some((_, letters)) => letters.push(&actor.letter),
-            None => nodes.push((node, vec![&actor.letter])),
-        }
-    }
-    let sentence = |(node, letters): &(&str, Vec<&str>)| match letters.split_last() {
-        Some((last, others @ [_, ..])) => format!("{node} answered {} and {last}.", others.join(", ")),
-        _ => format!("{node} answered {}.", letters.concat()),
-    };
-    (!nodes.is_empty()).then(|| clip(&nodes.iter().map(sentence).collect::<Vec<_>>().join(" "), ACTOR))
-}
 
 /// The section that `lanes.js` fills.
 fn lanes(text: &mut String, page: &Page) {

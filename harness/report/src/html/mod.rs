@@ -47,6 +47,17 @@ pub fn write(path: &Path, page: &Page) -> io::Result<()> {
     write_text(path, &render(page))
 }
 
+/// Replaces the heading of a page that [`write`] has written. A hunt knows the title of a finding only at its
+/// end, and has no time left to judge the run again for a new page.
+pub fn replace_heading(path: &Path, heading: &str) -> io::Result<()> {
+    let page = std::fs::read_to_string(path)?;
+    // Recorded texts are escaped, so none of them contains these tags.
+    let (Some((before, _)), Some((_, after))) = (page.split_once("<h1>"), page.split_once("</h1>")) else {
+        return Err(io::ErrorKind::InvalidData.into());
+    };
+    write_text(path, &format!("{before}<h1>{}</h1>{after}", escape::prose(heading)))
+}
+
 fn write_text(path: &Path, text: &str) -> io::Result<()> {
     let named = |error| util::files::named(path, error);
     // A pipe or a device cannot be replaced.

@@ -203,6 +203,10 @@ pub(super) fn render(overview: &Overview) -> String {
     for one in &overview.parts {
         part(&mut text, one);
     }
+    // The verdicts of all parts come before the long lists of any.
+    for part in &overview.parts {
+        coverage(&mut text, part);
+    }
     list(&mut text, "Notes", &overview.notes);
     text.push_str("</main>\n");
     frame::close(text, if overview.is_live { &[RELOAD] } else { &[] })
@@ -244,8 +248,21 @@ fn part(text: &mut String, part: &Part) {
     more(text, part.findings.len(), "findings");
     earlier_findings(text, &part.earlier);
     suites(text, &part.suites);
+    list(text, "Notes", &part.notes);
+}
+
+/// What a part has and has not tested, under a heading that names the part.
+fn coverage(text: &mut String, part: &Part) {
+    let mut sections = String::new();
+    coverage_sections(&mut sections, part);
+    if !sections.is_empty() {
+        let _ = write!(text, "<h2 class=\"part\">{}: coverage</h2>\n{sections}", short(&part.title));
+    }
+}
+
+fn coverage_sections(text: &mut String, part: &Part) {
     list(text, "Tested", &part.tested);
-    list(text, "Not tested", &part.not_tested);
+    gaps(text, &part.not_tested);
     part.grid.iter().for_each(|one| grid(text, one));
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
@@ -255,7 +272,6 @@ fn part(text: &mut String, part: &Part) {
     }
     functions(text, &part.functions);
     list(text, "Where the time went", &part.times);
-    list(text, "Notes", &part.notes);
 }
 
 fn earlier_findings(text: &mut String, findings: &[Finding]) {
@@ -474,11 +490,30 @@ fn list(text: &mut String, title: &'static str, lines: &[String]) {
     if lines.is_empty() {
         return;
     }
-    let _ = write!(text, "<section><h2>{title}</h2><ul>");
+    let _ = write!(text, "<section><h2>{title}</h2>");
+    items(text, lines);
+    text.push_str("</section>\n");
+}
+
+/// Shows the first gaps, which are those most worth closing, and folds the others.
+fn gaps(text: &mut String, lines: &[String]) {
+    const UNFOLDED: usize = 3;
+    if lines.len() <= UNFOLDED {
+        return list(text, "Not tested", lines);
+    }
+    let (first, others) = lines.split_at(UNFOLDED);
+    text.push_str("<section><h2>Not tested</h2>");
+    items(text, first);
+    let _ = write!(text, "<details><summary>and {} more</summary>", others.len());
+    items(text, others);
+    text.push_str("</details></section>\n");
+}
+
+fn items(text: &mut String, lines: &[String]) {
+    text.push_str("<ul>");
     for line in lines.iter().take(LISTED) {
         let _ = write!(text, "<li>{}</li>", short(line));
     }
     text.push_str("</ul>");
     more(text, lines.len(), "lines");
-    text.push_str("</section>\n");
 }

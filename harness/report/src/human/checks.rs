@@ -85,6 +85,7 @@ fn line(check: &Check, judged: &Judged, detail: Detail, style: Style) -> String 
         Verdict::Holds(coverage) if detail == Detail::Short && !is_weak(coverage) => {
             render(&check.name, &Verdict::Holds(Coverage { power: None, ..coverage.clone() }))
         }
+        _ if detail == Detail::Short => crate::check_text_once(check, judged),
         _ => crate::check_text(check),
     };
     let (mark, body) = match (&check.verdict, check.expected) {

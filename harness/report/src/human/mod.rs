@@ -203,18 +203,18 @@ fn full(judged: &Judged, advice: &str, detail: Detail, style: Style) -> String {
     text.push_str(&details(judged, detail, style));
     text.push_str(&place(judged));
     text.push_str(how_often(judged).unwrap_or(advice));
-    let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
-    if judged.exit != Exit::AsExpected {
+    if judged.exit != Exit::AsExpected && !judged.reproduce.is_empty() {
         let _ = writeln!(text, "{}", judged.reproduce);
     }
     text.extend(next(judged));
+    let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
     text
 }
 
-/// Says that the same seed may not fail again, and how to measure that.
+/// Says that the same seed may not fail again, and how to measure that. It belongs to `REPRODUCE WITH`.
 fn how_often(judged: &Judged) -> Option<&'static str> {
     let line = "  a seed does not fix the timing: `raftcheck replay` counts how often it fails\n";
-    judged.checks.iter().any(Check::is_unexpected).then_some(line)
+    (judged.checks.iter().any(Check::is_unexpected) && !judged.reproduce.is_empty()).then_some(line)
 }
 
 /// The command to type after a violation.

@@ -14,10 +14,11 @@ use super::local_paths::LocalPaths;
 use super::{Focus, RunTimeline, Violation};
 use crate::{Style, cut};
 
-/// `None` if no check was violated. `hunt_rate` says how many of how many runs of its suite have failed in a hunt.
-pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_rate: Option<(u64, u64)>) -> Option<String> {
+/// `None` if no check was violated. If the run is a finding of a hunt, `hunt_title` is the title of that
+/// finding, and `hunt_rate` says how many of how many runs of its suite have failed.
+pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_title: Option<&str>, hunt_rate: Option<(u64, u64)>) -> Option<String> {
     let timeline = RunTimeline::read(dir, judgement);
-    let Violation { check, summary, exits, .. } = timeline.violation.as_ref()?;
+    let Violation { check, summary, title, .. } = timeline.violation.as_ref()?;
     let paths = LocalPaths::of(dir, &judgement.plan);
     let summary = &paths.shorten(summary);
     let environment: Json = dir.read_json("env.json").unwrap_or_default();
@@ -28,10 +29,7 @@ pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_rate: Option<(u64, u64)>)
     };
     let mut text = timeline.text(&Focus { width: 110, ..Focus::default() }, Style::Plain);
     text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
-    // Each crash has the same summary, so its crash message distinguishes it from others.
-    let words = exits.iter().find_map(|exit| exit.words.as_ref());
-    let title =
-        words.map_or_else(|| summary.clone(), |words| format!("A node crashes: {}", paths.shorten(words)));
+    let title = paths.shorten(hunt_title.unwrap_or(title));
     let parts = [
         format!("# {}", escaped(&cut::to(160, &title))),
         format!(

@@ -12,7 +12,7 @@ use util::exit::Failure;
 use super::Search;
 use crate::candidates::{Candidate, Next};
 use crate::trials::Purpose;
-use crate::{Forms, faults, stalls};
+use crate::{CandidateSuites, faults, stalls};
 
 /// The runs of each suite with stalls at random places. Each draws other places.
 const RANDOM_STALL_RUNS: u32 = 4;
@@ -32,7 +32,7 @@ const SIGNIFICANCE: f64 = 0.005;
 
 impl Search<'_> {
     /// Examines the stalls that the best suite has already. Returns whether it needs them.
-    pub(super) async fn locate_race(&mut self, forms: &Forms<'_>) -> Result<bool, Failure> {
+    pub(super) async fn locate_race(&mut self, forms: &CandidateSuites<'_>) -> Result<bool, Failure> {
         let suite = self.candidate().draft.suite.clone();
         let places =
             faults::uses(&suite).filter_map(stalls::named_places).flatten().map(str::to_owned).collect();
@@ -40,7 +40,7 @@ impl Search<'_> {
     }
 
     /// Tries the plain suites and the best one with stalls at random places. Returns whether the finding needs one of these places.
-    pub(super) async fn add_stalls(&mut self, forms: &Forms<'_>) -> Result<bool, Failure> {
+    pub(super) async fn add_stalls(&mut self, forms: &CandidateSuites<'_>) -> Result<bool, Failure> {
         let suites = forms.with_stalls(&self.candidate().draft.suite, self.candidate().rate.always_fails());
         let numbers = self.enter("stalls at random places", suites);
         let next = |candidates: &[Candidate]| {
@@ -67,7 +67,7 @@ impl Search<'_> {
     /// Compares the best of these places with no stalls at all, and takes the better suite. Returns whether the stalls are needed.
     async fn compare_places(
         &mut self,
-        forms: &Forms<'_>,
+        forms: &CandidateSuites<'_>,
         suite: &Suite,
         places: &BTreeSet<String>,
     ) -> Result<bool, Failure> {

@@ -16,7 +16,7 @@ use util::exit::Failure;
 use super::{FIRST_RUNS, ROW_RUNS, Search};
 use crate::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use crate::trials::{Purpose, Trials};
-use crate::{Draft, Forms, RecordedFaults, faults, stalls};
+use crate::{Draft, CandidateSuites, RecordedFaults, faults, stalls};
 
 pub(super) const STALL: &str = FaultClass::STALL.id;
 
@@ -36,7 +36,7 @@ pub struct Reliable {
 }
 
 pub(super) struct Goal<'a> {
-    pub(super) forms: &'a Forms<'a>,
+    pub(super) forms: &'a CandidateSuites<'a>,
     report: &'a dyn Fn(Reliable),
     /// Stands in for every draft that has no fault left, so that their runs add up.
     calm: Draft,
@@ -48,7 +48,7 @@ pub(super) struct Goal<'a> {
 /// Makes the finding of a recorded run come back, and measures how often it does. `report` gets each new result.
 pub async fn make_reliable(
     recorded: &RecordedFaults,
-    forms: &Forms<'_>,
+    forms: &CandidateSuites<'_>,
     trials: &mut dyn Trials,
     listener: &dyn Listener,
     time: Duration,
@@ -179,7 +179,7 @@ impl Search<'_> {
     }
 
     /// Looks for the plainest suite that shows the finding, with a stall at one place if it needs that.
-    async fn find_plain_trigger(&mut self, forms: &Forms<'_>) -> Result<(), Failure> {
+    async fn find_plain_trigger(&mut self, forms: &CandidateSuites<'_>) -> Result<(), Failure> {
         if self.locate_race(forms).await? {
             return self.take_plain(forms).await.map(drop);
         }
@@ -206,7 +206,7 @@ impl Search<'_> {
     ///
     /// A kill may show a bug in half of the runs that a partition always shows. Stalls would widen the window of that kill, and so
     /// be blamed for a bug that is no race. That is why a suite has to fail several times in a row.
-    async fn take_plain(&mut self, forms: &Forms<'_>) -> Result<bool, Failure> {
+    async fn take_plain(&mut self, forms: &CandidateSuites<'_>) -> Result<bool, Failure> {
         let drafts =
             Vec::from_iter(forms.plainer(&self.candidate().draft.suite).into_iter().map(Draft::from));
         if let Some((goal, calm)) = self.goal.as_mut().zip(drafts.first().filter(|first| first.faults() == 0))

@@ -13,7 +13,7 @@ use suite::FaultPlan;
 use super::reliable::STALL;
 use super::*;
 use crate::tests::complete;
-use crate::{Forms, Outcome, class_of};
+use crate::{CandidateSuites, Outcome, class_of};
 
 const FUNCTIONS: [&str; 5] = ["commit", "handle", "recover", "serve", "snapshots"];
 const LINES: [&str; 3] = ["kv.c:50", "kv.c:51", "kv.c:52"];
@@ -116,7 +116,7 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
     subject.include(&["stall-thread".parse().unwrap()]).unwrap();
     let steps = subject.store.read_steps(steps, &subject.suite().system).unwrap();
     let suite = Suite { faults: Some(FaultPlan::of_steps(steps)), ..subject.suite().clone() };
-    let forms = Forms {
+    let forms = CandidateSuites {
         subject: &subject,
         banned: Vec::new(),
         is_only_finding: true,

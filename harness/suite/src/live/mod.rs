@@ -167,7 +167,8 @@ impl Transcript {
         Ok(crate::read(FILE, text.as_bytes(), &[], &self.vocabulary)?.script.unwrap_or_default())
     }
 
-    /// Another run elects other nodes. So nodes that are `alike` are named by their parts.
+    /// The session as the text of a suite. Another run elects other leaders, so interchangeable nodes
+    /// (`alike`) are named by their roles.
     fn text(&self, alike: Option<u16>, last_pause_ns: u64) -> String {
         let mut text = self.opening.clone();
         let mut cast = Cast::default();
@@ -330,7 +331,7 @@ mod tests {
             [
                 r#"let: { first_leader: leader(), "follower1, follower2": others(first_leader) }"#,
                 "isolate: first_leader",
-                "wait: 1s200ms",
+                "wait: 1.2s",
                 r#"put: { key: n1, value: "n1", at: follower1 }"#,
                 "let: { leader_at_2: leader() }",
                 "kill: leader()",

@@ -258,16 +258,6 @@ fn a_role_inherits_the_probes_only_if_clients_call_it() {
 }
 
 #[test]
-fn the_reference_of_the_keys_is_current() {
-    let page =
-        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/store-keys.md"));
-    assert!(
-        page.is_ok_and(|page| page == crate::store_reference()),
-        "raftcheck list store-keys --markdown > docs/reference/store-keys.md"
-    );
-}
-
-#[test]
 fn an_action_with_the_name_of_the_step_for_leases_stays_an_action() {
     let text = format!("{MY_KV}actions: {{ grant-lease: {{ post: /lease }} }}\n");
     let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here")).unwrap();

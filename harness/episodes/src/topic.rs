@@ -11,7 +11,7 @@ use util::exit::Failure;
 
 use super::leases::has_leases;
 use super::optional_fault::OptionalFault;
-use super::options::MaintenanceOptions;
+use super::options::TopicOptions;
 use super::strategy::Strategy;
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 
@@ -69,7 +69,7 @@ impl Subject {
 
 /// The topic of an episode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Maintenance {
+pub enum EpisodeTopic {
     /// A stop of the whole cluster, and another planned restart or replacement.
     Restarts,
     /// A member leaves for good, and the others restart.
@@ -85,7 +85,7 @@ pub enum Maintenance {
     Cycles(u32),
 }
 
-impl Maintenance {
+impl EpisodeTopic {
     /// The topics of a strategy that this store can take, in the order of their turns.
     pub fn topics(strategy: Strategy, subject: &Subject) -> Vec<Self> {
         let has_only_names = subject.suite().system.facts().addressing == Addressing::Names;
@@ -112,7 +112,7 @@ impl Maintenance {
         number: usize,
         subject: &Subject,
         time_left: Duration,
-        options: &MaintenanceOptions,
+        options: &TopicOptions,
     ) -> Option<Self> {
         let is_first = number == 0;
         // An upgrade restarts every node.
@@ -170,8 +170,8 @@ mod tests {
         assert!(!etcd.allows_stalls() && !subject("raftkv").allows_stalls());
     }
 
-    fn drawn(subject: &Subject, topic: Maintenance, seed: u64) -> Suite {
-        let guide = Guide { maintenance: Some(topic), ..Guide::default() };
+    fn drawn(subject: &Subject, topic: EpisodeTopic, seed: u64) -> Suite {
+        let guide = Guide { topic: Some(topic), ..Guide::default() };
         episode::draw(subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite
     }
 
@@ -181,26 +181,26 @@ mod tests {
 
     #[test]
     fn a_hunt_that_fails_on_leaks_begins_with_the_long_check_even_for_a_slow_store() {
-        let many = SearchOptions::TUNED.maintenance.many_cycles;
+        let many = SearchOptions::TUNED.topics.many_cycles;
         let slow = Subject { failover_ns: 7_000_000_000, ..subject("nats") };
         let first = |subject: &Subject| {
-            Maintenance::of_leak_check(
+            EpisodeTopic::of_leak_check(
                 0,
                 subject,
                 Duration::from_secs(3600),
-                &SearchOptions::TUNED.maintenance,
+                &SearchOptions::TUNED.topics,
             )
         };
         assert_eq!(first(&slow), None);
-        assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(Maintenance::Elections(many)));
+        assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(EpisodeTopic::Elections(many)));
     }
 
     #[test]
     fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
         let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
-        assert!(Maintenance::topics(Strategy::StaleLeaders, &subject).contains(&Maintenance::DeposedLeader));
+        assert!(EpisodeTopic::topics(Strategy::StaleLeaders, &subject).contains(&EpisodeTopic::DeposedLeader));
         for seed in 0..10 {
-            let suite = drawn(&subject, Maintenance::DeposedLeader, seed);
+            let suite = drawn(&subject, EpisodeTopic::DeposedLeader, seed);
             let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();
             assert_eq!(kinds, ["network"].into());
             assert_eq!(suite.workload.kind, "register");
@@ -215,8 +215,8 @@ mod tests {
         assert!(refusal.contains("by host name"), "{refusal}");
         subject.include(&[OptionalFault::BitRot, OptionalFault::LostFiles]).unwrap();
         assert!(
-            Maintenance::topics(Strategy::Requested, &subject)
-                .contains(&Maintenance::Fault(OptionalFault::LostFiles))
+            EpisodeTopic::topics(Strategy::Requested, &subject)
+                .contains(&EpisodeTopic::Fault(OptionalFault::LostFiles))
         );
         subject.fix_nodes(2);
         assert!(subject.include(&[OptionalFault::BitRot]).unwrap_err().message.contains("minority"));
@@ -227,7 +227,7 @@ mod tests {
         let subject = subject("raftkv");
         for (seed, fault) in (0..6).zip([OptionalFault::BitRot, OptionalFault::LostFiles].into_iter().cycle())
         {
-            let suite = drawn(&subject, Maintenance::Fault(fault), seed);
+            let suite = drawn(&subject, EpisodeTopic::Fault(fault), seed);
             assert_eq!(OptionalFault::damage_in(&suite), Some(fault));
             let damage = faults(&suite).into_iter().filter(|used| used.fault == "data-damage");
             let targets: BTreeSet<&str> =
@@ -242,11 +242,11 @@ mod tests {
         let value_range = ValueRange { largest_bytes: 1 << 20, has_empty: true };
         let subject = Subject { value_range, ..subject("etcd-gateway") };
         for seed in 0..20 {
-            let restarts = drawn(&subject, Maintenance::Restarts, seed);
+            let restarts = drawn(&subject, EpisodeTopic::Restarts, seed);
             let stops: Vec<_> = faults(&restarts).into_iter().filter(|used| used.fault == "stop").collect();
             assert!(!stops.is_empty(), "{restarts:?}");
             assert!(stops.iter().all(|used| settings::text(&used.settings, "then") == Ok("kill")));
-            let cycles = drawn(&subject, Maintenance::Cycles(30), seed);
+            let cycles = drawn(&subject, EpisodeTopic::Cycles(30), seed);
             assert_eq!((faults(&cycles).len(), cycles.faults.as_ref().unwrap().repeat), (1, 30));
             assert_eq!(ValueRange::of_suite(&cycles), ValueRange::default());
         }

@@ -1,13 +1,13 @@
-//! Draws the steps of an episode that is about [`Maintenance`].
+//! Draws the steps of an episode that is about [`EpisodeTopic`].
 
 use checker::params::Param;
 use rand::RngExt;
 use suite::{FaultPlan, FaultStep};
 
 use super::Draft;
-use crate::maintenance::Maintenance;
+use crate::topic::EpisodeTopic;
 use crate::optional_fault::OptionalFault;
-use crate::options::MaintenanceOptions;
+use crate::options::TopicOptions;
 use crate::subject::can_spare_a_node;
 use crate::{fault_patterns, leases};
 
@@ -18,25 +18,25 @@ fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
 
 impl Draft<'_> {
     /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
-    pub(super) fn of_maintenance(
+    pub(super) fn of_topic(
         &mut self,
-        topic: Maintenance,
-        options: &MaintenanceOptions,
+        topic: EpisodeTopic,
+        options: &TopicOptions,
     ) -> Option<FaultPlan> {
         match topic {
-            Maintenance::Restarts => self.of_restarts(options),
-            Maintenance::LastingRemoval => self.of_lasting_removal(options),
-            Maintenance::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
-            Maintenance::Fault(OptionalFault::StallThread) => self.of_stalls(options),
-            Maintenance::Fault(damage) => self.of_damage(damage),
-            Maintenance::StuckLeader if self.lease_times.is_none() => None,
-            Maintenance::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
-            Maintenance::DeposedLeader => self.of_deposed_leader(options),
-            Maintenance::Elections(cycles) => {
+            EpisodeTopic::Restarts => self.of_restarts(options),
+            EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
+            EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
+            EpisodeTopic::Fault(OptionalFault::StallThread) => self.of_stalls(options),
+            EpisodeTopic::Fault(damage) => self.of_damage(damage),
+            EpisodeTopic::StuckLeader if self.lease_times.is_none() => None,
+            EpisodeTopic::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
+            EpisodeTopic::DeposedLeader => self.of_deposed_leader(options),
+            EpisodeTopic::Elections(cycles) => {
                 let steps = self.expand("$election-cycle").or_else(|| self.expand("$leak-cycle"))?;
                 Some(self.of_cycles(steps, cycles, options))
             }
-            Maintenance::Cycles(cycles) => {
+            EpisodeTopic::Cycles(cycles) => {
                 let steps = self.expand("$leak-cycle")?;
                 Some(self.of_cycles(steps, cycles, options))
             }
@@ -51,14 +51,14 @@ impl Draft<'_> {
         self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"))
     }
 
-    fn of_lasting_removal(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+    fn of_lasting_removal(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let removal = self.expand("$lasting-removal")?;
         let restarts = joined([self.expand("$restart"), self.stop_of_cluster()])?;
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
         Some(FaultPlan::of_steps([removal, restarts].concat()))
     }
 
-    fn of_restarts(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+    fn of_restarts(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let steps = joined([self.stop_of_cluster(), self.expand("$operation")])?;
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
         // A shutdown puts only the newest writes at risk, and the first write after the restart would hide their loss.
@@ -69,7 +69,7 @@ impl Draft<'_> {
     }
 
     /// The congestion lasts until the final healing, so the steps have one turn.
-    fn of_deposed_leader(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+    fn of_deposed_leader(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let steps = self.expand("$congested-leader")?;
         self.suite.duration_ns = self.failovers(options.deposed_leader_failovers_max);
         Some(FaultPlan::of_steps(steps))
@@ -85,7 +85,7 @@ impl Draft<'_> {
     ///
     /// A race either leaves damage on the disk, which shows after a crash, or gives a wrong answer at once. The first kind needs
     /// writes that nobody overwrites. The second needs calls on the same key, of few clients or of many.
-    fn of_stalls(&mut self, options: &MaintenanceOptions) -> Option<FaultPlan> {
+    fn of_stalls(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let stalls = self.expand("$stall-thread")?;
         let crashes = if self.random.random() { self.expand("$crash-under-stalls") } else { None };
         let has_crashes = crashes.is_some();
@@ -136,7 +136,7 @@ impl Draft<'_> {
     }
 
     /// Few clients make few calls, so that connection pools and the growing log hide no leak.
-    fn of_cycles(&mut self, steps: Vec<FaultStep>, cycles: u32, options: &MaintenanceOptions) -> FaultPlan {
+    fn of_cycles(&mut self, steps: Vec<FaultStep>, cycles: u32, options: &TopicOptions) -> FaultPlan {
         self.suite.duration_ns = self.failovers(options.cycle_failovers_max * f64::from(cycles));
         let workload = &mut self.suite.workload;
         workload.clients = workload.clients.min(self.facts.serving(self.suite.system.nodes).len());
