@@ -93,7 +93,8 @@ pub struct Runs {
 /// A question as it was found.
 pub struct Number {
     pub question: Bilingual,
-    /// The entries that answer it: suites first, then words, then what is not there yet.
+    /// The entries that answer the question: first suites, then written answers, then entries that no suite
+    /// decides yet.
     pub entries: Vec<String>,
     /// The entry that answers it best.
     pub best: String,

@@ -29,7 +29,7 @@ pub struct Results {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct EntryResult {
-    /// Of the suite's text, 16 hexadecimal digits.
+    /// The digest of the suite's text, as 16 hexadecimal digits.
     pub digest: String,
     /// The version of raftcheck that ran it.
     pub raftcheck: String,
@@ -53,9 +53,9 @@ pub struct CellResult {
     pub verdicts: BTreeMap<String, u64>,
     /// The proof from the first run that came out as expected, or else from the first run.
     pub evidence: Vec<String>,
-    /// The time of a run in the middle, judgement included, in seconds.
+    /// The median duration of a run, including its judgement, in seconds.
     pub seconds_median: f64,
-    /// In seconds.
+    /// The mean duration of a run, in seconds.
     pub seconds_mean: f64,
 }
 

@@ -11,7 +11,7 @@ pub(super) struct BuiltinSuite {
     pub(super) text: &'static str,
 }
 
-/// The most characters of a title, which says little alone.
+/// A summary is cut at its colon only if the text before the colon has more bytes than this.
 const SHORT: usize = 20;
 
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));

@@ -244,7 +244,7 @@ fn carried_suite(suite: BuiltinSuite) -> Item {
     Item { name: suite.name().to_owned(), summary: suite.summary(), page: suite.text.to_owned() }
 }
 
-/// Something of which there is no more to say than a sentence.
+/// A list item whose page consists of its one-sentence summary.
 fn sentence(name: &str, summary: &str) -> Item {
     let page = fit(&format!("{name}\n  {summary}\n"));
     Item { name: name.to_owned(), summary: summary.to_owned(), page }

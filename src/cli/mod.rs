@@ -209,7 +209,7 @@ impl Rows {
     }
 }
 
-/// All that can be typed.
+/// The definition of the whole command line, with its help arranged for display.
 pub fn command() -> clap::Command {
     help::arrange(Cli::command())
 }

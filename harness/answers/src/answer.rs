@@ -122,7 +122,8 @@ pub struct Service {
     pub reads: Option<Outage>,
     /// The limit that the outages were compared with.
     pub limit_ms: u64,
-    /// Only a question about slowness has these two.
+    /// The speed of writes before and during the fault. Both are `None` unless the question is about
+    /// slowness.
     pub before_fault: Option<Speed>,
     pub during_fault: Option<Speed>,
 }
@@ -155,7 +156,7 @@ pub struct RunResult {
     pub service: Option<Service>,
     /// False for the run that leaves out the steps of the worst case.
     pub is_worst_case: bool,
-    /// Whether it stands for its case.
+    /// Whether this run decides the result of its case, which is the ordinary case or the worst case.
     #[serde(default)]
     pub is_deciding: bool,
     pub page: Option<PathBuf>,
@@ -220,7 +221,7 @@ pub struct KeyOutage {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailingWrites {
-    /// From the first acknowledged write on.
+    /// How long writes went on failing, counted from the first acknowledged write.
     pub ms: u64,
     pub tried: u64,
     pub acknowledged: u64,
@@ -229,7 +230,8 @@ pub struct FailingWrites {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReturn {
     pub node: String,
-    /// From the healing on, or from the last start of a node if that came later.
+    /// How long the node took to come back, counted from the healing, or from the last start of a node if
+    /// that came later.
     pub after_ms: u64,
 }
 

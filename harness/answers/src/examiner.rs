@@ -255,6 +255,7 @@ impl Bench {
     }
 }
 
+/// Deletes the data directories of a run's nodes.
 /// Stores preallocate their logs, so the data of a whole profile would take gigabytes. No verdict and no page needs it.
 fn remove_data(run: &Path) {
     let nodes = RunDir::open(run).and_then(|dir| dir.node_dirs()).unwrap_or_default();
@@ -329,7 +330,7 @@ fn has_own_violation(answer: &Answer, control: &Control) -> bool {
         || answer.without_fault.iter().any(|one| !control.violations.contains(one))
 }
 
-/// What the store file makes of the question.
+/// Notes on how the store file limits the answer: it has no `leader`, or promises only eventual consistency.
 fn limits(fitted: &Fitted) -> Vec<Bilingual> {
     let mut notes = Vec::new();
     if fitted.hits_any_node {

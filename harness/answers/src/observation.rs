@@ -41,7 +41,7 @@ pub(crate) struct Observation {
     pub(crate) stale_before_fault_ms: Option<u64>,
     pub(crate) writes: Option<ObservedOutage>,
     pub(crate) reads: Option<ObservedOutage>,
-    /// Before the fault, and during it.
+    /// The speed of writes before the fault and during the fault.
     pub(crate) speeds: Option<[Speed; 2]>,
     pub(crate) unsynced: Option<UnsyncedWrites>,
     /// A node exited or stayed down, and neither a disk error, a limit nor damaged data explains that.
@@ -312,12 +312,14 @@ fn numbers(
     numbers
 }
 
+/// The number of leader changes since the fault began.
 /// The judge's own count begins with the first step, so it would include the elections that prepare the fault.
 fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
     let successors = record.leaders.as_ref()?.iter().skip(1);
     Some(successors.filter(|leader| leader.at >= window.from).count() as u64)
 }
 
+/// The number of lost writes, or `None` if the run cannot tell.
 /// The count follows the verdict of the check, so the two never disagree.
 fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
     if let Some(check) = check(judgement, LOST_COMMITS) {

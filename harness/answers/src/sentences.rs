@@ -256,6 +256,7 @@ fn availability(service: &Service, language: Language) -> String {
     }
 }
 
+/// Whether two outages are alike enough to be reported as one.
 /// Writes and reads are sent at other times, so one outage never has quite the same length for both.
 fn is_same_outage(one: Outage, other: Outage) -> bool {
     one.ms.abs_diff(other.ms) < OUTAGE_MS_MIN

@@ -15,7 +15,8 @@ use judge::{Covered, Recovery, clause};
 
 /// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
 const STALENESS_FACTOR: u64 = 3;
-/// Such reads must also be stale by this share of the failover time, because a busy host delays replication too.
+/// If reads are stale without a fault, a fault is to blame only for reads that are stale by this percentage
+/// of the failover time, because a busy host delays replication too.
 const STALENESS_PERCENT_OF_FAILOVER: u64 = 45;
 
 /// The checks that a single stale read may violate.
@@ -144,7 +145,8 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
     answer.without_fault.sort_by_key(rank);
 }
 
-/// A loss tells an operator most, and "not linearizable" least.
+/// The sort key of a violation. A lost write comes first, because it tells an operator most, and "not
+/// linearizable" tells least.
 fn rank(violation: &Violation) -> usize {
     if violation.check == LOST_COMMITS {
         return 0;

@@ -163,7 +163,8 @@ fn candidate(
     Some(suite)
 }
 
-/// Grown clusters and stuck leaders give some workloads episodes of their own, so the others need more of the rest.
+/// The weight with which a workload is drawn. Grown clusters and stuck leaders give some workloads episodes
+/// of their own, so the other workloads weigh more.
 fn weight_of_workload(base: &Suite, options: &EpisodeOptions) -> usize {
     let has_own_episodes = Start::ManyKeys.takes(base) || leases::has_leases(base);
     if has_own_episodes { 1 } else { options.new_cluster_workload_weight }

@@ -52,6 +52,7 @@ impl SavedCluster {
     }
 }
 
+/// The disk space that a file or a directory tree takes.
 /// The holes of sparse files do not count.
 fn bytes_on_disk(path: &Path) -> io::Result<u64> {
     const BLOCK_BYTES: u64 = 512;

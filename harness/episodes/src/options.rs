@@ -34,7 +34,7 @@ pub struct SearchOptions {
 #[derive(Clone, Debug)]
 pub struct RoundOptions {
     pub per_episode: usize,
-    /// The longest time for all of them.
+    /// The longest time for all rounds of one episode.
     pub failovers_max: f64,
     /// The faults that silence a node are the common ones in production. The others weigh 1.
     pub fault_weights: &'static [(Silence, f64)],
@@ -112,7 +112,7 @@ pub struct AuditOptions {
     pub reads: u64,
     pub grown_reads: u64,
     pub reading_seconds: f64,
-    /// However slow it is, this many are read.
+    /// The fewest keys that the audit reads from each replica, however slow the store is.
     pub reads_min: u64,
     /// The share of new clusters whose leaders may be paused to read the other replicas. Each pause costs a failover.
     pub pausing_share: f64,
@@ -125,7 +125,7 @@ pub struct AuditOptions {
     pub many_keys_rates: &'static [f64],
     /// How many episodes may continue with the files of one cluster.
     pub episodes_of_a_cluster_max: u64,
-    /// The largest size of those files, for all nodes together.
+    /// The largest size of a saved cluster's files, for all nodes together.
     pub saved_bytes_max: u64,
 }
 
@@ -168,7 +168,8 @@ pub struct PointOptions {
 pub struct FindingOptions {
     /// The share of episodes that leave out the trigger of a finding is this multiple of the share that the finding has ended.
     pub avoidance: f64,
-    /// The limit of that share. It is below 1, because the same trigger may expose another bug.
+    /// The largest share of episodes that leave out the trigger of a finding. It is below 1, because the same
+    /// trigger may expose another bug.
     pub avoided_share_max: f64,
     /// A finding that has occurred at more crash points than this is not specific to any of them.
     pub specific_points_max: usize,
@@ -244,7 +245,8 @@ pub struct EpisodeOptions {
 #[derive(Clone, Debug)]
 pub struct ValueSizeOptions {
     pub share: f64,
-    /// The share of those that go up to the limit of the store, in wall-clock time. The others keep their speed, and go up to `modest_bytes`.
+    /// Among the episodes with sized values, the share whose values go up to the store's limit. These run in
+    /// wall-clock time. The others keep their speed, and go up to `modest_bytes`.
     pub full_range_share: f64,
     pub modest_bytes: u64,
     /// The least timeout of a call, in wall-clock time, for each KiB of the largest value.

@@ -308,7 +308,7 @@ impl Subject {
             .filter_map(|(name, _)| Some(format!("{name}={}", suite.system.rules.as_ref()?.set.get(name)?)))
     }
 
-    /// Gives some of those their defaults.
+    /// Resets each varied setting of `suite` to its default if `is_reset` accepts its `name=value`.
     pub fn reset_varied(&self, suite: &mut Suite, is_reset: impl Fn(&str) -> bool) {
         let is_varied = |name: &String| self.varied.iter().any(|(varied, _)| varied == name);
         for rules in suite.system.rules.iter_mut() {

@@ -16,7 +16,7 @@ use super::strategy::Strategy;
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 
 impl OptionalFault {
-    /// Why this hunt cannot draw it.
+    /// Why a hunt of `subject` cannot draw this fault, or `None` if it can.
     fn obstacle(self, subject: &Subject) -> Option<&'static str> {
         let facts = subject.suite().system.facts();
         let has_minority = |nodes: &u16| can_spare_a_node(&facts, *nodes);
@@ -135,6 +135,7 @@ impl EpisodeTopic {
         fits(cycles).then_some(topic)
     }
 
+    /// Whether an episode with this topic may write large values.
     /// The memory for large values would hide a leak, and they would block a congested link. Under stalls, they would leave few calls.
     pub(super) fn takes_large_values(self) -> bool {
         !self.looks_for_leaks()

@@ -137,7 +137,7 @@ pub struct Cause {
     pub stalled_line: Option<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
-    /// From the start of the hunt to the first occurrence, in true seconds.
+    /// From the start of the hunt to the first occurrence, in wall-clock seconds.
     pub first_after_seconds: f64,
     /// The strategy whose run had the first occurrence. Results of older releases do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -455,7 +455,8 @@ impl FailedRun<'_> {
 }
 
 impl Cause {
-    /// Takes when and how an earlier occurrence was found, in order to replace that.
+    /// Copies the count, the time of discovery, the strategy and the workloads from the `earlier` cause that
+    /// this cause replaces.
     pub(super) fn take_history_of(&mut self, earlier: &Cause) {
         (self.count, self.first_after_seconds) = (earlier.count, earlier.first_after_seconds);
         self.found_by.clone_from(&earlier.found_by);

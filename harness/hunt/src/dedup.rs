@@ -98,7 +98,8 @@ pub(super) fn milliseconds(seconds: f64) -> u64 {
     (seconds * 1e3) as u64
 }
 
-/// Which rare faults came before it. An occurrence after a kill is a better example than one that needs a disk to fail.
+/// For each rare fault class, whether it came before the violation. An occurrence after a kill is a better
+/// example than one that needs a disk to fail.
 fn rarity(cause: &Cause) -> [bool; FaultClass::RARE.len()] {
     FaultClass::RARE.map(|class| cause.fault_classes.contains_key(class.id))
 }

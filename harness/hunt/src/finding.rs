@@ -16,7 +16,7 @@ pub struct Finding {
     /// The violated checks, each with its sentence. The worst comes first.
     pub violated: Vec<(String, String)>,
     pub seed: u64,
-    /// From the start of the search to the verdict, in true seconds.
+    /// From the start of the search to the verdict, in wall-clock seconds.
     pub after_seconds: f64,
     /// The run directory.
     pub directory: String,

@@ -114,7 +114,8 @@ fn missing_parts(parts: &[&StoredResult], count: u64) -> Vec<String> {
     (1..=count.min(PARTS_MAX)).filter(is_missing).map(|index| format!("{index}/{count}")).collect()
 }
 
-/// Why a part keeps the merge of this many results from passing. A finding says that by itself, and so does a result that is alone.
+/// Why `part` keeps a merge from passing. `results` is the number of merged results. The part's own verdict
+/// is not repeated here if the part has a finding, or is the only result.
 fn problem(part: &StoredResult, newest: &StoredResult, results: usize) -> Option<Problem> {
     let file = part.file.display();
     if part.has_other_store(newest) {

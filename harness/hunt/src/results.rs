@@ -39,7 +39,8 @@ pub struct ResultFile {
     folder: PathBuf,
     /// The result before the first episode.
     first: Summary,
-    /// Another hunt may give the file an earlier name at any time, so it is known by its content.
+    /// The text that this hunt last wrote. Another hunt may rename the file at any time, so the file is
+    /// recognised by its content.
     written: Option<String>,
     error: Option<io::Error>,
 }

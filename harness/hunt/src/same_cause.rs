@@ -129,7 +129,8 @@ fn needs_only_failover(cause: &Cause) -> bool {
     cause.trigger == Some(Trigger::Failover) && may_spare_data(cause)
 }
 
-/// Whether an ordinary fault may be enough for it. A fault that drops unsynced data may lose a write by itself, which is another bug.
+/// Whether one of the finding's fault classes is not in `FaultClass::RARE`, and so may leave the data intact.
+/// A fault that drops unsynced data may lose a write by itself, which is another bug.
 fn may_spare_data(cause: &Cause) -> bool {
     cause.needs.iter().any(|class| FaultClass::RARE.iter().all(|rare| rare.id != class))
 }

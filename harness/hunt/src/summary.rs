@@ -65,7 +65,7 @@ pub struct Summary {
     /// In how many episodes the logs had a line like this, which looks like trouble.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub logged: BTreeMap<String, u64>,
-    /// For those of these lines that came without a violation, the directory of the first such run.
+    /// For each line of `logged` that came without a violation, the directory of the first such run.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub logged_runs: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "LeakTotals::is_default")]
@@ -88,10 +88,11 @@ pub struct Summary {
     /// What did not fit into the time, each with the command that finishes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_work: Vec<String>,
-    /// The runs of the episodes among that.
+    /// The run directories of the episodes in `unfinished_work`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_runs: Vec<String>,
-    /// Whether that includes a cluster which was still down after its time for recovery. The hunt then cannot pass.
+    /// Whether `unfinished_work` includes a cluster that was still down after its time for recovery. The hunt
+    /// then cannot pass.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unconfirmed_outage: bool,
     /// The runs that may still become examples of findings. Only a hunt that is running, or was killed, has any.

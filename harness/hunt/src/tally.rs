@@ -102,6 +102,7 @@ impl Finished<'_> {
         }
     }
 
+    /// Adds what this episode has tested to `totals` and `scope`.
     /// An episode without a verdict is counted elsewhere, as undecided.
     fn count_evidence(&self, totals: &mut ExercisedTotals, scope: &mut Scope) {
         let Judged { exit, exercised, checks, .. } = self.judged;
@@ -126,7 +127,8 @@ impl Finished<'_> {
         totals.counting = u64::from(!self.is_measurement);
     }
 
-    /// A suite that runs as it is has thresholds of its own.
+    /// The number of answered calls that this episode must contribute to a pass. It is 0 for a measurement,
+    /// and for a suite that runs as written, which has thresholds of its own.
     fn calls_needed(&self) -> u64 {
         let start = |phase| run_files::start_of(phase, self.record?);
         match (start(Phase::Faults), start(Phase::Healing)) {

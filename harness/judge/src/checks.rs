@@ -165,7 +165,7 @@ fn property(
     }
 }
 
-/// Why not all of what a property needs was read, if the budget was over before.
+/// The budget that ran out before the input of a property was read in full, if any did.
 fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
     match needs {
         PropertyInput::Trace => recorded.trace_spent.as_ref(),

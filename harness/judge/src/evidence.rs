@@ -26,13 +26,13 @@ use super::{FaultCounts, JudgeLimits, LeakCheck};
 pub struct RecordedRun {
     /// The calls and answers of the clients.
     pub history: Recording,
-    /// Why the history was read only as far as it is here, if the budget was over.
+    /// The budget that ran out while the history was read. If it is set, `history` is incomplete.
     pub history_spent: Option<Cause>,
-    /// The traced roles, terms, votes and starts. What they wrote of every entry is gone by now.
+    /// The traced roles, terms, votes and starts. The events about single log entries are not kept.
     pub trace: Trace,
     /// How many events the traces have in all.
     pub trace_events: usize,
-    /// Why the traces were read only up to the last of these events, if the budget was over.
+    /// The budget that ran out while the traces were read. If it is set, later events are missing.
     pub trace_spent: Option<Cause>,
     pub assertions: Assertions,
     pub faults: FaultsRecord,
@@ -79,7 +79,7 @@ impl RecordedRun {
         self.memory.iter().flat_map(|path| lines(path)).filter_map(|line| serde_json::from_slice(&line).ok())
     }
 
-    /// Reads the traces, and keeps of them what is needed beside the properties.
+    /// Reads and returns the traces. Only their landmarks and their number of events stay in `self`.
     pub(super) fn read_traces(&mut self, dir: &RunDir, budget: &Budget<'_>) -> PackedTrace {
         let trace = traces::read(dir, self, budget);
         self.trace = trace.landmarks();

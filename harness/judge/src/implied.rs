@@ -13,19 +13,20 @@ use super::judged::{Check, Expected};
 /// How certain it is that one violation comes with another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Implication {
-    /// Every violation of the first also violates the second.
+    /// Every violation of the expected check also violates the implied check.
     Certain,
-    /// The second is how the first shows most of the time.
+    /// A violation of the expected check usually shows in the implied check too.
     Usual,
-    /// The second is one way in which the first shows. A suite that names it in `checks`, and expects no violation of it,
-    /// asks whether it holds nevertheless.
+    /// A violation of the expected check may show in the implied check. A suite that names the implied check
+    /// in `checks`, and expects no violation of it, asks whether it holds nevertheless.
     UnlessNamed,
 }
 
 /// An expected violation, and those that come with it.
 type Row = (&'static str, Implication, &'static [&'static str]);
 
-/// The whole order. What is not here is never implied, `lost-commits` above all: an answer can be wrong while nothing is lost.
+/// All implications between checks. Nothing else is implied, above all not `lost-commits`: an answer can be
+/// wrong while nothing is lost.
 const TABLE: &[Row] = &[
     // No order of the operations explains any of these.
     ("stale-read", Implication::Certain, &["linearizable"]),
@@ -43,7 +44,8 @@ const TABLE: &[Row] = &[
     ("lost-commits", Implication::UnlessNamed, &["stale-read", "monotonic-reads", "read-your-writes"]),
 ];
 
-/// Marks as expected what the violations that the suite expects, and that were found, bring with them.
+/// Marks a violation as expected if it is implied by another violation that the suite expects and that the
+/// run has shown.
 pub(super) fn mark(checks: &mut [Check], suite: &Suite) {
     let Expect::Violates(expected) = &suite.expect else { return };
 

@@ -229,7 +229,8 @@ struct Stretch<'a> {
 }
 
 impl<'a> Stretch<'a> {
-    /// The longest one, without the warm-up.
+    /// The longest series of cycles in which some node was not restarted, without its first cycle, which is
+    /// the warm-up.
     fn longest(all: &'a [Cycle]) -> Option<Self> {
         let pid = |cycle: &Cycle, node: &str| cycle.nodes.get(node).and_then(|lows| lows.pid);
         let is_same_life = |one: &Cycle, next: &Cycle, node: &str| {

@@ -1,7 +1,31 @@
-//! From a run directory to its verdicts.
+//! Turns a run directory into its verdicts.
 //!
-//! Invariant: only files of the directory are looked at, so that a recorded run gives the same verdicts whenever it is
-//! judged. What is missing or cut off is said, and whatever can still be decided is.
+//! The judge is separate from the process that records a run. So `raftcheck check` can judge a run again,
+//! on another machine or with more memory, and a killed run can still prove a violation. A judgement has
+//! these steps:
+//!
+//! 1. `evidence` reads what the run has left behind, however it ended.
+//! 2. `checks` judges the properties that the suite names. To save memory, it reads, judges and drops the
+//!    traces before it reads the history. `audit`, `claims`, `recovery` and `guests` add their own checks.
+//! 3. `exercised` derives what the run has tested: the faults that took effect, what each check has
+//!    examined, and an [`Omission`] for each thing that was left out. A run that tested too little is
+//!    vacuous, because its checks would hold on a broken store too.
+//! 4. `implied` marks the violations that follow from an expected violation, because several checks often
+//!    see the same wrong answer. `measures` compares the run with the suite's thresholds.
+//! 5. `expectation` turns all this into an exit code and a headline. An unexpected violation outranks
+//!    everything else, even a failure of the harness.
+//!
+//! The result is a [`Judged`], which `verdict.json` holds and every reporter shows.
+//!
+//! Invariants:
+//!
+//! * Only the files of the directory are read, so a recorded run gives the same verdicts whenever it is
+//!   judged. The [`RecorderExit`] is stored in `verdict.json` for that purpose.
+//! * The result reports what is missing or cut off, and decides whatever can still be decided. A history
+//!   or a trace that was read only in part can prove a violation, but not a pass.
+//! * If the harness may have broken a node through its clocks or its breakpoints, all checks are dropped,
+//!   because a violation could be a false alarm.
+//! * A claim such as "fixed" needs a [`Covered`] from [`Exercised::covers`]. An exit code is not enough.
 
 mod audit;
 mod checks;
@@ -67,7 +91,7 @@ pub struct Judgement {
     pub judged: Judged,
     pub recorded: RecordedRun,
     pub plan: Plan,
-    /// Bytes that may be held beside what was recorded, to show it.
+    /// The bytes of the memory budget that the history leaves for building reports.
     pub room: usize,
 }
 
@@ -81,13 +105,13 @@ pub struct RecorderExit {
     /// Why this host cannot run it.
     pub unavailable: Option<String>,
     pub lack: Option<Lack>,
-    /// The user wanted it to end at once, whatever state it was in.
+    /// Whether the user had the recording process killed at once, whatever state it was in.
     pub killed_by_user: bool,
 }
 
 /// Held while a long run is judged, because each of several runs that finish together may need all the memory.
 static LONG: Mutex<()> = Mutex::new(());
-/// The bytes of a history from which on its run is a long one.
+/// A run counts as long if its history has more bytes than this.
 const LONG_HISTORY: u64 = 64 << 20;
 
 /// Judges a run and writes `verdict.json`.
@@ -285,7 +309,8 @@ fn add_remarks_on_budgets(
     unread.into_iter().next()
 }
 
-/// A kept suite that has missed its aim need not have injected any fault.
+/// Judges the suite's thresholds. If a kept suite has missed the crash point or moment that it aims at, the
+/// threshold on installed faults is dropped.
 fn thresholds(suite: &Suite, missed_aim: Option<&str>, recorded: &mut RecordedRun) -> Vec<JudgedThreshold> {
     let mut thresholds = measures::thresholds(suite, recorded);
     if let Some(why) = missed_aim {
@@ -295,7 +320,8 @@ fn thresholds(suite: &Suite, missed_aim: Option<&str>, recorded: &mut RecordedRu
     thresholds
 }
 
-/// A user who kills a run gets what was written until then. A run that had left its record was over.
+/// How the user interrupted the run, if at all. A kill that came after the run had written its record does
+/// not count, because the run was over.
 fn interruption(recorded: &RecordedRun, killed_by_user: bool) -> Option<Interrupted> {
     match recorded.record.as_ref().map(|record| record.end) {
         None if killed_by_user => Some(Interrupted::AtOnce),

@@ -12,15 +12,15 @@ use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
 use util::allocator;
 use util::exit::Exit;
 
-/// The most memory where nothing else is said.
+/// The default memory limit, in bytes.
 const USUAL: u64 = 2 << 30;
 
 /// The most that one judgement may cost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JudgeLimits {
-    /// Bytes that are held at once, about.
+    /// The approximate limit on the bytes that are held in memory at once.
     pub memory: usize,
-    /// The limit of the system that made this less than was asked for, or than usual.
+    /// The system limit that has lowered `memory` below the requested or the default value.
     pub ceiling: Option<MemoryCeiling>,
     /// The longest time in all. Without it each check of a run has the time that its suite gives it.
     pub timeout: Option<Duration>,
@@ -66,7 +66,8 @@ impl JudgeLimits {
         }
     }
 
-    /// Has this process say which limit it met, in place of an abort, if it needs more than was planned for.
+    /// Makes this process name its tightest memory limit and exit as inconclusive when an allocation fails,
+    /// instead of aborting.
     pub fn explain_their_end() {
         let smallest = ceilings().into_iter().min_by_key(|ceiling| ceiling.bytes);
         let limit = smallest.map_or_else(String::new, |MemoryCeiling { bytes, name }| {
@@ -163,7 +164,8 @@ fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>)
     ceilings
 }
 
-/// Which group of a hierarchy of this kind lies where.
+/// The root and the mount point of the cgroup hierarchy that can limit memory. `mounts` is the text of
+/// `/proc/self/mountinfo`, and `kind` is the file system type.
 fn hierarchy(mounts: &str, kind: &str) -> Option<(PathBuf, PathBuf)> {
     mounts.lines().find_map(|line| {
         let (place, what) = line.split_once(" - ")?;

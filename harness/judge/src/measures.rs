@@ -39,8 +39,8 @@ pub(super) fn direction(name: &str) -> WorseDirection {
     entry.map_or(WorseDirection::MoreIsWorse, |entry| entry.direction)
 }
 
-/// One number of a run, for a measure of nodes that of one of them if it is named; `None` if the run did not come far enough
-/// to have it.
+/// The value of a measure with its unit. `node` restricts a per-node measure to one node. Returns `None` if
+/// the run did not get far enough, or if the needed files were not read in full.
 pub(super) fn measure(
     name: &str,
     aggregate: &str,
@@ -114,7 +114,8 @@ fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &Rec
     }
 }
 
-/// The times of calls that were made until healing, in nanoseconds. Whom a fault has held up is answered after it.
+/// The latencies of the acknowledged calls that began by the time of the healing, in nanoseconds. Answers
+/// after the healing count, because a fault may have delayed them.
 fn latencies(history: &Recording, window: Window, healing: u64) -> Vec<u64> {
     let made = answered(history, window).filter(|(invoked, _)| *invoked <= healing);
     made.map(|(invoked, end)| end - invoked).collect()

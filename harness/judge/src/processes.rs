@@ -50,6 +50,7 @@ pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
     .concat()
 }
 
+/// A hint to use `restart: always`, if the first unexpected exit looks deliberate.
 /// Some stores exit on purpose, for example without a majority at their start, and rely on systemd or Kubernetes to try again.
 fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
     let may_be_on_purpose = |exit: &&ExitRecord| {
@@ -93,7 +94,7 @@ fn remarks_on_damaged(record: &RunRecord) -> Vec<String> {
     first_exits.into_values().map(remark).collect()
 }
 
-/// Crashes come first.
+/// Remarks on the processes that died without violating a check. Crashes come first.
 fn remarks_on_deaths(suite: &Suite, record: &RunRecord) -> Vec<String> {
     let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
     // A node that gives up kills its other processes. That is no news.

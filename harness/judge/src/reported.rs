@@ -28,7 +28,8 @@ pub fn reports(dir: &RunDir) -> impl Iterator<Item = Report> + use<> {
     lines(&dir.file(REPORTS)).filter_map(|line| serde_json::from_slice(&line).ok())
 }
 
-/// Whether a check is judged here. Traces come first.
+/// Whether a check is judged from logs and status. If the store traces all events that the check needs, the
+/// traces decide instead.
 pub(super) fn decides(check: &str, facts: &StoreFacts) -> bool {
     facts.reported_checks.contains(&check)
         && properties::find(check).is_none_or(|kind| !facts.events.traced.has_all(kind.events()))
@@ -100,7 +101,7 @@ fn commit_advances(catch_up: Option<&CatchUp>) -> Verdict {
 /// Lines of one kind that look like trouble, and violate no check.
 pub(super) struct Trouble {
     first: Evidence,
-    /// The first of them, safe for a terminal.
+    /// The first line of this kind, made safe for a terminal.
     pub(super) text: String,
     pub(super) is_excused: bool,
     count: u64,

@@ -64,7 +64,7 @@ impl Trial {
             .collect()
     }
 
-    /// Returns the mistakes.
+    /// Tries the actions of the store file, and returns a message for each action that does not work.
     pub(super) async fn actions(&self) -> Vec<String> {
         let mut mistakes = Vec::new();
         if self.facts.starts_by_rules_only

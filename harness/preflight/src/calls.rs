@@ -39,7 +39,8 @@ pub(super) struct Aim {
     pub(super) rule: String,
     /// What to do about a wrong answer, in a store file with requests.
     pub(super) hint: &'static str,
-    /// The row of the store file that the answer belongs in, if the store sends it as an error.
+    /// The response matcher of the store file that should match the answer, if the store sends it as an
+    /// error.
     pub(super) row: Option<&'static str>,
     may_be_refused: bool,
 }

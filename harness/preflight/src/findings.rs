@@ -95,7 +95,7 @@ fn hint_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String 
     }
 }
 
-/// The status or the error word of an answer, if a row may name it alone.
+/// The status or the error word of an answer, if a response matcher may consist of that alone.
 fn row_for(words: &str) -> Option<&str> {
     let code = obstacle::code_of(words);
     let is_code =

@@ -46,7 +46,8 @@ impl Trial {
         Ok(())
     }
 
-    /// `Err` is the mistake.
+    /// Tries the calls `local-read` and `digest`, which the audit uses, at every node. `Err` describes the
+    /// mistake in the store file.
     pub(super) async fn replicas(&self) -> Result<(), String> {
         let has = |function: &str| self.clients.functions.contains(&function);
         // The audit makes neither call in a store with shards.

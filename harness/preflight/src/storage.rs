@@ -78,6 +78,7 @@ fn check(role: &RoleFacts, kind: FileKind, directories: &[PathBuf]) -> Result<()
     }
 }
 
+/// An error message if one file matches both `storage.vote` and `storage.log`.
 /// `lose-vote` removes whole files, so it would remove such a log too.
 fn vote_in_log(role: &RoleFacts, data: &Path) -> Option<String> {
     let files_of = |kind| matching(data, role.storage.patterns(kind).ok()?).ok();

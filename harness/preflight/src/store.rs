@@ -132,7 +132,8 @@ impl Trial {
         }
     }
 
-    /// Whether the errors of a new cluster will not pass. A store with `startup` is known to be slow.
+    /// Whether the errors of a new cluster look permanent, so that waiting is useless. A store with `startup`
+    /// is known to be slow, so only clearly permanent errors count for it.
     fn is_hopeless(&self, errors: &CallErrors, begun: Instant) -> bool {
         if self.system.startup().is_some() {
             return errors.are_steadily(Outlook::Lasting);

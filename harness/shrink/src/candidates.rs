@@ -46,7 +46,7 @@ pub(super) struct Candidate {
     pub(super) rate: Rate,
     /// The rate when no run was last in progress. Failing runs end sooner, so a count in the middle of a batch is too high.
     settled: Rate,
-    /// The runs for which it was chosen as the best draft.
+    /// The rate at the time when this draft was chosen as the best.
     pub(super) rate_when_taken: Rate,
     /// The sum of [`Outcome::exposure_ns`] over its runs.
     pub(super) exposure_ns: u64,
@@ -55,7 +55,7 @@ pub(super) struct Candidate {
     /// The number of the draft's runs that have not ended.
     pub(super) open: u32,
     pub(super) example: Option<PathBuf>,
-    /// Whether the reader or the host has refused it.
+    /// Whether the suite reader or the host has refused the draft.
     pub(super) is_refused: bool,
 }
 

@@ -1,10 +1,28 @@
-//! Replays a failing run, and makes it small: from what happened in it to a suite with few faults that fails often.
+//! Replays a failing run, and reduces it to a suite with few faults that fails often.
 //!
-//! `recorded_faults` drops faults without a run. `search` then tries smaller [`Draft`]s through `candidates`, which gives each of them only the
-//! runs that the next decision needs. It is the only reducer: [`shrink`] wants the smallest suite from it, and a hunt wants a
-//! reliable one with the fewest classes of faults, through [`make_reliable`].
+//! The method is delta debugging, adapted to a test that is slow and not deterministic. Each run starts a
+//! real cluster, and a suite that can trigger the bug may still pass. So the search compares failure rates
+//! rather than single results, and always has a best [`Draft`] to return when its time ends.
 //!
-//! Invariant: the rate of the result comes from fresh runs. The runs that chose it would bias it.
+//! 1. `recorded_faults` drops faults without a run: those that were skipped, had no effect, or came after
+//!    the violation.
+//! 2. `search` tries smaller drafts, the boldest cuts first, and takes a draft that keeps enough of the
+//!    failure rate. `candidates` gives each draft only the runs that the next decision needs.
+//! 3. If the best draft fails too seldom, the search tries to strengthen it, for example with a crash point
+//!    in place of a timed kill. It may also take its last step back.
+//! 4. `simplify` proposes changes that make the suite easier to read, such as fewer nodes or clients.
+//! 5. The result is measured, and so is the result without each of its faults. `shrunk` calls a fault
+//!    needed only if chance is an unlikely reason for the difference.
+//!
+//! This search is the only reducer. [`shrink`] takes the steps above to get the smallest suite. A hunt
+//! calls [`make_reliable`] to get a reliable suite with the fewest classes of faults. Runs and the clock
+//! reach the search through the trait `Trials`, so tests can shrink simulated bugs in virtual time.
+//!
+//! Invariants:
+//!
+//! * The rate of the result comes from fresh runs. The runs that chose it would bias it.
+//! * No result of [`shrink`] has more faults, more turns or a longer duration than the run had.
+//!
 //! Reference: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
 
 mod candidates;

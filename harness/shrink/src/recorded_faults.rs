@@ -26,11 +26,11 @@ const TURNS_OF_A_MIX: u32 = 4;
 pub struct RecordedFaults {
     /// The suite with all its faults.
     pub whole: Draft,
-    /// The suite with those that were injected before the violation.
+    /// The suite with only the faults that were injected before the violation.
     pub start: Draft,
-    /// The one that was injected last, alone.
+    /// The suite with only the fault that was injected last.
     pub(super) last: Option<Draft>,
-    /// No result plays its faults more often, or more of them in all.
+    /// The limits of a result: the most turns, and the most faults in all turns together.
     pub(super) turns_max: u32,
     pub(super) played_max: usize,
     pub(super) hits: Vec<Hit>,

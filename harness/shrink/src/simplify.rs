@@ -86,7 +86,8 @@ fn smaller_audit(suite: &Suite) -> Vec<Change> {
     )
 }
 
-/// The suite with one turn, or with no other wait before its first fault than the one that aims it.
+/// Two changes that shorten a suite: playing only one turn, and dropping the waits before the first fault,
+/// except the wait that selects its target.
 fn sooner(suite: &Suite) -> Vec<Change> {
     let at_once = with_plan(suite, |plan| {
         let first = plan.steps.iter().position(|step| step.fault().is_some()).unwrap_or(0);

@@ -25,7 +25,7 @@ pub(crate) struct Shared {
     headers: Vec<(String, String)>,
     /// The port that speaks TLS.
     tls_port: Option<u16>,
-    /// The rows of `failed`.
+    /// The response matchers of `failed`.
     pub(crate) refusals: Vec<Row>,
     /// The roles that clients call.
     pub(crate) role: Option<YamlNode>,
@@ -172,7 +172,7 @@ fn limits(client: &mut Fields<'_>, out: &mut Diagnostics) -> CallLimits {
     limits
 }
 
-/// Warns of the rows under `client` that no answer can fit.
+/// Warns of the response matchers under `client` that no answer can match.
 fn warn_of_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], out: &mut Diagnostics) {
     let requests: Vec<_> = calls.iter().flat_map(|call| &call.steps).map(|step| &step.request.how).collect();
     rows::warn_of_unfit(shared, &requests, out);

@@ -66,7 +66,7 @@ pub(crate) fn membership(
     Some(MembershipQuestion { request: request?, value, learner, id })
 }
 
-/// The actions of a node whose other keys are read. `refusals` are the rows under `client`.
+/// The actions of a node whose other keys are read. `refusals` are the response matchers under `client`.
 pub(crate) fn actions(
     fields: &mut Fields<'_>,
     part: &Description,

@@ -1,6 +1,7 @@
-//! The rows `ok`, `missing`, `mismatch` and `failed` of a store file.
+//! The response matchers `ok`, `missing`, `mismatch` and `failed` of a store file.
 //!
-//! Invariant: a row that can fit no answer, or can never decide, gets a warning. It leaves its answers to another row.
+//! Invariant: a matcher that can match no answer, or can never decide, gets a warning. It leaves its answers
+//! to another matcher.
 
 use stores::described::outcome::{Meanings, Pattern};
 use stores::described::{Transport, placeholders};
@@ -10,12 +11,12 @@ use yaml::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{YamlNode, YamlValue};
 
-/// The names of the rows, in the order in which an answer is compared with them.
+/// The names of the response matchers, in the order in which an answer is compared with them.
 const ORDER: [&str; 4] = ["failed", "mismatch", "missing", "ok"];
 /// Statuses that servers also send after they have begun to change something.
 const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
 
-/// One item of a row.
+/// One response matcher: an item of `failed`, `mismatch`, `missing` or `ok`.
 #[derive(Clone)]
 pub(crate) struct Row {
     pub(crate) name: &'static str,
@@ -23,7 +24,7 @@ pub(crate) struct Row {
     pub(crate) place: SourceSpan,
 }
 
-/// `failed: 421`, `failed: [421, { has: "no leader" }]`, and the same for the other rows.
+/// Reads response matchers, such as `failed: 421` or `failed: [421, { has: "no leader" }]`.
 pub(crate) fn read(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> Vec<Row> {
     let mut rows = Vec::new();
     for name in ["ok", "missing", "mismatch", "failed"] {
@@ -38,7 +39,8 @@ pub(crate) fn read(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagno
     rows
 }
 
-/// `follow: [MOVED, ASK]`. Such a redirect also proves that nothing was done, so it is a row of `failed`.
+/// Reads `follow: [MOVED, ASK]`. Such a redirect also proves that nothing was done, so it becomes a response
+/// matcher of `failed`.
 pub(crate) fn followed(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<(String, Row)> {
     const REDIRECTS: [&str; 9] = ["301", "302", "303", "307", "308", "421", "MOVED", "ASK", "REDIRECT"];
     let one = |item: &YamlNode| {
@@ -57,7 +59,8 @@ pub(crate) fn followed(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<(S
     fields.take("follow").map_or(&[][..], |entry| items(&entry.value)).iter().filter_map(one).collect()
 }
 
-/// The rows that hold for one request. Its own replace those of `client`, except that the lists of `failed` add up.
+/// The response matchers of one request. Its own replace those of `client`, except that the lists of `failed`
+/// add up.
 pub(crate) fn combined(own: &[Row], shared: &[Row]) -> Vec<Row> {
     let holds = |row: &&Row| row.name == "failed" || own.iter().all(|own| own.name != row.name);
     own.iter().chain(shared.iter().filter(holds)).cloned().collect()
@@ -68,7 +71,7 @@ pub(crate) fn meanings(rows: &[Row]) -> Meanings {
     Meanings { ok: row("ok"), missing: row("missing"), mismatch: row("mismatch"), failed: row("failed") }
 }
 
-/// Warns of the rows that fit no answer of any of these requests.
+/// Warns of the response matchers that match no answer of any of these requests.
 pub(crate) fn warn_of_unfit(rows: &[Row], requests: &[&Transport], out: &mut Diagnostics) {
     for row in rows {
         let reasons: Option<Vec<_>> = requests.iter().map(|how| why_never(row, how)).collect();
@@ -79,7 +82,8 @@ pub(crate) fn warn_of_unfit(rows: &[Row], requests: &[&Transport], out: &mut Dia
     }
 }
 
-/// Warns of the rows of a request whose answers all go to an earlier row, which means something else for this function.
+/// Warns of each response matcher that is shadowed by an earlier matcher with another meaning for this
+/// function.
 pub(crate) fn warn_of_hidden(own: &[Row], all: &[Row], op: &str, out: &mut Diagnostics) {
     let rank = |row: &Row| ORDER.iter().position(|name| *name == row.name);
     let effect = |row: &Row| match (row.name, op) {
@@ -124,7 +128,7 @@ fn covers(wide: &Pattern, narrow: &Pattern) -> bool {
             .is_none_or(|wide| narrow.lacks.as_ref().is_some_and(|narrow| wide.contains(narrow)))
 }
 
-/// What to write instead, if no answer to this request has the status or word of the row.
+/// What to write instead, if no answer to this request has the status or word of the response matcher.
 fn why_never(row: &Row, how: &Transport) -> Option<String> {
     let code = row.pattern.code.as_str();
     if code.is_empty() || placeholders(code).next().is_some() {

@@ -20,7 +20,8 @@ pub struct Allocator;
 /// The message and the exit code of a process that gets no memory.
 static OUT_OF_MEMORY_MESSAGE: OnceLock<(String, u8)> = OnceLock::new();
 
-/// From now on the process says this, and ends with this code, in place of an abort when it gets no memory.
+/// Sets the message and the exit code with which the process exits, instead of aborting, when an allocation
+/// fails. Only the first call has an effect.
 pub fn explain(message: String, code: u8) {
     // The first one is as good as any other.
     let _ = OUT_OF_MEMORY_MESSAGE.set((message, code));

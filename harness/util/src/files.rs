@@ -72,7 +72,7 @@ pub fn named(path: &Path, error: io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("{}: {error}", path.display()))
 }
 
-/// Without the name of a temporary file, which nobody has asked for.
+/// Strips the name of the temporary file from an error, because that name means nothing to the user.
 fn plain(error: io::Error) -> io::Error {
     if error.raw_os_error().is_some() { error } else { error.kind().into() }
 }
@@ -85,7 +85,8 @@ fn or_here(path: &Path) -> &Path {
     if path.as_os_str().is_empty() { Path::new(".") } else { path }
 }
 
-/// Standard output is a file too where it is redirected to one, and has more in it.
+/// Whether a path lies below `/dev` or `/proc`. `/dev/stdout` looks like a regular file if it is redirected
+/// to one, and replacing that file would lose the other output.
 fn is_of_the_system(path: &Path) -> bool {
     path.starts_with("/dev") || path.starts_with("/proc")
 }
@@ -98,8 +99,8 @@ fn over(path: &Path, bytes: &[u8]) -> io::Result<()> {
     File::create(path)?.write_all(bytes)
 }
 
-/// Writes a file beside it and puts that in its place. Half a file helps nobody, and on a full disk its place does: it goes with the
-/// error.
+/// Replaces `path` atomically, by writing a temporary file beside it and renaming that. On an error the
+/// temporary file is removed, which frees its space on a full disk.
 fn swap(path: &Path, bytes: &[u8], before: Option<&fs::Metadata>) -> io::Result<()> {
     // The user's umask reduces these permissions.
     let new = tempfile::Builder::new()

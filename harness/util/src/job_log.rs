@@ -3,7 +3,8 @@
 //! Invariant: escaped JSON has the same value, so all output can be escaped, whatever its format.
 //! Reference: "Workflow commands for GitHub Actions", and "Logging commands" of Azure Pipelines.
 
-/// These begin a command anywhere in a line. The replacement writes the second `#` as JSON would escape it.
+/// The markers that begin a CI command anywhere in a line, each with its replacement. The replacement writes
+/// the second `#` as JSON would escape it.
 const MARKERS: [(&str, &str); 2] = [("##[", r"#\u0023["), ("##vso[", r"#\u0023vso[")];
 
 /// The text without workflow commands. A line such as `::error::text` gets a backslash before its first colon.

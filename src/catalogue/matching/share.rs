@@ -66,7 +66,8 @@ fn of_counts(words: &[String], counts: &[(usize, u32)]) -> Option<(Share, [usize
     Some((if 2 * left > all { Share::Few } else { Share::Most }, [all_at, at]))
 }
 
-/// "More than half" and "less than half" have nearly the same words.
+/// Reads the share from "more than half" or "less than half". The two have nearly the same words, so they
+/// need this rule.
 fn of_half(words: &[String]) -> Option<Share> {
     let at = words.iter().position(|word| word == "half" || word == "半")?;
     let before = words[at.saturating_sub(4)..at].concat();
@@ -81,7 +82,8 @@ fn of_half(words: &[String]) -> Option<Share> {
     Some(if is_less == is_left { Share::Most } else { Share::Few })
 }
 
-/// "A minority of the nodes is down" has the words of "only a minority is left".
+/// Reads the share from a phrase about a minority. "A minority of the nodes is down" and "only a minority is
+/// left" have nearly the same words, and opposite meanings.
 fn of_minority(words: &[String]) -> Option<Share> {
     let is_phrase = |three: &[String]| {
         three[..2] == ["minority", "of"] || ["少数节", "少数机", "少数几"].contains(&&*three.concat())

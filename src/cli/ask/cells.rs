@@ -23,7 +23,7 @@ pub(in crate::cli) struct EntryOutcome {
     /// The worst exit code of all.
     pub(in crate::cli) exit: Exit,
     pub(in crate::cli) cells: Vec<CellResult>,
-    /// Why this is no result of the whole entry, if it is none.
+    /// Why this outcome does not cover the whole entry. `None` if it does.
     pub(in crate::cli) gap: Option<String>,
 }
 

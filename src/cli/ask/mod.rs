@@ -129,7 +129,8 @@ impl Args {
         sets.chain(self.nodes.map(|nodes| format!(" --nodes {nodes}"))).collect()
     }
 
-    /// Settings or a size without `--store` are those of the bundled node, as a black box.
+    /// Whether the options ask to measure a store as a black box. Without `--store`, the settings, the size
+    /// and the outage limit apply to the bundled node.
     fn names_store(&self) -> bool {
         self.store.is_some() || !self.set.is_empty() || self.nodes.is_some() || self.outage_limit.is_some()
     }
@@ -330,7 +331,7 @@ fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
     EntryResult { digest: digest(runs.text), raftcheck, host: host(), cells: outcome.cells.clone() }
 }
 
-/// Puts the results of an entry into the file that was asked for, at once. What is not whole leaves there what was there.
+/// Saves the results of an entry in the file of `--results`. An incomplete outcome leaves the file unchanged.
 fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Result<(), Failure> {
     let Some(path) = &args.results else { return Ok(()) };
     if let Some(gap) = &outcome.gap {

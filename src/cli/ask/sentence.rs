@@ -68,7 +68,7 @@ impl Mark {
     }
 }
 
-/// The violated checks that tell the story: one for the cause, and one for the damage.
+/// The violated checks that explain the result: one for the cause, and one for the damage.
 pub(super) fn telling<'a>(violated: &[&str]) -> impl Iterator<Item = &'a (&'a str, &'a str, &'a str)> {
     [CAUSES, DAMAGE]
         .map(|table| table.iter().find(|(name, ..)| violated.contains(name)))

@@ -25,7 +25,7 @@ struct Case {
     most_mb: f64,
 }
 
-/// The smallest first, because the memory of all that were judged is known at its peak only.
+/// The cases, the smallest first, because only the peak memory over all cases so far can be measured.
 const CASES: [Case; 3] = [
     Case {
         name: "register, 1,000,000 ops, 50 clients, 1 % unknown",

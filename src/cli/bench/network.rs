@@ -31,7 +31,7 @@ const STREAM_TIME: Duration = Duration::from_millis(700);
 const CHUNK: usize = 128 << 10;
 /// Cuts whose effect is looked for.
 const CUTS: usize = 40;
-/// Between two datagrams that a cut may stop.
+/// The interval between the datagrams that show when a cut takes effect.
 const SPACING: Duration = Duration::from_micros(20);
 /// How long after a cut the victim is listened to.
 const LISTENING: Duration = Duration::from_millis(10);
@@ -130,7 +130,8 @@ fn stream_gigabits(kind: NetworkKind) -> io::Result<f64> {
     Ok(all as f64 * 8.0 / begun.elapsed().as_secs_f64() / 1e9)
 }
 
-/// How long after a cut was asked for the victim took the last datagram in, each time. It is 0 where that was before.
+/// For each cut, the microseconds from its request until the victim received its last datagram. The time is 0
+/// if that datagram arrived before the request.
 fn seen_cuts_us(kind: NetworkKind) -> io::Result<Vec<f64>> {
     let (hosts, network) = Network::build(kind, 2, 1)?;
     let sender = on(&hosts, FROM, || UdpSocket::bind((node_address(FROM), PORT)))?;

@@ -52,7 +52,7 @@ pub(super) fn main(files: &[PathBuf], repeat: u32, json: bool) -> Result<Exit, F
     Ok(Exit::AsExpected)
 }
 
-/// Fails with what follows the name of the file in a message.
+/// Times the checker on one history file. An error is the text that follows the file name in a message.
 fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
     let text = std::fs::read(file).map_err(|error| format!(": {error}"))?;
     if checker::transactions::looks_like(&text) {
@@ -105,7 +105,7 @@ fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
     })
 }
 
-/// A sum of medians, of the shortest, and of the longest; of the textbook search only if it judged all of them.
+/// The row of totals. It has a time for the textbook search only if that search has judged every file.
 fn sum(all: &[Measured]) -> Measured {
     let total = |figure: fn(&Measured) -> f64| all.iter().map(figure).sum();
     let textbook: Vec<f64> = all.iter().filter_map(|one| one.greedy_ms).collect();

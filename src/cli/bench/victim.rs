@@ -19,12 +19,12 @@ use crate::interrupt::runner;
 
 /// Changes whose effect is looked for.
 const CHANGES: usize = 40;
-/// By how much the clock is moved each time, and from where on a difference is a change.
+/// The step by which the clock is moved each time, and the least difference that counts as a change.
 const STEP_NS: i64 = 1_000_000_000;
 const CHANGE_NS: i128 = STEP_NS as i128 / 2;
 /// How long the victim may take to say something.
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// Between two changes.
+/// The interval between two changes of the clock.
 const APART: Duration = Duration::from_millis(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(1);
 

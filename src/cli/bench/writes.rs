@@ -9,7 +9,7 @@ use util::exit::Failure;
 use super::runs::{self, Measured};
 use super::{Sample, WRITE, WRITE_RATIO};
 
-/// One client that writes as fast as it is answered, to the leader or to who knows it.
+/// A suite with one client, which sends each write as soon as the previous write is answered.
 const WRITES: &str = "\
 version: 1
 name: bench-writes

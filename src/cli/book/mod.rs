@@ -59,7 +59,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
-/// Whether the book is what would be written now, of results that are not older than their suites.
+/// Checks that the book on disk equals `pages`, and that no result is older than its suite.
 fn check(
     args: &Args,
     path: &Path,
@@ -136,7 +136,7 @@ fn write(path: &Path, text: &str) -> io::Result<()> {
     fs::write(path, text).map_err(|error| named(path, error))
 }
 
-/// Pages of an earlier book that are no more.
+/// The Markdown files on disk that are no longer pages of the book.
 fn leftovers(out: &Path, pages: &BTreeMap<String, String>) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for language in page::LANGUAGES {

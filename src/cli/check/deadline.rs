@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 /// The time that work gets to notice the end of its budget, and to report.
 const GRACE: Duration = Duration::from_secs(2);
-/// As much as the main thread has.
+/// The stack size of the worker thread, which is the usual size for a main thread.
 const STACK: usize = 8 << 20;
 
 /// The time after which nobody waits for work.

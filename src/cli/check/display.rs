@@ -20,7 +20,7 @@ pub(super) struct JudgedOperations<'a> {
     pub(super) specification: Specification,
     pub(super) recording: &'a Recording,
     pub(super) names: ProcessNames<'a>,
-    /// Bytes that may be held beside it.
+    /// The bytes of the memory budget that the history leaves for its explanation and its page.
     pub(super) room: usize,
     pub(super) clock: Clock,
     pub(super) failed_cas: FailedCas,

@@ -67,7 +67,7 @@ pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputForm
     exits.into_iter().fold(Exit::AsExpected, Exit::worst)
 }
 
-/// Whether the options that were typed are for one history or for several, to some of which they may mean nothing.
+/// Whether the command judges one history or several. With several, an option need not apply to each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InputCount {
     One,
@@ -320,7 +320,8 @@ fn failed_cas(failure: CasFailure) -> FailedCas {
     }
 }
 
-/// Counts while the check begins on one core. Without room for another thread, this thread counts afterwards.
+/// Runs `check` on this thread and `count` on another. If no thread can be started, `count` runs after
+/// `check`.
 fn side_by_side<T: Send>(
     check: impl FnOnce() -> Verdict,
     count: impl Fn() -> T + Copy + Send,
@@ -431,8 +432,8 @@ fn initial(
         .map_err(|problem| Failure::usage(format!("--initial: {problem}")))
 }
 
-/// An initial value is a write that ended before everything else. It is no operation of the history, and a call that reads
-/// of the history does not meet it as one.
+/// The synthetic writes that stand for initial values. They end before everything else, and do not count as
+/// operations of the recorded history.
 struct InitialWrites {
     /// The process that made these writes. No other process has this name.
     process: ProcessId,

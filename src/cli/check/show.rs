@@ -14,7 +14,7 @@ use super::history::{Cost, JudgedHistory};
 use super::options::Options;
 use crate::cli::OutputFormat;
 
-/// The name of the property in suites, here too.
+/// The name of the checked property, which is the same as in suites.
 pub(super) const PROPERTY: &str = "linearizable";
 
 /// Why a history without a violation says nothing.

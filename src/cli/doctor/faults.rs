@@ -133,7 +133,8 @@ impl Trial {
     }
 }
 
-/// Has a node stand for election that is to crash when it does, and gives one more to hold that can get no memory.
+/// Provokes the effect of a fault. A node with a memory limit gets a large write. A node with an armed crash
+/// point is offered the leadership, so that it stands for election and reaches the point.
 async fn provoke(target: &Target, snapshot: &ClusterSnapshot, cluster: &Cluster) {
     if let Target::Limited(limited) = target
         && limited.limits.memory.is_some()

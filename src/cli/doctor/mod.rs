@@ -37,7 +37,7 @@ pub(super) struct Args {
     inside: bool,
 }
 
-/// The finding that is about the directory in which it is looked for, not about the host.
+/// The name of the diagnosis that is about the working directory rather than the host.
 const HERE: &str = "disk for run directories";
 /// The finding about a store begins like this. Scripts know this word from the JSON.
 const STORE: &str = "system ";
@@ -168,7 +168,7 @@ async fn cluster_trial(report: &dyn Fn(&Diagnosis)) -> Result<(), String> {
     tried
 }
 
-/// Clocks of a node's own, on a program that only ends.
+/// Tests whether a node can get its own clocks, with a program that exits at once.
 fn clocks() -> Result<String, String> {
     NodeClock::trial().map(|trial| trial.to_string())
 }

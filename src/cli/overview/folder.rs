@@ -29,7 +29,7 @@ use crate::cli::run::part_file::RunPart;
 pub(in crate::cli) struct Results {
     pub(in crate::cli) runs: Vec<StoredRun>,
     pub(in crate::cli) hunts: Vec<StoredResult>,
-    /// The observations of findings that those runs and hunts carry.
+    /// The observations of findings that the folder's runs and hunts carry.
     pub(in crate::cli) record: Record,
     /// The runs of `ask`. Any outcome answers a question, so they neither pass nor fail.
     pub(in crate::cli) answers: Vec<StoredRun>,
@@ -42,7 +42,7 @@ pub(in crate::cli) struct Results {
 }
 
 pub(in crate::cli) struct StoredRun {
-    /// Where it lies today.
+    /// The present path of the run directory, which may have moved since the run.
     pub(in crate::cli) directory: PathBuf,
     pub(in crate::cli) judged: Judged,
     /// Whether a later run has taken its place, or its finding is closed.
@@ -188,7 +188,8 @@ fn read_json<T: DeserializeOwned>(file: &Path) -> Option<T> {
 }
 
 impl StoredRun {
-    /// A command that needs the run directory gets the place where that lies now.
+    /// Reads a stored run. If the command that reproduces it names the run directory, that path becomes
+    /// `dir`.
     fn read(dir: &Path) -> io::Result<Self> {
         let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
         // Older hunts named the suite file of the run directory without its folder.

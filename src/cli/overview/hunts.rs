@@ -42,7 +42,8 @@ pub(super) fn parts(
     parts
 }
 
-/// The folder may have moved. The name of a run has its time and its seed.
+/// Whether `run` is the example of `finding`. The folder may have moved, so only the directory names are
+/// compared, which contain the time and the seed.
 pub(in crate::cli) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
     run.directory.file_name() == Path::new(&finding.directory).file_name()
 }

@@ -96,7 +96,8 @@ fn plan(args: &Args, request: &Request) -> Result<Profile, Failure> {
     Ok(plan)
 }
 
-/// Two commands would overwrite each other's answers. A file system without locks is no reason to refuse.
+/// Locks the profile, because two commands would overwrite each other's answers. On a file system without
+/// locks, the command goes on unlocked.
 fn lock(args: &Args) -> Result<File, Failure> {
     let folder = args.out.join(file::RUNS);
     let path = file::path(&folder, args.part).with_extension("lock");

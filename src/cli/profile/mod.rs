@@ -189,7 +189,8 @@ struct Outcome {
     exit: Exit,
 }
 
-/// A baseline that this command would replace lets the next run pass with whatever this one finds.
+/// Reads the baseline. Fails if this command would overwrite it, because the next run would then pass with
+/// whatever this run finds.
 fn read_baseline(args: &Args, path: &Path) -> Result<Baseline, Failure> {
     let baseline = Baseline::read(path)?;
     let is_replaced = path.canonicalize().is_ok_and(|path| {

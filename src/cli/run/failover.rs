@@ -118,7 +118,7 @@ fn fit_scenario(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
     }
 }
 
-/// Says so only if the faults have changed.
+/// Stretches the faults of a suite to the failover time, and prints a note if they have become longer.
 fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
     let factor = one.suite.fit_to_failover(failover_ns);
     one.suite.duration_ns = args.duration_ns.unwrap_or(one.suite.duration_ns);

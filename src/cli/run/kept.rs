@@ -69,7 +69,7 @@ pub(super) fn retest(
     reviews
 }
 
-/// A suite that the options have changed says nothing about its finding.
+/// Whether no option changes the suites. A changed suite says nothing about its finding.
 fn runs_as_written(args: &Args) -> bool {
     let Args { set, store, workload, nodes, duration_ns, clients, speed, net, .. } = args;
     set.is_empty()
@@ -77,6 +77,7 @@ fn runs_as_written(args: &Args) -> bool {
         && (duration_ns, clients, speed) == (&None, &None, &None)
 }
 
+/// Whether `run` was made from `suite`.
 /// Two folders may have a suite of one name, so the file in the plan decides.
 fn is_run_of(suite: &LoadedSuite, run: &Judged) -> bool {
     let plan = || RunDir::open(&run.directory).and_then(|dir| dir.plan());

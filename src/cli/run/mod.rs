@@ -205,7 +205,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// `--` also lets the name of a suite begin with a dash. So the words after it are suites if none comes before, or if all are some.
+/// Treats the words after `--` as suites rather than a command, if no suite precedes them or if all of them
+/// name suites. This lets the name of a suite begin with a dash.
 fn with_suites_after_dashes(mut args: Args) -> Args {
     if args.paths.is_empty() || args.command.iter().all(|word| sources::names_suites(word.as_ref())) {
         args.paths.extend(args.command.drain(..).map(PathBuf::from));

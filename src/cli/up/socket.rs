@@ -22,7 +22,7 @@ const PREFIX: &str = "raftcheck-up-";
 const FILE: &str = "socket";
 /// The path of a socket has at most 107 bytes, and the names above need some.
 const FOLDER_BYTES_MAX: usize = 75;
-/// How often the one who waits for a reply gets a turn.
+/// The read timeout of the socket, and so how often a caller can do other work while it waits for a reply.
 pub(super) const TICK: Duration = Duration::from_millis(100);
 
 /// Removes the directory `$1` and its socket when its standard input ends.
@@ -31,7 +31,7 @@ const CLEAN_UP: &str = r#"read -r _; rm -f -- "$1/socket"; rmdir -- "$1""#;
 /// The directory of a socket. It is removed with this value, and also if this process is killed.
 pub(super) struct Place {
     directory: TempDir,
-    /// Without a shell there is none, and only a kill leaves the directory behind.
+    /// The shell process that removes the directory if this process is killed. `None` if there is no shell.
     cleaner: Option<Child>,
 }
 

@@ -94,7 +94,8 @@ fn names<'a>(violations: impl IntoIterator<Item = &'a Violation>) -> impl Iterat
     violations.into_iter().map(|violation| violation.check.as_str())
 }
 
-/// An answer counts its lost writes even if it does not blame the fault for them.
+/// The checks that were violated under the fault. They include `lost-commits` whenever writes were lost, even
+/// if the answer does not blame the fault for the loss.
 fn checks_under_fault(answer: &Answer) -> Vec<&str> {
     names(&answer.violations).chain(loses_writes(answer).then_some(LOST_COMMITS)).collect()
 }

@@ -50,7 +50,8 @@ impl Profile {
         self.answers().filter(|answer| answer.verdict != Verdict::NotTested).filter(is_older).count()
     }
 
-    /// A warning, if such verdicts stand in a profile that has a limit.
+    /// A warning if this profile has an outage limit, but contains verdicts that an older release reached
+    /// without that limit.
     pub fn mixed_limits(&self) -> Option<String> {
         let limit = text(self.outage_limit_ms?);
         let older = self.verdicts_without_limit();

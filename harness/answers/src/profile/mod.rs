@@ -49,7 +49,7 @@ pub struct Profile {
     pub outage_limit_ms: Option<u64>,
     /// A part has only its own cells, but the rows and columns of all parts.
     pub part: Option<Part>,
-    /// Only a part has it, and not one of an older release.
+    /// The baseline and the exit code of a part. `None` in a whole profile, and in parts of older releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part_gate: Option<PartGate>,
     /// Whether the command came to its end.
@@ -69,7 +69,7 @@ pub struct Profile {
 /// What a part was compared with, and how it ended. The merge needs both.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PartGate {
-    /// A copy, because the job of the merge may not have the file.
+    /// A copy of the baseline, because the CI job that merges the parts may not have its file.
     pub baseline: Option<Box<Profile>>,
     /// `None` until the command has ended.
     pub exit: Option<Exit>,
@@ -284,7 +284,8 @@ impl Cell {
         Self { scenario: row.scenario, ..Self::default() }
     }
 
-    /// Takes an answer. One that was there before becomes an earlier attempt, unless only that one has a proof.
+    /// Records a new answer, and moves the previous answer to the earlier attempts. If the new answer would
+    /// hide the proof of a violation, it goes there instead, and the previous answer stays.
     pub fn record(&mut self, mut answer: Answer) {
         self.failure = None;
         let Some(own) = &mut self.answer else {

@@ -109,7 +109,8 @@ impl<'a> Reference<'a> {
     }
 }
 
-/// Two answers of older releases have none, and were judged by the same rule too.
+/// Whether both answers were judged by the same outage limit. Two answers of older releases have no limit,
+/// and count as equal.
 pub(super) fn have_one_limit(one: &Answer, other: &Answer) -> bool {
     one.service.map(|service| service.limit_ms) == other.service.map(|service| service.limit_ms)
 }

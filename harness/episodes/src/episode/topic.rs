@@ -68,6 +68,7 @@ impl Draft<'_> {
         Some(self.repeated(steps))
     }
 
+    /// The plan that deposes a leader by congestion.
     /// The congestion lasts until the final healing, so the steps have one turn.
     fn of_deposed_leader(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let steps = self.expand("$congested-leader")?;
@@ -75,6 +76,7 @@ impl Draft<'_> {
         Some(FaultPlan::of_steps(steps))
     }
 
+    /// The plan that gives a node a new address.
     /// A node that its peers cannot find any more goes unnoticed until they need it for a majority, so another node stays down.
     fn of_new_addresses(&mut self) -> Option<FaultPlan> {
         let steps = self.expand("$new-address")?;
@@ -121,6 +123,7 @@ impl Draft<'_> {
         }
     }
 
+    /// The plan that damages files.
     /// All damage hits one node, so the other nodes keep all acknowledged data between them.
     fn of_damage(&mut self, damage: OptionalFault) -> Option<FaultPlan> {
         let nodes = self.suite.system.nodes;
@@ -135,6 +138,7 @@ impl Draft<'_> {
         Some(self.repeated(steps))
     }
 
+    /// The plan that repeats `steps` for `cycles` cycles, to look for leaks.
     /// Few clients make few calls, so that connection pools and the growing log hide no leak.
     fn of_cycles(&mut self, steps: Vec<FaultStep>, cycles: u32, options: &TopicOptions) -> FaultPlan {
         self.suite.duration_ns = self.failovers(options.cycle_failovers_max * f64::from(cycles));

@@ -43,7 +43,8 @@ fn lacks_only_keys(problems: &Problems) -> bool {
 }
 
 impl Scope {
-    /// A suite says itself what it tests, so only a hunt of a store lists what it does not.
+    /// The initial scope of a hunt. A hunt of a store lists all that it could test. A suite defines its own
+    /// scope, so its hunt lists only the faults of `--without`.
     pub fn of(subject: &Subject, offer: &Offer) -> Self {
         let mut scope = Self::default();
         if subject.faults == FaultSource::Patterns {
@@ -102,7 +103,8 @@ impl Scope {
         }
     }
 
-    /// A fault that no key would allow does not apply to the store. But if it restarts a node, the reader should know.
+    /// Lists a fault that the suite reader has refused, with the keys that the store file lacks. A fault that
+    /// no key would allow does not apply to the store, and is listed only if it restarts a node.
     fn list_refused_fault(&mut self, fault: &str, problems: &Problems) {
         // Each store has its own fault for changes of members, and that one is listed.
         let restarts = nemesis::traits::of(fault)

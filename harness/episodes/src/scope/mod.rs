@@ -28,14 +28,14 @@ const FEWER_MEMBERS: &str = "a member that is removed for good";
 #[serde(rename_all = "kebab-case")]
 pub enum Topic {
     Faults,
-    /// By their phrases.
+    /// The situations of nodes, each named by its phrase.
     Situations,
     Workloads,
     Clusters,
     Data,
-    /// By the way in which the audit read them.
+    /// The audited replicas, counted by the way in which the audit read them.
     Replicas,
-    /// By the resource.
+    /// The checks for leaks, counted by resource.
     Leaks,
 }
 

@@ -55,7 +55,7 @@ struct Past {
 pub struct Reached {
     /// The name of each fault that took effect, as in a pair.
     pub faults: Vec<String>,
-    /// One pair for each of them, and each situation of the nodes that it hit.
+    /// One pair for each fault that took effect and each situation of the nodes that it hit.
     pub pairs: Vec<Pair>,
     /// The actions that were asked for and not done, each with the reason.
     pub refused_actions: Vec<(String, String)>,

@@ -92,7 +92,8 @@ impl Record {
         finding.iter().rev().find_map(|one| one.finding.suite.as_deref())
     }
 
-    /// Whether what this finding did on `store` no longer counts, because it is gone or accepted since.
+    /// Whether the finding's failures on `store` no longer count, because the finding has since been
+    /// accepted, or is gone on another build.
     pub(crate) fn is_closed(&self, subject: &str, id: &str, store: Option<&str>) -> bool {
         let reviews = state::reviews(&self.about(subject, id));
         let is_closed = |review: &Review| {

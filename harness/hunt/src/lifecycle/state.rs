@@ -38,7 +38,8 @@ pub(super) fn reviews(all: &[&Observation]) -> Vec<Review> {
     suites.into_iter().filter_map(|suite| review(&all, suite)).collect()
 }
 
-/// `shrink` and `replay` add nothing about a store that was the last one to be tested, and is known to have the bug.
+/// Drops the observations of `shrink` and `replay` that add nothing, because their build was the last to be
+/// tested and is already known to have the bug.
 fn without_repetitions<'o>(all: &[&'o Observation]) -> Vec<&'o Observation> {
     let mut kept: Vec<&Observation> = Vec::new();
     for one in all {
@@ -60,6 +61,7 @@ fn has_result(command: &[&Observation]) -> bool {
     command.iter().any(|one| !matches!(one.result, Observed::Declared { .. }))
 }
 
+/// Whether two fingerprints belong to the same build.
 /// On a host that does not show what the nodes load, equal fingerprints are the best evidence that there is.
 pub(super) fn is_same_store(one: Option<&str>, other: Option<&str>) -> bool {
     (one.is_some() && one == other) || compare(one, other) == StoreMatch::Same

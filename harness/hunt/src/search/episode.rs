@@ -57,6 +57,7 @@ impl KnownSymptoms {
         self.symptoms().insert(symptom_of(name).to_owned());
     }
 
+    /// Whether `check` ends the episode, as an unexpected violation with a new symptom does.
     /// A crash ends an episode even if it is known. Its node stays down, so the next faults would only leave no majority.
     pub(super) fn ends_episode(&self, check: &Check) -> bool {
         check.is_unexpected()

@@ -29,6 +29,7 @@ const AFTER_HEALING_NS: u64 = 200_000_000;
 const TOO_SHORT: &str =
     "--for was too short to measure the failover time of the store, so the hunt assumed 1s";
 
+/// The faults with which the failover time is measured.
 /// If no node replaces a leader that is cut off, one may still replace a leader that is paused.
 fn measured_faults() -> [FaultUse; 2] {
     [sample::isolation(), sample::with_defaults("pause")]

@@ -44,7 +44,7 @@ pub(super) struct Breakpoints {
     are_off: Cell<bool>,
     /// Whether the store has no functions, so that no run has had a breakpoint.
     has_none: Cell<bool>,
-    /// The longest run that has passed with them, in nanoseconds.
+    /// The length of the longest run that has passed with breakpoints, in nanoseconds.
     harmless_ns: Cell<u64>,
 }
 
@@ -65,6 +65,7 @@ fn are_requested(search: &Search<'_>) -> bool {
     search.subject.with.contains(&OptionalFault::StallThread)
 }
 
+/// Creates the temporary file that lists the functions reached so far.
 /// The bundled stores have no coverage, because their program is mostly the harness.
 fn covered_file(search: &Search<'_>) -> Option<TempPath> {
     let out = std::path::absolute(&search.pool.out)
@@ -77,6 +78,7 @@ fn is_in_doubt(judged: &Judged) -> bool {
     run_files::record(judged).is_some_and(|record| record.breakpoint_doubt.is_some())
 }
 
+/// Whether a run has failed in a way that a breakpoint could explain.
 /// A breakpoint can crash a node or make it complain, but it cannot make it answer wrongly.
 fn have_nodes_failed(judged: &Judged) -> bool {
     let mut violated = judged.checks.iter().filter(|check| check.is_unexpected());

@@ -262,7 +262,8 @@ impl Hunt<'_> {
     }
 }
 
-/// A crash point counts as hit only if a loss there would have been seen.
+/// A copy of `record` without the hits of crash points at which a lost write would have gone unnoticed. Such
+/// hits do not count as coverage.
 fn without_blind_hits(record: &RunRecord, judged: &Judged) -> RunRecord {
     let mut record = record.clone();
     if let Some(audit) = &judged.exercised.audit {

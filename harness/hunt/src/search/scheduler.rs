@@ -89,7 +89,7 @@ pub(super) struct Scheduler<'h, 'a> {
     hunt: &'h Hunt<'a>,
     calibration: Vec<Task<'h>>,
     episodes: Vec<Task<'h>>,
-    /// Each with its number, the most urgent one first.
+    /// The tasks that investigate findings, each with its number. The most urgent comes first.
     investigations: Vec<(usize, Task<'h>)>,
 }
 

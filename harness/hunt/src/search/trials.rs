@@ -41,7 +41,8 @@ impl<'h, 'a> SameFinding<'h, 'a> {
         self.failures.borrow().get(run).cloned()
     }
 
-    /// The fewest of these classes of faults that any run has needed. A race also shows without its stall now and then, so that stays.
+    /// The smallest subset of `classes` with which any run has shown the finding. The class of stalls is
+    /// always kept, because a race occasionally shows without its stall too.
     pub(super) fn fewest_needs(&self, classes: &BTreeSet<String>) -> BTreeSet<String> {
         let failures = self.failures.borrow();
         let causes = failures.values().filter_map(|failure| failure.cause.as_ref()).chain([self.cause]);

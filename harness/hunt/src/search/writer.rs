@@ -30,7 +30,7 @@ const SPARE_RUNS_MAX: usize = 100;
 pub(super) struct Writer<'a> {
     search: &'a Search<'a>,
     result: Option<&'a mut ResultFile>,
-    /// The last result that it was given, as it is on disk.
+    /// The last result that the writer was given, in the form in which it is on disk.
     pub(super) saved: Summary,
     /// The suites that this hunt has written, each with its run and its header.
     suites: BTreeMap<PathBuf, (String, Header)>,

@@ -115,6 +115,7 @@ impl Summary {
         }
     }
 
+    /// A line about the data that disk faults could not reach, if there is any.
     /// The first reason stands for all, because the others differ only in the node and the files.
     fn unreached_data(&self) -> Vec<String> {
         let mut reasons = self.exercised.iter().flat_map(|totals| totals.vacuous.keys());
@@ -128,12 +129,14 @@ impl Summary {
         !self.findings.is_empty() && self.kept_going.is_none()
     }
 
+    /// Whether the hunt has run episodes, and did not stop early.
     /// A hunt that has stopped at its first finding had no time to reach much.
     fn has_searched(&self) -> bool {
         self.episodes > 0 && !self.has_stopped_early()
     }
 
-    /// After a finding or a hunt that tested too little, the reader has something else to do first.
+    /// The part of the scope to print. After a finding, or if too little was tested, the reader has something
+    /// else to do first, so only what the host or `--without` has ruled out is shown.
     fn scope_to_show(&self) -> Scope {
         if self.findings.is_empty() && self.exit() != Exit::Vacuous {
             self.scope.clone()

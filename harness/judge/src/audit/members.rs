@@ -12,7 +12,7 @@ use stores::system::NodeId;
 use crate::evidence::RecordedRun;
 use crate::violated;
 
-/// The lists that have the removed node, and that are wrong if they stay so.
+/// The member lists that still have the removed node, and that are wrong if they keep it.
 pub fn suspect_lists(removal: &Removal) -> impl Iterator<Item = (NodeId, &MemberList)> {
     let has_removed = |list: &MemberList| list.voters.contains(&removal.node);
     let do_followers_know = removal.lists.values().any(|list| !list.is_leader && !has_removed(list));
@@ -20,7 +20,7 @@ pub fn suspect_lists(removal: &Removal) -> impl Iterator<Item = (NodeId, &Member
     lists.filter(move |(_, list)| has_removed(list) && (list.is_leader || do_followers_know))
 }
 
-/// The first of those lists that has lasted for the whole patience.
+/// The first suspect member list that has kept the removed node for at least `patience_ns`.
 pub fn wrong_member_list(removal: &Removal) -> Option<(NodeId, &MemberList)> {
     suspect_lists(removal).find(|(_, list)| list.until.saturating_sub(list.since) >= removal.patience_ns)
 }

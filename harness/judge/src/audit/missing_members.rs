@@ -61,7 +61,7 @@ pub fn missing_members(members: &Members) -> Vec<MissingMember<'_>> {
     missing
 }
 
-/// The first difference to which all its nodes have kept for the whole patience.
+/// The first missing member on which the lists have disagreed, all unchanged, for at least `patience_ns`.
 pub fn lasting_missing_member(members: &Members) -> Option<MissingMember<'_>> {
     missing_members(members).into_iter().find(|MissingMember { lacking: (_, own), others, .. }| {
         let since = others.iter().fold(own.since, |since, (_, list)| since.max(list.since));

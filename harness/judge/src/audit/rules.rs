@@ -1,7 +1,8 @@
 //! The rules that tell a replica that is wrong from one that lags. Pure. The recording process asks again until they decide.
 //!
 //! A correct replica may lag as a whole, or in one range or hash shard. It may also get a missed write only by a read repair, or by
-//! anti-entropy. So a wrong answer counts only if it outlasts the patience, in which the replica has caught up on nothing, and if
+//! anti-entropy. So a wrong answer counts only if it outlasts a waiting time in which the replica
+//! has caught up on nothing, and if
 //! there is a [`Proof`].
 //!
 //! Invariant: a replica with a wrong answer is accused or gets a [`Gap`], and never counts as right.
@@ -244,8 +245,9 @@ impl<'r> Answers<'r> {
     }
 }
 
-/// How soon this replica shows a write, unless a part of it lags. One that gets every write late has half as long again as it usually
-/// takes. Otherwise that delay would excuse its losses too.
+/// The time within which this replica should show a write, unless a part of it lags. It is 1.5 times the
+/// replica's median delay, within bounds that follow from `patience_ns`. With a fixed time, a replica that
+/// gets every write late would have its losses excused too.
 pub fn prompt_ns(record: &AuditRecord, reading: &Reading) -> Nanos {
     let mut delays: Vec<Nanos> =
         reading.neighbours.iter().filter_map(|one| Some(one.shown?.saturating_sub(one.written))).collect();

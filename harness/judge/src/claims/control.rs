@@ -84,7 +84,7 @@ fn claimed(factor: Factor) -> String {
     }
 }
 
-/// How often the one goes into the other. Something is infinitely more than nothing, and nothing as much as nothing.
+/// `value / base`, where a positive value divided by 0 is infinite, and 0 divided by 0 is 1.
 fn ratio(value: f64, base: f64) -> f64 {
     match (value > 0.0, base > 0.0) {
         (false, false) => 1.0,

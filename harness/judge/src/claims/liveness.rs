@@ -31,7 +31,7 @@ const KEY_PAUSE_NS: u64 = 3_000_000_000;
 pub struct Stretch {
     pub from: u64,
     pub to: u64,
-    /// Calls made in it, or open at its start.
+    /// The number of calls that were made during the stretch, or were open at its start.
     pub asked: u64,
     /// Whether an answer ended it.
     pub answered: bool,
@@ -229,7 +229,7 @@ struct Sweep {
     window: Window,
     pause: u64,
     open: u64,
-    /// When the present stretch began, and how often was asked in it.
+    /// When the present stretch began, and the number of calls in it so far.
     current: Option<(u64, u64)>,
     /// Since when no attempt is open, in a stretch.
     idle_since: Option<u64>,

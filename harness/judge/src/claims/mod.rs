@@ -19,7 +19,7 @@ use suite::{Claim, ProgressKind, RunSection, Suite};
 use super::evidence::RecordedRun;
 use super::judged::{Check, Expected};
 
-/// Why nothing follows from what a run does not show.
+/// The reason why a claim stays undecided in a run that ended early, where a missing event proves nothing.
 const CUT_OFF: &str = "the run was cut off before its end";
 
 pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<Check> {

@@ -121,7 +121,8 @@ pub(crate) fn unreached_places(plan: &Plan, recorded: &RecordedRun) -> Option<St
         .then(|| format!("no thread was stalled at `{}`", visible(&unreached.join("`, `"))))
 }
 
-/// The other moments are missing only because the store does not work, or because no fault was injected.
+/// Whether a change to the store could remove this moment. The excluded moments are missing only if the store
+/// does not work, or if no fault was injected.
 pub(super) fn can_be_removed(moment: Moment) -> bool {
     !matches!(moment, Moment::Write | Moment::Leader | Moment::Healed | Moment::Restart)
 }

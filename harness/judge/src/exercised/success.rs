@@ -151,7 +151,8 @@ impl FailingCalls<'_> {
     }
 }
 
-/// A store may refuse empty and large values, and the calls of a holder whose time is over.
+/// Whether a call counts toward the success rate. A store may rightly refuse empty and large values, and the
+/// calls of a client whose lock or lease has expired.
 fn is_counted(call: &Operation<'_>) -> bool {
     let is_late_holder = call.failed() && OF_HOLDERS.contains(&call.op.name());
     !has_unusual_size(call.op) && !is_late_holder

@@ -254,7 +254,8 @@ fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
         .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
 }
 
-/// A hunt has chosen the checks of a kept suite, and the state of its finding says what they have missed.
+/// Why the run is vacuous, if a check that the suite names had nothing to judge. Kept suites are exempt: a
+/// hunt has chosen their checks, and the state of the finding reports what they have missed.
 fn idle_named_check(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
     let is_named = |check: &&Check| {
         !plan.demands.is_kept_suite && find(&plan.suite, &check.name).is_some_and(|used| used.named)

@@ -15,7 +15,8 @@ use super::Window;
 pub(super) struct Leadership {
     /// Nodes that became leader.
     pub(super) elections: u64,
-    /// Of these, those that another node won than the election before; that one may lie before the window.
+    /// The number of elections whose winner differs from the previous leader, who may have been elected
+    /// before the window.
     pub(super) changes: u64,
     /// Terms that began.
     pub(super) terms: u64,
@@ -24,7 +25,7 @@ pub(super) struct Leadership {
 }
 
 impl Leadership {
-    /// Reads it from the traces; `None` if there are none.
+    /// Computes the statistics of `window` from the traces. Returns `None` if there are no traces.
     pub(super) fn of(trace: &Trace, window: Window) -> Option<Self> {
         if trace.events.is_empty() {
             return None;

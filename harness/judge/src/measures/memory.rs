@@ -4,7 +4,8 @@ use rundir::MemorySample;
 
 use super::Window;
 
-/// The most that this node held at any moment of the window, or any node; `None` if nothing was sampled there.
+/// The peak resident memory of `node` within the window, or of any node if none is given. Returns `None` if
+/// the window has no such sample.
 pub(super) fn most(
     samples: impl IntoIterator<Item = MemorySample>,
     node: Option<&str>,

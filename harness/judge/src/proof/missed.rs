@@ -21,7 +21,8 @@ pub struct MissedUpdate<'h> {
 
 #[derive(Clone, Copy)]
 pub(super) enum KeyKind<'h> {
-    /// With the origin of the old value. That is `None` if the wrong answer found no value at all.
+    /// A register, with the origin of the stale value. The origin is `None` if the wrong answer found no
+    /// value at all.
     Register(Option<Origin<'h>>),
     /// A list or a set from which nothing is removed.
     Growing,
@@ -78,6 +79,7 @@ impl<'h> MissedUpdate<'h> {
         self.with_last_of(self.calls_on_key()).unwrap_or(self)
     }
 
+    /// Replaces the good answer by the last of `calls` that the wrong answer has missed.
     /// An update says more than a read of it, so a read is taken only if no update is known to be complete.
     fn with_last_of(self, calls: impl Iterator<Item = Operation<'h>>) -> Option<Self> {
         let missed = calls.filter(|call| self.is_missed(call));

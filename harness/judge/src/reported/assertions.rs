@@ -109,7 +109,7 @@ fn quotes_disk_error(details: &Json) -> bool {
 }
 
 impl Assertions {
-    /// Whether the store has made any that could fail.
+    /// Whether the store has evaluated any assertion that could fail.
     pub(crate) fn are_made(&self) -> bool {
         self.examined > 0 || !self.failed.is_empty()
     }

@@ -46,6 +46,7 @@ fn key(name: &str, role: &RoleFacts) -> String {
     if role.name.is_empty() { format!("`{name}`") } else { format!("`{name}` of the role `{}`", role.name) }
 }
 
+/// A remark on the log patterns of a role that no line has matched.
 /// Built-in patterns cover events that a store may never have, so only the user's own patterns are named one by one.
 fn of_patterns(role: &RoleFacts, seen: &[LogEvent]) -> Option<String> {
     const ADVICE: &str = "`raftcheck try` shows what the patterns find";

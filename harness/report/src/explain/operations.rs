@@ -11,7 +11,8 @@ use super::{Actor, ExplainContext, Section, time};
 
 /// The longest list of sentences under one heading.
 const LINES: usize = 12;
-/// With more operations than this nothing is tried.
+/// The most operations of a counterexample for which the explanation looks for changes that would resolve the
+/// contradiction.
 const TRIED: usize = 16;
 /// How often one trial may check its budget. It has only a few operations.
 const BUDGET_CHECKS: u32 = 64;
@@ -226,7 +227,7 @@ fn can_be_explained(history: &History, context: &ExplainContext<'_>) -> bool {
     matches!(verdict, Verdict::Holds(_))
 }
 
-/// Which failures must have been unknown outcomes.
+/// Names the failed operations, if treating their outcomes as unknown would resolve the contradiction.
 fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let unknown = |operation: &Operation<'_>| operation.failed().then(|| Outcome::Unknown(String::new()));
     let failed: Vec<&str> = core
@@ -240,7 +241,7 @@ fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainCo
         .then(|| format!("an unknown outcome of {} instead of a failure", failed.join(" and ")))
 }
 
-/// Which operation must not have been there.
+/// Names each operation whose removal would resolve the contradiction.
 fn leaving_out(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let without = |out: usize| {
         let others = core.iter().enumerate().filter(|(at, _)| *at != out);

@@ -22,14 +22,14 @@ const TABS: usize = 24;
 const NAMED: usize = 1_000;
 /// Rows that are seen at a time.
 const ROWS: usize = 20;
-/// Bytes of text that all bars together may bring.
+/// The most bytes of text for all bars together.
 const TEXT: usize = 1_000_000;
 /// Characters of a text on a bar and after it.
 const SHORT: usize = 24;
 const LONG: usize = 240;
 /// The longest time for finding orders, over all keys.
 const ORDERS: Duration = Duration::from_secs(2);
-/// The most memory for that, and about what it takes for one operation of a key.
+/// The memory limit for finding the order of a key, and the approximate bytes needed for each operation.
 const ORDERS_MEMORY: usize = 256 << 20;
 const ORDERED: usize = 400;
 
@@ -200,7 +200,7 @@ fn has_room(key: &KeyOperations<'_>, context: &ExplainContext<'_>) -> bool {
     key.own.len() * ORDERED <= ORDERS_MEMORY.min(context.room)
 }
 
-/// From the first invocation to the last that is known.
+/// The time span from the first invocation to the last recorded invocation or completion.
 fn whole<'h>(operations: impl Iterator<Item = Operation<'h>>) -> (u64, u64) {
     let mut from = u64::MAX;
     let mut to = 0;

@@ -103,7 +103,7 @@ impl Anchors {
         behind.into_iter().chain(next.checked_sub(1).map(|last| from - self.0[last])).min().unwrap_or(0)
     }
 
-    /// The nearest ones of these, in their order.
+    /// The `limit` items of `all` that lie nearest to the times of the proof, in their original order.
     fn nearest<'a, T>(&self, all: &'a [T], limit: usize, span: impl Fn(&T) -> (Nanos, Nanos)) -> Vec<&'a T> {
         let mut order: Vec<(Nanos, usize)> =
             all.iter().map(span).map(|(from, to)| self.distance(from, to)).zip(0..).collect();

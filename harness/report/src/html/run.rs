@@ -35,7 +35,7 @@ struct RunData<'r> {
     judged: &'r Judged,
     plan: &'r Plan,
     recording: &'r Recording,
-    /// Bytes that may be held beside it.
+    /// The bytes of the memory budget that `recording` leaves for building the page.
     room: usize,
     faults: &'r [FaultSpan],
     exits: &'r [ExitRecord],
@@ -44,7 +44,7 @@ struct RunData<'r> {
     environment: &'r serde_json::Value,
 }
 
-/// The page of a run. What is missing of it is missing on the page.
+/// Builds the page of a run. The page leaves out whatever is missing from the run directory.
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
@@ -200,7 +200,7 @@ fn with_crash_message(exit: &ExitRecord, timeline: &RunTimeline) -> String {
     crate::cut::lines(&text)
 }
 
-/// The picture; findings learn which tab shows them.
+/// Draws the chart of the history, and records in each of `findings` which tab shows it.
 fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
     let of_trace = |card: &VerdictCard| {
         properties::find(&card.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)

@@ -10,7 +10,7 @@ use std::collections::BinaryHeap;
 const BUCKETS: usize = 200;
 /// Steps of the scale of latencies, 16 for each power of two.
 const STEPS: usize = 16 * 48;
-/// The shortest gap without an answer that is shown, in nanoseconds, and in times of the usual one.
+/// A gap without an answer is shown if it lasts `GAP` nanoseconds, and `GAP_USUAL` times the usual gap.
 const GAP: u64 = 200_000_000;
 const GAP_USUAL: u64 = 6;
 /// Gaps that are shown, the longest ones.
@@ -35,9 +35,9 @@ pub type TimedCall = (u64, u64, CallEnd);
 pub struct Bucket {
     /// Operations that ended `ok`, `failed` or `unknown` here.
     pub ended: [u64; 3],
-    /// Of those that were answered: the latency that half of them kept, in nanoseconds.
+    /// The median latency of the answered calls, in nanoseconds.
     pub median: Option<u64>,
-    /// The latency that 99 % kept.
+    /// The 99th percentile of the latencies of the answered calls, in nanoseconds.
     pub p99: Option<u64>,
 }
 
@@ -85,7 +85,8 @@ impl HistoryTimeline {
     }
 }
 
-/// Answers in the order of time. Held are only those that an answer of a call that is still to come can precede.
+/// Sorts answers by time to find the gaps between them. An answer is buffered only while a later call could
+/// still be answered before it.
 struct Answers {
     /// The shortest gap that is shown.
     long: u64,
@@ -118,7 +119,7 @@ impl Answers {
         self.waiting.push(Reverse(ended));
     }
 
-    /// The next answer comes.
+    /// Takes the earliest buffered answer, and records the gap before it if that is long enough.
     fn pass(&mut self) {
         let Some(Reverse(end)) = self.waiting.pop() else { return };
         let gap = self.last.filter(|last| end.saturating_sub(*last) >= self.long);

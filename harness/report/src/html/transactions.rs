@@ -12,7 +12,7 @@ use crate::explain::Actor;
 
 /// Bars that are drawn.
 const BARS: usize = 2_500;
-/// Bytes of text that all bars together may bring.
+/// The most bytes of text for all bars together.
 const TEXT: usize = 1_000_000;
 /// Characters of a text on a bar and after it.
 const SHORT: usize = 32;

@@ -142,7 +142,7 @@ fn word(exit: Exit, style: Style) -> String {
     }
 }
 
-/// Steps meet a cluster that is never quite the same.
+/// The advice to repeat a scenario, because the timing of the cluster differs from run to run.
 const LUCK: &str = "  one run may be luck: --runs 20 shows how often it ends like this\n";
 
 /// Whether the run has passed, and not by an expected violation.
@@ -236,7 +236,7 @@ fn place(judged: &Judged) -> String {
 /// A pass without a violation only counts a longer list of steps.
 const STEPS_OF_A_PASS: usize = 8;
 
-/// Of more steps of one line of the suite, only the first and the last are shown.
+/// If one line of the suite yields more steps than this, only the first three and the last are shown.
 const OF_ONE_LINE: usize = 8;
 
 /// Describes the actions and observations of the steps of a scenario.
@@ -269,7 +269,7 @@ fn steps(all: &[StepRecord], style: Style) -> String {
     text
 }
 
-/// Whether a step is one of the same line that went as well.
+/// Whether `next` comes from the same line of the suite as `step`, and was not missed.
 fn is_one_more(step: &StepRecord, next: &StepRecord) -> bool {
     step.line == next.line && next.came != StepStatus::Missed
 }

@@ -174,7 +174,7 @@ fn has_word(line: &Line, beginnings: &[&str]) -> bool {
     line.shape.contains('#') && words.any(|word| beginnings.iter().any(|beginning| begins(word, beginning)))
 }
 
-/// Nothing, unless the node is terse.
+/// The last line of each shape. The result is empty if the node prints more than `TERSE_SHAPES_MAX` shapes.
 fn last_of_each_shape<'l>(own: &[&'l Line]) -> Vec<&'l Line> {
     let last: BTreeMap<&str, &Line> = own.iter().map(|line| (&*line.shape, *line)).collect();
     let has_text = |line: &&Line| line.message.contains(char::is_alphanumeric);

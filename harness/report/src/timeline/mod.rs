@@ -254,7 +254,8 @@ impl Violation {
         self.exits.iter().find(|exit| exit.node == evidence.who && exit.at == evidence.start)
     }
 
-    /// A node that cannot start was broken when a fault last killed it.
+    /// Adds to the anchors the last time that the harness stopped each crashed node. If a node cannot start,
+    /// its files were probably damaged at that time.
     fn add_earlier_exits(&mut self, lines: &[Line]) {
         let mut kills = Vec::new();
         for crash in self.crashes() {

@@ -47,7 +47,7 @@ pub(super) fn spans(reports: &[Report], end: Nanos, poll_lag: Nanos) -> BTreeMap
     lanes.into_iter().map(finish).collect()
 }
 
-/// A lane shows no role that a line names for one of several groups.
+/// The role that a log line reports. A line about one of several Raft groups is ignored.
 fn logged_role(report: &Report) -> Option<RoleSpan> {
     report.logged().filter(|(event, _)| event.group.is_none())?;
     let event = report.event()?;
@@ -59,6 +59,7 @@ fn plausible(term: Option<u64>) -> Option<u64> {
     term.filter(|term| (1..u64::from(u32::MAX)).contains(term))
 }
 
+/// Whether the terms in the nodes' status behave like real terms, and do not keep growing under one leader.
 /// A store file may name any number that grows as the term.
 fn status_has_terms(reports: &[Report]) -> bool {
     let mut leaders: BTreeMap<NodeId, (u64, usize)> = BTreeMap::new();

@@ -15,7 +15,7 @@ use util::files;
 use super::{lines, message};
 
 const FILE: &str = "usual-lines.json";
-/// More runs than these teach little, and cost time.
+/// The most clean runs from which the usual lines are learned. Further runs add little, and cost time.
 const RUNS_MAX: u32 = 40;
 /// A store that prints more shapes has random words in its lines.
 const SHAPES_MAX: usize = 5_000;

@@ -27,18 +27,20 @@ use super::{faults, simplify};
 
 /// A draft that fails less often is made stronger, if that is possible.
 const GOOD_RATE: f64 = 0.85;
-/// A smaller draft must keep the first share of the rate, and one that is only easier to read the second.
+/// The share of the failure rate that a smaller draft must keep, and the share for a draft that is only
+/// easier to read.
 const KEPT_BY_SMALLER: f64 = 0.65;
 const KEPT_BY_SIMPLER: f64 = 0.85;
-/// The result gets this many runs before the table gets any. If none of them fails, it was chosen by luck.
+/// The result gets this many runs before it is measured without each of its faults. If none of them fails,
+/// the result was chosen by luck.
 const FIRST_RUNS: u32 = 5;
-/// The runs for one row of the table.
+/// The fewest and the most runs that measure the result without one of its faults.
 const ROW_RUNS: std::ops::RangeInclusive<u32> = 3..=8;
 /// The crash points that are tried in the place of a kill.
 const HITS_MAX: usize = 3;
 /// A smaller draft that is good enough is wrongly given up with this probability.
 const WRONG_REFUSAL_CHANCE: f64 = 0.1;
-/// A lower rate than this would need too many runs for that.
+/// The lowest failure rate that `clean_runs_to_refuse` assumes. A lower rate would need too many runs.
 const ASSUMED_RATE_MIN: f64 = 0.2;
 /// A draft gets at most this many runs for each failure that it needs, besides its allowed misses.
 const RUNS_PER_FAILURE: u32 = 3;
@@ -109,7 +111,7 @@ struct Search<'a> {
     /// The best draft so far, and those before it.
     current: usize,
     earlier: Vec<usize>,
-    /// No draft is taken twice.
+    /// The drafts that have been the best draft. No draft is taken twice.
     visited: BTreeSet<usize>,
     /// What a hunt wants. Without it, the search wants the smallest suite.
     goal: Option<Goal<'a>>,
@@ -135,6 +137,7 @@ impl<'a> Search<'a> {
         f64::from(self.candidate().rate.failed + 1) / f64::from(self.candidate().rate.runs + 1)
     }
 
+    /// How many failing runs a draft needs before it is taken.
     /// One failure may be luck, but a slow store leaves no time for more, and nor does a hunt with other work.
     fn failures_needed(&self) -> u32 {
         if self.goal.as_ref().is_some_and(|goal| !goal.forms.is_only_finding) {
@@ -438,7 +441,8 @@ impl<'a> Search<'a> {
     }
 }
 
-/// The first runs of the result come first. Then come the rows that are not settled, and then the other runs of the result.
+/// Chooses the next run of the final measurement. The result gets `FIRST_RUNS` runs first, then the undecided
+/// `rows` get theirs, and then the result gets the rest. Each row is the result without one of its faults.
 fn next_measurement(candidates: &[Candidate], result: usize, rows: &[usize], runs: u32) -> Next {
     let measured = &candidates[result];
     let (least, most) = ROW_RUNS.into_inner();

@@ -25,7 +25,8 @@ const SCREENING_NS: u64 = stalls::DURATION_NS_MIN / 3;
 const FINALISTS: usize = 2;
 /// The runs with and without stalls that show whether they are needed.
 const COMPARISON_RUNS: u32 = 6;
-/// Of equally many runs, this many more have to fail. For a bug that fails in half of six runs anyway, chance does that in 2 % of the cases.
+/// A suite fails clearly more often than another if it has this many more failures in equally many runs. For
+/// a bug that fails in half of six runs anyway, chance does that in 2 % of the cases.
 const LEAD: u32 = 4;
 /// The significance level of the other test, a one-sided binomial test of the failures per time.
 const SIGNIFICANCE: f64 = 0.005;

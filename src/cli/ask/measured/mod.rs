@@ -311,6 +311,7 @@ impl Session<'_> {
 }
 
 impl Answered {
+    /// The worst exit code of the question's rows.
     /// A row that the store file rules out does not count if it does not apply, or if another scenario took its place.
     fn exit(&self) -> Exit {
         let has_run = self.answers.iter().any(|answer| answer.run.is_some());

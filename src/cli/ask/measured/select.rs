@@ -116,7 +116,8 @@ pub(super) fn of_names(
     Ok(questions)
 }
 
-/// The rows of the first target that the store can run. Those that answer the question itself stay, to tell the key that is missing.
+/// The question `id`, with the rows of its first target that the store can run. Earlier targets that answer
+/// the question itself are kept too, so that the output names the key which the store file lacks.
 fn linked(index: &BlackBoxIndex, id: &str, subject: &Subject) -> Result<Question, Failure> {
     let Some(link) = index.link(id) else { return Ok(Question::new(id, Relation::Related, Vec::new())) };
     let mut rows = Vec::new();

@@ -71,6 +71,7 @@ impl Table {
         members.map(|(label, cell)| Entry { label: Some(label), cell, alike: Vec::new() }).collect()
     }
 
+    /// Whether the page has too many columns, and so shows the configurations of each store in one column.
     /// The values of `--vary` on one store stay side by side, however many they are.
     fn is_folded(&self) -> bool {
         let is_first = |(position, heading): &(usize, &super::Heading)| heading.first_of_store == *position;
