@@ -93,8 +93,10 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
 /// The run below `out` that began last among those with a violation. The name of a run begins with its time.
 fn newest_violation(out: &Path) -> Result<PathBuf, Failure> {
     let Results { runs, answers, .. } = Results::below(out).unwrap_or_default();
-    let violated = runs.into_iter().chain(answers).filter(|run| run.judged.checks.iter().any(Check::is_violated));
-    let newest = violated.map(|run| run.directory).max_by(|run, other| run.file_name().cmp(&other.file_name()));
+    let violated =
+        runs.into_iter().chain(answers).filter(|run| run.judged.checks.iter().any(Check::is_violated));
+    let newest =
+        violated.map(|run| run.directory).max_by(|run, other| run.file_name().cmp(&other.file_name()));
     newest.ok_or_else(|| {
         Failure::usage(format!(
             "{} has no run with a violation. Name a run directory, or another folder with --out",

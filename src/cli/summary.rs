@@ -117,7 +117,11 @@ fn section_of_hunt(hunt: &StoredResult, mut summary: Summary, record: &Record, a
 }
 
 /// The runs that count, and those that later runs have replaced.
-fn current_and_earlier(stored: Vec<StoredRun>, hunts: &[StoredResult], args: &Args) -> (Vec<Judged>, Vec<Judged>) {
+fn current_and_earlier(
+    stored: Vec<StoredRun>,
+    hunts: &[StoredResult],
+    args: &Args,
+) -> (Vec<Judged>, Vec<Judged>) {
     let mut runs = Vec::new();
     let mut earlier = Vec::new();
     let failing = || hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);

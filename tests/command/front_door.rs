@@ -59,7 +59,8 @@ fn explain_alone_explains_the_newest_run_with_a_violation() {
 #[test]
 fn every_command_that_takes_a_store_takes_it_as_an_option() {
     for command in ["try", "up", "profile", "hunt", "run partition", "ask majority-down"] {
-        let done = Place::new().typed(&format!("{command} --store absent.yaml")).exits(64).complains("absent.yaml");
+        let done =
+            Place::new().typed(&format!("{command} --store absent.yaml")).exits(64).complains("absent.yaml");
         assert!(!done.stderr.contains("unexpected argument"), "{done}");
     }
 }
@@ -71,7 +72,6 @@ fn public_commands_have_man_pages() {
     assert!(std::fs::read_to_string(place.path().join("man1/raftcheck-hunt.1")).unwrap().contains("shrink"));
     assert!(!place.path().join("man1/raftcheck-record.1").exists());
 }
-
 
 #[test]
 fn a_store_file_may_have_a_long_timeout_without_a_recovery_time() {

@@ -15,7 +15,8 @@ fn an_example_prints_what_its_page_shows() -> Vec<Case> {
 #[test]
 fn each_guide_shows_an_output_and_says_where_it_comes_from() {
     for (page, examples) in manual::guides() {
-        let is_about_a_task = ["docs/guides", "docs/recipes"].iter().any(|kind| page.starts_with(root().join(kind)));
+        let is_about_a_task =
+            ["docs/guides", "docs/recipes"].iter().any(|kind| page.starts_with(root().join(kind)));
         assert!(!is_about_a_task || !examples.is_empty(), "{} shows no output", page.display());
         for example in examples {
             assert!(example.origin.is_some(), "{}: {example:#?}", page.display());
@@ -26,7 +27,8 @@ fn each_guide_shows_an_output_and_says_where_it_comes_from() {
 /// GitHub makes the anchor of a heading from its words, without their punctuation.
 fn has_anchor(page: &Path, anchor: &str) -> bool {
     let is_punctuation = |c: char| !c.is_alphanumeric() && !" -_".contains(c);
-    let anchor_of = |heading: &str| heading.to_lowercase().replace(is_punctuation, "").trim().replace(' ', "-");
+    let anchor_of =
+        |heading: &str| heading.to_lowercase().replace(is_punctuation, "").trim().replace(' ', "-");
     fs::read_to_string(page).unwrap().lines().any(|line| line.starts_with('#') && anchor_of(line) == anchor)
 }
 
@@ -36,7 +38,9 @@ fn every_link_leads_to_a_file_and_a_heading() {
     let mut pages = Vec::from_iter(folders.iter().flat_map(|folder| files_below(folder, "md")));
     pages.extend(["README.md", "README.zh.md", "CHANGELOG.md"].map(|name| root().join(name)));
     // The answer book has anchors of its own, and the parts of the table's page link from that page.
-    pages.retain(|page| !["docs/answers", "real-stores/table"].iter().any(|folder| page.starts_with(root().join(folder))));
+    pages.retain(|page| {
+        !["docs/answers", "real-stores/table"].iter().any(|folder| page.starts_with(root().join(folder)))
+    });
     let mut broken = Vec::new();
     for page in pages {
         let text = fs::read_to_string(&page).unwrap();
@@ -70,6 +74,9 @@ fn the_index_names_every_page() {
     let index = fs::read_to_string(root().join("docs/README.md")).unwrap();
     for page in files_below("docs", "md") {
         let name = page.strip_prefix(root().join("docs")).unwrap().to_str().unwrap();
-        assert!(name == "README.md" || name.starts_with("answers/") || index.contains(&format!("({name})")), "{name}");
+        assert!(
+            name == "README.md" || name.starts_with("answers/") || index.contains(&format!("({name})")),
+            "{name}"
+        );
     }
 }

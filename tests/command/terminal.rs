@@ -91,7 +91,8 @@ fn the_help_and_the_docs_use_the_words_of_the_field() {
         let help = typed(&line).exits(0).stdout;
         texts.push((line, help));
     }
-    let pages = files_below("docs", "md").into_iter().filter(|page| !page.starts_with(root().join("docs/answers")));
+    let pages =
+        files_below("docs", "md").into_iter().filter(|page| !page.starts_with(root().join("docs/answers")));
     for page in pages.chain(["README.md", "CHANGELOG.md"].map(|name| root().join(name))) {
         texts.push((page.display().to_string(), std::fs::read_to_string(&page).unwrap()));
     }

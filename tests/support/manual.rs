@@ -177,7 +177,8 @@ pub(crate) fn cases(origin: Origin) -> Vec<Case> {
     for (page, examples) in guides() {
         let page = page.file_stem().expect("a name").display();
         let wanted = examples.into_iter().zip(1..).filter(|(example, _)| example.origin == Some(origin));
-        cases.extend(wanted.map(|(example, at)| Case::new(format!("{page}-{at}"), move || example.compare())));
+        cases
+            .extend(wanted.map(|(example, at)| Case::new(format!("{page}-{at}"), move || example.compare())));
     }
     cases
 }

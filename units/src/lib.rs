@@ -228,7 +228,10 @@ mod tests {
 
     #[test]
     fn milliseconds_after_seconds_are_a_decimal_fraction() {
-        assert_eq!([1600, 2020, 90_000, 61_500].map(|ms| duration_text(ms * MS)), ["1.6s", "2.02s", "1m30s", "1m1.5s"]);
+        assert_eq!(
+            [1600, 2020, 90_000, 61_500].map(|ms| duration_text(ms * MS)),
+            ["1.6s", "2.02s", "1m30s", "1m1.5s"]
+        );
         assert!((0..=61_000).all(|ms| duration(&duration_text(ms * MS)) == Ok(ms * MS)));
     }
 

@@ -1,8 +1,8 @@
 //! Draws one episode: cluster, clients, and a few faults at moments. The subject, the seed, the guide and the options determine it.
 
-mod topic;
 pub mod plain;
 mod rounds;
+mod topic;
 
 use std::collections::BTreeSet;
 
@@ -23,10 +23,10 @@ use super::crash_points::CrashPointChoice;
 use super::fault_patterns::{self, WITHIN_FAILOVERS, round};
 use super::grown::{AuditDraw, Start};
 use super::leases::{self, LeaseTimes};
-use super::topic::EpisodeTopic;
 use super::options::{EpisodeOptions, SearchOptions};
 use super::situations::{Pair, READ_ERROR};
 use super::subject::{FaultSource, Subject, can_spare_a_node};
+use super::topic::EpisodeTopic;
 use super::{coverage, profile, value_sizes};
 
 /// How often a text of the grammar is drawn until the store can take it.
@@ -246,9 +246,7 @@ impl<'a> Draft<'a> {
             self.of_mix()?
         } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
             return Some(plan);
-        } else if let Some(plan) =
-            guide.topic.and_then(|topic| self.of_topic(topic, &options.topics))
-        {
+        } else if let Some(plan) = guide.topic.and_then(|topic| self.of_topic(topic, &options.topics)) {
             return Some(plan);
         } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| self.of_crash_points(choice))
         {

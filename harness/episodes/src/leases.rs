@@ -67,16 +67,15 @@ impl LeaseTimes {
 mod tests {
     use super::*;
     use crate::episode::{self, Guide};
-    use crate::topic::EpisodeTopic;
     use crate::options::SearchOptions;
     use crate::subject::Subject;
+    use crate::topic::EpisodeTopic;
 
     fn lease_episodes(store: &str) -> Vec<episode::Episode> {
         let subject = Subject::of_store(store, &[], &suite::vocabulary()).unwrap();
         let subject = Subject { failover_ns: 1_000_000_000, ..subject };
         let draw = |seed| {
-            let guide =
-                Guide { topic: (seed < 6).then_some(EpisodeTopic::StuckLeader), ..Guide::default() };
+            let guide = Guide { topic: (seed < 6).then_some(EpisodeTopic::StuckLeader), ..Guide::default() };
             episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap()
         };
         (0..testkit::quick_or_full(10, 30))

@@ -15,7 +15,6 @@ pub mod fault_patterns;
 pub mod grown;
 pub mod leaks;
 mod leases;
-pub mod topic;
 pub mod method;
 pub mod optional_fault;
 pub mod options;
@@ -28,6 +27,7 @@ pub mod strategy;
 pub mod subject;
 #[cfg(test)]
 mod tests;
+pub mod topic;
 pub mod value_sizes;
 pub mod workers;
 

@@ -1,6 +1,6 @@
 //! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
 //! new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
-//! `episode/maintenance.rs` draws their steps.
+//! `episode/topic.rs` draws their steps.
 //!
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
 
@@ -185,12 +185,7 @@ mod tests {
         let many = SearchOptions::TUNED.topics.many_cycles;
         let slow = Subject { failover_ns: 7_000_000_000, ..subject("nats") };
         let first = |subject: &Subject| {
-            EpisodeTopic::of_leak_check(
-                0,
-                subject,
-                Duration::from_secs(3600),
-                &SearchOptions::TUNED.topics,
-            )
+            EpisodeTopic::of_leak_check(0, subject, Duration::from_secs(3600), &SearchOptions::TUNED.topics)
         };
         assert_eq!(first(&slow), None);
         assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(EpisodeTopic::Elections(many)));
@@ -199,7 +194,9 @@ mod tests {
     #[test]
     fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
         let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
-        assert!(EpisodeTopic::topics(Strategy::StaleLeaders, &subject).contains(&EpisodeTopic::DeposedLeader));
+        assert!(
+            EpisodeTopic::topics(Strategy::StaleLeaders, &subject).contains(&EpisodeTopic::DeposedLeader)
+        );
         for seed in 0..10 {
             let suite = drawn(&subject, EpisodeTopic::DeposedLeader, seed);
             let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();

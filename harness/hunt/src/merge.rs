@@ -70,10 +70,11 @@ pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<S
     };
     let subject = &newest.summary.subject;
     let parts: Vec<&StoredResult> = results.iter().filter(|one| !one.is_earlier()).collect();
-    let foreign =
-        parts.iter().filter(|one| one.summary.subject != *subject).map(|StoredResult { file, summary, .. }| {
+    let foreign = parts.iter().filter(|one| one.summary.subject != *subject).map(
+        |StoredResult { file, summary, .. }| {
             format!("{}: it is about {}, and the others are about {subject}", file.display(), summary.subject)
-        });
+        },
+    );
     let foreign: Vec<String> = foreign.collect();
     if !foreign.is_empty() {
         return Err(foreign);

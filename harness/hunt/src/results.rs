@@ -149,7 +149,8 @@ pub fn below(folder: &Path, depth: usize) -> Vec<PathBuf> {
 
 /// The results among these files that can be read, the oldest first.
 pub fn read_all(files: Vec<PathBuf>) -> Vec<StoredResult> {
-    let mut results: Vec<StoredResult> = files.iter().filter_map(|file| StoredResult::read(file).ok()).collect();
+    let mut results: Vec<StoredResult> =
+        files.iter().filter_map(|file| StoredResult::read(file).ok()).collect();
     infer_times(&mut results);
     results.sort_by_key(|result| result.time);
     results

@@ -202,8 +202,9 @@ fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
 
 #[test]
 fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
-    let stored =
-        |folder: &str, run| StoredResult::new(Path::new(folder).join("hunt-1-of-1.json"), failed("etcd", run));
+    let stored = |folder: &str, run| {
+        StoredResult::new(Path::new(folder).join("hunt-1-of-1.json"), failed("etcd", run))
+    };
     let copies = [stored("a", "x"), stored("b", "x"), stored("c", "y")];
     let all = merge(&copies);
     assert_eq!((all.episodes, all.findings.len(), all.faults["kill"]), (4, 2, 9));

@@ -68,7 +68,7 @@ impl JudgeLimits {
 
     /// Makes this process name its tightest memory limit and exit as inconclusive when an allocation fails,
     /// instead of aborting.
-    pub fn explain_their_end() {
+    pub fn explain_out_of_memory() {
         let smallest = ceilings().into_iter().min_by_key(|ceiling| ceiling.bytes);
         let limit = smallest.map_or_else(String::new, |MemoryCeiling { bytes, name }| {
             format!(": {name} leaves {} to this process", mib(bytes))

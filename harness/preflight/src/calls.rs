@@ -248,7 +248,8 @@ impl Round<'_> {
     }
 
     fn is_right(&self, at: usize, attempt: &Attempt) -> bool {
-        let is_refusal = self.evidence[at].aim.may_be_refused && matches!(attempt.outcome, Outcome::Failed(_));
+        let is_refusal =
+            self.evidence[at].aim.may_be_refused && matches!(attempt.outcome, Outcome::Failed(_));
         attempt.fit == Some(Fit::Right) || is_refusal
     }
 

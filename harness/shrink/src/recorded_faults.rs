@@ -65,7 +65,9 @@ impl RecordedFaults {
 
     /// Whether a result has fewer faults or turns, or anything plainer, than the recorded suite with its needless checks left out.
     pub fn is_reduced_in(&self, result: &Draft) -> bool {
-        result.faults() < self.whole.faults() || result.turns() < self.whole.turns() || ![&self.whole, &self.start].contains(&result)
+        result.faults() < self.whole.faults()
+            || result.turns() < self.whole.turns()
+            || ![&self.whole, &self.start].contains(&result)
     }
 
     pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {

@@ -16,7 +16,9 @@ struct RaftText {
 }
 
 static RAFT_TEXTS: [RaftText; 2] = [
-    RaftText { prefix: "paper ", zh: "Raft 论文", en: "Raft paper", url: "https://raft.github.io/raft.pdf" },
+    RaftText {
+        prefix: "paper ", zh: "Raft 论文", en: "Raft paper", url: "https://raft.github.io/raft.pdf"
+    },
     RaftText {
         prefix: "thesis ",
         zh: "Raft 博士论文",
@@ -66,7 +68,10 @@ mod tests {
             line(&sources, Language::En),
             "Sources: Raft paper 5.2 and figure 2; derived from Raft thesis 3.8; Jepsen"
         );
-        assert_eq!(line(&sources, Language::Zh), "来源：Raft 论文 5.2、图 2；推导自 Raft 博士论文 3.8；Jepsen");
+        assert_eq!(
+            line(&sources, Language::Zh),
+            "来源：Raft 论文 5.2、图 2；推导自 Raft 博士论文 3.8；Jepsen"
+        );
         let thesis = ("Raft thesis", "https://github.com/ongardie/dissertation");
         assert_eq!(links(&sources[1..], Language::En), [thesis]);
     }

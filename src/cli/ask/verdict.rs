@@ -65,7 +65,8 @@ pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, lan
         });
         let _ = writeln!(text, "  {}  {}", mark(suite, Style::Plain, language), cell.unwrap_or_default());
         if !suite.expect.claims().is_empty() {
-            let _ = writeln!(text, "{INDENT}{}", outcome(suite, &[], Figures::default(), situation, language));
+            let _ =
+                writeln!(text, "{INDENT}{}", outcome(suite, &[], Figures::default(), situation, language));
         }
     }
     text
@@ -90,7 +91,9 @@ fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: 
     let figures = cell.run.map(|run| Figures::of(cell.suite.expect.claims(), run)).unwrap_or_default();
     let mut lines = vec![outcome(cell.suite, &violated, figures, situation, language)];
     if cell.result.runs > 1 && figures != Figures::default() {
-        lines.push(language.pick("这些数字来自第一次运行。", "These figures are from the first run.").to_owned());
+        lines.push(
+            language.pick("这些数字来自第一次运行。", "These figures are from the first run.").to_owned(),
+        );
     }
     lines.extend(telling(&violated).filter_map(|(name, ..)| proof(cell.run?, name, language)));
     lines

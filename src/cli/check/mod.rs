@@ -114,7 +114,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.output.junit.is_some() && args.output.junit == args.options.display.html {
         return Err(Failure::usage("--html and --junit name the same file"));
     }
-    JudgeLimits::explain_their_end();
+    JudgeLimits::explain_out_of_memory();
     let mut found = Found::default();
     let mut exit = Exit::AsExpected;
     for path in &args.paths {

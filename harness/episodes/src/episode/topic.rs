@@ -5,10 +5,10 @@ use rand::RngExt;
 use suite::{FaultPlan, FaultStep};
 
 use super::Draft;
-use crate::topic::EpisodeTopic;
 use crate::optional_fault::OptionalFault;
 use crate::options::TopicOptions;
 use crate::subject::can_spare_a_node;
+use crate::topic::EpisodeTopic;
 use crate::{fault_patterns, leases};
 
 /// The steps of those parts that the store can take. `None` if it takes neither.
@@ -18,11 +18,7 @@ fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
 
 impl Draft<'_> {
     /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
-    pub(super) fn of_topic(
-        &mut self,
-        topic: EpisodeTopic,
-        options: &TopicOptions,
-    ) -> Option<FaultPlan> {
+    pub(super) fn of_topic(&mut self, topic: EpisodeTopic, options: &TopicOptions) -> Option<FaultPlan> {
         match topic {
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),

@@ -32,7 +32,8 @@ pub(super) fn of_gate(review: &Review, store: &str, run: &Path) -> Observation {
 /// The conclusions of hunts. A hunt that passed names no run, so its time may be far too early. `gates` can correct that.
 pub(super) fn of_results(results: &[StoredResult], gates: &[Observation]) -> Vec<Observation> {
     let mut all: Vec<Observation> = Vec::new();
-    for StoredResult { summary, time, .. } in results.iter().filter(|result| result.summary.started.is_none()) {
+    for StoredResult { summary, time, .. } in results.iter().filter(|result| result.summary.started.is_none())
+    {
         for review in &summary.earlier {
             // After a fix, a gate would have said "fixed" or "back again". So the gates that said neither came before it.
             let precedes = |gate: &&Observation| {

@@ -154,7 +154,6 @@ fn bars(text: &mut String, card: &VerdictCard) {
     text.push_str("</p>\n");
 }
 
-
 /// The section that `lanes.js` fills.
 fn lanes(text: &mut String, page: &Page) {
     let Some(lanes) = &page.lanes else { return };

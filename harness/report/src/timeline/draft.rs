@@ -16,7 +16,12 @@ use crate::{Style, cut};
 
 /// `None` if no check was violated. If the run is a finding of a hunt, `hunt_title` is the title of that
 /// finding, and `hunt_rate` says how many of how many runs of its suite have failed.
-pub fn draft(dir: &RunDir, judgement: &Judgement, hunt_title: Option<&str>, hunt_rate: Option<(u64, u64)>) -> Option<String> {
+pub fn draft(
+    dir: &RunDir,
+    judgement: &Judgement,
+    hunt_title: Option<&str>,
+    hunt_rate: Option<(u64, u64)>,
+) -> Option<String> {
     let timeline = RunTimeline::read(dir, judgement);
     let Violation { check, summary, title, .. } = timeline.violation.as_ref()?;
     let paths = LocalPaths::of(dir, &judgement.plan);

@@ -16,7 +16,7 @@ use util::exit::Failure;
 use super::{FIRST_RUNS, ROW_RUNS, Search};
 use crate::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use crate::trials::{Purpose, Trials};
-use crate::{Draft, CandidateSuites, RecordedFaults, faults, stalls};
+use crate::{CandidateSuites, Draft, RecordedFaults, faults, stalls};
 
 pub(super) const STALL: &str = FaultClass::STALL.id;
 

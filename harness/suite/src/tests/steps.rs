@@ -19,7 +19,9 @@ fn every_suite_of_the_page_is_read_and_survives_a_plan() {
         .into_iter()
         .flat_map(|page| page.split("```yaml\n").skip(1))
         .filter_map(|rest| rest.split("```").next());
-    let suites: Vec<&str> = blocks.filter(|block| ["version: 1\n", "# vote.yaml\n"].iter().any(|first| block.starts_with(first))).collect();
+    let suites: Vec<&str> = blocks
+        .filter(|block| ["version: 1\n", "# vote.yaml\n"].iter().any(|first| block.starts_with(first)))
+        .collect();
     assert!(suites.len() >= 2, "{}", suites.len());
     for source in suites {
         let suite = accept(source);

@@ -121,7 +121,10 @@ const NOT_LINEARIZABLE: Harm = Harm {
     if_seen: ["不是", "No"],
     if_not_seen: ["这些运行没有发现反例", "These runs found no counterexample"],
     seen: ["历史不满足线性一致性", "the history was not linearizable"],
-    not_seen: ["没有读到旧数据，也没有丢失已确认的写入", "no read was stale and no acknowledged write was lost"],
+    not_seen: [
+        "没有读到旧数据，也没有丢失已确认的写入",
+        "no read was stale and no acknowledged write was lost",
+    ],
 };
 
 /// A lost write or a stale read is a violation. A run counts as clean only if it rules out both.

@@ -135,7 +135,9 @@ impl Harm {
         match self {
             Harm::Loss => localized!(language, "丢数据", "data loss"),
             Harm::StaleReads => localized!(language, "读到旧值", "stale reads"),
-            Harm::Either => localized!(language, "{OUTSIDE_MARK} 故障的损害", "harm by {OUTSIDE_MARK} faults"),
+            Harm::Either => {
+                localized!(language, "{OUTSIDE_MARK} 故障的损害", "harm by {OUTSIDE_MARK} faults")
+            }
         }
     }
 

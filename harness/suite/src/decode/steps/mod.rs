@@ -459,7 +459,9 @@ impl<'r, 'n> Reader<'r, 'n> {
                             "sleep" => {
                                 "wait for the condition that the next step needs, or give a step a `label: cut` and `wait: elapsed(cut) >= 2s`"
                             }
-                            _ => "the verbs are listed in docs/reference/steps.md, and by `raftcheck list steps`",
+                            _ => {
+                                "the verbs are listed in docs/reference/steps.md, and by `raftcheck list steps`"
+                            }
                         };
                         out.push(Diagnostic::new(entry.key_place.clone(), message).label(label).help(help));
                     }
