@@ -63,7 +63,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         exit = carry_out(&fresh(&directory)?, &suite)?;
     }
     if exit == Exit::AsExpected
-        && let Some(command) = next_command(args, &name, &vocabulary)
+        && let Some(command) = next_command(args, &name, suite.system.nodes, &vocabulary)
     {
         terminal::print(&format!("\nNow break it: {command}\n"));
     }
@@ -71,15 +71,15 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 }
 
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
-fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Option<String> {
+fn next_command(args: &Args, name: &str, nodes: u16, vocabulary: &suite::Vocabulary) -> Option<String> {
     let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(name) };
     let fits = |one: &builtin_suites::BuiltinSuite| {
         // A file or folder of that name would be run instead.
         !Path::new(one.name()).exists()
             && suite::read_file_for(replaced, one.name(), one.text.as_bytes(), &args.set, vocabulary).is_ok()
     };
-    let suite =
-        ["partition", "kill", "pause", "race"].into_iter().filter_map(builtin_suites::find).find(fits)?;
+    let names = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]);
+    let suite = names.filter_map(builtin_suites::find).find(fits)?;
     let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(args.store()));
     command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));

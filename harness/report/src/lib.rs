@@ -79,16 +79,21 @@ pub fn check_text(check: &Check) -> String {
 /// Like [`check_text`], but without the proof if an earlier check of the run has shown the same wrong answer.
 /// One stale read often violates four checks.
 fn check_text_once(check: &Check, judged: &Judged) -> String {
-    let wrong_answer = |check: &Check| match &check.verdict {
-        Verdict::Violated(found) => found.evidence.last().filter(|call| call.caller().is_some()).cloned(),
-        _ => None,
-    };
-    let own = wrong_answer(check);
     let mut earlier = judged.checks.iter().take_while(|other| other.name != check.name);
-    match earlier.find(|other| own.is_some() && wrong_answer(other) == own) {
+    match earlier.find(|other| have_same_wrong_answer(check, other)) {
         Some(first) => format!("{}: VIOLATED by the same answer as {}\n", check.name, first.name),
         None => check_text(check),
     }
+}
+
+/// Whether two proofs end with the same call, or differ only in who repeated a call, and when.
+fn have_same_wrong_answer(check: &Check, other: &Check) -> bool {
+    let (Verdict::Violated(own), Verdict::Violated(other)) = (&check.verdict, &other.verdict) else {
+        return false;
+    };
+    let [own_calls, other_calls] = [own, other].map(|proof| proof.evidence.iter().map(|call| &call.what));
+    own.evidence.last().is_some_and(|call| call.caller().is_some())
+        && (own.evidence.last() == other.evidence.last() || own_calls.eq(other_calls))
 }
 
 /// The heading of [`Judged::failure`].

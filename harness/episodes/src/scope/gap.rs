@@ -9,9 +9,6 @@ use super::{Item, Topic};
 /// Without these keys, no fault can aim at a leader or at a snapshot, which is where most bugs are.
 const KEYS_THAT_AIM_FAULTS: [&str; 2] = ["leader", "logs"];
 
-/// The faults that every cluster meets in production. A reader takes it for granted that a hunt injects them.
-const COMMON_FAULTS: [&str; 6] = ["kill", "partition", "pause", "power-failure", "stop", "network"];
-
 /// The items that one remedy would add.
 pub struct Gap<'a> {
     /// `None` if the items only lack time, and in the results of older releases.
@@ -41,10 +38,15 @@ pub enum Priority {
     Impossible,
 }
 
+/// Whether an item is a fault that takes a node away, such as a kill or a partition. Every cluster meets
+/// those in production, so a reader takes it for granted that a hunt injects them.
+fn is_common((topic, name): &(Topic, &str)) -> bool {
+    *topic == Topic::Faults && nemesis::traits::silence(name).is_some()
+}
+
 /// Sorts the gaps by priority, and then by the number of items that their remedies add. Within a gap, the
 /// common faults come first, because the short form of a result names only its first items.
 pub(super) fn rank(gaps: &mut [Gap<'_>]) {
-    let is_common = |(topic, name): &(Topic, &str)| *topic == Topic::Faults && COMMON_FAULTS.contains(name);
     for gap in gaps.iter_mut() {
         gap.items.sort_by_key(|item| !is_common(item));
         if gap.priority == Priority::Time && gap.items.iter().any(is_common) {

@@ -229,7 +229,7 @@ mod tests {
     #[test]
     fn a_common_fault_that_was_not_injected_is_the_first_gap() {
         let mut scope = scope_of(&minimal_store());
-        for fault in ["kill", "partition", "power-failure", "stop", "network"] {
+        for fault in ["kill", "partition", "power-failure", "stop"] {
             scope.count(Topic::Faults, fault, 1);
         }
         assert_eq!(scope.gaps()[0].items[0], (Topic::Faults, "pause"));
