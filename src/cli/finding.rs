@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use checker::history::visible;
 use hunt::finding::Finding;
 use hunt::results::{self, StoredResult};
-use judge::Check;
 use report::terminal;
 use rundir::layout::{LATEST, PLAN};
 use util::exit::Failure;
 use util::{shell, suggest};
 
 use super::overview::folder::Results;
+use super::overview::hunts::is_accepted;
 
 /// The usual `--out` folder.
 pub(super) const OUT: &str = "raftcheck-runs";
@@ -90,14 +90,15 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     }))
 }
 
-/// The run below `out` that began last among those with a violation. The name of a run begins with its time.
+/// The newest run below `out` with a violation. A run whose finding is accepted or closed is taken only if
+/// there is no other, because the user wants to know what fails the gate.
 fn newest_violation(out: &Path) -> Result<PathBuf, Failure> {
-    let Results { runs, answers, .. } = Results::below(out).unwrap_or_default();
-    let violated =
-        runs.into_iter().chain(answers).filter(|run| run.judged.checks.iter().any(Check::is_violated));
+    let Results { runs, answers, hunts, .. } = Results::below(out).unwrap_or_default();
+    let violated = runs.iter().chain(&answers).filter(|run| run.has_violation());
+    // The name of a run begins with its time.
     let newest =
-        violated.map(|run| run.directory).max_by(|run, other| run.file_name().cmp(&other.file_name()));
-    newest.ok_or_else(|| {
+        violated.max_by_key(|run| (!run.is_earlier && !is_accepted(run, &hunts), run.directory.file_name()));
+    newest.map(|run| run.directory.clone()).ok_or_else(|| {
         Failure::usage(format!(
             "{} has no run with a violation. Name a run directory, or another folder with --out",
             out.display()

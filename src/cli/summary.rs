@@ -15,7 +15,7 @@ use util::exit::{Exit, Failure};
 use util::stdout;
 
 use super::overview::folder::{Results, StoredRun};
-use super::overview::hunts::is_run_of;
+use super::overview::hunts::is_accepted;
 
 /// The arguments of `raftcheck summary`.
 #[derive(Clone, Debug, clap::Args)]
@@ -43,12 +43,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.all {
         stored.append(&mut answers);
     }
-    let answers_note = (!answers.is_empty()).then(|| {
-        format!(
-            "Not counted: {} of `ask`, which neither pass nor fail.",
-            counted(answers.len() as u64, "runs")
-        )
-    });
+    let answers_note = note_on_answers(&answers);
     let shown = hunts.iter().filter(|hunt| args.all || !hunt.is_resolved(&record));
     let shown: Vec<(_, Summary)> =
         shown.map(|hunt| (hunt, if args.all { hunt.summary.clone() } else { hunt.today(&record) })).collect();
@@ -103,6 +98,18 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
+/// Any outcome answers a question, so the runs of `ask` fail no summary. A reader still has to learn of their
+/// violations.
+fn note_on_answers(answers: &[StoredRun]) -> Option<String> {
+    let runs = counted(answers.len() as u64, "runs");
+    let violations = match answers.iter().filter(|run| run.has_violation()).count() {
+        0 => String::new(),
+        count => format!(" A check was violated in {count} of them."),
+    };
+    (!answers.is_empty())
+        .then(|| format!("Not counted: {runs} of `ask`, which neither pass nor fail.{violations}"))
+}
+
 fn section_of_hunt(hunt: &StoredResult, mut summary: Summary, record: &Record, args: &Args) -> String {
     // The newest hunt lists the known findings.
     let own = Vec::from_iter(summary.findings.iter().flat_map(Finding::members).map(Finding::id));
@@ -124,12 +131,9 @@ fn current_and_earlier(
 ) -> (Vec<Judged>, Vec<Judged>) {
     let mut runs = Vec::new();
     let mut earlier = Vec::new();
-    let failing = || hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);
     for run in stored {
-        // The text of its hunt lists an accepted finding. One run may show two findings.
-        let mut accepted = hunts.iter().flat_map(|hunt| hunt.summary.accepted());
-        if !args.all && accepted.any(|one| is_run_of(one, &run)) && !failing().any(|one| is_run_of(one, &run))
-        {
+        // The text of its hunt lists an accepted finding.
+        if !args.all && is_accepted(&run, hunts) {
             continue;
         }
         if run.is_earlier && !args.all {

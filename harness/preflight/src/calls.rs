@@ -4,6 +4,7 @@
 //! answers with an earlier state, gets its chance at the others.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -71,6 +72,15 @@ pub(super) struct Evidence {
     pub(super) errors: CallErrors,
     /// The words of unknown outcomes, each with the node that gave it.
     pub(super) unknown: Vec<(NodeId, String)>,
+}
+
+/// The functions that have kept all their rules, in alphabetical order.
+pub(super) fn working_functions(all: &[Evidence]) -> Vec<&str> {
+    let mut functions = BTreeSet::from_iter(all.iter().map(|evidence| evidence.function.as_str()));
+    for broken in all.iter().filter(|evidence| !evidence.was_right || evidence.wrong.is_some()) {
+        functions.remove(broken.function.as_str());
+    }
+    functions.into_iter().collect()
 }
 
 /// The clients of a trial.

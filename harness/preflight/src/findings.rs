@@ -19,7 +19,7 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
         if let Some((line, fit)) = &evidence.wrong {
             let late = match fit {
                 Fit::Behind if evidence.function != "cas" && speaker != Speaker::BuiltIn => format!(
-                    "\n  No node answered better within {lag:?}. If your store may lag for longer, say so with `converges:`."
+                    "\n  No node answered better within {lag:?}. If your store may lag for longer, give that time as `converges:`."
                 ),
                 _ => String::new(),
             };

@@ -12,7 +12,7 @@ use stores::facts::{Speaker, StoreFacts};
 use stores::obstacle::{excerpt, is_redirect};
 use stores::system::{Direct, NodeId, Obstacle, Outlook, System};
 
-use super::calls::{Clients, Evidence, NodeClient, Round};
+use super::calls::{Clients, Evidence, NodeClient, Round, working_functions};
 use super::leases;
 use super::pace::back_off;
 use super::report::{CallReport, rows_of_node, say};
@@ -226,6 +226,10 @@ impl Trial {
                 is_sure: true,
             })
             .await;
+        }
+        let working = working_functions(&evidence);
+        if !working.is_empty() {
+            say("calls", &format!("these work: {}", working.join(", ")));
         }
         if let Some(first) = self.clients.all.first()
             && self.groups.contains(&Group::Lease)

@@ -218,6 +218,10 @@ impl StoredRun {
         })
     }
 
+    pub(in crate::cli) fn has_violation(&self) -> bool {
+        self.judged.checks.iter().any(judge::Check::is_violated)
+    }
+
     /// The run as the overview of this folder links to it.
     pub(super) fn link(&self, folder: &Path) -> overview::Run {
         let page = self.directory.join(html::FILE);

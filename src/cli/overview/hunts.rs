@@ -44,8 +44,15 @@ pub(super) fn parts(
 
 /// Whether `run` is the example of `finding`. The folder may have moved, so only the directory names are
 /// compared, which contain the time and the seed.
-pub(in crate::cli) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
+pub(super) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
     run.directory.file_name() == Path::new(&finding.directory).file_name()
+}
+
+/// Whether a run shows an accepted finding and no other. One run may show two findings.
+pub(in crate::cli) fn is_accepted(run: &StoredRun, hunts: &[StoredResult]) -> bool {
+    let mut accepted = hunts.iter().flat_map(|hunt| hunt.summary.accepted());
+    let mut failing = hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);
+    accepted.any(|finding| is_run_of(finding, run)) && !failing.any(|finding| is_run_of(finding, run))
 }
 
 fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {

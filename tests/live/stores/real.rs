@@ -23,7 +23,7 @@ fn etcd_takes_all_actions_and_watches_over_tls() {
         .prints("and the target leads")
         .prints("is a voter")
         .prints("compact of n")
-        .prints("watch try-watched-1");
+        .prints(", watch, write\n");
 }
 
 #[test]
@@ -45,7 +45,7 @@ client:
   add: { resp: "SADD {key} {value}" }
   members: { resp: "SSCAN {key} {page} COUNT 1", value: /1, page: { first: 0, next: /0 } }
 "#;
-    tried(store).prints("members try-set-1 -> [1").prints("add `logs: redis`");
+    tried(store).prints("these work: add, members").prints("add `logs: redis`");
 }
 
 #[test]
