@@ -156,7 +156,7 @@ fn begin(suite: &Suite, label: Option<&str>) -> Option<usize> {
 fn time(ns: u64, language: Language) -> String {
     match ns {
         0 => language.pick("不到 1 毫秒", "less than 1 ms").to_owned(),
-        ..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, language.pick("毫秒", "ms")),
+        1..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, language.pick("毫秒", "ms")),
         _ => format!("{} {}", ns as f64 / 1e9, language.pick("秒", "s")),
     }
 }

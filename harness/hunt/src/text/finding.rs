@@ -94,6 +94,15 @@ impl Finding {
         if let Some(cause) = &self.cause {
             lines.extend(cause.quoted_message(language));
             lines.push(cause.sentence(language));
+            // The title then says "without any fault", although the example had one.
+            let mut causes = self.members().filter_map(|member| member.cause.as_ref());
+            if !cause.fault_classes.is_empty() && causes.any(Cause::is_stale_without_faults) {
+                lines.push(localized!(
+                    language,
+                    "另一次运行中，没有故障也读到了旧值。",
+                    "Another run had a stale read without any fault."
+                ));
+            }
         }
         for former in self.former_ids.iter().filter(|former| !covers(&self.id(), former)) {
             let former = visible(former);
