@@ -1,4 +1,4 @@
-//! Drive the faults of `raftcheck up` from your own tests, and record their calls. `docs/own-tests.md` has an example.
+//! Drive the faults of `raftcheck up` from your own tests, and record their calls. `docs/guides/own-tests.md` has an example.
 //!
 //! Invariant: a call is recorded before it is sent. Its outcome is unknown unless you report another one.
 
@@ -117,7 +117,7 @@ impl Cluster {
         self.leader_other_than("")
     }
 
-    /// Waits for another leader. One that is cut off may go on saying that it leads.
+    /// Waits for a leader other than `old`. A leader that is cut off may go on saying that it leads.
     pub fn leader_other_than(&self, old: impl Display) -> Result<Node> {
         let old = old.to_string();
         let others = || Ok(self.nodes()?.into_iter().filter(|node| node.port != 0 && node.name != old));

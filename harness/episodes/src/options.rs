@@ -26,7 +26,7 @@ pub struct SearchOptions {
     pub points: PointOptions,
     pub findings: FindingOptions,
     pub episode: EpisodeOptions,
-    pub maintenance: MaintenanceOptions,
+    pub topics: TopicOptions,
     pub audit: AuditOptions,
 }
 
@@ -34,7 +34,7 @@ pub struct SearchOptions {
 #[derive(Clone, Debug)]
 pub struct RoundOptions {
     pub per_episode: usize,
-    /// The longest time for all of them.
+    /// The longest time for all rounds of one episode.
     pub failovers_max: f64,
     /// The faults that silence a node are the common ones in production. The others weigh 1.
     pub fault_weights: &'static [(Silence, f64)],
@@ -69,7 +69,7 @@ impl RoundOptions {
 
 /// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck or deposed leader, and leaks.
 #[derive(Clone, Debug)]
-pub struct MaintenanceOptions {
+pub struct TopicOptions {
     pub deposed_leader_failovers_max: f64,
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
@@ -85,7 +85,7 @@ pub struct MaintenanceOptions {
     pub leak_seconds_max: f64,
 }
 
-impl MaintenanceOptions {
+impl TopicOptions {
     const USUAL: Self = Self {
         deposed_leader_failovers_max: 30.0,
         restarts_failovers: 24.0,
@@ -108,15 +108,15 @@ pub struct AuditOptions {
     pub rate_shares: &'static [f64],
     /// With crash points, the audit takes this share of its rate away from the workload.
     pub crash_point_rate_share: f64,
-    /// The most keys that are read from each replica, of a new cluster and of a grown one, and the true time for a slow store.
+    /// The most keys that are read from each replica, of a new cluster and of a grown one, and the wall-clock time for a slow store.
     pub reads: u64,
     pub grown_reads: u64,
     pub reading_seconds: f64,
-    /// However slow it is, this many are read.
+    /// The fewest keys that the audit reads from each replica, however slow the store is.
     pub reads_min: u64,
     /// The share of new clusters whose leaders may be paused to read the other replicas. Each pause costs a failover.
     pub pausing_share: f64,
-    /// The timeout for a new leader or a lagging replica, and its minimum in true time.
+    /// The timeout for a new leader or a lagging replica, and its minimum in wall-clock time.
     pub within_failovers: f64,
     pub within_seconds_min: f64,
     /// The keys of an episode that begins with many, and its writes per wall-clock second.
@@ -125,7 +125,7 @@ pub struct AuditOptions {
     pub many_keys_rates: &'static [f64],
     /// How many episodes may continue with the files of one cluster.
     pub episodes_of_a_cluster_max: u64,
-    /// The largest size of those files, for all nodes together.
+    /// The largest size of a saved cluster's files, for all nodes together.
     pub saved_bytes_max: u64,
 }
 
@@ -168,7 +168,8 @@ pub struct PointOptions {
 pub struct FindingOptions {
     /// The share of episodes that leave out the trigger of a finding is this multiple of the share that the finding has ended.
     pub avoidance: f64,
-    /// The limit of that share. It is below 1, because the same trigger may expose another bug.
+    /// The largest share of episodes that leave out the trigger of a finding. It is below 1, because the same
+    /// trigger may expose another bug.
     pub avoided_share_max: f64,
     /// A finding that has occurred at more crash points than this is not specific to any of them.
     pub specific_points_max: usize,
@@ -244,10 +245,11 @@ pub struct EpisodeOptions {
 #[derive(Clone, Debug)]
 pub struct ValueSizeOptions {
     pub share: f64,
-    /// The share of those that go up to the limit of the store, in true time. The others keep their speed, and go up to `modest_bytes`.
+    /// Among the episodes with sized values, the share whose values go up to the store's limit. These run in
+    /// wall-clock time. The others keep their speed, and go up to `modest_bytes`.
     pub full_range_share: f64,
     pub modest_bytes: u64,
-    /// The least timeout of a call, in true time, for each KiB of the largest value.
+    /// The least timeout of a call, in wall-clock time, for each KiB of the largest value.
     pub timeout_ns_per_kib: u64,
 }
 
@@ -274,7 +276,7 @@ impl SearchOptions {
         points: PointOptions::TUNED,
         findings: FindingOptions::TUNED,
         episode: EpisodeOptions::USUAL,
-        maintenance: MaintenanceOptions::USUAL,
+        topics: TopicOptions::USUAL,
         audit: AuditOptions::USUAL,
     };
 

@@ -137,7 +137,7 @@ pub struct Cause {
     pub stalled_line: Option<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
-    /// From the start of the hunt to the first occurrence, in true seconds.
+    /// From the start of the hunt to the first occurrence, in wall-clock seconds.
     pub first_after_seconds: f64,
     /// The strategy whose run had the first occurrence. Results of older releases do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -154,7 +154,7 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
     let Judgement { judged, recorded, plan, .. } = judgement;
     let Some(record) = &recorded.record else { return Vec::new() };
     let subject = Subject::of_suite(plan.suite.clone(), "");
-    let run = Violated { subject: &subject, plan, judged, record };
+    let run = FailedRun { subject: &subject, plan, judged, record };
     run.causes(&violated_checks(judged), 0.0).unwrap_or_default()
 }
 
@@ -201,14 +201,14 @@ fn has_only_graceful_stops(timed: &[TimedFault], injections: &[&CrashPointHitRec
 }
 
 /// A run with a violation.
-pub(super) struct Violated<'a> {
+pub(super) struct FailedRun<'a> {
     pub(super) subject: &'a Subject,
     pub(super) plan: &'a Plan,
     pub(super) judged: &'a Judged,
     pub(super) record: &'a RunRecord,
 }
 
-impl Violated<'_> {
+impl FailedRun<'_> {
     /// The causes of these violations, of which the worst comes first. Each different message of its check is a cause, so that an
     /// accepted one hides no other.
     pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
@@ -455,7 +455,8 @@ impl Violated<'_> {
 }
 
 impl Cause {
-    /// Takes when and how an earlier occurrence was found, in order to replace that.
+    /// Copies the count, the time of discovery, the strategy and the workloads from the `earlier` cause that
+    /// this cause replaces.
     pub(super) fn take_history_of(&mut self, earlier: &Cause) {
         (self.count, self.first_after_seconds) = (earlier.count, earlier.first_after_seconds);
         self.found_by.clone_from(&earlier.found_by);

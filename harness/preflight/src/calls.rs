@@ -4,6 +4,7 @@
 //! answers with an earlier state, gets its chance at the others.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,10 +12,11 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome, ProcessId, Reply};
 use recording::warm_up_failure::CallErrors;
 use stores::client::{Client, Completion};
+use stores::obstacle::excerpt;
 use stores::system::NodeId;
 
 use super::pace::back_off;
-use super::report::{self, took};
+use super::report::{self, CallReport, took};
 
 /// How long a call that has only had errors is tried at other nodes.
 const ERROR_LIMIT: Duration = Duration::from_secs(1);
@@ -38,7 +40,8 @@ pub(super) struct Aim {
     pub(super) rule: String,
     /// What to do about a wrong answer, in a store file with requests.
     pub(super) hint: &'static str,
-    /// The row of the store file that the answer belongs in, if the store sends it as an error.
+    /// The response matcher of the store file that should match the answer, if the store sends it as an
+    /// error.
     pub(super) row: Option<&'static str>,
     may_be_refused: bool,
 }
@@ -69,6 +72,15 @@ pub(super) struct Evidence {
     pub(super) errors: CallErrors,
     /// The words of unknown outcomes, each with the node that gave it.
     pub(super) unknown: Vec<(NodeId, String)>,
+}
+
+/// The functions that have kept all their rules, in alphabetical order.
+pub(super) fn working_functions(all: &[Evidence]) -> Vec<&str> {
+    let mut functions = BTreeSet::from_iter(all.iter().map(|evidence| evidence.function.as_str()));
+    for broken in all.iter().filter(|evidence| !evidence.was_right || evidence.wrong.is_some()) {
+        functions.remove(broken.function.as_str());
+    }
+    functions.into_iter().collect()
 }
 
 /// The clients of a trial.
@@ -111,8 +123,8 @@ pub(super) struct Round<'a> {
     /// The client that is asked first.
     pub(super) first: &'a NodeClient,
     pub(super) evidence: &'a mut Vec<Evidence>,
-    /// Takes a line for each call.
-    pub(super) show: &'a dyn Fn(&str),
+    /// Takes the report of each call.
+    pub(super) show: &'a dyn Fn(CallReport),
     /// Whether the store is known to be as the script thinks.
     pub(super) is_sure: bool,
 }
@@ -160,15 +172,24 @@ impl Round<'_> {
             line += &format!("; answered by {}", first.node);
         }
         if !self.is_sure {
-            (self.show)(&line);
+            (self.show)(CallReport { line, is_right: false, answered_by: first.node, detour: None });
             return None;
         }
         let at = self.position_of(aim, &op);
         self.note_error(at, &op, &first);
+        let detour = match &first.outcome {
+            Outcome::Failed(why) => excerpt(why).to_string(),
+            _ => "the first answer was stale".to_owned(),
+        };
         let (last, repeated) = self.persist(at, &op, judge, first).await;
         let later = (repeated > 0 && last.fit.is_some())
             .then(|| format!("; then at {} {}", last.node, report::meant(&last.outcome)));
-        (self.show)(&(line + &later.unwrap_or_default()));
+        (self.show)(CallReport {
+            is_right: self.is_right(at, &last),
+            answered_by: if last.fit.is_some() { last.node } else { self.first.0 },
+            detour: later.is_some().then_some(detour),
+            line: line + &later.unwrap_or_default(),
+        });
         self.conclude(at, &op, last)
     }
 
@@ -236,10 +257,15 @@ impl Round<'_> {
         }
     }
 
+    fn is_right(&self, at: usize, attempt: &Attempt) -> bool {
+        let is_refusal =
+            self.evidence[at].aim.may_be_refused && matches!(attempt.outcome, Outcome::Failed(_));
+        attempt.fit == Some(Fit::Right) || is_refusal
+    }
+
     fn conclude(&mut self, at: usize, op: &Op, last: Attempt) -> Option<Reply> {
+        let is_right = self.is_right(at, &last);
         let evidence = &mut self.evidence[at];
-        let is_refusal = evidence.aim.may_be_refused && matches!(last.outcome, Outcome::Failed(_));
-        let is_right = last.fit == Some(Fit::Right) || is_refusal;
         evidence.was_right |= is_right;
         self.is_sure = is_right || (op.is_read() && last.fit.is_none());
         if !is_right && let Some(fit) = last.fit {

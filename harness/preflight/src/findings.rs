@@ -19,7 +19,7 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
         if let Some((line, fit)) = &evidence.wrong {
             let late = match fit {
                 Fit::Behind if evidence.function != "cas" && speaker != Speaker::BuiltIn => format!(
-                    "\n  No node answered better within {lag:?}. If your store may lag for longer, say so with `converges:`."
+                    "\n  No node answered better within {lag:?}. If your store may lag for longer, give that time as `converges:`."
                 ),
                 _ => String::new(),
             };
@@ -95,7 +95,7 @@ fn hint_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String 
     }
 }
 
-/// The status or the error word of an answer, if a row may name it alone.
+/// The status or the error word of an answer, if a response matcher may consist of that alone.
 fn row_for(words: &str) -> Option<&str> {
     let code = obstacle::code_of(words);
     let is_code =

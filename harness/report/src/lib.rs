@@ -76,6 +76,26 @@ pub fn check_text(check: &Check) -> String {
     render_in_seconds(&check.name, &verdict)
 }
 
+/// Like [`check_text`], but without the proof if an earlier check of the run has shown the same wrong answer.
+/// One stale read often violates four checks.
+fn check_text_once(check: &Check, judged: &Judged) -> String {
+    let mut earlier = judged.checks.iter().take_while(|other| other.name != check.name);
+    match earlier.find(|other| have_same_wrong_answer(check, other)) {
+        Some(first) => format!("{}: VIOLATED by the same answer as {}\n", check.name, first.name),
+        None => check_text(check),
+    }
+}
+
+/// Whether two proofs end with the same call, or differ only in who repeated a call, and when.
+fn have_same_wrong_answer(check: &Check, other: &Check) -> bool {
+    let (Verdict::Violated(own), Verdict::Violated(other)) = (&check.verdict, &other.verdict) else {
+        return false;
+    };
+    let [own_calls, other_calls] = [own, other].map(|proof| proof.evidence.iter().map(|call| &call.what));
+    own.evidence.last().is_some_and(|call| call.caller().is_some())
+        && (own.evidence.last() == other.evidence.last() || own_calls.eq(other_calls))
+}
+
 /// The heading of [`Judged::failure`].
 fn failure_heading(exit: Exit) -> &'static str {
     if exit == Exit::Usage { "setup error" } else { "harness failure" }

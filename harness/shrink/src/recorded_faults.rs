@@ -26,15 +26,15 @@ const TURNS_OF_A_MIX: u32 = 4;
 pub struct RecordedFaults {
     /// The suite with all its faults.
     pub whole: Draft,
-    /// The suite with those that were injected before the violation.
+    /// The suite with only the faults that were injected before the violation.
     pub start: Draft,
-    /// The one that was injected last, alone.
+    /// The suite with only the fault that was injected last.
     pub(super) last: Option<Draft>,
-    /// No result plays its faults more often, or more of them in all.
+    /// The limits of a result: the most turns, and the most faults in all turns together.
     pub(super) turns_max: u32,
     pub(super) played_max: usize,
     pub(super) hits: Vec<Hit>,
-    /// The true time that the run took.
+    /// The wall-clock time that the run took.
     pub(super) took: Duration,
 }
 
@@ -63,9 +63,11 @@ impl RecordedFaults {
         Self { start: moved(self.start), last: self.last.map(moved), whole: suite.into(), ..self }
     }
 
-    /// Whether a result has any fewer faults, or anything plainer, than the recorded suite with its needless checks left out.
+    /// Whether a result has fewer faults or turns, or anything plainer, than the recorded suite with its needless checks left out.
     pub fn is_reduced_in(&self, result: &Draft) -> bool {
-        result.faults() < self.whole.faults() || ![&self.whole, &self.start].contains(&result)
+        result.faults() < self.whole.faults()
+            || result.turns() < self.whole.turns()
+            || ![&self.whole, &self.start].contains(&result)
     }
 
     pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {

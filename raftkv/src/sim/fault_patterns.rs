@@ -51,21 +51,21 @@ pub enum FaultPattern {
 impl fmt::Display for FaultPattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            FaultPattern::None => "no storm",
-            FaultPattern::Members => "a storm of members",
-            FaultPattern::Restarts => "a storm of restarts",
-            FaultPattern::Leases => "a storm of leases",
-            FaultPattern::Disks => "a storm of disks",
-            FaultPattern::Echoes => "a storm of echoes",
-            FaultPattern::Overtaking => "a storm of overtaking",
-            FaultPattern::Votes => "a storm of votes",
-            FaultPattern::Leaders => "a storm of leaders",
-            FaultPattern::Ghosts => "a storm of ghosts",
+            FaultPattern::None => "no fault pattern",
+            FaultPattern::Members => "the fault pattern for members",
+            FaultPattern::Restarts => "the fault pattern for restarts",
+            FaultPattern::Leases => "the fault pattern for leases",
+            FaultPattern::Disks => "the fault pattern for disks",
+            FaultPattern::Echoes => "the fault pattern for echoes",
+            FaultPattern::Overtaking => "the fault pattern for overtaking",
+            FaultPattern::Votes => "the fault pattern for votes",
+            FaultPattern::Leaders => "the fault pattern for leaders",
+            FaultPattern::Ghosts => "the fault pattern for ghosts",
         })
     }
 }
 
-/// Oftener named, oftener drawn.
+/// The patterns to draw from. A pattern that is listed twice is drawn twice as often.
 const PATTERNS: [FaultPattern; 10] = [
     FaultPattern::Members,
     FaultPattern::Members,
@@ -114,9 +114,9 @@ pub(super) enum PatternAction {
 pub(super) struct PatternState {
     pub(super) pattern: FaultPattern,
     random: ChaCha8Rng,
-    /// Something has been begun that is not over.
+    /// Whether an injected fault has not been healed yet.
     busy: bool,
-    /// Whose entries of this step arrive at which time, whatever becomes of its links.
+    /// The node whose entries of this step are delayed, and the time until which they are delayed.
     held_back: Option<(NodeId, Micros)>,
 }
 
@@ -168,7 +168,7 @@ impl PatternState {
         self.held_back = None;
     }
 
-    /// Nothing more is begun.
+    /// Stops the pattern from injecting further faults.
     pub(super) fn calm_down(&mut self) {
         self.pattern = FaultPattern::None;
     }
@@ -178,7 +178,7 @@ impl PatternState {
     }
 }
 
-/// Where everything else takes its time, no race is close.
+/// Makes the network and the disks fast and reliable, because long delays would hide close races.
 fn be_quick(shape: &mut Scenario) {
     shape.latency_us_max = shape.latency_us_max.min(200);
     shape.fsync_us_max = shape.fsync_us_max.min(100);

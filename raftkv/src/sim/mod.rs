@@ -75,7 +75,7 @@ pub struct Scenario {
     pub duplicate_permille: u32,
     /// Messages that take up to half a second, of 1000.
     pub straggler_permille: u32,
-    /// The longest usual way of a message, in microseconds.
+    /// The longest usual latency of a message, in microseconds.
     pub latency_us_max: u64,
     /// The longest usual write, in microseconds.
     pub fsync_us_max: u64,
@@ -158,7 +158,7 @@ pub fn run(seed: u64, rules: &Rules, demand: Demand) -> SimReport {
     world::World::new(seed, rules).run(demand).0
 }
 
-/// Plays one cluster and keeps the trace of all its nodes, in the format of docs/trace.md.
+/// Plays one cluster and keeps the trace of all its nodes, in the format of docs/reference/trace.md.
 pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (SimReport, String) {
     let mut world = world::World::new(seed, rules);
     world.trace = trace::SimTrace::kept();

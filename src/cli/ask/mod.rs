@@ -6,12 +6,15 @@
 mod browse;
 pub(super) mod cells;
 pub(super) mod choose;
+pub(super) mod figures;
 mod json;
 mod measured;
 mod pick;
 mod scope;
 pub(super) mod sentence;
-pub(super) mod show;
+mod show;
+pub(super) mod sources;
+mod store_file;
 mod verdict;
 
 use std::path::PathBuf;
@@ -112,8 +115,7 @@ impl Args {
     fn command(&self, what: &str) -> String {
         let mut command = format!("raftcheck ask {what}");
         command.extend(self.store.iter().map(|store| format!(" --store {}", shell::path(store))));
-        command.extend(self.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
-        command.extend(self.nodes.map(|nodes| format!(" --nodes {nodes}")));
+        command.push_str(&self.cluster_options());
         command.extend(
             self.outage_limit
                 .map(|limit| format!(" --outage-limit {}", answers::profile::limit::text(limit))),
@@ -121,13 +123,21 @@ impl Args {
         command
     }
 
-    /// Settings or a size without `--store` are those of the bundled node, as a black box.
+    /// The `--set` and `--nodes` options, each with a leading space.
+    fn cluster_options(&self) -> String {
+        let sets = self.set.iter().map(|set| format!(" --set {}", shell::quote(set)));
+        sets.chain(self.nodes.map(|nodes| format!(" --nodes {nodes}"))).collect()
+    }
+
+    /// Whether the options ask to measure a store as a black box. Without `--store`, the settings, the size
+    /// and the outage limit apply to the bundled node.
     fn names_store(&self) -> bool {
         self.store.is_some() || !self.set.is_empty() || self.nodes.is_some() || self.outage_limit.is_some()
     }
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let args = &store_file::take_from_query(args)?;
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
     if args.names_store() {
         return measured::main(args, language);
@@ -321,7 +331,7 @@ fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
     EntryResult { digest: digest(runs.text), raftcheck, host: host(), cells: outcome.cells.clone() }
 }
 
-/// Puts the results of an entry into the file that was asked for, at once. What is not whole leaves there what was there.
+/// Saves the results of an entry in the file of `--results`. An incomplete outcome leaves the file unchanged.
 fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Result<(), Failure> {
     let Some(path) = &args.results else { return Ok(()) };
     if let Some(gap) = &outcome.gap {

@@ -8,7 +8,7 @@ use std::{fs, io};
 use answers::profile;
 use hunt::lifecycle::Source;
 use hunt::lifecycle::record::Record;
-use hunt::results::{self, Stored};
+use hunt::results::{self, StoredResult};
 use judge::Judged;
 use report::html::{self, overview};
 use report::terminal;
@@ -28,8 +28,8 @@ use crate::cli::run::part_file::RunPart;
 #[derive(Default)]
 pub(in crate::cli) struct Results {
     pub(in crate::cli) runs: Vec<StoredRun>,
-    pub(in crate::cli) hunts: Vec<Stored>,
-    /// The observations of findings that those runs and hunts carry.
+    pub(in crate::cli) hunts: Vec<StoredResult>,
+    /// The observations of findings that the folder's runs and hunts carry.
     pub(in crate::cli) record: Record,
     /// The runs of `ask`. Any outcome answers a question, so they neither pass nor fail.
     pub(in crate::cli) answers: Vec<StoredRun>,
@@ -42,7 +42,7 @@ pub(in crate::cli) struct Results {
 }
 
 pub(in crate::cli) struct StoredRun {
-    /// Where it lies today.
+    /// The present path of the run directory, which may have moved since the run.
     pub(in crate::cli) directory: PathBuf,
     pub(in crate::cli) judged: Judged,
     /// Whether a later run has taken its place, or its finding is closed.
@@ -104,7 +104,7 @@ impl Results {
         if self.hunts.iter().any(|hunt| hunt.summary.error.is_some()) {
             self.runs.retain(|run| !is_undecided_episode(run));
         }
-        for Stored { summary, .. } in &self.hunts {
+        for StoredResult { summary, .. } in &self.hunts {
             for kept in summary.runs_without_finding() {
                 let name = Path::new(kept).file_name();
                 self.runs.retain(|run| run.request.is_some() || run.directory.file_name() != name);
@@ -158,7 +158,7 @@ impl Results {
             let read = if path.is_dir() {
                 self.collect(path, depth - 1).map_err(|error| error.to_string())
             } else if results::is_result(path) {
-                Stored::read(path).map(|hunt| self.hunts.push(hunt))
+                StoredResult::read(path).map(|hunt| self.hunts.push(hunt))
             } else if RunPart::has_name(path) {
                 RunPart::read(path).map(|part| self.run_parts.push(part)).map_err(|failure| failure.message)
             } else {
@@ -188,7 +188,8 @@ fn read_json<T: DeserializeOwned>(file: &Path) -> Option<T> {
 }
 
 impl StoredRun {
-    /// A command that needs the run directory gets the place where that lies now.
+    /// Reads a stored run. If the command that reproduces it names the run directory, that path becomes
+    /// `dir`.
     fn read(dir: &Path) -> io::Result<Self> {
         let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
         // Older hunts named the suite file of the run directory without its folder.
@@ -215,6 +216,10 @@ impl StoredRun {
             is_question: plan.as_ref().is_some_and(|plan| plan.demands.is_question),
             request: plan.filter(|_| has_command).map(|plan| plan.request),
         })
+    }
+
+    pub(in crate::cli) fn has_violation(&self) -> bool {
+        self.judged.checks.iter().any(judge::Check::is_violated)
     }
 
     /// The run as the overview of this folder links to it.

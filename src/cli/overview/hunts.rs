@@ -9,7 +9,7 @@ use episodes::situations::{PairCounts, Situation};
 use hunt::finding::Finding;
 use hunt::lifecycle::record::Record;
 use hunt::lifecycle::{FindingState, Review};
-use hunt::results::Stored;
+use hunt::results::StoredResult;
 use hunt::summary::Summary;
 use report::html::Tone;
 use report::html::overview::{self, Grid, Part, Reach, Run, State};
@@ -23,11 +23,11 @@ const OUTDATED: &str = "This hunt has tested an older store, and its findings no
 /// Takes the runs of the findings out of `runs`.
 pub(super) fn parts(
     folder: &Path,
-    hunts: Vec<Stored>,
+    hunts: Vec<StoredResult>,
     record: &Record,
     runs: &mut Vec<StoredRun>,
 ) -> Vec<Part> {
-    let mut subjects: BTreeMap<String, Vec<Stored>> = BTreeMap::new();
+    let mut subjects: BTreeMap<String, Vec<StoredResult>> = BTreeMap::new();
     for hunt in hunts {
         subjects.entry(hunt.summary.subject.clone()).or_default().push(hunt);
     }
@@ -42,12 +42,20 @@ pub(super) fn parts(
     parts
 }
 
-/// The folder may have moved. The name of a run has its time and its seed.
-pub(in crate::cli) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
+/// Whether `run` is the example of `finding`. The folder may have moved, so only the directory names are
+/// compared, which contain the time and the seed.
+pub(super) fn is_run_of(finding: &Finding, run: &StoredRun) -> bool {
     run.directory.file_name() == Path::new(&finding.directory).file_name()
 }
 
-fn part(results: &[Stored], record: &Record, take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {
+/// Whether a run shows an accepted finding and no other. One run may show two findings.
+pub(in crate::cli) fn is_accepted(run: &StoredRun, hunts: &[StoredResult]) -> bool {
+    let mut accepted = hunts.iter().flat_map(|hunt| hunt.summary.accepted());
+    let mut failing = hunts.iter().flat_map(|hunt| &hunt.summary.findings).flat_map(Finding::members);
+    accepted.any(|finding| is_run_of(finding, run)) && !failing.any(|finding| is_run_of(finding, run))
+}
+
+fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding) -> Option<Run>) -> Part {
     // A merge only refuses results of different stores. One part alone is a whole hunt to its reader.
     let summary = match results {
         [only] if !only.is_earlier() => only.today(record),

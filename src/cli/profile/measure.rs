@@ -96,7 +96,8 @@ fn plan(args: &Args, request: &Request) -> Result<Profile, Failure> {
     Ok(plan)
 }
 
-/// Two commands would overwrite each other's answers. A file system without locks is no reason to refuse.
+/// Locks the profile, because two commands would overwrite each other's answers. On a file system without
+/// locks, the command goes on unlocked.
 fn lock(args: &Args) -> Result<File, Failure> {
     let folder = args.out.join(file::RUNS);
     let path = file::path(&folder, args.part).with_extension("lock");
@@ -203,8 +204,13 @@ impl Session<'_> {
         state.profile.columns[position].measured = Some(Measured { date, cores, jobs });
         drop(state);
 
-        // A row that fails has been reported, and the others go on.
-        runner().in_order(jobs, &open, |_, row, _| self.ask(&examiner, position, row).is_ok(), |_| ());
+        // A row on latency runs alone, because it would otherwise measure the load of the other clusters.
+        let (alone, together): (Vec<&Row>, Vec<&Row>) =
+            open.into_iter().partition(|row| row.situation.is_about_slowness);
+        for (jobs, rows) in [(jobs, together), (1, alone)] {
+            // A row that fails has been reported, and the others go on.
+            runner().in_order(jobs, &rows, |_, row, _| self.ask(&examiner, position, row).is_ok(), |_| ());
+        }
         // A repetition runs alone, so that the other rows cannot slow it down.
         while let Some(row) = self.next_repetition(position) {
             terminal::note(&format!("{title}: {} is worse than the baseline, so it runs again", row.id()));

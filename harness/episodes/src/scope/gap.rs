@@ -1,5 +1,7 @@
 //! What a hunt has not tested for one reason, and how much it would gain from the remedy.
 
+use std::cmp::Reverse;
+
 use judge::NotTested;
 
 use super::{Item, Topic};
@@ -22,16 +24,36 @@ pub struct Gap<'a> {
 pub enum Priority {
     /// The user expects these faults of every hunt, and nothing else tells that this host lacks them.
     Host,
+    /// A longer hunt would inject a common fault, or hit its first crash point.
+    CommonFault,
+    /// A longer hunt would test it. That always helps, whereas a store may have nothing to put under a key.
+    Time,
     /// The store file lacks a key without which many faults miss their moment.
     KeyThatAimsFaults,
-    /// A longer hunt would test it without any change.
-    Time,
     /// The store file lacks a call or an action.
     OtherKey,
     /// An option would add it, or has left it out.
     Option,
     /// Nothing would add it.
     Impossible,
+}
+
+/// Whether an item is a fault that takes a node away, such as a kill or a partition. Every cluster meets
+/// those in production, so a reader takes it for granted that a hunt injects them.
+fn is_common((topic, name): &(Topic, &str)) -> bool {
+    *topic == Topic::Faults && nemesis::traits::silence(name).is_some()
+}
+
+/// Sorts the gaps by priority, and then by the number of items that their remedies add. Within a gap, the
+/// common faults come first, because the short form of a result names only its first items.
+pub(super) fn rank(gaps: &mut [Gap<'_>]) {
+    for gap in gaps.iter_mut() {
+        gap.items.sort_by_key(|item| !is_common(item));
+        if gap.priority == Priority::Time && gap.items.iter().any(is_common) {
+            gap.priority = Priority::CommonFault;
+        }
+    }
+    gaps.sort_by_key(|gap| (gap.priority, Reverse(gap.items.len())));
 }
 
 impl Priority {

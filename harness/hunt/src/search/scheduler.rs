@@ -54,7 +54,7 @@ const STRATEGIES: [Strategy; 11] = [
     Leaks,
 ];
 
-/// The share of a strategy. Those of a default search add up to 100. `docs/search.md` counts the bugs that each finds, and has the
+/// The share of a strategy. Those of a default search add up to 100. `docs/internals/search.md` counts the bugs that each finds, and has the
 /// commands that count them again. One that finds none there has a small share.
 fn share(strategy: Strategy, subject: &Subject) -> f64 {
     match strategy {
@@ -89,7 +89,7 @@ pub(super) struct Scheduler<'h, 'a> {
     hunt: &'h Hunt<'a>,
     calibration: Vec<Task<'h>>,
     episodes: Vec<Task<'h>>,
-    /// Each with its number, the most urgent one first.
+    /// The tasks that investigate findings, each with its number. The most urgent comes first.
     investigations: Vec<(usize, Task<'h>)>,
 }
 

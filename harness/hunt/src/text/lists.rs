@@ -33,6 +33,12 @@ fn list(title: &str, lines: impl IntoIterator<Item = String>) -> List {
     (title.to_owned(), lines.into_iter().collect())
 }
 
+fn text_of_lists(lists: impl Iterator<Item = List>, language: Language) -> String {
+    let colon = language.pick("：", ":");
+    let lists = lists.filter(|(_, lines)| !lines.is_empty());
+    lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+}
+
 /// The first lines, and how many others there are.
 fn first(mut lines: Vec<String>, shown: usize, place_of_others: &str, language: Language) -> Vec<String> {
     if lines.len() > shown {
@@ -74,10 +80,12 @@ impl Summary {
             Detail::Short => vec![list(language.pick("未测试", "Not tested"), self.main_gaps(language))],
             Detail::All => self.coverage_lists(language),
         };
-        let lists =
-            coverage.into_iter().chain(self.news(detail, language)).filter(|(_, lines)| !lines.is_empty());
-        let colon = language.pick("：", ":");
-        lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+        text_of_lists(coverage.into_iter().chain(self.news(detail, language)), language)
+    }
+
+    /// The lists of all that was and was not tested, of which [`Detail::Short`] names only the main gaps.
+    pub fn coverage_text(&self, language: Language) -> String {
+        text_of_lists(self.coverage_lists(language).into_iter(), language)
     }
 
     /// What was tested and how often, with one line for each topic.
@@ -107,6 +115,7 @@ impl Summary {
         }
     }
 
+    /// A line about the data that disk faults could not reach, if there is any.
     /// The first reason stands for all, because the others differ only in the node and the files.
     fn unreached_data(&self) -> Vec<String> {
         let mut reasons = self.exercised.iter().flat_map(|totals| totals.vacuous.keys());
@@ -120,12 +129,14 @@ impl Summary {
         !self.findings.is_empty() && self.kept_going.is_none()
     }
 
+    /// Whether the hunt has run episodes, and did not stop early.
     /// A hunt that has stopped at its first finding had no time to reach much.
     fn has_searched(&self) -> bool {
         self.episodes > 0 && !self.has_stopped_early()
     }
 
-    /// After a finding or a hunt that tested too little, the reader has something else to do first.
+    /// The part of the scope to print. After a finding, or if too little was tested, the reader has something
+    /// else to do first, so only what the host or `--without` has ruled out is shown.
     fn scope_to_show(&self) -> Scope {
         if self.findings.is_empty() && self.exit() != Exit::Vacuous {
             self.scope.clone()
@@ -166,6 +177,7 @@ impl Summary {
         let mut ranked: Vec<(Priority, String)> =
             gaps.iter().map(|gap| (gap.priority, scope::short_line(gap, language))).collect();
         if self.has_searched() {
+            ranked.extend(self.lack_of_crash_points(language).map(|line| (Priority::CommonFault, line)));
             let assertions = self.unreached_assertions(language).map(|assertion| {
                 localized!(language, "从未到达{assertion}", "{assertion} was never reached")
             });
@@ -179,6 +191,18 @@ impl Summary {
         ranked.sort_by_key(|(priority, _)| *priority);
         let in_details = language.pick("见 --details 或总览页面", "which --details and the overview list");
         first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, in_details, language)
+    }
+
+    fn lack_of_crash_points(&self, language: Language) -> Option<String> {
+        let (0, known @ 1..) = self.coverage.share_of_points() else { return None };
+        let is_left_out = self.scope.faults_left_out().contains_key(rundir::CRASH_AT);
+        (!is_left_out).then(|| {
+            localized!(
+                language,
+                "{known} 个崩溃点均未命中：请用 --for 延长搜索时间",
+                "no crash point was hit, of {known}: give the hunt more time with --for"
+            )
+        })
     }
 
     fn unreached_moments(&self, language: Language) -> impl Iterator<Item = String> {

@@ -11,7 +11,8 @@ use super::{Actor, ExplainContext, Section, time};
 
 /// The longest list of sentences under one heading.
 const LINES: usize = 12;
-/// With more operations than this nothing is tried.
+/// The most operations of a counterexample for which the explanation looks for changes that would resolve the
+/// contradiction.
 const TRIED: usize = 16;
 /// How often one trial may check its budget. It has only a few operations.
 const BUDGET_CHECKS: u32 = 64;
@@ -151,8 +152,11 @@ fn says(
         (Op::Members { key }, Reply::Value(_)) => {
             Some(format!("{name} saw the whole set {key}: exactly these elements were added before it"))
         }
+        (Op::Read { key }, Reply::Value(Value::Nil)) => {
+            Some(format!("{name} found no value in {key}, and {}", origin(&Value::Nil)))
+        }
         (Op::Read { key }, Reply::Value(value)) => {
-            Some(format!("{name} read {}: {key} held it at that moment, and {}", short(value), origin(value)))
+            Some(format!("{name} read {} from {key}, and {}", short(value), origin(value)))
         }
         (Op::Cas { key, expected, new }, Reply::Done) => Some(format!(
             "{name} swapped: {key} held {} just before it ({}) and {} just after it",
@@ -183,9 +187,9 @@ fn origin(value: &Value, core: &[Operation<'_>], actors: &[Actor]) -> String {
     let writers: Vec<&str> =
         core.iter().zip(actors).filter(|(o, _)| puts(o)).map(|(_, a)| a.letter.as_str()).collect();
     match (writers.as_slice(), value) {
-        ([], Value::Nil) => "it is absent only before the first write".to_owned(),
+        ([], Value::Nil) => "the key is absent only before the first write".to_owned(),
         ([], _) => "none of the calls shown here wrote it".to_owned(),
-        (_, Value::Nil) => format!("it is absent at first and after {}", writers.join(", ")),
+        (_, Value::Nil) => format!("the key is absent at first and after {}", writers.join(", ")),
         ([only], _) => format!("of these only {only} wrote it"),
         (several, _) => format!("{} wrote it", several.join(" and ")),
     }
@@ -223,7 +227,7 @@ fn can_be_explained(history: &History, context: &ExplainContext<'_>) -> bool {
     matches!(verdict, Verdict::Holds(_))
 }
 
-/// Which failures must have been unknown outcomes.
+/// Names the failed operations, if treating their outcomes as unknown would resolve the contradiction.
 fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let unknown = |operation: &Operation<'_>| operation.failed().then(|| Outcome::Unknown(String::new()));
     let failed: Vec<&str> = core
@@ -237,7 +241,7 @@ fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainCo
         .then(|| format!("an unknown outcome of {} instead of a failure", failed.join(" and ")))
 }
 
-/// Which operation must not have been there.
+/// Names each operation whose removal would resolve the contradiction.
 fn leaving_out(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let without = |out: usize| {
         let others = core.iter().enumerate().filter(|(at, _)| *at != out);

@@ -142,7 +142,7 @@ fn word(exit: Exit, style: Style) -> String {
     }
 }
 
-/// Steps meet a cluster that is never quite the same.
+/// The advice to repeat a scenario, because the timing of the cluster differs from run to run.
 const LUCK: &str = "  one run may be luck: --runs 20 shows how often it ends like this\n";
 
 /// Whether the run has passed, and not by an expected violation.
@@ -203,18 +203,18 @@ fn full(judged: &Judged, advice: &str, detail: Detail, style: Style) -> String {
     text.push_str(&details(judged, detail, style));
     text.push_str(&place(judged));
     text.push_str(how_often(judged).unwrap_or(advice));
-    let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
-    if judged.exit != Exit::AsExpected {
+    if judged.exit != Exit::AsExpected && !judged.reproduce.is_empty() {
         let _ = writeln!(text, "{}", judged.reproduce);
     }
     text.extend(next(judged));
+    let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
     text
 }
 
-/// Says that the same seed may not fail again, and how to measure that.
+/// Says that the same seed may not fail again, and how to measure that. It belongs to `REPRODUCE WITH`.
 fn how_often(judged: &Judged) -> Option<&'static str> {
     let line = "  a seed does not fix the timing: `raftcheck replay` counts how often it fails\n";
-    judged.checks.iter().any(Check::is_unexpected).then_some(line)
+    (judged.checks.iter().any(Check::is_unexpected) && !judged.reproduce.is_empty()).then_some(line)
 }
 
 /// The command to type after a violation.
@@ -236,7 +236,7 @@ fn place(judged: &Judged) -> String {
 /// A pass without a violation only counts a longer list of steps.
 const STEPS_OF_A_PASS: usize = 8;
 
-/// Of more steps of one line of the suite, only the first and the last are shown.
+/// If one line of the suite yields more steps than this, only the first three and the last are shown.
 const OF_ONE_LINE: usize = 8;
 
 /// Describes the actions and observations of the steps of a scenario.
@@ -269,7 +269,7 @@ fn steps(all: &[StepRecord], style: Style) -> String {
     text
 }
 
-/// Whether a step is one of the same line that went as well.
+/// Whether `next` comes from the same line of the suite as `step`, and was not missed.
 fn is_one_more(step: &StepRecord, next: &StepRecord) -> bool {
     step.line == next.line && next.came != StepStatus::Missed
 }

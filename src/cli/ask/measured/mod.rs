@@ -109,6 +109,9 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         outcome.add_to(&mut document, language);
         super::json::print(&document);
     }
+    for advice in outcome.questions.iter().filter_map(|one| one.deeper_test(args, language)) {
+        session.print(&advice);
+    }
     session.print(&unanswered);
     Ok(outcome.exit)
 }
@@ -308,6 +311,7 @@ impl Session<'_> {
 }
 
 impl Answered {
+    /// The worst exit code of the question's rows.
     /// A row that the store file rules out does not count if it does not apply, or if another scenario took its place.
     fn exit(&self) -> Exit {
         let has_run = self.answers.iter().any(|answer| answer.run.is_some());

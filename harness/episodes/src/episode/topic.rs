@@ -1,0 +1,147 @@
+//! Draws the steps of an episode that is about [`EpisodeTopic`].
+
+use checker::params::Param;
+use rand::RngExt;
+use suite::{FaultPlan, FaultStep};
+
+use super::Draft;
+use crate::optional_fault::OptionalFault;
+use crate::options::TopicOptions;
+use crate::subject::can_spare_a_node;
+use crate::topic::EpisodeTopic;
+use crate::{fault_patterns, leases};
+
+/// The steps of those parts that the store can take. `None` if it takes neither.
+fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
+    parts.into_iter().flatten().reduce(|first, second| [first, second].concat())
+}
+
+impl Draft<'_> {
+    /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
+    pub(super) fn of_topic(&mut self, topic: EpisodeTopic, options: &TopicOptions) -> Option<FaultPlan> {
+        match topic {
+            EpisodeTopic::Restarts => self.of_restarts(options),
+            EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
+            EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
+            EpisodeTopic::Fault(OptionalFault::StallThread) => self.of_stalls(options),
+            EpisodeTopic::Fault(damage) => self.of_damage(damage),
+            EpisodeTopic::StuckLeader if self.lease_times.is_none() => None,
+            EpisodeTopic::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
+            EpisodeTopic::DeposedLeader => self.of_deposed_leader(options),
+            EpisodeTopic::Elections(cycles) => {
+                let steps = self.expand("$election-cycle").or_else(|| self.expand("$leak-cycle"))?;
+                Some(self.of_cycles(steps, cycles, options))
+            }
+            EpisodeTopic::Cycles(cycles) => {
+                let steps = self.expand("$leak-cycle")?;
+                Some(self.of_cycles(steps, cycles, options))
+            }
+        }
+    }
+
+    fn repeated(&mut self, steps: Vec<FaultStep>) -> FaultPlan {
+        self.in_turns(FaultPlan::of_steps(steps), self.options.turns)
+    }
+
+    pub(super) fn stop_of_cluster(&mut self) -> Option<Vec<FaultStep>> {
+        self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"))
+    }
+
+    fn of_lasting_removal(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let removal = self.expand("$lasting-removal")?;
+        let restarts = joined([self.expand("$restart"), self.stop_of_cluster()])?;
+        self.suite.duration_ns = self.failovers(options.restarts_failovers);
+        Some(FaultPlan::of_steps([removal, restarts].concat()))
+    }
+
+    fn of_restarts(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let steps = joined([self.stop_of_cluster(), self.expand("$operation")])?;
+        self.suite.duration_ns = self.failovers(options.restarts_failovers);
+        // A shutdown puts only the newest writes at risk, and the first write after the restart would hide their loss.
+        if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
+            *share = Param::Number(options.write_once_share);
+        }
+        Some(self.repeated(steps))
+    }
+
+    /// The plan that deposes a leader by congestion.
+    /// The congestion lasts until the final healing, so the steps have one turn.
+    fn of_deposed_leader(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let steps = self.expand("$congested-leader")?;
+        self.suite.duration_ns = self.failovers(options.deposed_leader_failovers_max);
+        Some(FaultPlan::of_steps(steps))
+    }
+
+    /// The plan that gives a node a new address.
+    /// A node that its peers cannot find any more goes unnoticed until they need it for a majority, so another node stays down.
+    fn of_new_addresses(&mut self) -> Option<FaultPlan> {
+        let steps = self.expand("$new-address")?;
+        Some(FaultPlan { permanent: self.permanent_fault(), ..self.repeated(steps) })
+    }
+
+    /// The stalls begin in the first turn, and last until the final healing.
+    ///
+    /// A race either leaves damage on the disk, which shows after a crash, or gives a wrong answer at once. The first kind needs
+    /// writes that nobody overwrites. The second needs calls on the same key, of few clients or of many.
+    fn of_stalls(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let stalls = self.expand("$stall-thread")?;
+        let crashes = if self.random.random() { self.expand("$crash-under-stalls") } else { None };
+        let has_crashes = crashes.is_some();
+        let steps = crashes.or_else(|| self.expand("$calm-under-stalls"))?;
+        self.suite.duration_ns = self.failovers(self.options.stalls_failovers);
+        self.let_clients_race();
+        if self.random.random_ratio(2, 3) {
+            match self.suite.workload.settings.0.get_mut("write-once") {
+                Some(share) if has_crashes => *share = Param::Number(options.write_once_share),
+                _ => self.suite = super::plain::with_few_clients(&self.suite),
+            }
+        }
+        Some(self.in_turns(FaultPlan::of_steps([stalls, steps].concat()), self.options.stalls_turns))
+    }
+
+    /// A race needs other calls on the same data while a thread is stalled, and a write that it loses must not be overwritten at once.
+    pub(super) fn let_clients_race(&mut self) {
+        let base = self.subject.bases.iter().find(|base| base.workload.kind == self.suite.workload.kind);
+        let Some(base) = base.filter(|base| !leases::has_leases(base)) else { return };
+        let (options, workload) = (self.options, &mut self.suite.workload);
+        // The first workload of a kind has its usual mix. The others have fewer updates.
+        workload.settings.clone_from(&base.workload.settings);
+        let clients_min = options.racing_clients_min.min(self.facts.limits.clients.unwrap_or(usize::MAX));
+        workload.clients = workload.clients.max(clients_min);
+        let full_rate =
+            (base.workload.rate.unwrap_or(options.default_rate) / f64::from(self.suite.system.speed)).ceil();
+        workload.rate = workload.rate.map(|drawn| drawn.max(full_rate));
+        if let Some(Param::Count(keys)) = workload.settings.0.get_mut("keys") {
+            *keys = options.racing_keys_max.min(*keys);
+        }
+        if let Some(share) = workload.settings.0.get_mut("write-once") {
+            *share = Param::Number(options.racing_write_once_share);
+        }
+    }
+
+    /// The plan that damages files.
+    /// All damage hits one node, so the other nodes keep all acknowledged data between them.
+    fn of_damage(&mut self, damage: OptionalFault) -> Option<FaultPlan> {
+        let nodes = self.suite.system.nodes;
+        if !can_spare_a_node(&self.facts, nodes) {
+            return None;
+        }
+        let node = self.random.random_range(1..=nodes);
+        let step = fault_patterns::at_node(damage.name(), node, &mut self.random);
+        let steps = self.expand(&format!("$before-damage; {step}; $after-damage"))?;
+        // A node that has lost its vote or its log cannot keep the rules of Raft. It only must not answer wrongly.
+        self.subject.store.keep_client_checks(&mut self.suite);
+        Some(self.repeated(steps))
+    }
+
+    /// The plan that repeats `steps` for `cycles` cycles, to look for leaks.
+    /// Few clients make few calls, so that connection pools and the growing log hide no leak.
+    fn of_cycles(&mut self, steps: Vec<FaultStep>, cycles: u32, options: &TopicOptions) -> FaultPlan {
+        self.suite.duration_ns = self.failovers(options.cycle_failovers_max * f64::from(cycles));
+        let workload = &mut self.suite.workload;
+        workload.clients = workload.clients.min(self.facts.serving(self.suite.system.nodes).len());
+        let rate = (options.cycle_calls_per_failover * 1e9 / self.failover_ns.max(1) as f64).ceil();
+        workload.rate = Some(workload.rate.map_or(rate, |drawn| drawn.min(rate)));
+        FaultPlan { repeat: cycles, ends_early: true, ..FaultPlan::of_steps(steps) }
+    }
+}
