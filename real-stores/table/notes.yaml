@@ -202,7 +202,7 @@
 
 - { column: "Valkey, safest", row: correlated-failure-3-of-5, kind: documented,
     link: &one-replica-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
-    text: &one-replica "`WAIT 1` confirms a write at one replica, and Sentinel may promote another. On five nodes, that is less than a majority, and `WAIT 2` was not measured. `WAIT` does not make Valkey strongly consistent." }
+    text: &one-replica "`WAIT 1` confirms a write at one replica, and Sentinel may promote another. On five nodes, that is less than a majority. `WAIT` does not make Valkey strongly consistent." }
 - { column: "Valkey, safest", row: omni-quorum-loss, kind: documented, link: *one-replica-link, text: *one-replica }
 
 - { column: Valkey, row: ttl-lease-clock/jump, kind: documented,

@@ -81,7 +81,7 @@ impl Violation {
 pub enum Values {
     /// Each value is written once.
     Unique,
-    /// This many different values are written repeatedly.
+    /// Values repeat. The field is the number of distinct values that the writes draw from.
     Few(u32),
 }
 

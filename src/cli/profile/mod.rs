@@ -42,7 +42,7 @@ pub(super) struct Args {
     /// Store files, or names of built-in stores. Each is a column of the table
     #[arg(value_name = "STORE", required_unless_present_any = ["store", "columns", "merge", "show"])]
     stores: Vec<PathBuf>,
-    /// The same as STORE; may be given several times. These columns come last
+    /// Add a store as the last column; may be given several times
     #[arg(long, value_name = "FILE")]
     store: Vec<PathBuf>,
     /// Read the columns from this file: their stores, settings and titles

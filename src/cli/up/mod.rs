@@ -149,7 +149,7 @@ fn shown(judged: &Judged, args: &Args) -> Judged {
         };
         let steps = judged.steps.iter().enumerate().filter(|(at, step)| !is_internal(*at, step));
         shown.steps = steps.map(|(_, step)| step.clone()).collect();
-        // Whoever has typed the steps needs the explanation next, and the page has the command that repeats them.
+        // After typed steps, the next command is `explain`. The page has the command that repeats them.
         if args.command.is_empty() && judged.exit == Exit::Differs {
             shown.reproduce.clear();
         }
