@@ -45,7 +45,6 @@ mod tear;
 
 use std::borrow::Cow;
 use std::fs::File;
-use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use crate::failpoints::{self, Point};
@@ -215,7 +214,7 @@ impl Wal {
         if let Some(torn) = &recovered.torn {
             wal.erase(torn)?;
         }
-        wal.write_again(end.last)?;
+        wal.write_again(&end.last_frame)?;
         wal.adopt_separate_hard_state(&mut recovered)?;
         Ok((wal, recovered))
     }
@@ -432,10 +431,9 @@ impl Wal {
 
     /// Writes the last frame once more. If its sync failed before the node stopped, the kernel may show it although the disk
     /// does not have it, and would not write it with the next sync: its pages are clean. Earlier frames were synced.
-    fn write_again(&self, last: u64) -> Result<(), WalError> {
-        let mut frame = vec![0; (self.offset - last) as usize];
-        self.file.read_exact_at(&mut frame, last).map_err(|e| WalError::io("read", &self.path(), e))?;
-        disk::write(&self.file, &self.path(), &frame, last)
+    /// `frame` has the bytes that the replay has checked. The kernel may evict clean pages at any time, so a second read might get zeros.
+    fn write_again(&self, frame: &[u8]) -> Result<(), WalError> {
+        disk::write(&self.file, &self.path(), frame, self.offset - frame.len() as u64)
             .map_err(|e| WalError::io("write", &self.path(), e))?;
         disk::sync(&self.file, &self.path()).map_err(|e| WalError::io("sync", &self.path(), e))
     }

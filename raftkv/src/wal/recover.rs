@@ -74,8 +74,8 @@ pub(super) struct WritePosition {
     pub(super) sequence: u64,
     pub(super) capacity: u64,
     pub(super) offset: u64,
-    /// Where the last frame begins.
-    pub(super) last: u64,
+    /// The bytes of the last frame, which ends at `offset`.
+    pub(super) last_frame: Vec<u8>,
     pub(super) ordinal: u64,
     pub(super) spans: Spans,
 }
@@ -124,7 +124,15 @@ pub(super) fn create(rules: &Rules, directory: &Path, size: u64) -> Result<Write
     segment::publish(rules, directory, sequence)?;
     let capacity = size.max(head.len() as u64);
     let offset = head.len() as u64;
-    Ok(WritePosition { file, sequence, capacity, offset, last: 0, ordinal: 2, spans: Spans::default() })
+    Ok(WritePosition {
+        file,
+        sequence,
+        capacity,
+        offset,
+        last_frame: head,
+        ordinal: 2,
+        spans: Spans::default(),
+    })
 }
 
 /// The position of the newest base segment in `sequences`. Without one the front of the log was removed after a snapshot,
@@ -202,9 +210,10 @@ fn replay_from(
     let file =
         OpenOptions::new().read(true).write(true).open(&path).map_err(|e| WalError::io("open", &path, e))?;
     let ordinal = replay.ordinal.expect("a segment has at least one frame") + 1;
-    let last = replay.last;
+    // A weakened repair may have kept no frame of this segment.
+    let last_frame = bytes[replay.last.min(offset) as usize..offset as usize].to_vec();
     let spans = replay.spans;
-    Ok((replay.recovered, WritePosition { file, sequence, capacity, offset, last, ordinal, spans }))
+    Ok((replay.recovered, WritePosition { file, sequence, capacity, offset, last_frame, ordinal, spans }))
 }
 
 /// The allowed state of the end of a segment.
