@@ -163,8 +163,7 @@ impl Outbox {
             incarnation: self.config.incarnation.clone(),
         };
         queues.insert(id, queue.clone());
-        let sending = task::spawn(outbound::run(address, hello, queue.clone()));
-        queue.set_sender(address, sending.abort_handle());
+        queue.set_sender(address, outbound::run(address, hello, queue.clone()));
     }
 
     /// Whether there is a way to this node.
@@ -258,10 +257,12 @@ impl Queue {
         self.lock().sender.as_ref().is_some_and(|(known, _)| *known == address)
     }
 
-    /// From now on this task sends the waiting messages to this address. The previous task is stopped.
-    fn set_sender(&self, address: SocketAddr, task: AbortHandle) {
+    /// Spawns the task that sends the waiting messages to this address, and stops the previous one.
+    fn set_sender(&self, address: SocketAddr, sender: impl Future<Output = ()> + Send + 'static) {
         let mut waiting = self.lock();
         waiting.connected = Connected::No;
+        // The task may connect at once on another thread, so it is spawned only after that reset.
+        let task = task::spawn(sender).abort_handle();
         if let Some((_, before)) = waiting.sender.replace((address, task)) {
             before.abort();
         }
