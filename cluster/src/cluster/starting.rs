@@ -140,7 +140,10 @@ impl Cluster {
     fn lay_out(&self, node: &NodeHost, spec: &NodeSpec) -> Result<(), StartError> {
         let lay_out = || self.system.lay_out(spec);
         let written = match &node.disk {
-            Some(FaultyStorage::Disk(disk)) => disk.without_waits(lay_out),
+            Some(FaultyStorage::Disk(disk)) => {
+                disk.forget_failed_writes();
+                disk.without_waits(lay_out)
+            }
             _ => lay_out(),
         };
         written.map_err(|error| StartError::Prepare(format!("the files of {}", node.host()), error))

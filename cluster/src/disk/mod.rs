@@ -251,7 +251,21 @@ impl Disk {
             // Otherwise the kernel would serve reads from its cache and never ask the disk.
             server.send(&files.into_iter().map(wire::forget_cache_of).collect::<Vec<_>>());
         }
+        drop(server);
+        self.forget_failed_writes();
         effective
+    }
+
+    /// Drops the cached pages of each file with a refused write.
+    ///
+    /// FUSE copies a write into the page cache before it asks the disk, and newer kernels leave it there if the disk refuses. A node
+    /// would recover that record, and no sync would ever save it, which cannot happen on a local file system. The thread of the disk
+    /// cannot drop the pages when it refuses the write, because the kernel may need its answers for that.
+    pub(crate) fn forget_failed_writes(&self) {
+        let files = std::mem::take(&mut lock(&self.core).failed_writes);
+        if let Some(server) = self.server().as_ref() {
+            server.send(&files.into_iter().map(wire::forget_cache_of).collect::<Vec<_>>());
+        }
     }
 
     /// Fails the delayed requests, so that a killed process can exit. Requests that would be delayed later

@@ -6,7 +6,7 @@
 //! Deliberately not served: extended attributes (ENOTSUP to programs), locks and `copy_file_range`, which the kernel then
 //! does by itself. The kernel tells a FUSE server nothing of `sync(2)` and `syncfs(2)`: they make nothing durable here.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::ffi::{OsStr, OsString};
 use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
@@ -35,6 +35,8 @@ pub(super) struct Core {
     pub(super) killed: u32,
     /// Whether the harness is writing files for a node that is down.
     pub(super) serves_harness: bool,
+    /// The files with a refused write that the kernel may still have in its cache. See `Disk::forget_failed_writes`.
+    pub(super) failed_writes: BTreeSet<u64>,
     errors: Errors,
     /// The files and ranges of the failed reads that the kernel has not tried again. It hides the error of a readahead, and asks once
     /// more for the page that a program needs. So a program sees an error only if that read fails too.
@@ -86,6 +88,7 @@ impl Core {
             held: Vec::new(),
             killed: 0,
             serves_harness: false,
+            failed_writes: BTreeSet::new(),
             errors: Errors::default(),
             failed_reads: Vec::new(),
             rng,
@@ -109,6 +112,7 @@ impl Core {
     pub(super) fn unplugged(&mut self) {
         self.held.clear();
         self.open.clear();
+        self.failed_writes.clear();
     }
 
     /// The answer to a request; `None` if it has to wait, or wants none.
@@ -420,6 +424,21 @@ impl Core {
         let is_of_mapping = body.u32()? & WRITE_CACHE != 0;
         body.skip(16)?;
         let data = body.take(size as usize)?;
+        let written = self.write_under_fault(request.node, offset, data, is_of_mapping, now);
+        if written.is_err() && !is_of_mapping {
+            self.failed_writes.insert(request.node);
+        }
+        written.map(|()| FuseReply::default().u32(size).zeros(4))
+    }
+
+    fn write_under_fault(
+        &mut self,
+        file: u64,
+        offset: u64,
+        data: &[u8],
+        is_of_mapping: bool,
+        now: SystemTime,
+    ) -> Result<()> {
         if self.fault.read_only && !is_of_mapping {
             self.stats.read_only += 1;
             return Err(Errno::EROFS);
@@ -430,18 +449,17 @@ impl Core {
             return Err(Errno::EIO);
         }
         self.store.set_full(self.fault.full && !is_of_mapping);
-        let done = if size > 0 && chance_if(self.fault.flip_ppm, &mut self.rng) {
+        let done = if !data.is_empty() && chance_if(self.fault.flip_ppm, &mut self.rng) {
             let mut wrong = data.to_vec();
             let at = self.rng.random_range(0..wrong.len());
             wrong[at] ^= 1 << self.rng.random_range(0..8);
             self.stats.flipped += 1;
-            self.store.write(request.node, offset, &wrong, now)
+            self.store.write(file, offset, &wrong, now)
         } else {
-            self.store.write(request.node, offset, data, now)
+            self.store.write(file, offset, data, now)
         };
         self.store.set_full(self.fault.full);
-        self.with_space(done)?;
-        Ok(FuseReply::default().u32(size).zeros(4))
+        self.with_space(done)
     }
 
     /// Counts a lack of space.

@@ -23,6 +23,7 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("only_what_was_synced_survives", only_what_was_synced_survives).needs_fuse(),
     Scene::inside("a_mapped_file_is_saved_by_msync", mapped_file).needs_fuse(),
     Scene::inside("programs_see_the_errors", programs_see_the_errors).needs_fuse(),
+    Scene::inside("a_refused_write_is_not_read_back", refused_write).needs_fuse(),
     Scene::inside("a_node_whose_sync_is_held_can_be_killed", held_and_killed).needs_fuse(),
     Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused).needs_fuse(),
     Scene::inside("the_data_is_there_after_the_run", data_after_the_run).needs_fuse(),
@@ -245,6 +246,33 @@ fn programs_see_the_errors(directory: &Path) {
         assert_eq!((stats.sync_errors, stats.write_errors, stats.read_only), (1, 1, 1), "{stats:?}");
         // The kernel may cut one write or read into several requests.
         assert!(stats.no_space >= 1 && stats.read_errors >= 1 && stats.syncs_waited == 1, "{stats:?}");
+    });
+}
+
+/// The write goes into a page that the kernel has cached, as in a preallocated log.
+fn refused_write(directory: &Path) {
+    if !possible() {
+        return;
+    }
+    block_on(async {
+        let (cluster, _exits) = start(failing(SLEEPER, 1, directory)).await;
+        let (path, sound) = (data(&cluster).join("log"), DiskFault::default());
+        fs::write(&path, "old").unwrap();
+        let content = || fs::read_to_string(&path).unwrap();
+        let refuse_write = |fault: DiskFault| {
+            assert_eq!(content(), "old");
+            cluster.set_disk(N1, fault).unwrap();
+            OpenOptions::new().write(true).open(&path).unwrap().write_all(b"new").unwrap_err();
+        };
+
+        refuse_write(DiskFault { read_only: true, ..sound });
+        cluster.set_disk(N1, sound).unwrap();
+        assert_eq!(content(), "old", "after the fault");
+
+        refuse_write(DiskFault { write_error_ppm: 1_000_000, ..sound });
+        cluster.signal(N1, NodeSignal::Kill).await.unwrap();
+        ClusterControl::start(&*cluster, N1).await.unwrap();
+        assert_eq!(content(), "old", "after a restart during the fault");
     });
 }
 
