@@ -290,8 +290,11 @@ fn numbers(
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()
     };
+    let injected_at = labelled(judgement, FAULT).map(|step| step.t).min().unwrap_or(window.from);
     // Other workloads, such as locks and counters, have no reads whose age is known.
-    if check(judgement, STALE_READ).is_some() || stale_ages.as_ref().is_some_and(|ages| !ages.is_empty()) {
+    let has_judged_reads =
+        check(judgement, STALE_READ).is_some() && has_answered_read(&recorded.history, injected_at);
+    if has_judged_reads || stale_ages.as_ref().is_some_and(|ages| !ages.is_empty()) {
         numbers.stale_reads = stale_ages.as_ref().map(|ages| ages.len() as u64);
         numbers.oldest_stale_read_ms = stale_ages.into_iter().flatten().max();
     }
@@ -310,6 +313,13 @@ fn numbers(
         numbers.are_only_reads_down = record.read_outage.is_some();
     }
     numbers
+}
+
+/// Whether a read that was sent at `from` or later got a value. Otherwise "no read was stale" would be vacuous.
+fn has_answered_read(history: &Recording, from: Nanos) -> bool {
+    history
+        .operations()
+        .any(|call| call.op.is_read() && call.invoked.time >= from && call.acknowledged().is_some())
 }
 
 /// The number of leader changes since the fault began.

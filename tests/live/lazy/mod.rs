@@ -8,6 +8,8 @@ mod rows;
 
 use testkit::Case;
 
+use self::experiments::Store;
+
 /// These cells wait for no timeout and no search.
 const SAMPLE: [&str; 8] = [
     "in-memory::gate",
@@ -31,6 +33,14 @@ fn sample() -> Vec<Case> {
 #[ignore = "slow: hunts use their whole time, and outages have to be confirmed"]
 fn every_cell() -> Vec<Case> {
     cells(|_| true)
+}
+
+#[test]
+#[ignore = "slow: the outage has to be confirmed"]
+fn a_store_that_answers_no_read_after_its_restart_is_not_cleared_of_stale_reads() {
+    let project = Store { bugs: "serves-once", has_outage: true, ..rows::NODE }.project();
+    let done = project.place.typed("ask restart-all-recovers --store store.yaml").prints("needs an operator");
+    assert!(!done.stdout.contains("No read was stale"), "{done}");
 }
 
 fn cells(is_selected: impl Fn(&str) -> bool) -> Vec<Case> {

@@ -64,7 +64,7 @@ pub(super) struct Row {
     pub(super) gate: Gate,
 }
 
-const NODE: Store = Store {
+pub(super) const NODE: Store = Store {
     experiment: Experiment::PowerFailure,
     habits: "none",
     bugs: "none",
