@@ -258,7 +258,7 @@ impl Disk {
 
     /// Drops the cached pages of each file with a refused write.
     ///
-    /// FUSE copies a write into the page cache before it asks the disk, and newer kernels leave it there if the disk refuses. A node
+    /// FUSE copies a write into the page cache before it asks the disk, and Linux 7.3 leaves it there if the disk refuses. A node
     /// would recover that record, and no sync would ever save it, which cannot happen on a local file system. The thread of the disk
     /// cannot drop the pages when it refuses the write, because the kernel may need its answers for that.
     pub(crate) fn forget_failed_writes(&self) {
