@@ -78,7 +78,8 @@ impl ClusterSnapshot {
     /// How many nodes a fault may be aimed at when nothing else goes on: a newcomer leaves with the fault that brought it, and a
     /// member that was removed for good has left.
     pub(crate) fn settled(&self) -> usize {
-        let outsiders = self.active.0.iter().filter_map(|(_, one)| one.newcomer().or(one.removed_for_good()));
+        let outsiders =
+            self.active.0.iter().filter_map(|(_, fault)| fault.newcomer().or(fault.removed_for_good()));
         self.nodes.iter().filter(|node| outsiders.clone().all(|other| other != node.id)).count()
     }
 

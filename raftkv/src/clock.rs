@@ -13,7 +13,7 @@ pub(crate) struct LeaseTime(libc::clockid_t);
 
 impl LeaseTime {
     /// The clock that the rules name.
-    pub(crate) fn of(rules: &Rules) -> Self {
+    pub(crate) fn new(rules: &Rules) -> Self {
         // Correct rule: a lease bounds real time, so its clock must run on while a suspended machine does not, and must never be
         // set back. That is why etcd's and TiKV's leases go by a monotonic clock, and why even that is not enough on machines that
         // are suspended.
@@ -51,7 +51,7 @@ mod tests {
         let read = |clock| {
             let mut rules = Rules::default();
             rules.set("lease_clock", clock).unwrap();
-            LeaseTime::of(&rules).now()
+            LeaseTime::new(&rules).now()
         };
         let monotonic = read("monotonic");
         let boottime = read("boottime");

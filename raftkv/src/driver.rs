@@ -177,7 +177,7 @@ impl Driver {
             memory: LeaderMemory::default(),
             next_tick_ms: 0,
             local: Local { clock_ms: 0, seed: drawn_seed(), node: raft.status().id.0 },
-            lease_time: LeaseTime::of(raft.rules()),
+            lease_time: LeaseTime::new(raft.rules()),
             raft,
             epoch,
             pending: FxHashMap::default(),

@@ -135,10 +135,11 @@ impl Catalogue {
         let numbers: Vec<NumberFile> = data::items(NUMBERS, mentioned.as_deref())?;
         let not_yet: Vec<NotYetFile> = data::items("index-not-yet.yaml", None)?;
         let cells = data::items("index-cells.yaml", only)?;
-        let brief_answers = not_yet.iter().map(|one| (one.id.clone(), one.answer.clone())).collect();
-        for one in not_yet {
+        let brief_answers =
+            not_yet.iter().map(|planned| (planned.id.clone(), planned.answer.clone())).collect();
+        for planned in not_yet {
             // An entry may be written before it leaves the list.
-            entries.entry(one.id.clone()).or_insert_with(|| one.into_entry());
+            entries.entry(planned.id.clone()).or_insert_with(|| planned.into_entry());
         }
         for number in &numbers {
             for id in number.leads_to.iter().filter(|id| is_wanted(id)) {

@@ -117,7 +117,7 @@ impl Results {
 
 impl CellResult {
     /// The summary of these runs of a cell; `None` of none.
-    pub fn of(cell: &str, expected: &str, samples: &[Sample]) -> Option<Self> {
+    pub fn new(cell: &str, expected: &str, samples: &[Sample]) -> Option<Self> {
         let good = |sample: &&Sample| sample.exit == Exit::AsExpected;
         let shown = samples.iter().find(good).or(samples.first())?;
         let mut times: Vec<f64> = samples.iter().map(|sample| sample.seconds).collect();
@@ -141,7 +141,7 @@ impl CellResult {
 }
 
 impl Sample {
-    pub fn of(judged: &Judged, seconds: f64) -> Self {
+    pub fn new(judged: &Judged, seconds: f64) -> Self {
         // The path of the run is of no use to a later reader of its result.
         let directory = format!("{}/", judged.directory.display());
         let evidence = evidence(judged).iter().map(|line| line.replace(&directory, "")).collect();
@@ -223,12 +223,12 @@ mod tests {
             sample(Exit::AsExpected, "found", 1.0),
             sample(Exit::AsExpected, "found", 2.0),
         ];
-        let result = CellResult::of("memory", "safe", &samples).unwrap();
+        let result = CellResult::new("memory", "safe", &samples).unwrap();
         assert_eq!((result.runs, result.as_expected), (3, 2));
         assert_eq!(result.verdicts, BTreeMap::from([("open".to_owned(), 1), ("found".to_owned(), 2)]));
         assert_eq!(result.evidence, ["because of found"]);
         assert_eq!((result.seconds_median, result.seconds_mean), (2.0, 2.0));
-        assert_eq!(CellResult::of("memory", "safe", &[]), None);
+        assert_eq!(CellResult::new("memory", "safe", &[]), None);
     }
 
     #[test]
@@ -236,7 +236,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let path = place.path().join("results.json");
         assert_eq!(Results::read(&path).unwrap(), Results::default());
-        let cells = vec![CellResult::of("a", "safe", &[sample(Exit::AsExpected, "x", 0.5)]).unwrap()];
+        let cells = vec![CellResult::new("a", "safe", &[sample(Exit::AsExpected, "x", 0.5)]).unwrap()];
         let entry = EntryResult { digest: digest("text"), raftcheck: "1".to_owned(), host: host(), cells };
         let results = Results { format: FORMAT, entries: BTreeMap::from([("q".to_owned(), entry)]) };
         results.write(&path).unwrap();
@@ -252,7 +252,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let path = place.path().join("results.json");
         let result = |expected: &str| {
-            let cells = CellResult::of("a", expected, &[sample(Exit::AsExpected, "x", 0.5)]);
+            let cells = CellResult::new("a", expected, &[sample(Exit::AsExpected, "x", 0.5)]);
             EntryResult {
                 digest: String::new(),
                 raftcheck: String::new(),

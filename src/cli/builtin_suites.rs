@@ -22,7 +22,7 @@ pub(super) fn all() -> impl Iterator<Item = BuiltinSuite> {
 }
 
 pub(super) fn find(name: &str) -> Option<BuiltinSuite> {
-    all().find(|one| one.name() == name)
+    all().find(|built_in| built_in.name() == name)
 }
 
 impl BuiltinSuite {
@@ -48,11 +48,11 @@ mod tests {
     #[test]
     fn every_general_suite_has_its_name_and_says_what_it_does() {
         let vocabulary = suite::vocabulary();
-        for one in all() {
-            let read = suite::read(one.name(), one.text.as_bytes(), &[], &vocabulary);
+        for built_in in all() {
+            let read = suite::read(built_in.name(), built_in.text.as_bytes(), &[], &vocabulary);
             let read = read.unwrap_or_else(|problems| panic!("{problems}"));
-            assert_eq!(read.name, one.name());
-            assert!(one.summary().len() > SHORT, "{}: {}", one.name(), one.summary());
+            assert_eq!(read.name, built_in.name());
+            assert!(built_in.summary().len() > SHORT, "{}: {}", built_in.name(), built_in.summary());
         }
         assert!(find("partition").is_some() && find("mixed").is_some());
         assert!(find("questions").is_none() && find("partition.yaml").is_none());

@@ -66,7 +66,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
                 };
                 Failure::usage(format!("this run did not violate `{name}`, {others}"))
             })?;
-            RunTimeline::of_check(&dir, &judgement, Some(check))
+            RunTimeline::from_check(&dir, &judgement, Some(check))
         }
     };
     let nodes: Vec<&str> = timeline.nodes.iter().map(|node| &*node.name).collect();

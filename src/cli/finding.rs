@@ -52,30 +52,31 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     let id = hunt::id::as_typed(&word.to_string_lossy());
     let results = results::near(out);
     let findings: Vec<&Finding> = results.iter().rev().flat_map(findings_of).collect();
-    let mut named: Vec<&Finding> = findings.iter().copied().filter(|one| one.id() == id).collect();
+    let mut named: Vec<&Finding> = findings.iter().copied().filter(|finding| finding.id() == id).collect();
     if named.is_empty() {
-        let had_id = |one: &&Finding| {
-            one.former_ids.contains(&id) || one.cause.as_ref().is_some_and(|cause| cause.old_id() == id)
+        let had_id = |finding: &&Finding| {
+            finding.former_ids.contains(&id)
+                || finding.cause.as_ref().is_some_and(|cause| cause.old_id() == id)
         };
         named = findings.iter().copied().filter(had_id).collect();
     }
     if named.is_empty() {
         // A running hunt shortens an id when it learns that fewer faults are enough.
-        named = findings.iter().copied().filter(|one| hunt::id::covers(&one.id(), &id)).collect();
+        named = findings.iter().copied().filter(|finding| hunt::id::covers(&finding.id(), &id)).collect();
     }
-    let ids: BTreeSet<String> = named.iter().map(|one| one.id()).collect();
+    let ids: BTreeSet<String> = named.iter().map(|finding| finding.id()).collect();
     if ids.len() > 1 {
         return Err(Failure::usage(format!("several findings had the id `{id}`. Name {}", listed(&ids))));
     }
     // `run` leaves the runs of a kept suite in a folder that has the id as its name.
     let of_kept_suite = out.join(&id).join(LATEST);
-    let mut runs = named.iter().map(|one| one.directory()).chain([of_kept_suite.as_path()]);
+    let mut runs = named.iter().map(|finding| finding.directory()).chain([of_kept_suite.as_path()]);
     if let Some(run) = runs.find(|run| run.join(PLAN).is_file()) {
         terminal::note(&format!("note: the run of this finding is {}", shell::near(run)));
         return Ok(NamedRun::new(run, named.first().copied()));
     }
     let shown = visible(&word.to_string_lossy()).into_owned();
-    let known: BTreeSet<String> = findings.iter().map(|one| one.id()).collect();
+    let known: BTreeSet<String> = findings.iter().map(|finding| finding.id()).collect();
     Err(Failure::usage(match named.first() {
         Some(finding) => format!(
             "{shown}: the run of this finding, {}, is not here any more. Run its kept suite, or hunt again",

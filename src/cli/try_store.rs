@@ -73,10 +73,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
 fn next_command(args: &Args, name: &str, nodes: u16, vocabulary: &suite::Vocabulary) -> Option<String> {
     let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(name) };
-    let fits = |one: &builtin_suites::BuiltinSuite| {
+    let fits = |built_in: &builtin_suites::BuiltinSuite| {
         // A file or folder of that name would be run instead.
-        !Path::new(one.name()).exists()
-            && suite::read_file_for(replaced, one.name(), one.text.as_bytes(), &args.set, vocabulary).is_ok()
+        !Path::new(built_in.name()).exists()
+            && suite::read_file_for(
+                replaced,
+                built_in.name(),
+                built_in.text.as_bytes(),
+                &args.set,
+                vocabulary,
+            )
+            .is_ok()
     };
     let names = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]);
     let suite = names.filter_map(builtin_suites::find).find(fits)?;

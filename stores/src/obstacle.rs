@@ -265,7 +265,7 @@ mod tests {
     #[test]
     fn the_sockets_of_a_node_tell_a_wrong_address_from_a_wrong_port() {
         let seen = |listens: &[&str]| {
-            let listens: Vec<SocketAddr> = listens.iter().map(|one| one.parse().unwrap()).collect();
+            let listens: Vec<SocketAddr> = listens.iter().map(|address| address.parse().unwrap()).collect();
             of_sockets(NodeId(2), "10.77.0.2:80".parse().unwrap(), &listens).map(|seen| seen.outlook)
         };
         for right in ["10.77.0.2:80", "0.0.0.0:80", "[::]:80", "[::ffff:10.77.0.2]:80"] {

@@ -10,15 +10,15 @@ fn typed(line: &str) -> Done {
 
 /// The words that name each command that people may type.
 fn commands(of: &clap::Command) -> Vec<String> {
-    let with_inner = |one: &clap::Command| {
-        let name = one.get_name();
-        commands(one)
+    let with_inner = |subcommand: &clap::Command| {
+        let name = subcommand.get_name();
+        commands(subcommand)
             .iter()
             .map(|inner| format!("{name} {inner}"))
             .chain([name.to_owned()])
             .collect::<Vec<_>>()
     };
-    of.get_subcommands().filter(|one| !one.is_hide_set()).flat_map(with_inner).collect()
+    of.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()).flat_map(with_inner).collect()
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn both_names_of_an_option_are_understood() {
 fn lists_and_errors_are_wrapped_for_a_terminal_and_whole_in_a_pipe() {
     for (line, code) in [("list", 0), ("list faults kill", 0), ("try no-such-store", 64), ("list fautls", 64)]
     {
-        let (wrapped, _) = Screen::of(raftcheck(&line.split(' ').collect::<Vec<_>>())).exits(code);
+        let (wrapped, _) = Screen::new(raftcheck(&line.split(' ').collect::<Vec<_>>())).exits(code);
         let piped = typed(line).exits(code);
         let piped = piped.stdout + &piped.stderr;
         assert!(piped.lines().count() < wrapped.lines().count(), "{piped}");
@@ -145,7 +145,7 @@ fn lists_and_errors_are_wrapped_for_a_terminal_and_whole_in_a_pipe() {
 
 #[test]
 fn a_command_that_waits_says_so_and_takes_that_back() {
-    let mut screen = Screen::of(raftcheck(&["check", "-"]));
+    let mut screen = Screen::new(raftcheck(&["check", "-"]));
     screen.wait_for("judging");
     let history = typed("generate history --operations 20").exits(0).stdout;
     std::io::Write::write_all(&mut screen.child.stdin.take().unwrap(), history.as_bytes()).unwrap();

@@ -81,7 +81,7 @@ impl Phase {
         (0..self.installed).for_each(|_| live.wait_for_fault());
         // A search that saw no cluster before the signal would prove nothing by seeing none afterwards.
         let is_whole = |before: &Before| before.processes.len() >= 5 && before.namespaces.len() >= 4;
-        until(DEADLINE, || Some(Before::of(live.pid())).filter(is_whole)).expect("a whole cluster");
+        until(DEADLINE, || Some(Before::new(live.pid())).filter(is_whole)).expect("a whole cluster");
         assert!(marked(place).len() >= 3);
         let done = end_and_find_nothing_left(live, signal, place);
         assert_eq!(of_host(), host_before);
@@ -97,7 +97,7 @@ struct Before {
 }
 
 impl Before {
-    fn of(outer: i32) -> Self {
+    fn new(outer: i32) -> Self {
         let processes = processes::descendants(outer);
         let host = processes::network_namespace(outer).map(|(number, _)| number);
         let namespace = |process: &Process| processes::network_namespace(process.pid);
@@ -121,7 +121,7 @@ fn marked(place: &Place) -> BTreeSet<Process> {
 }
 
 fn end_and_find_nothing_left(live: Live, signal: Signal, place: &Place) -> Done {
-    let before = Before::of(live.pid());
+    let before = Before::new(live.pid());
     live.signal(signal);
     let is_gone = || (before.left().is_empty() && marked(place).is_empty()).then_some(());
     if until(DEADLINE, is_gone).is_none() {

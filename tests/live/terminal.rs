@@ -18,7 +18,7 @@ faults: { within: 60s, steps: [pause: { target: n2 }, wait: 1s, wait: write, wai
 /// Runs a suite on a terminal.
 fn shown(place: &Place, suite: &str, code: i32) -> (String, String) {
     place.write("suite.yaml", suite);
-    Screen::of(place.raftcheck("run suite.yaml --out runs")).exits(code)
+    Screen::new(place.raftcheck("run suite.yaml --out runs")).exits(code)
 }
 
 #[test]

@@ -23,7 +23,7 @@ pub(crate) struct Screen {
 }
 
 impl Screen {
-    pub(crate) fn of(command: Command) -> Self {
+    pub(crate) fn new(command: Command) -> Self {
         Self::start(command, |_| Stdio::piped())
     }
 

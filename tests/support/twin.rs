@@ -194,7 +194,7 @@ impl Twin {
     pub(crate) fn run(&self) -> Finished {
         let place = self.place();
         let done = finish(&mut self.command(&place));
-        Finished::of(place, done)
+        Finished::new(place, done)
     }
 
     /// Runs `raftcheck try`. Unless the store file has its own `limits`, the calls get a generous timeout.
@@ -211,7 +211,7 @@ impl Twin {
 }
 
 impl Finished {
-    pub(crate) fn of(place: Place, done: Done) -> Self {
+    pub(crate) fn new(place: Place, done: Done) -> Self {
         let [run] = &place.runs()[..] else { panic!("there is not one run: {done}") };
         let judged = json(&run.join("verdict.json"));
         Self { place, done, judged }

@@ -25,14 +25,14 @@ mod tests {
     fn one_thing_is_no_plural() {
         assert_eq!(counted(0, "votes"), "0 votes");
         assert_eq!(counted(2, "applied entries"), "2 applied entries");
-        for (things, one) in [
+        for (things, singular) in [
             ("votes", "1 vote"),
             ("applied entries", "1 applied entry"),
             ("terms with a leader", "1 term with a leader"),
             ("updates by holders of locks", "1 update by holders of locks"),
             ("recovery", "1 recovery"),
         ] {
-            assert_eq!(counted(1, things), one);
+            assert_eq!(counted(1, things), singular);
         }
     }
 }

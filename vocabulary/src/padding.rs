@@ -39,7 +39,7 @@ impl Padded {
 
     /// The value that a short form stands for.
     pub fn of(value: &Value) -> Option<Self> {
-        if let Value::Text(text) = value { Self::of_short_form(text) } else { None }
+        if let Value::Text(text) = value { Self::from_short_form(text) } else { None }
     }
 
     fn new(number: &str, bytes: &str) -> Option<Self> {
@@ -47,13 +47,13 @@ impl Padded {
         (BYTES_MIN..=BYTES_MAX).contains(&padded.bytes).then_some(padded)
     }
 
-    fn of_short_form(text: &str) -> Option<Self> {
+    fn from_short_form(text: &str) -> Option<Self> {
         let (number, bytes) = text.strip_suffix(" bytes)")?.split_once(" (")?;
         Self::new(number, bytes).filter(|padded| padded.to_string() == text)
     }
 
     /// The value whose label a text begins with.
-    fn of_label(text: &str) -> Option<Self> {
+    fn from_label(text: &str) -> Option<Self> {
         let mut fields = text.strip_prefix(LABEL_START)?.splitn(3, '_');
         let (number, bytes, _rest) = (fields.next()?, fields.next()?, fields.next()?);
         Self::new(number, bytes)
@@ -88,7 +88,8 @@ impl Padded {
             return Some(format!("truncated to {} bytes", found.len()));
         }
         let intact = whole.bytes().zip(found.bytes()).take_while(|(wanted, found)| wanted == found).count();
-        let mut labels = found.match_indices(LABEL_START).filter_map(|(at, _)| Self::of_label(&found[at..]));
+        let mut labels =
+            found.match_indices(LABEL_START).filter_map(|(at, _)| Self::from_label(&found[at..]));
         Some(match labels.find(|other| *other != self) {
             Some(other) => format!("mixed with the value {other} from byte {intact} on"),
             None if intact == whole.len() => format!("followed by {} more bytes", found.len() - intact),
@@ -99,12 +100,12 @@ impl Padded {
 
 /// The text that a store gets for a text of the history.
 pub fn expand(text: &str) -> String {
-    Padded::of_short_form(text).map_or_else(|| text.to_owned(), Padded::text)
+    Padded::from_short_form(text).map_or_else(|| text.to_owned(), Padded::text)
 }
 
 /// The value of the history for a text that a store has returned.
 pub fn collapse(text: &str) -> Value {
-    let Some(padded) = Padded::of_label(text) else { return Value::Text(text.into()) };
+    let Some(padded) = Padded::from_label(text) else { return Value::Text(text.into()) };
     padded
         .damage(text)
         .map_or_else(|| padded.value(), |damage| Value::Text(format!("{padded}, {damage}").into()))
@@ -114,7 +115,7 @@ pub fn collapse(text: &str) -> Value {
 pub fn damaged(value: &Value) -> Option<(Padded, &str)> {
     let Value::Text(text) = value else { return None };
     let (short_form, damage) = text.split_once(", ")?;
-    Some((Padded::of_short_form(short_form)?, damage))
+    Some((Padded::from_short_form(short_form)?, damage))
 }
 
 /// Whether an answer without a value means that this key has the empty value. For other keys it means that there is none.
@@ -124,7 +125,7 @@ pub fn holds_empty_value(key: &Key) -> bool {
 
 /// Whether a healthy store may refuse this call for the size of its value.
 pub fn has_unusual_size(op: &Op) -> bool {
-    matches!(op, Op::Write { value: Value::Text(text), .. } if text.is_empty() || Padded::of_short_form(text).is_some())
+    matches!(op, Op::Write { value: Value::Text(text), .. } if text.is_empty() || Padded::from_short_form(text).is_some())
 }
 
 #[cfg(test)]

@@ -54,7 +54,7 @@ pub(crate) struct ValueSizes {
 
 impl ValueSizes {
     /// Reads the settings `value-size` and `empty-values`, which stored plans may lack.
-    pub(crate) fn of(params: &Params, seed: u64) -> Result<Self, String> {
+    pub(crate) fn new(params: &Params, seed: u64) -> Result<Self, String> {
         let largest_bytes = match params.0.get(VALUE_SIZE.name) {
             Some(Param::Count(bytes)) => *bytes,
             _ => 0,
@@ -182,7 +182,7 @@ mod tests {
     fn sizes_that_fill_a_buffer_together_with_a_header_are_preferred() {
         let mut params = Params::default();
         params.0.insert(VALUE_SIZE.name.to_owned(), Param::Count(LARGEST));
-        let mut sizes = ValueSizes::of(&params, 1).unwrap();
+        let mut sizes = ValueSizes::new(&params, 1).unwrap();
         let below_buffer = (1 << 17) - HEADER_BYTES_MAX..(1 << 17) - 1;
         let hits = (0..10_000).filter(|_| below_buffer.contains(&sizes.draw_bytes())).count();
         // Uniform sizes would give about 4.

@@ -39,7 +39,7 @@ struct Client {
 
 impl WriteOnce {
     /// Reads the setting `write-once`, which stored plans may lack.
-    pub(crate) fn of(params: &Params, clients: usize) -> Self {
+    pub(crate) fn new(params: &Params, clients: usize) -> Self {
         let share = match params.0.get(SETTING.name) {
             Some(Param::Number(share)) => *share,
             _ => 0.0,
@@ -156,7 +156,7 @@ mod tests {
 
     #[test]
     fn the_reads_are_few_and_begin_with_the_last_write_before_trouble() {
-        let mut once = WriteOnce::of(&with_share(1.0), 1);
+        let mut once = WriteOnce::new(&with_share(1.0), 1);
         for number in 0..50_000 {
             let value = Value::Int(number);
             let write = Op::Write { key: once.key_for(0, &value).unwrap(), value };

@@ -154,7 +154,7 @@ fn put_value(line: &mut String, value: &Value) {
         Value::Map(entries) => {
             let _ = write!(line, "{{\"{}\":", scalar::MAP);
             put_list(line, entries, |line, (key, value)| {
-                put_list(line, &[key, value], |line, one| put_value(line, one))
+                put_list(line, &[key, value], |line, item| put_value(line, item))
             });
             line.push('}');
         }

@@ -21,7 +21,7 @@ use spelling::{IncludedStates, Spelling, Unclear};
 
 /// Judges the calls of one key by the exact rule.
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
-    let mut spelling = match Spelling::of(calls) {
+    let mut spelling = match Spelling::new(calls) {
         Ok(spelling) => spelling,
         Err(Unclear::Contradiction(found)) => return KeyResult::Violated(found),
         Err(Unclear::NotCovered) => return KeyResult::NotCovered,
@@ -44,7 +44,7 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
 
 /// Decides what the rule does not cover.
 pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
-    let mut spelling = match Spelling::of(calls) {
+    let mut spelling = match Spelling::new(calls) {
         Ok(spelling) => spelling,
         Err(Unclear::Contradiction(_)) => return SearchResult::Violated,
         Err(Unclear::NotCovered) => return search::search(calls, &List, budget),
@@ -68,7 +68,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
 
 /// The few calls of a violation that contradict each other.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
-    let translated = Spelling::of(calls).ok()?.translated(calls, IncludedStates::Certain);
+    let translated = Spelling::new(calls).ok()?.translated(calls, IncludedStates::Certain);
     let found = register::explain(&translated.calls(calls), budget)?;
     // The remaining calls of the register may depend on states of the key that other calls saw.
     Some(shrink::sharpen(calls, translated.of_the_key(calls, found), &Kind::List, budget))

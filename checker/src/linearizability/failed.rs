@@ -42,7 +42,7 @@ pub(super) fn suspects<'h>(
     let failed: Vec<Failed<'h>> = operations
         .enumerate()
         .filter(|(_, operation)| operation.failed() && !operation.op.is_read() && operation.op.key() == key)
-        .map(|(origin, operation)| Failed::of(origin, &operation))
+        .map(|(origin, operation)| Failed::new(origin, &operation))
         .collect();
     if failed.is_empty() {
         return None;
@@ -58,7 +58,7 @@ struct Failed<'h> {
 }
 
 impl<'h> Failed<'h> {
-    fn of(origin: usize, operation: &Operation<'h>) -> Self {
+    fn new(origin: usize, operation: &Operation<'h>) -> Self {
         let call = operation.invoked.index as u32 + 1;
         let call = Call { op: operation.op, reply: None, call, ret: OPEN, origin: origin as u32 };
         let why = match operation.outcome {
@@ -82,7 +82,7 @@ fn from_nowhere(calls: &[Call<'_>], found: &Contradiction, failed: &[Failed<'_>]
     let made: FxHashSet<&Value> = calls.iter().filter_map(Call::puts).collect();
     let makers: FxHashMap<&Value, &Failed<'_>> = failed
         .iter()
-        .filter_map(|one| Some((one.call.puts()?, one)))
+        .filter_map(|failure| Some((failure.call.puts()?, failure)))
         .filter(|(value, _)| **value != Value::Nil && !made.contains(value))
         .collect();
     found.calls.iter().find_map(|&at| {
@@ -112,10 +112,10 @@ fn needed<'h>(
         return None;
     }
     let end = core.iter().map(|call| call.ret).max()?;
-    failed.retain(|one| one.call.call < end);
+    failed.retain(|failure| failure.call.call < end);
     let explain = |failed: &[Failed<'h>]| {
         let mut all = core.clone();
-        all.extend(failed.iter().map(|one| one.call));
+        all.extend(failed.iter().map(|failure| failure.call));
         sort::by_number(&mut all, |call| call.call);
         with_sub_budget(budget, BUDGET_CHECKS, |budget| {
             matches!(decide(&all, against, budget), Decision::Holds(_))
@@ -140,7 +140,7 @@ fn needed<'h>(
     if failed.len() > NAMED {
         return None;
     }
-    let descriptions: Vec<String> = failed.iter().map(|one| one.call.to_string()).collect();
+    let descriptions: Vec<String> = failed.iter().map(|failure| failure.call.to_string()).collect();
     let they_were = if failed.len() == 1 { "it was" } else { "they were" };
     Some(Suspects {
         why: format!(
@@ -151,7 +151,7 @@ fn needed<'h>(
         ),
         origins: core
             .iter()
-            .chain(failed.iter().map(|one| &one.call))
+            .chain(failed.iter().map(|failure| &failure.call))
             .map(|call| call.origin as usize)
             .collect(),
     })

@@ -98,7 +98,7 @@ fn steps<'h>(calls: &[Call<'h>]) -> (Vec<Step>, Writers) {
     };
     let mut steps: Vec<Step> = calls.iter().map(step).collect();
     sort::by_counting(&mut steps, |step| step.call);
-    let writers = Writers::of(&steps, numbers.len());
+    let writers = Writers::new(&steps, numbers.len());
     (steps, writers)
 }
 
@@ -111,7 +111,7 @@ struct Writers {
 }
 
 impl Writers {
-    fn of(steps: &[Step], values: usize) -> Self {
+    fn new(steps: &[Step], values: usize) -> Self {
         let writes = || steps.iter().filter(|step| step.put != NONE);
         let mut ends = vec![0; values];
         writes().for_each(|step| ends[step.put as usize] += 1);

@@ -79,19 +79,19 @@ fn too_many_taken(calls: &[Call<'_>], passing: &[Passing<'_>]) -> Option<Contrad
                 (false, _) => held += 1,
                 (true, 1..) => held -= 1,
                 (true, 0) => {
-                    let picked: Vec<usize> = moves[..=position].iter().map(|one| one.2).collect();
-                    let why = match (picked.len(), moves.iter().any(|one| !one.1)) {
+                    let picked: Vec<usize> = moves[..=position].iter().map(|step| step.2).collect();
+                    let why = match (picked.len(), moves.iter().any(|step| !step.1)) {
                         (_, false) => {
                             format!("{} took an element that no operation had put there", calls[at])
                         }
                         (1, true) => {
-                            let put = moves.iter().find(|one| !one.1).map_or(at, |one| one.2);
+                            let put = moves.iter().find(|step| !step.1).map_or(at, |step| step.2);
                             format!("{} ended before {} began", calls[at], calls[put])
                         }
                         (count, true) => format!(
                             "{value} was taken {} times, but by then it had been put there at most {} times",
-                            count - moves[..=position].iter().filter(|one| !one.1).count(),
-                            moves[..=position].iter().filter(|one| !one.1).count(),
+                            count - moves[..=position].iter().filter(|step| !step.1).count(),
+                            moves[..=position].iter().filter(|step| !step.1).count(),
                         ),
                     };
                     return Some(Contradiction { calls: picked, why });
@@ -112,5 +112,5 @@ fn extremes(calls: &[Call<'_>], passing: &[Passing<'_>]) -> Vec<usize> {
         }
     }
     moves.sort_unstable();
-    moves.into_iter().map(|one| one.2).collect()
+    moves.into_iter().map(|step| step.2).collect()
 }

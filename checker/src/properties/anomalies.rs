@@ -32,7 +32,7 @@ pub struct StaleRead {
 /// Counts the lost updates and the stale reads of a run. Fails if the budget ends first.
 pub fn count_anomalies(run: &PackedRun<'_>, budget: &Budget<'_>) -> Result<Anomalies, Cause> {
     let losses = lost_commits::count(run, budget)?;
-    let sessions = SessionIndex::of(run.history, budget)?;
+    let sessions = SessionIndex::new(run.history, budget)?;
     let mut stale_reads = Vec::new();
     for (position, _) in sessions.reads() {
         if let Some(cause) = sessions.over(position) {

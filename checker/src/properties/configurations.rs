@@ -17,7 +17,7 @@ pub(super) struct VoterSets {
 
 impl VoterSets {
     /// The sets of a line, without their place in the log.
-    pub(super) fn of(trace: &PackedTrace, members: Span, outgoing: Span) -> Self {
+    pub(super) fn new(trace: &PackedTrace, members: Span, outgoing: Span) -> Self {
         Self { index: 0, members: trace.list(members).to_vec(), outgoing: trace.list(outgoing).to_vec() }
     }
 

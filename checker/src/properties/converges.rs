@@ -42,7 +42,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 /// the final reads show that it lasted that long. Any other difference at the end is inconclusive.
 pub fn converges_within(run: &PackedRun<'_>, within_ns: u64, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "final reads", &|operations| {
-        let Some(calls) = KeyCalls::of(operations, &|read| is_final(run, read)) else { return Ok(0) };
+        let Some(calls) = KeyCalls::new(operations, &|read| is_final(run, read)) else { return Ok(0) };
         calls.final_reads_hold()?;
         calls.earlier_reads_hold()?;
         agreement::judge(&calls, within_ns)?;
@@ -56,7 +56,7 @@ pub(crate) fn judge_earlier_reads(history: &Recording, finals: &[usize], budget:
     let starts: FxHashSet<usize> = finals.iter().map(|at| history.operation(*at).invoked.index).collect();
     let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
     judge_keys(&run, budget, "operations", &|operations| {
-        if let Some(calls) = KeyCalls::of(operations, &|read| starts.contains(&read.invoked.index)) {
+        if let Some(calls) = KeyCalls::new(operations, &|read| starts.contains(&read.invoked.index)) {
             calls.earlier_reads_hold()?;
         }
         Ok(operations.len() as u64)
@@ -117,7 +117,7 @@ struct KeyCalls<'c, 'h> {
 
 impl<'c, 'h> KeyCalls<'c, 'h> {
     /// Sorts the calls of a key. `None` if they do not all fit one [`DataType`].
-    fn of(operations: &'c [Operation<'h>], is_final: &dyn Fn(&Operation<'_>) -> bool) -> Option<Self> {
+    fn new(operations: &'c [Operation<'h>], is_final: &dyn Fn(&Operation<'_>) -> bool) -> Option<Self> {
         let mut types = operations.iter().filter_map(|call| DataType::of(call.op));
         // A key that is only read is like a register that nobody wrote.
         let data_type = types.next().unwrap_or(DataType::Register);

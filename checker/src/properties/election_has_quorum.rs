@@ -37,9 +37,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     while let Some((position, event)) = walk.step() {
         let known = &mut configurations[event.node.0 as usize];
         match event.what {
-            TraceEventKind::Boot(boot) => known.push(VoterSets::of(trace, boot.members, boot.outgoing)),
+            TraceEventKind::Boot(boot) => known.push(VoterSets::new(trace, boot.members, boot.outgoing)),
             TraceEventKind::Config(config) => {
-                known.push(VoterSets::of(trace, config.members, config.outgoing))
+                known.push(VoterSets::new(trace, config.members, config.outgoing))
             }
             TraceEventKind::Vote(to) => {
                 votes.entry((to, event.term)).or_default().push((event.node, position))

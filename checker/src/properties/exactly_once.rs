@@ -31,7 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    let sessions = match SessionIndex::of(run.history, budget) {
+    let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };

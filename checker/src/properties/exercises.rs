@@ -84,7 +84,7 @@ impl RecordedExercise {
 }
 
 fn packed(history: History) -> Result<Recording, Verdict> {
-    Recording::of(history)
+    Recording::new(history)
         .map_err(|malformed| super::by_key::undecided(format!("the history is damaged: {malformed}")))
 }
 

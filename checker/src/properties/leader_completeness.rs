@@ -32,7 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
-    let committed = match Committed::of(trace, budget) {
+    let committed = match Committed::new(trace, budget) {
         Ok(committed) => committed,
         Err(cause) => return Verdict::Inconclusive(cause),
     };
@@ -92,7 +92,7 @@ struct Committed {
 }
 
 impl Committed {
-    fn of(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Self, Cause> {
+    fn new(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Self, Cause> {
         let mut committed = Self::default();
         let mut logs = vec![Followed::default(); trace.nodes.len()];
         // The term that each node leads, and the last one that it led.

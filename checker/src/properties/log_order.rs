@@ -91,7 +91,7 @@ fn of_log(
     name: &str,
     calls: &LogCalls<'_>,
 ) -> Result<u64, Verdict> {
-    let log = Log::of(name, calls, starts)?;
+    let log = Log::new(name, calls, starts)?;
     for poll in &calls.polls {
         log.skips_nothing(poll)?;
         // A stored plan without this setting allowed an early start.
@@ -134,7 +134,7 @@ struct Shown<'h> {
 }
 
 impl<'h> Log<'h> {
-    fn of(name: &'h str, calls: &LogCalls<'h>, starts: SendStart) -> Result<Self, Verdict> {
+    fn new(name: &'h str, calls: &LogCalls<'h>, starts: SendStart) -> Result<Self, Verdict> {
         let key = visible(name);
         let sends: FxHashMap<&Value, &Operation<'_>> =
             calls.sends.iter().map(|(message, send)| (*message, send)).collect();

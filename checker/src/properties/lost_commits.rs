@@ -73,7 +73,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let acknowledged = acknowledged(&calls);
         let updates = certain_updates(&calls);
         let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final(call)).copied().collect();
-        let timeline = Timeline::of(&updates);
+        let timeline = Timeline::new(&updates);
         if let Some((known, _)) = &latest_loss {
             if last_acknowledged(&updates) <= last_acknowledged(known) {
                 continue;
@@ -139,7 +139,7 @@ pub(super) fn count<'h>(run: &PackedRun<'h>, budget: &Budget<'_>) -> Result<Loss
         let updates = certain_updates(&calls);
         let reads: Vec<Call<'_>> =
             calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
-        let is_rolled_back = Timeline::of(&updates).is_some_and(|timeline| timeline.rolled_back().is_some());
+        let is_rolled_back = Timeline::new(&updates).is_some_and(|timeline| timeline.rolled_back().is_some());
         let lost = match judge_key(run.history, &updates, &reads, budget) {
             KeyVerdict::Lost(_) if only_grows(&updates) => missing_elements(&updates, &reads)?.len() as u64,
             KeyVerdict::Lost(_) => 1,

@@ -149,7 +149,7 @@ static REGISTRY: &[PropertyKind] = &[
 
 /// Packs the history, which is all that this property looks at, and judges it.
 fn judge_history(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: JudgePacked) -> Verdict {
-    let packed = run.history.operations().and_then(|_| Recording::of(run.history.clone()));
+    let packed = run.history.operations().and_then(|_| Recording::new(run.history.clone()));
     let history = match packed {
         Ok(history) => history,
         Err(malformed) => {

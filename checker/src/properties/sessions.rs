@@ -59,7 +59,7 @@ const LOOK: usize = 1024;
 
 impl<'h> SessionIndex<'h> {
     /// Indexes the updates of each key. Fails if the budget ends first.
-    pub(super) fn of(recording: &'h Recording, budget: &'h Budget<'h>) -> Result<Self, Cause> {
+    pub(super) fn new(recording: &'h Recording, budget: &'h Budget<'h>) -> Result<Self, Cause> {
         let mut sessions = Self { recording, keys: FxHashMap::default(), budget, held: 0 };
         for (at, operation) in sessions.operations() {
             if let Some(cause) = sessions.over(at) {

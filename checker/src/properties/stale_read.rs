@@ -37,7 +37,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Some(Param::Duration(ns)) => *ns,
         _ => 0,
     };
-    let sessions = match SessionIndex::of(run.history, budget) {
+    let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };

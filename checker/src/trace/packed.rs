@@ -401,7 +401,7 @@ impl Iterator for Events<'_> {
         let time = self.state.time.wrapping_add(field());
         let term = if head & OTHER_TERM == 0 { cursor.term } else { apply(cursor.term, field()) };
         let mut fields = [0; 4];
-        fields.iter_mut().take(width(kind)).for_each(|one| *one = field());
+        fields.iter_mut().take(width(kind)).for_each(|slot| *slot = field());
         let what = cursor.expect(kind, term, fields, || self.trace.rare[self.state.rare]);
         let event = TraceEvent { time, node, term, what };
         self.state.pass(&event, kind);

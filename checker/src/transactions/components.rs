@@ -17,7 +17,7 @@ pub(super) struct Components<const APART: bool> {
 
 impl<const APART: bool> Components<APART> {
     /// The components of the dependencies of these kinds. Fails where the budget ends.
-    pub(super) fn of(graph: &Graph, kinds: Kinds, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
+    pub(super) fn new(graph: &Graph, kinds: Kinds, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let empty = Self { kinds, of: Vec::new(), sizes: Vec::new() };
         let (of, sizes) = tarjan(graph, |place, edge| empty.next(graph, place, edge), APART, watch)?;
         Ok(Self { kinds, of, sizes })

@@ -34,20 +34,21 @@ impl Goal {
 
     fn shape(self, time: Time) -> Shape {
         let (must, others) = match self {
-            Goal::Appends => (DependencyKind::Ww, Kinds::of(&[DependencyKind::Ww])),
-            Goal::Facts => (DependencyKind::Wr, Kinds::of(&[DependencyKind::Ww, DependencyKind::Wr])),
+            Goal::Appends => (DependencyKind::Ww, Kinds::new(&[DependencyKind::Ww])),
+            Goal::Facts => (DependencyKind::Wr, Kinds::new(&[DependencyKind::Ww, DependencyKind::Wr])),
             Goal::Apart => (
                 DependencyKind::Rw,
-                Kinds::of(&[
+                Kinds::new(&[
                     DependencyKind::Ww,
                     DependencyKind::Wr,
                     DependencyKind::Rw,
                     DependencyKind::Update,
                 ]),
             ),
-            Goal::Any => {
-                (DependencyKind::Rw, Kinds::of(&[DependencyKind::Ww, DependencyKind::Wr, DependencyKind::Rw]))
-            }
+            Goal::Any => (
+                DependencyKind::Rw,
+                Kinds::new(&[DependencyKind::Ww, DependencyKind::Wr, DependencyKind::Rw]),
+            ),
         };
         let others = match time {
             Time::Unused => others,
@@ -83,7 +84,7 @@ pub(super) fn search(
     watch.begin("the search for cycles")?;
     // Most histories have no cycle of any kind, and one look says so.
     let any = Goal::Any.shape(level.uses()).others;
-    if Components::<false>::of(graph, any, watch)?.are_single() {
+    if Components::<false>::new(graph, any, watch)?.are_single() {
         return Ok(());
     }
     // The length of the shortest cycle of each kind.
@@ -139,7 +140,7 @@ fn begun<const APART: bool>(
     shape: &Shape,
     watch: &mut BudgetWatch<'_>,
 ) -> Result<Vec<CyclicComponent>, Cause> {
-    let components = Components::<APART>::of(graph, shape.others.and(shape.must), watch)?;
+    let components = Components::<APART>::new(graph, shape.others.and(shape.must), watch)?;
     let mut begun: Vec<Option<CyclicComponent>> = Vec::new();
     begun.resize_with(components.count(), || None);
     let transactions = 0..graph.transactions();
@@ -188,7 +189,7 @@ fn shortest(
         // The last is taken first.
         let mut next = members.clone();
         next.push(first);
-        let mut orders = Orders::of(transactions, versions, members);
+        let mut orders = Orders::new(transactions, versions, members);
         if shape.others.contain(DependencyKind::Realtime) {
             next.extend(orders.overtaken(shape.must).next());
         }

@@ -51,10 +51,10 @@ pub(super) fn anomalies(
             disputed.insert(key);
             note(incompatible(transactions, versions, reader, key, seen));
         }
-        for &one in fresh {
+        for &element in fresh {
             // Its writer is the same for every later read of it.
-            if marks.is_new(one) {
-                note(wrong_writer(transactions, writers, reader, key, one));
+            if marks.is_new(element) {
+                note(wrong_writer(transactions, writers, reader, key, element));
             }
         }
         if let Some(&last) = seen.last() {

@@ -37,7 +37,7 @@ pub(super) fn called(transactions: &Transactions, key: u32) -> String {
 /// A list as the history spells it, the middle left out if it is long.
 pub(super) fn list(transactions: &Transactions, elements: &[Element]) -> String {
     let all = |elements: &[Element]| {
-        elements.iter().map(|one| element(transactions, *one)).collect::<Vec<_>>().join(" ")
+        elements.iter().map(|item| element(transactions, *item)).collect::<Vec<_>>().join(" ")
     };
     match elements.len() > SHOWN {
         false => format!("[{}]", all(elements)),
@@ -141,8 +141,9 @@ fn reason(
     // Of several appends the first that was seen, and the last: between these the order is known.
     let place = |element: &Element| versions.place(*element).unwrap_or(u32::MAX);
     let first =
-        || appends(link.from).min_by_key(place).map_or_else(String::new, |one| element(transactions, one));
-    let last = || appends(later).max_by_key(place).map_or_else(String::new, |one| element(transactions, one));
+        || appends(link.from).min_by_key(place).map_or_else(String::new, |item| element(transactions, item));
+    let last =
+        || appends(later).max_by_key(place).map_or_else(String::new, |item| element(transactions, item));
     match link.kind {
         DependencyKind::Ww => {
             format!("{from} appended {} to {} before {to} appended {}", first(), key(), last())

@@ -31,7 +31,7 @@ pub(super) enum DependencyKind {
 pub(super) struct Kinds(u8);
 
 impl Kinds {
-    pub(super) fn of(kinds: &[DependencyKind]) -> Self {
+    pub(super) fn new(kinds: &[DependencyKind]) -> Self {
         Self(kinds.iter().fold(0, |set, &kind| set | 1 << kind as u8))
     }
 
@@ -67,7 +67,7 @@ pub(super) struct Graph {
 
 impl Graph {
     /// Builds the graph of the dependencies. Fails if the budget ends first.
-    pub(super) fn of(
+    pub(super) fn new(
         transactions: &Transactions,
         writers: &Writers,
         versions: &Versions,
@@ -76,7 +76,7 @@ impl Graph {
         watch.begin("the collection of the dependencies")?;
         let count = transactions.list.len() as u32;
         let mut list = Vec::new();
-        let mut unread = Unread::of(transactions, versions, &mut list);
+        let mut unread = Unread::new(transactions, versions, &mut list);
         append_order(transactions, writers, versions, &mut unread, &mut list);
         read_order(transactions, writers, versions, &mut unread, &mut list, watch)?;
         process_order(transactions, versions, &mut list);
@@ -152,7 +152,7 @@ struct Unread {
 }
 
 impl Unread {
-    fn of(transactions: &Transactions, versions: &Versions, edges: &mut Edges) -> Self {
+    fn new(transactions: &Transactions, versions: &Versions, edges: &mut Edges) -> Self {
         let mut by = vec![Vec::new(); transactions.keys.len()];
         let end = transactions.list.len() as u32;
         for (number, transaction) in transactions.list.iter().enumerate() {
@@ -234,7 +234,8 @@ fn read_order(
             edges.push((last, Edge { to: reader, kind: DependencyKind::Wr, key }));
         }
         // Its own appends after what it read are no reason to come before itself.
-        let others = |element: &Element| writer(transactions, writers, *element).filter(|&one| one != reader);
+        let others =
+            |element: &Element| writer(transactions, writers, *element).filter(|&writer| writer != reader);
         let next = longest[seen.len()..].iter().find_map(others);
         match next {
             Some(to) => edges.push((reader, Edge { to, kind: DependencyKind::Rw, key })),

@@ -186,7 +186,11 @@ pub fn check_at(
     match looked {
         Err(cause) => Verdict::Inconclusive(cause),
         Ok(()) => Verdict::Holds(Coverage {
-            examined: transactions.list.iter().filter(|one| one.fate == Fate::Committed).count() as u64,
+            examined: transactions
+                .list
+                .iter()
+                .filter(|transaction| transaction.fate == Fate::Committed)
+                .count() as u64,
             unit: "committed transactions".to_owned(),
             power: None,
         }),
@@ -201,11 +205,11 @@ fn look(
     found: &mut Vec<FoundAnomaly>,
 ) -> Result<(), Cause> {
     watch.begin("the look at the order of the lists")?;
-    let writers = versions::Writers::of(transactions, watch)?;
-    let mut versions = versions::Versions::of(transactions, watch)?;
+    let writers = versions::Writers::new(transactions, watch)?;
+    let mut versions = versions::Versions::new(transactions, watch)?;
     let disputed = direct::anomalies(transactions, &writers, &versions, watch, found)?;
     disputed.into_iter().for_each(|key| versions.forget(key));
-    let graph = graph::Graph::of(transactions, &writers, &versions, watch)?;
+    let graph = graph::Graph::new(transactions, &writers, &versions, watch)?;
     cycles::search(transactions, &graph, &versions, level, watch, found)
 }
 

@@ -90,7 +90,7 @@ struct Touch {
 }
 
 impl Touch {
-    fn of(transactions: &Transactions, versions: &Versions, step: &MicroOp) -> Option<Self> {
+    fn new(transactions: &Transactions, versions: &Versions, step: &MicroOp) -> Option<Self> {
         match step {
             MicroOp::Append(element) => {
                 let at = match versions.place(*element) {
@@ -182,7 +182,7 @@ pub(super) struct Orders<'t> {
 
 impl<'t> Orders<'t> {
     /// The orders of these transactions. `members` is ascending.
-    pub(super) fn of(transactions: &'t Transactions, versions: &Versions, members: Vec<u32>) -> Self {
+    pub(super) fn new(transactions: &'t Transactions, versions: &Versions, members: Vec<u32>) -> Self {
         let link = Link { from: 0, kind: DependencyKind::Ww, key: 0 };
         let arrivals = vec![Arrival { search: 0, depth: 0, before: 0, link }; 2 * members.len()];
         let mut starts = vec![0];
@@ -196,7 +196,8 @@ impl<'t> Orders<'t> {
             time.points.push(invoked);
             processes.entry(transaction.process).or_default().points.push(invoked);
             let first = touches.len();
-            for touch in transaction.steps.iter().filter_map(|step| Touch::of(transactions, versions, step)) {
+            for touch in transaction.steps.iter().filter_map(|step| Touch::new(transactions, versions, step))
+            {
                 let list = lists.entry(touch.key).or_default();
                 list.line(touch.access).points.push((touch.at, member));
                 touches.push(touch);
@@ -284,7 +285,7 @@ impl<'t> Orders<'t> {
                 return None;
             }
             let kinds = match place == start {
-                true => Kinds::of(&[shape.must]),
+                true => Kinds::new(&[shape.must]),
                 false => shape.after(place % 2),
             };
             self.follow(place, kinds, &mut next);

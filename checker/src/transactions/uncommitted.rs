@@ -8,7 +8,7 @@ use super::{Fate, MicroOp, Transactions};
 pub(super) fn left_out(transactions: &Transactions) -> Transactions {
     let mut rest = transactions.clone();
     let mut dirty = vec![false; transactions.elements.len()];
-    for transaction in rest.list.iter_mut().filter(|one| one.fate != Fate::Committed) {
+    for transaction in rest.list.iter_mut().filter(|transaction| transaction.fate != Fate::Committed) {
         transaction.fate = Fate::Aborted;
         for step in &transaction.steps {
             if let MicroOp::Append(element) = step {
@@ -16,7 +16,7 @@ pub(super) fn left_out(transactions: &Transactions) -> Transactions {
             }
         }
     }
-    for step in rest.list.iter_mut().flat_map(|one| &mut one.steps) {
+    for step in rest.list.iter_mut().flat_map(|transaction| &mut transaction.steps) {
         if let MicroOp::Read { seen: Some(seen), .. } = step
             && seen.iter().any(|element| dirty[element.0 as usize])
         {

@@ -27,7 +27,7 @@ pub(super) struct Writers(Vec<AppendSite>);
 impl Writers {
     /// Fails where an element was appended twice, because then a list does not show who wrote it, and where the budget
     /// runs out.
-    pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
+    pub(super) fn new(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let nobody = AppendSite { transaction: NONE, place: AppendPosition::Last };
         let mut writers = vec![nobody; transactions.elements.len()];
         for (number, transaction) in transactions.list.iter().enumerate() {
@@ -71,7 +71,7 @@ pub(super) struct Versions {
 
 impl Versions {
     /// Derives the order of each list from its longest read. Fails if the budget ends first.
-    pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
+    pub(super) fn new(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let mut longest = vec![(Vec::new(), NONE); transactions.keys.len()];
         let mut observed = vec![false; transactions.elements.len()];
         for (number, key, seen) in reads(transactions) {

@@ -54,7 +54,7 @@ impl Ruleset {
             .flat_map(|from| numbers().filter(move |to| *to != from).map(move |to| (from, to)))
             .map(|pair| ruleset.key(pair))
             .collect();
-        let mut batch = NftBatch::of(TABLE);
+        let mut batch = NftBatch::new(TABLE);
         batch.add_table();
         let key_bytes = size_of::<LinkKey>() as u32;
         batch.add_set(CUT, 1, key_bytes, SetExtras::Keys);
@@ -74,7 +74,7 @@ impl Ruleset {
     /// Cuts these links and no others.
     pub(super) fn set_cut(&mut self, cut: &[(usize, usize)]) -> io::Result<()> {
         let keys: Vec<LinkKey> = cut.iter().map(|pair| self.key(*pair)).collect();
-        let mut batch = NftBatch::of(TABLE);
+        let mut batch = NftBatch::new(TABLE);
         batch.clear(CUT);
         batch.add_keys(CUT, &keys);
         self.filter.commit(batch)

@@ -70,7 +70,7 @@ pub(crate) struct AccessCall {
 
 impl AccessCall {
     /// `changes` are those of the same call.
-    pub(super) fn of(call: &Call, changes: &[FileCall]) -> Option<Self> {
+    pub(super) fn new(call: &Call, changes: &[FileCall]) -> Option<Self> {
         let (thread, arguments) = (call.thread(), call.arguments());
         if let Some(sync) = changes.iter().find(|change| change.operation == Operation::Sync) {
             return Some(Self { thread, path: sync.path.clone(), access: Access::Sync });

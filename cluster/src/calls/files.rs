@@ -175,12 +175,12 @@ impl FileCall {
         let arguments = call.arguments();
         match CALLS.iter().find(|(number, ..)| *number == call.number()) {
             Some((_, _, Names::Submitted)) => Self::submitted(thread, arguments[2], arguments[1]),
-            Some((_, operation, names)) => Vec::from_iter(Self::of(thread, arguments, *operation, *names)),
+            Some((_, operation, names)) => Vec::from_iter(Self::new(thread, arguments, *operation, *names)),
             None => Vec::new(),
         }
     }
 
-    fn of(thread: i32, arguments: [u64; 6], operation: Operation, names: Names) -> Option<Self> {
+    fn new(thread: i32, arguments: [u64; 6], operation: Operation, names: Names) -> Option<Self> {
         let path_at = |at: usize| {
             let base = at.checked_sub(1).map_or(libc::AT_FDCWD, |before| arguments[before] as i32);
             absolute(thread, base, read_path(thread, arguments[at])?)

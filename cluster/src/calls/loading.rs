@@ -56,7 +56,7 @@ pub(crate) struct LoadCall {
 }
 
 impl LoadCall {
-    pub(super) fn of(call: &Call) -> Option<Self> {
+    pub(super) fn new(call: &Call) -> Option<Self> {
         let &(_, kind, at) = CALLS.iter().find(|(number, ..)| *number == call.number())?;
         let (thread, arguments) = (call.thread(), call.arguments());
         if kind == Kind::Open && arguments[at + 1] as i32 & WRITING != 0 {

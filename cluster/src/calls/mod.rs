@@ -102,13 +102,13 @@ fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
         match listener.next_event(handlers.iter().filter_map(|handler| handler.answer_due()).min()) {
             ListenerEvent::Call(call) => {
                 if let Some(handler) = handlers.iter_mut().find(|handler| handler.wants_loads())
-                    && let Some(load) = LoadCall::of(&call)
+                    && let Some(load) = LoadCall::new(&call)
                 {
                     handler.sees_load(&load);
                 }
                 let files = if watches_changes { FileCall::all_of(&call) } else { Vec::new() };
                 if let Some(handler) = handlers.iter_mut().find(|handler| handler.wants_accesses())
-                    && let Some(access) = AccessCall::of(&call, &files)
+                    && let Some(access) = AccessCall::new(&call, &files)
                 {
                     handler.sees_access(&access);
                 }

@@ -40,7 +40,7 @@ struct MountPoint {
 }
 
 impl DataView {
-    pub(crate) fn of(directory: PathBuf, location: DataLocation) -> Self {
+    pub(crate) fn new(directory: PathBuf, location: DataLocation) -> Self {
         Self { directory, location, own_root: root_id("/"), containers: Vec::new() }
     }
 

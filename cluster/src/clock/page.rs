@@ -133,7 +133,7 @@ impl ClockRecord {
         ]
     }
 
-    fn of_words(words: [u64; 8]) -> Self {
+    fn from_words(words: [u64; 8]) -> Self {
         let [boundary, origin, before, speed_before, after, speed_after, strobe_period, strobe_by] = words;
         Self { boundary, origin, before, speed_before, after, speed_after, strobe_period, strobe_by }
     }
@@ -215,7 +215,7 @@ impl ClockPage {
             let at = record_at(version, clock);
             let words = std::array::from_fn(|index| self.word(at + 8 * index).load(Ordering::Acquire));
             if self.word(0).load(Ordering::Acquire) == version {
-                return ClockRecord::of_words(words);
+                return ClockRecord::from_words(words);
             }
         }
     }

@@ -41,7 +41,7 @@ impl Unscaled {
         let noted = page.counter(TracerCounter::Unscaled).load(Ordering::Relaxed);
         [Self::RingTimeout, Self::HiddenRing, Self::PosixTimer, Self::SocketTimestamps]
             .into_iter()
-            .find(|one| *one as u64 == noted)
+            .find(|source| *source as u64 == noted)
     }
 
     pub(super) fn in_words(self) -> &'static str {

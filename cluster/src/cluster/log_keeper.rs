@@ -27,7 +27,7 @@ pub(super) async fn read_often(cluster: Weak<Cluster>) {
 pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
 
 impl LogKeeper {
-    pub(super) fn of(nodes: &[NodeHost]) -> Self {
+    pub(super) fn new(nodes: &[NodeHost]) -> Self {
         let paths = nodes.iter().map(|node| node.records.join(TIMED_LOG));
         Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
     }

@@ -399,7 +399,7 @@ impl Cluster {
             .system
             .use_hosts(Arc::new(Machines { all: machines.collect(), shared_folder: shared_folder.clone() }));
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
-        let logs = LogKeeper::of(&nodes);
+        let logs = LogKeeper::new(&nodes);
         let mut tasks =
             vec![spawn::task(reap_orphans(Arc::clone(&nodes), children)), spawn::task(logs.clone().keep())];
         let remembers =

@@ -337,7 +337,7 @@ fn faulty_storage(
         }
         (Medium::Failing(how), _) => FaultyStorage::Disk(Disk::mount(&data, None, how.metadata, seed)?),
         (Medium::Watched, location) => {
-            FaultyStorage::Watched(WatchedDirectory::of(DataView::of(data, location), seed))
+            FaultyStorage::Watched(WatchedDirectory::of(DataView::new(data, location), seed))
         }
         (Medium::Disk | Medium::Memory, _) => return Ok(None),
     }))

@@ -67,7 +67,7 @@ impl Cluster {
         stallings
             .iter()
             .rfind(|stalling| stalling.stall == *stall)
-            .map(|one| one.stalled())
+            .map(|stalling| stalling.stalled())
             .unwrap_or_default()
     }
 

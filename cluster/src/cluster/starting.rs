@@ -53,7 +53,7 @@ impl Cluster {
         let is_recovering = Arc::new(AtomicBool::new(node.lock().is_some()));
         self.points.iter().for_each(|registry| registry.note_start(host, Arc::clone(&is_recovering)));
         let of_files = self.points.clone().filter(|_| self.watches_files);
-        let view = DataView::of(spec.data_dir.clone(), node.location);
+        let view = DataView::new(spec.data_dir.clone(), node.location);
         let points =
             of_files.map(|registry| LifeWatch::new(registry, host, view.clone(), node.written.clone()));
         let writes =
@@ -284,7 +284,7 @@ async fn report_exit(
     points: Option<Arc<CrashPointRegistry>>,
 ) {
     let status = process.exited().await;
-    let host = nodes.iter().find(|one| one.host() == node);
+    let host = nodes.iter().find(|member| member.host() == node);
     if let Some(host) = host {
         host.mark_end(&process, points.as_deref());
         host.ended_life.fetch_max(life, Ordering::SeqCst);

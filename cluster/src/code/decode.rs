@@ -26,7 +26,9 @@ impl Text {
 
     pub(super) fn of<'a>(file: &impl Object<'a>) -> Self {
         let sections = file.sections().filter(|section| section.kind() == SectionKind::Text);
-        Self(sections.filter_map(|one| Some((one.address(), one.data().ok()?.to_vec()))).collect())
+        Self(
+            sections.filter_map(|section| Some((section.address(), section.data().ok()?.to_vec()))).collect(),
+        )
     }
 
     /// The addresses at which this byte stands.
@@ -49,14 +51,16 @@ impl Text {
         // The order of the code stands in for the order of execution.
         let mut has_unlocked = false;
         let mut published_at = None;
-        for one in self.instructions(body).iter().filter(|one| one.mnemonic() != Mnemonic::Int3) {
-            let operation = operations.of_instruction(one, self);
-            let is_tail_call =
-                one.mnemonic() == Mnemonic::Jmp && destination(one).is_some_and(|to| !body.contains(&to));
-            let is_site = one.ip() == body.start
-                || one.mnemonic() == Mnemonic::Call
+        for instruction in
+            self.instructions(body).iter().filter(|instruction| instruction.mnemonic() != Mnemonic::Int3)
+        {
+            let operation = operations.of_instruction(instruction, self);
+            let is_tail_call = instruction.mnemonic() == Mnemonic::Jmp
+                && destination(instruction).is_some_and(|to| !body.contains(&to));
+            let is_site = instruction.ip() == body.start
+                || instruction.mnemonic() == Mnemonic::Call
                 || is_tail_call
-                || one.has_lock_prefix()
+                || instruction.has_lock_prefix()
                 || operation.is_some();
             let kind = match operation {
                 Some(Operation::Lock) if has_unlocked => SiteKind::BetweenLocks,
@@ -65,10 +69,17 @@ impl Text {
                 }
                 _ => SiteKind::Other,
             };
-            if let Some(source_address) = is_site.then_some(one.ip()).or(published_at) {
-                sites.push(Site { address: one.ip(), source_address, kind, line: None, inlined_into: None });
+            if let Some(source_address) = is_site.then_some(instruction.ip()).or(published_at) {
+                sites.push(Site {
+                    address: instruction.ip(),
+                    source_address,
+                    kind,
+                    line: None,
+                    inlined_into: None,
+                });
             }
-            published_at = operation.filter(|operation| *operation != Operation::Lock).map(|_| one.ip());
+            published_at =
+                operation.filter(|operation| *operation != Operation::Lock).map(|_| instruction.ip());
             if operation.is_some_and(|operation| operation != Operation::Publish) {
                 has_unlocked = operation == Some(Operation::Unlock);
             }
@@ -83,9 +94,12 @@ impl Text {
 
     /// The jump with which the code at this address hands over to another function, if it only loads registers before that.
     pub(super) fn first_jump(&self, address: u64) -> Option<Instruction> {
-        let is_preparation =
-            |one: &Instruction| matches!(one.mnemonic(), Mnemonic::Endbr64 | Mnemonic::Mov | Mnemonic::Lea);
-        self.decode_at(address).find(|one| !is_preparation(one)).filter(|one| one.mnemonic() == Mnemonic::Jmp)
+        let is_preparation = |instruction: &Instruction| {
+            matches!(instruction.mnemonic(), Mnemonic::Endbr64 | Mnemonic::Mov | Mnemonic::Lea)
+        };
+        self.decode_at(address)
+            .find(|instruction| !is_preparation(instruction))
+            .filter(|instruction| instruction.mnemonic() == Mnemonic::Jmp)
     }
 
     /// The first few instructions from an address on.
@@ -98,7 +112,11 @@ impl Text {
     /// The addresses that a body calls directly.
     pub(super) fn callees(&self, body: &Range<u64>) -> Vec<u64> {
         let instructions = self.instructions(body);
-        instructions.iter().filter(|one| one.mnemonic() == Mnemonic::Call).filter_map(branch_target).collect()
+        instructions
+            .iter()
+            .filter(|instruction| instruction.mnemonic() == Mnemonic::Call)
+            .filter_map(branch_target)
+            .collect()
     }
 
     fn instructions(&self, body: &Range<u64>) -> Vec<Instruction> {

@@ -50,7 +50,7 @@ pub(super) struct Resolved {
 
 impl<'a> DebugInfo<'a> {
     /// Reads only the headers of the compilation units, which is quick even in a large program.
-    pub(super) fn of(file: &Elf<'a>) -> Self {
+    pub(super) fn new(file: &Elf<'a>) -> Self {
         let plain = |name: &str| {
             let data = file.section_by_name(name)?.compressed_data().ok()?;
             (data.format == CompressionFormat::None).then_some(data.data)
@@ -104,8 +104,9 @@ impl<'a> DebugInfo<'a> {
             }));
         }
         for (site, frames) in &stacks {
-            let is_own =
-                |frame: &&Frame<'_>| functions.get(&frame.function).is_some_and(|one| one.origin.is_own());
+            let is_own = |frame: &&Frame<'_>| {
+                functions.get(&frame.function).is_some_and(|function| function.origin.is_own())
+            };
             let own = Vec::from_iter(frames.iter().filter(is_own));
             let has_one_line = |frame: &Frame<'_>| lines[frame.function.as_str()].len() == 1;
             let mut telling = own.iter().filter(|frame| !has_one_line(frame)).chain(own.last());

@@ -144,7 +144,7 @@ impl Program {
         if is_stripped {
             symbols = symbols::exported(&file);
         }
-        let operations = Operations::of(&file, &symbols);
+        let operations = Operations::new(&file, &symbols);
         let mut program = Self { base: base_of(&file), text, operations, is_stripped, functions: Vec::new() };
         program.functions = program.functions_of(&file, &symbols);
         if program.functions.iter().all(|function| function.origin == Origin::Runtime) {
@@ -154,8 +154,8 @@ impl Program {
     }
 
     fn functions_of(&self, file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Vec<Function> {
-        let debug = DebugInfo::of(file);
-        let origins = Origins::of(file, symbols, &debug);
+        let debug = DebugInfo::new(file);
+        let origins = Origins::new(file, symbols, &debug);
         let mut functions: BTreeMap<String, Function> = BTreeMap::new();
         // These have debug information: the store's own code, and the code of libraries that was compiled together with it.
         let (mut own, mut generic) = (Vec::new(), Vec::new());
@@ -215,8 +215,9 @@ impl Program {
             &|full| names::ends_with(full, written) || names::ends_with(full, &name),
             &|full| names::is_same_method(full, &name),
         ];
-        let mut found =
-            rules.into_iter().map(|fits| Vec::from_iter(self.functions.iter().filter(|one| fits(&one.name))));
+        let mut found = rules
+            .into_iter()
+            .map(|fits| Vec::from_iter(self.functions.iter().filter(|function| fits(&function.name))));
         found.find(|functions| !functions.is_empty()).into_iter().flatten()
     }
 
@@ -356,7 +357,10 @@ mod tests {
         // Edit distances to all functions of this program would take seconds.
         program.functions.retain(|function| function.name().starts_with("cluster::code"));
         let found: Vec<&Function> = program.named("code::Program::read").collect();
-        assert_eq!(Vec::from_iter(found.iter().map(|one| one.name())), ["cluster::code::Program::read"]);
+        assert_eq!(
+            Vec::from_iter(found.iter().map(|function| function.name())),
+            ["cluster::code::Program::read"]
+        );
         assert!(program.sites(found[0]).len() > 3);
         assert_eq!(program.named("gram::read").count(), 0);
         assert_eq!(closest([&program].into_iter(), "Program::raed")[0], "cluster::code::Program::read");

@@ -23,7 +23,8 @@ pub(super) enum BodyKind {
 
 pub(super) fn body_kind(symbol: &str) -> BodyKind {
     let rest = without_suffixes(symbol);
-    let mut suffixes = symbol[rest.len()..].split('.').map(|one| one.trim_end_matches(char::is_numeric));
+    let mut suffixes =
+        symbol[rest.len()..].split('.').map(|suffix| suffix.trim_end_matches(char::is_numeric));
     let is_rust_closure =
         || rustc_demangle::try_demangle(rest).is_ok_and(|name| name.to_string().contains("{closure"));
     match suffixes.find(|suffix| ["cold", "part", "func", "gowrap", "deferwrap"].contains(suffix)) {

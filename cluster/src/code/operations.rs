@@ -36,14 +36,15 @@ pub(super) struct Operations {
 }
 
 impl Operations {
-    pub(super) fn of(file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Self {
+    pub(super) fn new(file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Self {
         let mut known = Self::default();
         known
             .by_address
-            .extend(symbols.iter().filter_map(|one| Some((one.range.start, of_name(&one.name)?))));
+            .extend(symbols.iter().filter_map(|symbol| Some((symbol.range.start, of_name(&symbol.name)?))));
         let tables = [".got", ".got.plt"].into_iter().filter_map(|name| file.section_by_name(name));
-        let tables =
-            Vec::from_iter(tables.map(|one| one.address()..one.address().saturating_add(one.size())));
+        let tables = Vec::from_iter(
+            tables.map(|section| section.address()..section.address().saturating_add(section.size())),
+        );
         let relocations = file.dynamic_relocations().into_iter().flatten();
         for (pointer, relocation) in
             relocations.filter(|(at, _)| tables.iter().any(|table| table.contains(at)))

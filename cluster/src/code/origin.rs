@@ -75,8 +75,9 @@ pub(super) struct Origins {
 }
 
 impl Origins {
-    pub(super) fn of(file: &Elf<'_>, symbols: &[Symbol<'_>], debug: &DebugInfo<'_>) -> Self {
-        let data = |name| file.section_by_name(name).and_then(|one| one.data().ok()).unwrap_or_default();
+    pub(super) fn new(file: &Elf<'_>, symbols: &[Symbol<'_>], debug: &DebugInfo<'_>) -> Self {
+        let data =
+            |name| file.section_by_name(name).and_then(|section| section.data().ok()).unwrap_or_default();
         let named = |name| symbols.iter().find(|symbol| symbol.name == name);
         let go_root = |main: &Symbol<'_>| main.go_file.unwrap_or_default().replace("runtime/proc.go", "");
         let is_rust_main = |symbol: &&Symbol<'_>| {
@@ -101,7 +102,9 @@ impl Origins {
             }
         }
         // The name of a Go module may not say what it does, but one of its packages or files then does.
-        let paths = symbols.iter().filter_map(|one| one.go_file.or(Some(names::split_package(&one.name)?.0)));
+        let paths = symbols
+            .iter()
+            .filter_map(|symbol| symbol.go_file.or(Some(names::split_package(&symbol.name)?.0)));
         let imported = paths.filter(|path| names_consensus(path)).filter_map(go_import_path);
         origins.consensus_modules = imported.filter(|path| is_consensus_code(path)).map(go_module).collect();
         origins

@@ -24,7 +24,7 @@ impl<'a> Symbol<'a> {
         Self { mangled, name: names::of_symbol(mangled), range, go_file: None, is_of_libc: false }
     }
 
-    fn of_elf(symbol: &impl ObjectSymbol<'a>) -> Option<Self> {
+    fn from_elf(symbol: &impl ObjectSymbol<'a>) -> Option<Self> {
         let is_function = symbol.kind() == SymbolKind::Text && symbol.is_definition() && symbol.size() > 0;
         let end = symbol.address().checked_add(symbol.size()).filter(|_| is_function)?;
         Some(Self::new(symbol.name().ok()?, symbol.address()..end))
@@ -43,7 +43,8 @@ pub(super) fn all<'a>(file: &Elf<'a>, text: &Text) -> Vec<Symbol<'a>> {
             is_in_stripped_object = symbol.name().is_ok_and(|name| name.ends_with(".o"));
         }
         // mold adds symbols for the stubs that call into libraries.
-        let Some(function) = Symbol::of_elf(&symbol).filter(|one| !one.mangled.contains("$plt")) else {
+        let Some(function) = Symbol::from_elf(&symbol).filter(|symbol| !symbol.mangled.contains("$plt"))
+        else {
             continue;
         };
         let is_of_libc = own_code.as_ref().is_some_and(|own| {
@@ -58,7 +59,7 @@ pub(super) fn all<'a>(file: &Elf<'a>, text: &Text) -> Vec<Symbol<'a>> {
 
 /// The functions that even a stripped file names, so that other files can call them.
 pub(super) fn exported<'a>(file: &Elf<'a>) -> Vec<Symbol<'a>> {
-    file.dynamic_symbols().filter_map(|symbol| Symbol::of_elf(&symbol)).collect()
+    file.dynamic_symbols().filter_map(|symbol| Symbol::from_elf(&symbol)).collect()
 }
 
 /// The addresses of the program's own objects, if the C library is linked statically.

@@ -78,7 +78,7 @@ impl NameTable {
     /// Makes the entries of one directory durable.
     pub(crate) fn sync_directory(&mut self, directory: u64) {
         let touches =
-            |transaction: &Vec<NameChange>| transaction.iter().any(|one| one.directory == directory);
+            |transaction: &Vec<NameChange>| transaction.iter().any(|change| change.directory == directory);
         let chosen = self.pending.iter().map(touches).collect();
         self.settle(chosen);
     }

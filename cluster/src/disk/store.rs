@@ -543,7 +543,7 @@ impl DiskStore {
         let transactions = self.names.power_failure(self.model, survival, rng, &mut lost);
         paths.extend(self.all_paths());
         let mut words: Vec<String> =
-            transactions.iter().filter_map(|one| losses::of_names(one, &paths)).collect();
+            transactions.iter().filter_map(|transaction| losses::of_names(transaction, &paths)).collect();
         // Files without a name now are lost with it, and their pages are not worth a mention.
         self.forget_unreachable();
         for (number, inode) in &mut self.inodes {

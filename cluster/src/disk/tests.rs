@@ -257,7 +257,7 @@ impl Reference {
         let mut found = Names::new();
         for (inner, directory) in [(false, ROOT), (true, self.directory)] {
             for (name, file) in self.store.entries(directory) {
-                if let Some(index) = NAMES.iter().position(|one| OsStr::new(one) == name) {
+                if let Some(index) = NAMES.iter().position(|known| OsStr::new(known) == name) {
                     found.insert((inner, index), file);
                 }
             }

@@ -137,7 +137,7 @@ pub fn trial() -> Result<Duration, String> {
     let text = |error: io::Error| error.to_string();
     let temporary = tempfile::tempdir().map_err(text)?;
     let directory = temporary.path().canonicalize().map_err(text)?;
-    let watched = WatchedDirectory::of(DataView::of(directory.clone(), DataLocation::DataDirectory), 1);
+    let watched = WatchedDirectory::of(DataView::new(directory.clone(), DataLocation::DataDirectory), 1);
     watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
     let listening =
         calls::listen(vec![Box::new(Arc::clone(&watched))]).map_err(text)?.ok_or("nobody listens")?;

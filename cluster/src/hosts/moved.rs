@@ -71,7 +71,7 @@ impl Hosts {
 
 /// Replaces the translations of the calling thread's host, at one instant.
 fn translate(before: &MovedHosts, after: &MovedHosts) -> io::Result<()> {
-    let mut batch = NftBatch::of(NftTable::Ip);
+    let mut batch = NftBatch::new(NftTable::Ip);
     if before.0.is_empty() {
         batch.add_table();
         batch.add_output_nat_chain(CHAIN);

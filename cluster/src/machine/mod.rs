@@ -59,7 +59,7 @@ impl Site {
         set_propagation(MsFlags::MS_SHARED)?;
         let table = HostTable::new(hosts);
         table.install_for_all(&staging)?;
-        Ok(Arc::new(Self { table, needed: NeededPaths::of_run(run_dir), staging }))
+        Ok(Arc::new(Self { table, needed: NeededPaths::from_run(run_dir), staging }))
     }
 }
 

@@ -30,7 +30,7 @@ pub(super) struct NeededPaths {
 }
 
 impl NeededPaths {
-    pub(super) fn of_run(run_dir: &Path) -> Self {
+    pub(super) fn from_run(run_dir: &Path) -> Self {
         let mut paths = vec![run_dir.to_owned(), crate::path_alias::of_user(run_dir)];
         paths.extend(std::env::current_exe());
         // Unpacked images lie in the cache.

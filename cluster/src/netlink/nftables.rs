@@ -200,7 +200,7 @@ pub(crate) struct NftBatch {
 }
 
 impl NftBatch {
-    pub(crate) fn of(table: NftTable) -> Self {
+    pub(crate) fn new(table: NftTable) -> Self {
         Self { table, requests: Vec::new() }
     }
 
@@ -425,7 +425,7 @@ mod tests {
 
     #[test]
     fn the_last_change_of_a_batch_is_the_one_that_is_answered() {
-        let mut batch = NftBatch::of(NftTable::Bridge);
+        let mut batch = NftBatch::new(NftTable::Bridge);
         batch.clear("s");
         batch.add_keys("s", &vec![[7; 8]; KEYS_PER_MESSAGE + 1]);
         let requests = batch.requests();

@@ -206,7 +206,9 @@ impl ArmedEntry {
         }
         match &mut self.state {
             ArmedState::Open => {
-                if self.used.contains(point) || !self.armed.points.iter().any(|one| name::fits(one, point)) {
+                if self.used.contains(point)
+                    || !self.armed.points.iter().any(|armed| name::fits(armed, point))
+                {
                     return false;
                 }
                 self.passed += 1;

@@ -53,7 +53,7 @@ impl Breakpoints {
     pub(super) fn process(&mut self, thread: i32) -> Result<&mut Process, NoImage> {
         let (id, _) = process::owners(thread).ok_or(NoImage::Absent)?;
         if !self.processes.get(&id).is_some_and(Process::is_alive) {
-            let process = Process::of(crate::procfs::live_thread(thread), self.tracer)?;
+            let process = Process::new(crate::procfs::live_thread(thread), self.tracer)?;
             process.images.iter().for_each(|image| self.set_all(image));
             self.processes.retain(|_, other| other.is_alive());
             self.processes.insert(id, process);
@@ -90,7 +90,9 @@ impl Breakpoints {
 
     /// Returns how many the image has now.
     pub(super) fn set_for_stalls(&mut self, image: &Image) -> usize {
-        let Some(stalling) = self.stalling.clone().filter(|one| one.has_breakpoints()) else { return 0 };
+        let Some(stalling) = self.stalling.clone().filter(|stalling| stalling.has_breakpoints()) else {
+            return 0;
+        };
         let sites = stalling.sites_in(image.file, &image.program);
         let wanted = sites.iter().filter(|placed| stalling.schedule().wants(&placed.place));
         let count = wanted.filter(|placed| self.set(image, placed.site.address)).count();
@@ -117,7 +119,7 @@ impl Breakpoints {
 
     /// The site of the fault that stalls threads, if it has one at this address.
     pub(super) fn stalled_site(&self, image: &Image, address: u64) -> Option<(Arc<Stalling>, PlacedSite)> {
-        let stalling = self.stalling.as_ref().filter(|one| one.has_breakpoints())?;
+        let stalling = self.stalling.as_ref().filter(|stalling| stalling.has_breakpoints())?;
         let sites = stalling.sites_in(image.file, &image.program);
         Some((Arc::clone(stalling), sites.iter().find(|placed| placed.site.address == address)?.clone()))
     }
@@ -150,6 +152,6 @@ impl Breakpoints {
 
     /// Whether a process still has this image. The memory of a library that was unloaded may belong to another one by now.
     pub(super) fn has_image(&self, image: &Arc<Image>) -> bool {
-        self.processes.values().flat_map(|process| &process.images).any(|one| Arc::ptr_eq(one, image))
+        self.processes.values().flat_map(|process| &process.images).any(|loaded| Arc::ptr_eq(loaded, image))
     }
 }

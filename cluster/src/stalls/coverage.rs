@@ -99,7 +99,12 @@ impl CoverageWatch {
     pub(super) fn open_entries(&self, image: &Image) -> Vec<u64> {
         let mut files = self.files();
         let file = files.entry(image.file).or_insert_with(|| self.watched(image));
-        file.functions.iter().filter(|one| !one.is_reached).flat_map(|one| &one.entries).copied().collect()
+        file.functions
+            .iter()
+            .filter(|function| !function.is_reached)
+            .flat_map(|function| &function.entries)
+            .copied()
+            .collect()
     }
 
     pub(super) fn is_open(&self, file: FileId, address: u64) -> bool {
@@ -144,8 +149,8 @@ impl CoverageWatch {
         let is_server = |id: &FileId| files.get(id).is_some_and(|file| file.is_of_server);
         for file in files.values().filter(|file| file.is_of_server || file.loaded_by.iter().any(is_server)) {
             let mut of_file = FunctionCoverage::default();
-            let is_used = |one: &&WatchedFunction| {
-                one.library.as_ref().is_none_or(|name| file.used_libraries.contains(name))
+            let is_used = |function: &&WatchedFunction| {
+                function.library.as_ref().is_none_or(|name| file.used_libraries.contains(name))
             };
             for WatchedFunction { group, name, is_reached, .. } in file.functions.iter().filter(is_used) {
                 let group = of_file.0.entry(group.clone()).or_default();

@@ -58,7 +58,7 @@ pub(super) fn owners(thread: i32) -> Option<(i32, i32)> {
 }
 
 impl Process {
-    pub(super) fn of(thread: i32, tracer: Option<i32>) -> Result<Self, NoImage> {
+    pub(super) fn new(thread: i32, tracer: Option<i32>) -> Result<Self, NoImage> {
         let (file, anchor) =
             loaded(thread).filter(|(file, _)| !is_helper(thread, *file)).ok_or(NoImage::Absent)?;
         let name = file_name(&program_path(thread));
@@ -127,8 +127,9 @@ impl Process {
                         self.obstacle = Some(NoImage::Unnamed(name.clone(), NoFunctions::Stripped));
                     }
                     let bias = start.wrapping_sub(program.base());
-                    let known =
-                        before.iter().find(|one| (one.file, one.bias, &one.code) == (file, bias, code));
+                    let known = before
+                        .iter()
+                        .find(|image| (image.file, image.bias, &image.code) == (file, bias, code));
                     let image = known.cloned().unwrap_or_else(|| {
                         let (memory, code) = (Arc::clone(&self.memory), code.clone());
                         Arc::new(Image { file, name, program, memory, bias, code })

@@ -232,7 +232,7 @@ mod tests {
             for (site, name) in (0..).zip(names) {
                 schedule.decide(&arrival(name, site, start + SURVEY));
             }
-            let stalled: Vec<String> = schedule.stalled().into_iter().map(|one| one.place).collect();
+            let stalled: Vec<String> = schedule.stalled().into_iter().map(|stall| stall.place).collect();
             assert!((FREQUENT_PLACES..=FREQUENT_PLACES + RARE_PLACES).contains(&stalled.len()));
             assert_eq!(names.iter().filter(|name| schedule.wants(name)).count(), stalled.len());
             stalled.into_iter().for_each(|place| *drawn.entry(place).or_default() += 1);

@@ -109,7 +109,7 @@ impl Shortcut {
             .flat_map(|from| ports.clone().map(move |to| (from, to)))
             .map(|link| self.key(link))
             .collect();
-        let mut batch = NftBatch::of(TABLE);
+        let mut batch = NftBatch::new(TABLE);
         batch.add_table();
         for (way, number) in Way::ALL.into_iter().zip([1, 3]) {
             batch.add_set(way.links(), number, size_of::<LinkKey>() as u32, SetExtras::Keys);
@@ -153,7 +153,7 @@ impl Shortcut {
         if links.is_empty() {
             return Ok(());
         }
-        let mut batch = NftBatch::of(TABLE);
+        let mut batch = NftBatch::new(TABLE);
         for way in Way::ALL {
             let keys = links.iter().filter(|link| link.0 == way).map(|link| self.key(link.1));
             how(&mut batch, way.links(), &keys.collect::<Vec<_>>());

@@ -145,7 +145,7 @@ fn orders(directory: &Path) {
         until(&cluster, N1, "both followers match", |view| {
             view.progress
                 .as_ref()
-                .is_some_and(|all| all.len() == 2 && all.iter().all(|one| one.match_index == 1))
+                .is_some_and(|all| all.len() == 2 && all.iter().all(|progress| progress.match_index == 1))
         })
         .await;
 
@@ -423,8 +423,8 @@ fn messages(directory: &Path) {
             assert_eq!(written, Outcome::Ok(Reply::Done));
         }
         let view = until(&cluster, N2, "n3 matches all the same", |view| {
-            let known = view.progress.iter().flatten().find(|one| one.node == N3);
-            known.map(|one| one.match_index) == view.last_log_index
+            let known = view.progress.iter().flatten().find(|progress| progress.node == N3);
+            known.map(|progress| progress.match_index) == view.last_log_index
         })
         .await;
         assert_eq!(view.messages.unwrap().total_dropped, 2);

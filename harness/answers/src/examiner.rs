@@ -176,8 +176,8 @@ impl Examiner {
             page: Some(directory.join(report::html::FILE)),
             ..Answer::blank(row)
         };
-        let seen = Observation::of(&judgement, fitted.failover_ns);
-        answer.complaints = Some(seen.complaints.iter().map(|one| one.check.clone()).collect());
+        let seen = Observation::new(&judgement, fitted.failover_ns);
+        answer.complaints = Some(seen.complaints.iter().map(|complaint| complaint.check.clone()).collect());
         let yardstick = Yardstick {
             situation: &fitted.situation,
             failover_ns: fitted.failover_ns,
@@ -210,7 +210,8 @@ impl Bench {
     /// The control run for the workload and the cluster of this suite.
     fn control(&self, like: &Suite) -> Result<Control, Failure> {
         let mut saved = self.saved();
-        let fits = |one: &&Control| one.workload == like.workload.kind && one.nodes == like.system.nodes;
+        let fits =
+            |control: &&Control| control.workload == like.workload.kind && control.nodes == like.system.nodes;
         if let Some(control) = saved.controls.iter().find(fits) {
             return Ok(control.clone());
         }
@@ -280,7 +281,7 @@ fn intensify(suite: &mut Suite) {
 /// Fails if the store does not work well enough without a fault to be asked anything.
 fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
     let Judgement { judged, recorded, plan, .. } = judgement;
-    let seen = Observation::of(judgement, 0);
+    let seen = Observation::new(judgement, 0);
     let works = recorded.record.as_ref().is_some_and(|record| record.has_recovered());
     if seen.violations.is_empty() && (!works || seen.covered.is_err() || judged.failure().is_some()) {
         return Err(failure_of(judged));
@@ -289,7 +290,7 @@ fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
     Ok(Control {
         workload: plan.suite.workload.kind.clone(),
         nodes: plan.suite.system.nodes,
-        violations: seen.violations.into_iter().map(|one| one.violation).collect(),
+        violations: seen.violations.into_iter().map(|observed| observed.violation).collect(),
         oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),
         longest_pause_ms: seen.writes.iter().chain(&seen.reads).map(|outage| outage.longest.ms).max(),
         troubled_nodes: recorded.record.iter().flat_map(|record| nodes::troubled(record, 0)).collect(),
@@ -327,7 +328,7 @@ fn without_control(row: &Row, failure: Failure) -> NotTested {
 /// Whether the row's own run has proved a violation that the control run has not.
 fn has_own_violation(answer: &Answer, control: &Control) -> bool {
     answer.verdict == Verdict::Unsafe
-        || answer.without_fault.iter().any(|one| !control.violations.contains(one))
+        || answer.without_fault.iter().any(|violation| !control.violations.contains(violation))
 }
 
 /// Notes on how the store file limits the answer: it has no `leader`, or promises only eventual consistency.

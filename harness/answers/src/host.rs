@@ -23,7 +23,7 @@ pub struct HostCheck {
 impl HostCheck {
     /// Finds the rows that cannot be tested on this host, without starting a node. Fails if the host cannot
     /// run any cluster.
-    pub fn of(runner: &Runner, subject: &Subject, rows: &[&Row]) -> Result<Self, Failure> {
+    pub fn new(runner: &Runner, subject: &Subject, rows: &[&Row]) -> Result<Self, Failure> {
         let check = |_, row: &&Row, _: &dyn Fn(String)| {
             let Ok(fitted) = subject.fit(row, Case::Worst, None)? else { return Ok(None) };
             match runner.host_lack(&fitted.suite)? {

@@ -94,7 +94,7 @@ pub(crate) struct UnsyncedWrites {
 }
 
 impl UnsyncedWrites {
-    pub(crate) fn of(judgement: &Judgement) -> Option<Self> {
+    pub(crate) fn new(judgement: &Judgement) -> Option<Self> {
         let span = judgement.recorded.faults.spans.iter().find(|span| span.had_no_effect())?;
         let ledger = RunDir::open(&judgement.judged.directory).and_then(|dir| dir.ledger_entries()).ok()?;
         let entry = ledger.into_iter().find(|entry| Some(entry.id.0) == span.id)?;

@@ -49,7 +49,8 @@ pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
     }
     for stuck in record.catch_up.iter().flat_map(|catch_up| &catch_up.standing) {
         let report = nodes.entry(stuck.node.to_string()).or_insert_with_key(blank);
-        report.is_absent |= record.silent.iter().all(|one| one.node != stuck.node || one.restart.is_none());
+        report.is_absent |=
+            record.silent.iter().all(|silent| silent.node != stuck.node || silent.restart.is_none());
         report.message.get_or_insert_with(|| {
             format!(
                 "its commit index stays at {}, while the others have reached {}",
@@ -61,10 +62,13 @@ pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
 }
 
 pub(crate) fn slow(record: &RunRecord, healed: Nanos) -> Vec<NodeReturn> {
-    let slow = record.returns.iter().filter(|one| one.absent_until >= healed.saturating_add(SLOW_RETURN_NS));
-    slow.map(|one| NodeReturn {
-        node: one.node.to_string(),
-        after_ms: (one.absent_until - healed) / NS_PER_MS,
+    let slow = record
+        .returns
+        .iter()
+        .filter(|returned| returned.absent_until >= healed.saturating_add(SLOW_RETURN_NS));
+    slow.map(|returned| NodeReturn {
+        node: returned.node.to_string(),
+        after_ms: (returned.absent_until - healed) / NS_PER_MS,
     })
     .collect()
 }

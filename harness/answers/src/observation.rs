@@ -92,7 +92,7 @@ impl Observation {
     }
 
     /// `failover_ns` is the failover time that the scenario was fitted to.
-    pub(crate) fn of(judgement: &Judgement, failover_ns: Nanos) -> Self {
+    pub(crate) fn new(judgement: &Judgement, failover_ns: Nanos) -> Self {
         let Judgement { judged, recorded, .. } = judgement;
         let done = || judged.steps.iter().filter(|step| step.came == StepStatus::Done);
         let labels: Vec<String> = done().filter_map(|step| step.label.clone()).collect();
@@ -107,7 +107,7 @@ impl Observation {
         let early_ages = stale_reads.filter(|read| read.returned < fault_from).map(|read| read.age_ns);
         let covered = judged.exercised.covers(&Required::no_harm_to_clients(judged));
         let late = recorded.record.as_ref().and_then(nodes::late_recovery);
-        let unsynced = UnsyncedWrites::of(judgement);
+        let unsynced = UnsyncedWrites::new(judgement);
         let mut observation = Self {
             violations: judged
                 .checks
@@ -126,9 +126,10 @@ impl Observation {
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
         };
-        let is_complaint = |one: &mut ObservedViolation| COMPLAINTS.contains(&one.violation.check.as_str());
+        let is_complaint =
+            |observed: &mut ObservedViolation| COMPLAINTS.contains(&observed.violation.check.as_str());
         let complaints = observation.violations.extract_if(.., is_complaint);
-        observation.complaints = complaints.map(|one| one.violation).collect();
+        observation.complaints = complaints.map(|observed| observed.violation).collect();
         if let Some(window) = window {
             let times = fault_times(judgement, window, failover_ns);
             observation.writes = times.outage(recorded, ProgressKind::Writes);

@@ -49,8 +49,9 @@ impl FaultTimes {
         let longest = stretches.iter().max_by_key(|stretch| stretch.length())?;
         let healing = self.healings.iter().filter(|at| (longest.from..longest.to).contains(at)).max();
         let is_late = |at: &Nanos| at - longest.from >= self.failover_ns / 10 * TENTHS_OF_FAILOVER;
-        let after_fault =
-            |last: &Nanos| stretches.iter().map(|one| one.to.saturating_sub(one.from.max(*last))).max();
+        let after_fault = |last: &Nanos| {
+            stretches.iter().map(|stretch| stretch.to.saturating_sub(stretch.from.max(*last))).max()
+        };
         Some(ObservedOutage {
             longest: Outage {
                 ms: longest.length() / NS_PER_MS,
@@ -153,12 +154,12 @@ mod tests {
 
     #[test]
     fn an_outage_that_the_healing_ends_is_told_from_a_failover() {
-        let parts = |one: ObservedOutage| {
+        let parts = |outage: ObservedOutage| {
             (
-                one.longest.ms,
-                one.longest.lasted_until_healing,
-                one.longest.after_healing_ms,
-                one.after_fault_ms,
+                outage.longest.ms,
+                outage.longest.lasted_until_healing,
+                outage.longest.after_healing_ms,
+                outage.after_fault_ms,
             )
         };
         assert_eq!(parts(outage(&[(1000, 7000)])), (6000, false, None, 0));

@@ -111,7 +111,7 @@ fn complaint(violation: &Violation) -> Bilingual {
 /// Sorts the violations into those that the fault has caused, and those that the store shows anyway.
 fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yardstick<'_>) {
     answer.without_fault.clone_from(&yardstick.control.violations);
-    for early in seen.violations.iter().filter(|one| one.is_before_fault) {
+    for early in seen.violations.iter().filter(|observed| observed.is_before_fault) {
         if answer.without_fault.iter().all(|known| known.check != early.violation.check) {
             answer.without_fault.push(early.violation.clone());
         }
@@ -120,8 +120,8 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
     let is_usually_stale =
         answer.without_fault.iter().any(is_staleness) || seen.stale_before_fault_ms.is_some();
     let is_staler = is_staler_than_usual(seen, yardstick);
-    for one in &seen.violations {
-        let violation = &one.violation;
+    for observed in &seen.violations {
+        let violation = &observed.violation;
         if is_staleness(violation) && is_usually_stale {
             if is_staler && violation.check == STALE_READ {
                 answer.violations.push(violation.clone());
@@ -130,7 +130,7 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
             }
         } else if answer.without_fault.iter().any(|known| known.check == violation.check) {
             continue;
-        } else if one.is_client_visible || yardstick.situation.fault_model == FaultModel::Inside {
+        } else if observed.is_client_visible || yardstick.situation.fault_model == FaultModel::Inside {
             answer.violations.push(violation.clone());
         } else {
             // A node that was robbed of its data cannot help breaking the rules of Raft. Only harm to clients counts then.
@@ -174,7 +174,8 @@ fn data(answer: &Answer, seen: &Observation) -> Option<Data> {
 }
 
 fn shows_stale_read(answer: &Answer) -> bool {
-    let mut checks = answer.violations.iter().chain(&answer.without_fault).map(|one| one.check.as_str());
+    let mut checks =
+        answer.violations.iter().chain(&answer.without_fault).map(|violation| violation.check.as_str());
     checks.any(|check| check != LINEARIZABLE && STALENESS_CHECKS.contains(&check))
 }
 

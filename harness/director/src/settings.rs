@@ -27,7 +27,7 @@ const FINAL_READS_LIMIT_NS: u64 = 10_000_000_000;
 const WITHIN_NS: u64 = 1_000_000_000;
 
 impl DirectorSettings {
-    pub fn of(plan: &Plan) -> Self {
+    pub fn new(plan: &Plan) -> Self {
         let suite = &plan.suite;
         let store = plan.suite.system.facts();
         let faults = plan.faults.iter().filter(|fault| !plan.has_steps() && moment_of(fault).is_none());
@@ -149,7 +149,7 @@ mod tests {
     fn settings(source: &str) -> DirectorSettings {
         let suite = suite::read("x.yaml", source.as_bytes(), &[], &suite::vocabulary());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
-        DirectorSettings::of(&Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn"))
+        DirectorSettings::new(&Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn"))
     }
 
     #[test]

@@ -53,7 +53,7 @@ pub struct ArmedPoints<'a> {
 
 impl<'a> ArmedPoints<'a> {
     /// Reads the settings of a `crash-at`.
-    pub fn of(settings: &'a Params) -> Self {
+    pub fn new(settings: &'a Params) -> Self {
         Self {
             stage: settings::text(settings, "during").unwrap_or_default(),
             points: settings::words(settings, "point").unwrap_or_default(),
@@ -99,13 +99,13 @@ pub(super) fn untried_pairs(plan: &FaultPlan, tried: &BTreeSet<String>) -> usize
 
 impl Coverage {
     /// What one run adds.
-    pub fn of_run(plan: &Plan, record: &RunRecord, spans: &[FaultSpan]) -> Self {
+    pub fn from_run(plan: &Plan, record: &RunRecord, spans: &[FaultSpan]) -> Self {
         let mut coverage = Self::default();
         coverage.note_passes(&record.points);
         let crash_at =
             plan.faults.iter().find(|fault| nemesis::faults::strikes_at_files(&fault.kind, &fault.params));
         if let Some(fault) = crash_at {
-            coverage.note_injections(&ArmedPoints::of(&fault.params), &record.strikes);
+            coverage.note_injections(&ArmedPoints::new(&fault.params), &record.strikes);
         }
         let was_injected = |id| spans.iter().any(|span| span.id == Some(id) && span.is_installed());
         if let Some(faults) = &plan.suite.faults {

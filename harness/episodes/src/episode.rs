@@ -85,7 +85,7 @@ pub fn draw(
     let untried = |suite: &Suite| {
         suite.faults.as_ref().map_or(0, |plan| coverage::untried_pairs(plan, &guide.tried_pairs))
     };
-    candidates.max_by_key(untried).map(|suite| Episode::of(&suite, subject)).transpose()
+    candidates.max_by_key(untried).map(|suite| Episode::new(&suite, subject)).transpose()
 }
 
 /// The faults of a cluster that has measured the failover time. They wait only for moments, because that time is not known when
@@ -103,7 +103,7 @@ pub fn after_measurement(subject: &Subject, suite: &Suite, seed: u64) -> Vec<Fau
 
 impl Episode {
     /// Writes a suite, and reads it as a user's suite is read.
-    pub fn of(suite: &Suite, subject: &Subject) -> Result<Self, Failure> {
+    pub fn new(suite: &Suite, subject: &Subject) -> Result<Self, Failure> {
         let (suite, text) = subject.store.written_and_read(suite)?;
         Ok(Self { suite, text })
     }

@@ -216,7 +216,7 @@ mod tests {
     fn a_fault_that_the_grammar_lacks_gets_steps_that_a_store_can_take() {
         let mut grammar = written_grammar();
         add_if_missing(&mut grammar, kind("starve"));
-        let subject = Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("etcd", &[], &suite::vocabulary()).unwrap();
         let mut random = ChaCha12Rng::seed_from_u64(1);
         for name in ["pattern", "fault"] {
             let (_, texts) = grammar.iter().find(|(known, _)| known == name).unwrap();

@@ -237,7 +237,7 @@ mod tests {
     const OPTIONS: &AuditOptions = &SearchOptions::TUNED.audit;
 
     fn subject(store: &str) -> Subject {
-        let subject = Subject::of_store(store, &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
         Subject { failover_ns: 500_000_000, fails_over: true, ..subject }
     }
 

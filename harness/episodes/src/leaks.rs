@@ -56,11 +56,11 @@ impl LeakTotals {
 
     pub fn add_episode(&mut self, judged: &Judged) {
         if let Some(check) = &judged.exercised.leaks {
-            self.add(Self::of_episode(check, &shown(&judged.directory)));
+            self.add(Self::from_episode(check, &shown(&judged.directory)));
         }
     }
 
-    pub fn of_episode(check: &LeakCheck, directory: &str) -> Self {
+    pub fn from_episode(check: &LeakCheck, directory: &str) -> Self {
         let decides = check.cycles >= DECIDING_CYCLES;
         let found = |leak: &Leak| FoundLeak {
             leak: leak.clone(),

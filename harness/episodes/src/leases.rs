@@ -72,7 +72,7 @@ mod tests {
     use crate::topic::EpisodeTopic;
 
     fn lease_episodes(store: &str) -> Vec<episode::Episode> {
-        let subject = Subject::of_store(store, &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
         let subject = Subject { failover_ns: 1_000_000_000, ..subject };
         let draw = |seed| {
             let guide = Guide { topic: (seed < 6).then_some(EpisodeTopic::StuckLeader), ..Guide::default() };

@@ -80,7 +80,7 @@ impl Rate {
         self.mostly_fails() && self.passed() == 0
     }
 
-    pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
+    pub fn new<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
         Self::requiring(|name| name == check, &Required::check(check), runs)
     }
 
@@ -99,7 +99,7 @@ impl Rate {
         let mut rate = Self::default();
         for judged in runs {
             rate.runs += 1;
-            if judged.checks.iter().any(|one| is_sought(&one.name) && one.is_violated()) {
+            if judged.checks.iter().any(|check| is_sought(&check.name) && check.is_violated()) {
                 rate.failed += 1;
             } else if judged.checks.iter().any(Check::is_unexpected) {
                 rate.failed_otherwise += 1;

@@ -18,7 +18,7 @@ pub struct Store {
 }
 
 impl Store {
-    pub fn of(system: &SystemUse) -> Self {
+    pub fn new(system: &SystemUse) -> Self {
         let (word, vocabulary) = system.word_and_vocabulary();
         Self { word, vocabulary }
     }

@@ -99,7 +99,7 @@ pub struct Subject {
 
 impl Subject {
     /// The store of this name in the vocabulary, with these `--set` arguments.
-    pub fn of_store(name: &str, sets: &[String], vocabulary: &Vocabulary) -> Result<Self, Failure> {
+    pub fn from_store(name: &str, sets: &[String], vocabulary: &Vocabulary) -> Result<Self, Failure> {
         let mut bases = Vec::new();
         let mut problem = None;
         // The reader replaces each workload that the store cannot do by one that it can.
@@ -123,7 +123,7 @@ impl Subject {
             }
         }
         let first = bases.first().ok_or_else(|| Failure::usage(problem.unwrap_or_default()))?;
-        let mut subject = Self { faults: FaultSource::Patterns, ..Self::of_suite(first.clone(), "") };
+        let mut subject = Self { faults: FaultSource::Patterns, ..Self::from_suite(first.clone(), "") };
         let profile = subject.profile;
         let facts = first.system.facts();
         subject.sizes = if facts.sizes.is_empty() { profile.sizes.to_vec() } else { facts.sizes };
@@ -153,12 +153,12 @@ impl Subject {
     }
 
     /// The store, the workload, the faults and the checks of a suite.
-    pub fn of_suite(suite: Suite, text: &str) -> Self {
+    pub fn from_suite(suite: Suite, text: &str) -> Self {
         // Claims are about the whole length of a suite.
         let has_mix = suite.faults.as_ref().is_some_and(|faults| !faults.mix.is_empty())
             && suite.expect.claims().is_empty();
         Self {
-            store: Store::of(&suite.system),
+            store: Store::new(&suite.system),
             profile: suite.system.facts().search,
             sizes: vec![suite.system.nodes],
             text: text.to_owned(),

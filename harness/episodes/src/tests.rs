@@ -16,7 +16,7 @@ use super::{episode, fault_patterns, profile};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
-    Subject { failover_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
+    Subject { failover_ns: 120_000_000, ..Subject::from_store(store, &sets, &suite::vocabulary()).unwrap() }
 }
 
 fn drawn_without(subject: &Subject, seed: u64, banned: &[&str]) -> Episode {
@@ -60,7 +60,7 @@ fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes()
     let description = suite::read_store_file("store.yaml", file, Path::new("/")).unwrap().description;
     let vocabulary = suite::with_store(suite::vocabulary(), "store.yaml", description);
     let subject =
-        Subject { failover_ns: 200_000_000, ..Subject::of_store("store.yaml", &[], &vocabulary).unwrap() };
+        Subject { failover_ns: 200_000_000, ..Subject::from_store("store.yaml", &[], &vocabulary).unwrap() };
     // Each pattern has several alternatives, so one draw of it may lack any given step.
     let texts: Vec<String> = (0..8 * fault_patterns::turns_of_a_round())
         .map(|seed| drawn_without(&subject, seed, &[]).text)
@@ -78,7 +78,7 @@ fn a_store_file_with_every_feature_takes_a_round_of_each_situation_and_fault() {
     subject.fix_nodes(5);
     // Leases rule out faults of the clocks.
     subject.bases.retain(|base| base.workload.kind != "lease");
-    let offer = Offer::of(&subject);
+    let offer = Offer::new(&subject);
     assert_eq!(offer.situations, Situation::ALL);
     let lacking =
         fault_patterns::injected_faults().filter(|fault| !offer.faults.iter().any(|own| own == fault));
@@ -101,7 +101,7 @@ fn a_mix_on_the_kernels_network_gets_no_moment_that_only_the_traffic_shows() {
                 duration: 10s\nfaults: { every: 1s, mix: [kill] }\n";
     let suite = subject("pysyncobj", &[]).store.read(text).unwrap();
     assert!(Moment::Vote.is_inferred(&suite.system.facts()));
-    let subject = Subject { failover_ns: 200_000_000, ..Subject::of_suite(suite, text) };
+    let subject = Subject { failover_ns: 200_000_000, ..Subject::from_suite(suite, text) };
     assert_eq!(subject.faults, FaultSource::Mix);
     for seed in testkit::seeds(testkit::rounds(100)) {
         assert_eq!(rundir::plan::network_lacks(&drawn_without(&subject, seed, &[]).suite), None);

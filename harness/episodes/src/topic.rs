@@ -108,7 +108,7 @@ impl EpisodeTopic {
 
     /// The topic of the leak check with this number, if it fits into the time. Elections come first, because they involve every node
     /// and show leaks of all resources.
-    pub fn of_leak_check(
+    pub fn from_leak_check(
         number: usize,
         subject: &Subject,
         time_left: Duration,
@@ -160,7 +160,10 @@ mod tests {
     use crate::value_sizes::ValueRange;
 
     fn subject(store: &str) -> Subject {
-        Subject { failover_ns: 1_000_000_000, ..Subject::of_store(store, &[], &suite::vocabulary()).unwrap() }
+        Subject {
+            failover_ns: 1_000_000_000,
+            ..Subject::from_store(store, &[], &suite::vocabulary()).unwrap()
+        }
     }
 
     #[test]
@@ -185,7 +188,7 @@ mod tests {
         let many = SearchOptions::TUNED.topics.many_cycles;
         let slow = Subject { failover_ns: 7_000_000_000, ..subject("nats") };
         let first = |subject: &Subject| {
-            EpisodeTopic::of_leak_check(0, subject, Duration::from_secs(3600), &SearchOptions::TUNED.topics)
+            EpisodeTopic::from_leak_check(0, subject, Duration::from_secs(3600), &SearchOptions::TUNED.topics)
         };
         assert_eq!(first(&slow), None);
         assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(EpisodeTopic::Elections(many)));
@@ -246,7 +249,7 @@ mod tests {
             assert!(stops.iter().all(|used| settings::text(&used.settings, "then") == Ok("kill")));
             let cycles = drawn(&subject, EpisodeTopic::Cycles(30), seed);
             assert_eq!((faults(&cycles).len(), cycles.faults.as_ref().unwrap().repeat), (1, 30));
-            assert_eq!(ValueRange::of_suite(&cycles), ValueRange::default());
+            assert_eq!(ValueRange::from_suite(&cycles), ValueRange::default());
         }
     }
 }

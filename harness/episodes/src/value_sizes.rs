@@ -78,7 +78,7 @@ impl ValueRange {
     }
 
     /// The values that an episode writes.
-    pub(super) fn of_suite(suite: &Suite) -> Self {
+    pub(super) fn from_suite(suite: &Suite) -> Self {
         let settings = &suite.workload.settings.0;
         Self {
             largest_bytes: if let Some(Param::Count(bytes)) = settings.get(VALUE_SIZE) { *bytes } else { 0 },
@@ -87,7 +87,7 @@ impl ValueRange {
     }
 
     /// What the calls of a probe prove.
-    fn of_history(history: &Recording) -> Self {
+    fn from_history(history: &Recording) -> Self {
         let answers: Vec<(&Op, &Reply)> =
             history.operations().filter_map(|call| Some((call.op, call.reply()?))).collect();
         let was_read = |value: Value| answers.iter().any(|(_, reply)| **reply == Reply::Value(value.clone()));
@@ -190,7 +190,7 @@ impl Subject {
         if recorded.record.as_ref().is_some_and(|record| !record.unexpected_exits.is_empty()) {
             return Probed::Crash;
         }
-        let probed = ValueRange::of_history(&recorded.history);
+        let probed = ValueRange::from_history(&recorded.history);
         let is_cut_off =
             recorded.record.as_ref().is_none_or(|record| record.end == rundir::EndRecord::Interrupted);
         if is_cut_off && probed == ValueRange::default() {
@@ -242,7 +242,7 @@ mod tests {
     fn the_probe_fits_every_store_with_registers() {
         let vocabulary = suite::vocabulary();
         for system in &vocabulary.systems {
-            let subject = Subject::of_store(system.entry.name, &[], &vocabulary).unwrap();
+            let subject = Subject::from_store(system.entry.name, &[], &vocabulary).unwrap();
             if subject.bases.iter().any(takes_sizes) {
                 subject.probe_suite(&PROBED_BYTES).unwrap_or_else(|failure| panic!("{}", failure.message));
             }
@@ -251,7 +251,7 @@ mod tests {
 
     #[test]
     fn some_episodes_get_sizes_and_the_largest_run_in_real_time() {
-        let mut subject = Subject::of_store("nats", &[], &suite::vocabulary()).unwrap();
+        let mut subject = Subject::from_store("nats", &[], &suite::vocabulary()).unwrap();
         subject.failover_ns = 2_000_000_000;
         subject.value_range = ValueRange { largest_bytes: 1023 * KIB, has_empty: true };
         subject.set_speed(5);
@@ -261,7 +261,7 @@ mod tests {
             let has_size =
                 |suite: &&Suite| suite.workload.settings.0.get(VALUE_SIZE) == Some(&Param::Count(bytes));
             let speeds: Vec<u32> = drawn.iter().filter(has_size).map(|suite| suite.system.speed).collect();
-            assert!(!speeds.is_empty() && speeds.iter().all(|one| *one == speed), "{bytes}: {speeds:?}");
+            assert!(!speeds.is_empty() && speeds.iter().all(|drawn| *drawn == speed), "{bytes}: {speeds:?}");
         }
     }
 }

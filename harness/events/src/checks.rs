@@ -27,8 +27,8 @@ const SEVERAL_GROUPS: &str =
 /// Judges the check of this name. `None` if it is none of these.
 pub fn judge(check: &str, facts: &StoreFacts, reports: Reports<'_>) -> Option<Verdict> {
     let (examined, unit) = match check {
-        "election-safety" => (one_leader(&Groups::of(facts, reports), reports), "terms with a leader"),
-        "vote-once" => (one_vote(&Groups::of(facts, reports), reports), "votes"),
+        "election-safety" => (one_leader(&Groups::new(facts, reports), reports), "terms with a leader"),
+        "vote-once" => (one_vote(&Groups::new(facts, reports), reports), "votes"),
         "term-monotonic" => {
             (never_falls("term", reports, |report| own_term(report, facts)), "reported terms")
         }
@@ -82,7 +82,7 @@ struct Groups<'f> {
 }
 
 impl<'f> Groups<'f> {
-    fn of(facts: &'f StoreFacts, reports: Reports<'_>) -> Self {
+    fn new(facts: &'f StoreFacts, reports: Reports<'_>) -> Self {
         let mut shards: BTreeMap<NodeId, BTreeSet<String>> = BTreeMap::new();
         for report in reports().take_while(|_| facts.roles.iter().any(|role| role.has_shards)) {
             if let Reported::Status(Status { shard: Some(shard), .. }) = report.what {

@@ -161,10 +161,10 @@ mod tests {
         let follows = view(Some(Role::Follower));
         let mut events = Vec::new();
         events.extend(
-            [&follows, &leads, &view(None), &leads, &follows, &leads].map(|one| views.viewed(node, one, 0)),
+            [&follows, &leads, &view(None), &leads, &follows, &leads].map(|view| views.viewed(node, view, 0)),
         );
         views.ended(node);
-        events.extend([&leads, &leads].map(|one| views.viewed(node, one, 0)));
+        events.extend([&leads, &leads].map(|view| views.viewed(node, view, 0)));
         assert_eq!(
             moments(events.into_iter().flatten()),
             ["elected", "deposed", "elected", "restart", "elected"]

@@ -105,8 +105,8 @@ impl Accepted {
     /// Learns from earlier results and from the kept suites which messages the old ids were written for.
     pub fn learn_origins(&mut self, results: &[StoredResult], kept: &[PathBuf]) {
         // People write a line for a finding that failed their hunt. One that was accepted may have slipped in under that line.
-        let failing = results.iter().flat_map(|one| &one.summary.findings).flat_map(Finding::members);
-        let accepted = results.iter().flat_map(|one| one.summary.accepted());
+        let failing = results.iter().flat_map(|result| &result.summary.findings).flat_map(Finding::members);
+        let accepted = results.iter().flat_map(|result| result.summary.accepted());
         let mut reported = BTreeSet::new();
         for cause in failing.filter_map(|finding| finding.cause.as_ref()) {
             if cause.message.is_none() {

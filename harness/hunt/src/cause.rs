@@ -153,7 +153,7 @@ pub(super) fn faults_of(class: &str) -> Vec<String> {
 pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
     let Judgement { judged, recorded, plan, .. } = judgement;
     let Some(record) = &recorded.record else { return Vec::new() };
-    let subject = Subject::of_suite(plan.suite.clone(), "");
+    let subject = Subject::from_suite(plan.suite.clone(), "");
     let run = FailedRun { subject: &subject, plan, judged, record };
     run.causes(&violated_checks(judged), 0.0).unwrap_or_default()
 }
@@ -316,8 +316,10 @@ impl FailedRun<'_> {
             spans.iter().filter_map(FaultSpan::crash_point).collect();
         let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
         let absent = self.record.silent_nodes(Silence::Confirmed).next().filter(|_| check.name == RECOVERS);
-        let victim =
-            first_exit.map(|exit| exit.node.clone()).or(unready).or(absent.map(|one| one.node.to_string()));
+        let victim = first_exit
+            .map(|exit| exit.node.clone())
+            .or(unready)
+            .or(absent.map(|silent| silent.node.to_string()));
         // That is the last injection at the node that failed.
         injections.reverse();
         injections.sort_by_key(|injection| {
@@ -373,7 +375,8 @@ impl FailedRun<'_> {
     }
 
     fn trigger(&self, timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> Option<Trigger> {
-        let at_points = injections.iter().map(|one| (traits::timed_fault(one.how), one.nodes.len()));
+        let at_points =
+            injections.iter().map(|injection| (traits::timed_fault(injection.how), injection.nodes.len()));
         let all = timed.iter().map(|fault| (fault.kind.as_str(), fault.nodes)).chain(at_points);
         let mut silences_node = false;
         for (kind, nodes) in all {
@@ -396,9 +399,9 @@ impl FailedRun<'_> {
         let exits = &self.record.unexpected_exits;
         match check.name.as_str() {
             NODES_STAY_UP if exits.is_empty() => {
-                found.evidence.iter().map(|crash| StoreMessage::of_line(dir.path(), &crash.what)).collect()
+                found.evidence.iter().map(|crash| StoreMessage::from_line(dir.path(), &crash.what)).collect()
             }
-            NODES_STAY_UP => exits.iter().map(|exit| StoreMessage::of_exit(dir.path(), exit)).collect(),
+            NODES_STAY_UP => exits.iter().map(|exit| StoreMessage::from_exit(dir.path(), exit)).collect(),
             "never" => StoreMessage::of_never_lines(&dir),
             "assertions" => StoreMessage::of_assertions(&dir),
             _ => Vec::new(),

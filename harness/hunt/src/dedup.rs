@@ -22,7 +22,8 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
             findings.push(occurrence);
             continue;
         };
-        let known = findings.iter_mut().enumerate().filter_map(|(at, one)| Some((at, one.cause.as_mut()?)));
+        let known =
+            findings.iter_mut().enumerate().filter_map(|(at, finding)| Some((at, finding.cause.as_mut()?)));
         let best = known
             .filter(|(_, known)| known.explains(cause))
             .min_by_key(|(_, known)| known.anomaly != cause.anomaly);
@@ -56,36 +57,36 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
 }
 
 /// The simplest occurrence comes first.
-fn rank_as_example(one: &Finding) -> impl Ord + use<> {
-    let is_reduced = !one.former_ids.is_empty();
-    let size = one.cause.as_ref().map(|cause| {
+fn rank_as_example(finding: &Finding) -> impl Ord + use<> {
+    let is_reduced = !finding.former_ids.is_empty();
+    let size = finding.cause.as_ref().map(|cause| {
         // The reducer may have added stalls, and may have kept faults that only make the suite fail more often.
         let needed = cause.needs.iter().filter(|class| *class != FaultClass::STALL.id).count();
         let classes = if is_reduced { needed } else { cause.fault_classes.len() };
         // Work on an example is given up only for one with fewer or more common faults.
-        let is_untouched = (!is_reduced, one.investigation.is_none());
+        let is_untouched = (!is_reduced, finding.investigation.is_none());
         (
             classes,
             rarity(cause),
             is_untouched,
             cause.stalled_places.len(),
-            one.true_speed.is_some(),
+            finding.true_speed.is_some(),
             cause.faults,
         )
     });
     // A result of release 0.1.1 has no messages, so its findings must not join those that have different ones.
-    let lacks_message = one.cause.as_ref().is_none_or(|cause| cause.message.is_none());
-    (lacks_message, size, milliseconds(one.after_seconds))
+    let lacks_message = finding.cause.as_ref().is_none_or(|cause| cause.message.is_none());
+    (lacks_message, size, milliseconds(finding.after_seconds))
 }
 
 /// The occurrences that may become examples when findings are grouped anew, the simplest first. That happens whenever a finding
 /// turns out to need other faults. Occurrences that the grouping cannot tell apart always stay together, so one of them is enough.
 pub(super) fn possible_examples(occurrences: &[Finding]) -> Vec<&Finding> {
     let mut possible = Vec::from_iter(occurrences);
-    possible.sort_by_key(|one| rank_as_example(one));
+    possible.sort_by_key(|finding| rank_as_example(finding));
     let mut kinds = BTreeSet::new();
-    possible.retain(|&one| {
-        one.cause.as_ref().filter(|cause| !cause.is_distinctive).is_some_and(|cause| {
+    possible.retain(|&finding| {
+        finding.cause.as_ref().filter(|cause| !cause.is_distinctive).is_some_and(|cause| {
             let classes = Vec::from_iter(cause.fault_classes.keys());
             kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads))
         })

@@ -87,7 +87,7 @@ impl Finding {
     /// How often it was found, under any of its ids.
     pub fn count(&self) -> u64 {
         self.members()
-            .map(|one| one.cause.as_ref().map_or(1, |cause| cause.count))
+            .map(|finding| finding.cause.as_ref().map_or(1, |cause| cause.count))
             .fold(0, u64::saturating_add)
     }
 

@@ -53,7 +53,7 @@ impl KeptSuite {
     pub(super) fn required(&self) -> Required {
         match &self.header.required {
             Some(required) => required.clone().fitted_to(&self.suite),
-            None => Required::of_suite(&self.suite, self.header.check.as_deref()).fitted_to(&self.suite),
+            None => Required::from_suite(&self.suite, self.header.check.as_deref()).fitted_to(&self.suite),
         }
     }
 }
@@ -208,7 +208,7 @@ impl Header {
         required: Required,
         source: Option<String>,
     ) -> Self {
-        let rate = FailureRate::of(rate);
+        let rate = FailureRate::new(rate);
         Self { store: Some(store), rate, required: Some(required), source, ..Self::read(file) }
     }
 

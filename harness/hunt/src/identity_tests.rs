@@ -19,7 +19,7 @@ const OLD_ID: &str = "panic-this-replica-has-to-stop-now-and-nobody-can";
 fn crash(line: &str) -> Finding {
     let mut finding = old_crash(line);
     let cause = finding.cause.as_mut().unwrap();
-    cause.message = Some(StoreMessage::of_line(Path::new("/nowhere"), line).message);
+    cause.message = Some(StoreMessage::from_line(Path::new("/nowhere"), line).message);
     cause.name();
     finding
 }
@@ -36,7 +36,7 @@ fn accepted(bytes: impl AsRef<[u8]>) -> Accepted {
 }
 
 fn decide(accepted: &Accepted, findings: &[Finding]) -> Vec<Decision> {
-    findings.iter().map(|one| accepted.decide(one.cause.as_ref().unwrap(), findings)).collect()
+    findings.iter().map(|finding| accepted.decide(finding.cause.as_ref().unwrap(), findings)).collect()
 }
 
 fn accepts(accepted: &Accepted, findings: &[Finding]) -> Vec<bool> {

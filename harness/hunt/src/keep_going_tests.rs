@@ -54,7 +54,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
 fn counts(findings: &[Finding]) -> Vec<String> {
     findings
         .iter()
-        .filter_map(|one| one.cause.as_ref())
+        .filter_map(|finding| finding.cause.as_ref())
         .map(|cause| format!("{} {}", cause.count, cause.id))
         .collect()
 }
@@ -68,11 +68,16 @@ fn a_run_stays_while_a_new_grouping_may_make_it_an_example() {
     let mut occurrences =
         vec![run("a", &["network"]), run("b", &["network", "pause"]), run("c", &["network", "pause"])];
     assert_eq!(counts(&dedup::findings_of(occurrences.clone())), ["3 wrong-value+network"]);
-    let kept = Vec::from_iter(dedup::possible_examples(&occurrences).iter().map(|one| one.directory.clone()));
+    let kept = Vec::from_iter(
+        dedup::possible_examples(&occurrences).iter().map(|finding| finding.directory.clone()),
+    );
     assert_eq!(kept, ["a", "b"]);
     // A more reliable suite with another fault replaces the first example.
     occurrences[0] = run("a", &["kill"]);
-    assert_eq!(Vec::from_iter(dedup::findings_of(occurrences).into_iter().map(|one| one.directory)), kept);
+    assert_eq!(
+        Vec::from_iter(dedup::findings_of(occurrences).into_iter().map(|finding| finding.directory)),
+        kept
+    );
 }
 
 #[test]
@@ -141,7 +146,7 @@ fn a_frequent_finding_is_avoided_most_of_the_time_and_a_rare_one_seldom() {
 fn subject() -> Subject {
     Subject {
         failover_ns: 1_000_000_000,
-        ..Subject::of_store("etcd-gateway", &[], &suite::vocabulary()).unwrap()
+        ..Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap()
     }
 }
 

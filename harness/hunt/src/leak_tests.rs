@@ -21,7 +21,7 @@ fn hunted(fault: &str, cycles: u64, grows: bool) -> Summary {
     };
     let found = Vec::from_iter(grows.then_some(leak));
     let check = LeakCheck { checked: vec![Resource::Threads], found, fault: fault.to_owned(), cycles };
-    Summary { leaks: LeakTotals::of_episode(&check, "run"), ..clean(cycles) }
+    Summary { leaks: LeakTotals::from_episode(&check, "run"), ..clean(cycles) }
 }
 
 #[test]

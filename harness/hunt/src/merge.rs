@@ -63,14 +63,15 @@ impl StoredResult {
 
 /// Joins results. `Err` names each one that is about another subject.
 pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<String>> {
-    let Some(newest) =
-        results.iter().max_by_key(|one| (!one.is_earlier(), one.summary.fingerprint.is_some(), one.time))
+    let Some(newest) = results
+        .iter()
+        .max_by_key(|result| (!result.is_earlier(), result.summary.fingerprint.is_some(), result.time))
     else {
         return Ok(Summary { format: FORMAT, ..Summary::default() });
     };
     let subject = &newest.summary.subject;
-    let parts: Vec<&StoredResult> = results.iter().filter(|one| !one.is_earlier()).collect();
-    let foreign = parts.iter().filter(|one| one.summary.subject != *subject).map(
+    let parts: Vec<&StoredResult> = results.iter().filter(|result| !result.is_earlier()).collect();
+    let foreign = parts.iter().filter(|result| result.summary.subject != *subject).map(
         |StoredResult { file, summary, .. }| {
             format!("{}: it is about {}, and the others are about {subject}", file.display(), summary.subject)
         },
@@ -81,29 +82,29 @@ pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<S
     }
     let mut all =
         Summary { format: FORMAT, subject: subject.clone(), seed: newest.summary.seed, ..Summary::default() };
-    for (one, left_out) in results.iter().zip(left_out(results, newest, record)) {
-        let findings = one.open_findings(record);
+    for (result, left_out) in results.iter().zip(left_out(results, newest, record)) {
+        let findings = result.open_findings(record);
         match left_out {
             // The later hunt went on where this one was interrupted.
-            None if one.is_earlier() => {
-                let unfinished = one.summary.unfinished && parts.is_empty();
-                all.add(Summary { interrupted: false, unfinished, findings, ..one.summary.clone() });
+            None if result.is_earlier() => {
+                let unfinished = result.summary.unfinished && parts.is_empty();
+                all.add(Summary { interrupted: false, unfinished, findings, ..result.summary.clone() });
             }
-            None => all.add(Summary { findings, ..one.summary.clone() }),
+            None => all.add(Summary { findings, ..result.summary.clone() }),
             Some(why) => {
                 all.add_findings(findings);
-                all.remarks.push(format!("the episodes of {} are not counted: {why}", one.file.display()));
+                all.remarks.push(format!("the episodes of {} are not counted: {why}", result.file.display()));
             }
         }
-        all.remarks.extend(one.reminder(record));
+        all.remarks.extend(result.reminder(record));
     }
     all.earlier = record.reviews(Some(subject));
     all.deduplicate();
     // A hunt on a full disk retires the result before it, and cannot write its own.
     let begun = if parts.is_empty() { results.iter().collect() } else { parts.clone() };
-    let count = begun.iter().flat_map(|one| &one.summary.parts).map(|(_, count)| *count).max();
+    let count = begun.iter().flat_map(|result| &result.summary.parts).map(|(_, count)| *count).max();
     all.missing = missing_parts(&parts, count.unwrap_or(0));
-    all.problems.extend(parts.into_iter().filter_map(|one| problem(one, newest, results.len())));
+    all.problems.extend(parts.into_iter().filter_map(|result| problem(result, newest, results.len())));
     Ok(all)
 }
 
@@ -111,7 +112,8 @@ pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<S
 fn missing_parts(parts: &[&StoredResult], count: u64) -> Vec<String> {
     /// A stored result may name any number of parts, but no hunt has more than this.
     const PARTS_MAX: u64 = 1000;
-    let is_missing = |index: &u64| parts.iter().all(|one| !one.summary.parts.contains(&(*index, count)));
+    let is_missing =
+        |index: &u64| parts.iter().all(|result| !result.summary.parts.contains(&(*index, count)));
     (1..=count.min(PARTS_MAX)).filter(is_missing).map(|index| format!("{index}/{count}")).collect()
 }
 
@@ -144,27 +146,31 @@ fn problem(part: &StoredResult, newest: &StoredResult, results: usize) -> Option
 /// For each result, why its episodes do not count. Of two with the same episodes, the newer or else the longer one counts.
 fn left_out(results: &[StoredResult], newest: &StoredResult, record: &Record) -> Vec<Option<String>> {
     let mut order: Vec<(usize, &StoredResult)> = results.iter().enumerate().collect();
-    order.sort_by_key(|(_, one)| {
-        (one.is_earlier(), one.summary.unfinished, Reverse((one.summary.parts.len(), one.summary.episodes)))
+    order.sort_by_key(|(_, result)| {
+        (
+            result.is_earlier(),
+            result.summary.unfinished,
+            Reverse((result.summary.parts.len(), result.summary.episodes)),
+        )
     });
     let mut reasons = vec![None; results.len()];
     let mut counted = BTreeSet::new();
-    for (at, one) in order {
-        let is_outdated = one.is_earlier() && !newest.is_earlier();
-        reasons[at] = if one.summary.subject != newest.summary.subject {
-            Some(format!("that earlier hunt was about {}", one.summary.subject))
-        } else if one.is_resolved(record) {
+    for (at, result) in order {
+        let is_outdated = result.is_earlier() && !newest.is_earlier();
+        reasons[at] = if result.summary.subject != newest.summary.subject {
+            Some(format!("that earlier hunt was about {}", result.summary.subject))
+        } else if result.is_resolved(record) {
             Some("the findings of that hunt have been fixed or accepted since".to_owned())
-        } else if is_outdated && matches!(one.summary.exit(), Exit::Inconclusive | Exit::Vacuous) {
+        } else if is_outdated && matches!(result.summary.exit(), Exit::Inconclusive | Exit::Vacuous) {
             Some("that earlier hunt came to no verdict".to_owned())
-        } else if is_outdated && one.summary.findings.is_empty() && one.has_other_store(newest) {
+        } else if is_outdated && result.summary.findings.is_empty() && result.has_other_store(newest) {
             Some("that earlier hunt tested another build".to_owned())
-        } else if one.seed_ranges().next().is_some()
-            && one.seed_ranges().all(|range| counted.contains(&range))
+        } else if result.seed_ranges().next().is_some()
+            && result.seed_ranges().all(|range| counted.contains(&range))
         {
             Some("another result has the same part".to_owned())
         } else {
-            counted.extend(one.seed_ranges());
+            counted.extend(result.seed_ranges());
             None
         };
     }

@@ -52,7 +52,7 @@ impl FailedRun<'_> {
         let until = times.map(|time| time.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
         let spans = episodes::run_files::fault_spans(self.judged);
         let finding = Finding {
-            required: Some(Required::of_violations(&violated, self.judged, &spans, until)),
+            required: Some(Required::from_violations(&violated, self.judged, &spans, until)),
             violated: violated.iter().filter_map(|check| sentence(check)).collect(),
             seed: self.plan.seed,
             after_seconds,

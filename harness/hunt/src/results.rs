@@ -177,7 +177,7 @@ pub fn near(out: &Path) -> Vec<StoredResult> {
 /// The coverage of all hunts of this subject whose results lie in this folder, with the newest calibration.
 pub fn coverage(folder: &Path, subject: &str) -> Coverage {
     let mut coverage = Coverage::default();
-    for stored in read_all(below(folder, 1)).into_iter().filter(|one| one.summary.subject == subject) {
+    for stored in read_all(below(folder, 1)).into_iter().filter(|result| result.summary.subject == subject) {
         coverage.add(stored.summary.coverage);
     }
     coverage
@@ -209,7 +209,10 @@ impl StoredResult {
         let accepted = summary.kept_going.iter_mut().flat_map(|part| &mut part.accepted);
         for finding in summary.findings.iter_mut().chain(accepted) {
             finding.moved_to = beside(file, &finding.directory);
-            finding.also.iter_mut().for_each(|one| one.moved_to = beside(file, &one.directory));
+            finding
+                .also
+                .iter_mut()
+                .for_each(|duplicate| duplicate.moved_to = beside(file, &duplicate.directory));
         }
         Ok(Self::new(file.to_owned(), summary))
     }

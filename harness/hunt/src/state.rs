@@ -121,7 +121,8 @@ impl State {
 
     /// Forgets the sped-up occurrences of a finding that is blamed on the speed. Their episodes have tested nothing.
     pub(super) fn retract(&mut self, blamed: &Finding) {
-        let is_blamed = |one: &mut Finding| one.true_speed.is_some() && blamed.has_occurrence(one);
+        let is_blamed =
+            |occurrence: &mut Finding| occurrence.true_speed.is_some() && blamed.has_occurrence(occurrence);
         for occurrence in self.occurrences.extract_if(.., is_blamed) {
             if let Some(exercised) = &mut self.summary.exercised {
                 exercised.counting = exercised.counting.saturating_sub(1);
@@ -134,13 +135,17 @@ impl State {
 
     /// Whether a run at 1x has shown this finding.
     pub(super) fn is_confirmed(&self, finding: &Finding) -> bool {
-        let mut own = self.occurrences.iter().filter(|one| finding.has_occurrence(one));
-        own.any(|one| one.true_speed.as_ref().is_none_or(|result| result.failed > 0))
+        let mut own = self.occurrences.iter().filter(|occurrence| finding.has_occurrence(occurrence));
+        own.any(|occurrence| occurrence.true_speed.as_ref().is_none_or(|result| result.failed > 0))
     }
 
     /// Whether reads are known to be stale without any fault.
     fn has_stale_reads(&self) -> bool {
-        self.summary.findings.iter().filter_map(|one| one.cause.as_ref()).any(Cause::is_stale_without_faults)
+        self.summary
+            .findings
+            .iter()
+            .filter_map(|finding| finding.cause.as_ref())
+            .any(Cause::is_stale_without_faults)
     }
 
     pub(super) fn count_failure(&mut self, judged: &Judged) {
@@ -209,7 +214,7 @@ mod tests {
     use super::*;
 
     fn etcd() -> Subject {
-        Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap()
+        Subject::from_store("etcd", &[], &suite::vocabulary()).unwrap()
     }
 
     /// The state after two episodes with these steps were refused. The message names what is not lacking.

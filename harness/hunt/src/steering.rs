@@ -34,9 +34,11 @@ pub(super) fn avoid(
             continue;
         }
         if cause.point.is_some() {
-            let own =
-                occurrences.iter().filter_map(|one| one.cause.as_ref()).filter(|one| cause.explains(one));
-            let points: BTreeSet<String> = own.filter_map(|one| one.point.clone()).collect();
+            let own = occurrences
+                .iter()
+                .filter_map(|occurrence| occurrence.cause.as_ref())
+                .filter(|explained| cause.explains(explained));
+            let points: BTreeSet<String> = own.filter_map(|explained| explained.point.clone()).collect();
             let is_specific = points.len() <= options.specific_points_max;
             avoided.points.extend(points);
             if is_specific {

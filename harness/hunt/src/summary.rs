@@ -329,9 +329,9 @@ pub(super) fn sum(counts: &BTreeMap<String, u64>) -> u64 {
 }
 
 fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {
-    for one in more {
-        if !known.contains(&one) {
-            known.push(one);
+    for item in more {
+        if !known.contains(&item) {
+            known.push(item);
         }
     }
 }

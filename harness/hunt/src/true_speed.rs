@@ -99,7 +99,7 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
         let Some(check) = self.violation() else { return Required::check(self.check) };
         let Recorded { judged, dir, .. } = &self.recorded;
         let until = self.recorded.time_of(check).unwrap_or(u64::MAX);
-        Required::of_violations(&[check], judged, &dir.fault_spans(), until).fitted_to(suite)
+        Required::from_violations(&[check], judged, &dir.fault_spans(), until).fitted_to(suite)
     }
 
     /// How long the faults must go on to last until well after the time of the violation.

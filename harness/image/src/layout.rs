@@ -67,7 +67,7 @@ impl Blob {
         Ok(Self { name, file, digest: Digest::try_from(digest).ok(), size: None })
     }
 
-    fn of(layout: &Path, descriptor: &Descriptor, role: &str) -> Result<Self> {
+    fn new(layout: &Path, descriptor: &Descriptor, role: &str) -> Result<Self> {
         let digest = &descriptor.digest;
         let path = format!("blobs/{}/{}", digest.algorithm, digest.encoded);
         Ok(Self { size: Some(descriptor.size), ..Self::at(layout, path.as_ref(), role)? })
@@ -198,7 +198,7 @@ impl Search<'_> {
             {
                 continue;
             }
-            let blob = Blob::of(self.layout, entry, if is_index { "the index" } else { "the manifest" })?;
+            let blob = Blob::new(self.layout, entry, if is_index { "the index" } else { "the manifest" })?;
             if !blob.file.exists() {
                 // A nested index lists all variants, also those that were not pulled.
                 self.missing.get_or_insert(blob);
@@ -221,9 +221,9 @@ impl Search<'_> {
         if !CONFIG_TYPES.contains(&manifest.config.media_type.as_str()) {
             return Ok(None);
         }
-        let config = Blob::of(self.layout, &manifest.config, "the configuration")?;
+        let config = Blob::new(self.layout, &manifest.config, "the configuration")?;
         let layers = manifest.layers.iter().enumerate();
-        let layers = layers.map(|(at, layer)| Blob::of(self.layout, layer, &layer_role(at)));
+        let layers = layers.map(|(at, layer)| Blob::new(self.layout, layer, &layer_role(at)));
         let Some(mut image) = self.image(&config, layers.collect::<Result<_>>()?)? else { return Ok(None) };
         image.sources.push(blob.file);
         Ok(Some(image))

@@ -149,7 +149,7 @@ mod tests {
         for _ in 0..2 {
             let found = volumes(image.path(), &declared);
             let found: Vec<String> =
-                found.iter().map(|one| format!("{} {}", one.path.display(), one.folder)).collect();
+                found.iter().map(|volume| format!("{} {}", volume.path.display(), volume.folder)).collect();
             let expected = [
                 "up volume-..-up",
                 "x/y volume-x-y",

@@ -145,7 +145,7 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     if rules::lacks_promised_answers(record) {
         return Err("a replica did not answer for all keys within the time of `catch-up` or `converges`");
     }
-    let settled = record.readings.iter().filter(|reading| Answers::of(record, reading).are_right());
+    let settled = record.readings.iter().filter(|reading| Answers::new(record, reading).are_right());
     match settled.flat_map(|reading| &reading.reads).filter(|read| record.is_right(read)).count() as u64 {
         0 if record.keys.is_empty() => Err("the store acknowledged none of its writes"),
         0 => Err("no replica answered its reads, or caught up in time"),
@@ -188,7 +188,7 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         if dispute.is_some() { (who.as_str(), "differed") } else { ("It", "was wrong") };
     let summary = format!(
         "{wrong}. {subject} was read{how} after the healing, and {differed} for {} of {}. {}{}",
-        Answers::of(record, reading).unconfirmed(),
+        Answers::new(record, reading).unconfirmed(),
         counted(read.len() as u64, "keys"),
         why_no_lag(proof),
         if may_be_repaired { REPAIR_HINT } else { "" },
@@ -279,7 +279,7 @@ fn different_digests(record: &AuditRecord, round: &DigestRound) -> Verdict {
 fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditCoverage {
     let mut audited = BTreeMap::new();
     let is_conclusive =
-        |reading: &Reading| !reading.reads.is_empty() && Answers::of(record, reading).are_right();
+        |reading: &Reading| !reading.reads.is_empty() && Answers::new(record, reading).are_right();
     let mut unaudited = record.gaps.clone();
     if let Some(round) = record.digests.last().filter(|round| round.agrees()) {
         // Equal replicas may all be wrong, so one of them must have been read.

@@ -113,7 +113,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
             .remarks
             .push(format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status));
     }
-    recorded.faults = FaultsRecord::of(dir.fault_spans());
+    recorded.faults = FaultsRecord::new(dir.fault_spans());
     recorded.remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);
     recorded.steps = dir.step_records();
@@ -138,7 +138,7 @@ pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
 }
 
 impl FaultsRecord {
-    fn of(spans: Vec<FaultSpan>) -> Self {
+    fn new(spans: Vec<FaultSpan>) -> Self {
         let mut faults = Self::default();
         for span in &spans {
             match span.outcome {

@@ -192,7 +192,7 @@ struct Lows {
 }
 
 impl Lows {
-    fn of(usage: ResourceUsage, resident: u64) -> Self {
+    fn new(usage: ResourceUsage, resident: u64) -> Self {
         Self {
             pid: Some(usage.pid),
             descriptors: usage.descriptors.saturating_sub(usage.sockets).saturating_sub(usage.files),
@@ -305,7 +305,7 @@ impl Repetition {
             };
             for (node, usage) in sample.usage {
                 let Some(resident) = sample.resident.get(&node) else { continue };
-                let lows = Lows::of(usage, *resident);
+                let lows = Lows::new(usage, *resident);
                 cycles.entry(number).or_default().entry(node).or_insert(lows).lower_to(lows);
             }
         }

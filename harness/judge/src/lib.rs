@@ -163,7 +163,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let unavailable = unavailable.or(unscaled);
     let logged = add_remarks_on_nodes(suite, dir, &mut recorded);
     let mut exercised =
-        Exercised { logged, audit: audit.coverage, ..Exercised::of(&plan, &recorded, &checks) };
+        Exercised { logged, audit: audit.coverage, ..Exercised::new(&plan, &recorded, &checks) };
     let unchecked = [unchecked::omissions(&plan, dir, &recorded, &checks), audit.unchecked].concat();
     recorded.remarks.extend(exercised.add_unchecked(unchecked));
     let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)

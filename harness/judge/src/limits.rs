@@ -37,13 +37,13 @@ pub struct MemoryCeiling {
 
 impl Default for JudgeLimits {
     fn default() -> Self {
-        Self::of(None, None)
+        Self::new(None, None)
     }
 }
 
 impl JudgeLimits {
     /// The requested limits, as far as the system allows them.
-    pub fn of(memory: Option<usize>, timeout: Option<Duration>) -> Self {
+    pub fn new(memory: Option<usize>, timeout: Option<Duration>) -> Self {
         let asked = memory.map_or(USUAL, |bytes| bytes as u64);
         let within = |ceiling: &MemoryCeiling| ceiling.bytes / 2 < asked;
         let ceiling = ceilings().into_iter().min_by_key(|ceiling| ceiling.bytes).filter(within);
@@ -146,7 +146,9 @@ fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>)
         // The second version has one hierarchy for all controllers, and names none.
         let (kind, files): (_, &[&str]) = match controllers {
             "" => ("cgroup2", &["memory.max", "memory.high"]),
-            named if named.split(',').any(|one| one == "memory") => ("cgroup", &["memory.limit_in_bytes"]),
+            named if named.split(',').any(|controller| controller == "memory") => {
+                ("cgroup", &["memory.limit_in_bytes"])
+            }
             _ => continue,
         };
         let Some((root, mount)) = hierarchy(mounts, kind) else { continue };
@@ -171,7 +173,8 @@ fn hierarchy(mounts: &str, kind: &str) -> Option<(PathBuf, PathBuf)> {
         let (place, what) = line.split_once(" - ")?;
         let mut what = what.split(' ');
         let is_kind = what.next() == Some(kind);
-        let has_memory = kind == "cgroup2" || what.nth(1)?.split(',').any(|one| one == "memory");
+        let has_memory =
+            kind == "cgroup2" || what.nth(1)?.split(',').any(|controller| controller == "memory");
         let mut place = place.split(' ').skip(3);
         (is_kind && has_memory).then(|| Some((place.next()?.into(), place.next()?.into())))?
     })
@@ -220,11 +223,11 @@ mod tests {
     #[test]
     fn the_smallest_limit_is_halved_and_named() {
         assert_eq!(total("MemTotal:       24576 kB\nMemFree: 1 kB\n"), Some(24 << 20));
-        let little = JudgeLimits::of(Some(1 << 20), None);
+        let little = JudgeLimits::new(Some(1 << 20), None);
         assert_eq!((little.memory, &little.ceiling), (1 << 20, &None));
         let spent = Verdict::Inconclusive(Cause::Memory { reached: String::new() });
         assert_eq!(little.advice(&spent).unwrap(), "a --memory of more than 1.0 MiB holds more");
-        let much = JudgeLimits::of(Some(usize::MAX), None);
+        let much = JudgeLimits::new(Some(usize::MAX), None);
         let ceiling = much.ceiling.clone().expect("a host has an end");
         assert_eq!(much.memory as u64, ceiling.bytes / 2);
         assert!(much.advice(&spent).unwrap().contains(&ceiling.name));

@@ -70,7 +70,7 @@ pub(super) fn measure(
 pub(super) fn leader_changes(recorded: &RecordedRun) -> Option<u64> {
     let record = recorded.record.as_ref()?;
     let window = window(&record.phases, &recorded.history)?;
-    let traced = if recorded.trace_spent.is_none() { Leadership::of(&recorded.trace, window) } else { None };
+    let traced = if recorded.trace_spent.is_none() { Leadership::new(&recorded.trace, window) } else { None };
     let is_within = |leader: &&LeaderRecord| (window.from..=window.to).contains(&leader.at);
     let viewed =
         record.leaders.as_ref().map(|leaders| leaders.iter().skip(1).filter(is_within).count() as u64);
@@ -85,10 +85,10 @@ fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &Rec
     let healing = start(phases, Phase::Healing).unwrap_or(window.to);
     let minutes = window.to.saturating_sub(window.from) as f64 / 60e9;
     let per_minute = |count: u64| (minutes > 0.0).then(|| count as f64 / minutes);
-    let leadership = || Leadership::of(&recorded.trace, window);
+    let leadership = || Leadership::new(&recorded.trace, window);
     match (name, aggregate) {
         ("unavailability", aggregate) => {
-            let gaps = Gaps::of(&recorded.history, window);
+            let gaps = Gaps::new(&recorded.history, window);
             Some(match aggregate {
                 "max" => gaps.longest as f64,
                 "total" => gaps.outages as f64,
@@ -190,7 +190,7 @@ struct Gaps {
 }
 
 impl Gaps {
-    fn of(history: &Recording, window: Window) -> Self {
+    fn new(history: &Recording, window: Window) -> Self {
         let mut last = window.from;
         let mut gaps = Self::default();
         for moment in history.operation_events() {
@@ -245,7 +245,7 @@ mod tests {
         let window = Window { from: 100, to: 200 };
         let longest = |ends: &[u64]| {
             let calls: Vec<(u64, u64)> = ends.iter().map(|&end| (end, end)).collect();
-            Gaps::of(&history(&calls), window).longest
+            Gaps::new(&history(&calls), window).longest
         };
         assert_eq!(longest(&[50, 110, 120, 195, 300]), 75);
         assert_eq!(longest(&[50, 160, 199]), 60);
@@ -256,7 +256,7 @@ mod tests {
     #[test]
     fn only_long_gaps_are_outages() {
         let window = Window { from: 0, to: 5 * GAP };
-        let gaps = Gaps::of(&history(&[(0, GAP), (0, GAP + 7), (0, 3 * GAP + 7)]), window);
+        let gaps = Gaps::new(&history(&[(0, GAP), (0, GAP + 7), (0, 3 * GAP + 7)]), window);
         assert_eq!(gaps, Gaps { longest: 2 * GAP, count: 3, outages: 5 * GAP - 7 });
     }
 

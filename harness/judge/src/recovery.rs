@@ -47,7 +47,8 @@ impl Recovery {
     pub fn of(record: &RunRecord) -> Option<Self> {
         let has_exit = record.exits().next().is_some();
         let is_absent = |node: &SilentNode| !node.restart.is_some_and(|restart| restart.has_helped);
-        let is_restarted = |node| record.silent.iter().any(|one| one.node == node && one.restart.is_some());
+        let is_restarted =
+            |node| record.silent.iter().any(|silent| silent.node == node && silent.restart.is_some());
         let mut standing = record.catch_up.iter().flat_map(|catch_up| &catch_up.standing);
         Some(if timer_delay_ms(record).is_some() && !has_exit {
             return None;
@@ -61,7 +62,8 @@ impl Recovery {
             return None;
         } else if !record.has_recovered() {
             Self::ClusterStaysDown
-        } else if record.silent.iter().any(is_absent) || standing.any(|one| !is_restarted(one.node)) {
+        } else if record.silent.iter().any(is_absent) || standing.any(|standing| !is_restarted(standing.node))
+        {
             Self::NodeStaysDown
         } else if record.repair().is_some() {
             Self::AfterRepair
@@ -124,8 +126,9 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         );
     }
     // The exit of a node may be reported only after the node was found to be down.
-    let has_not_crashed =
-        |one: &&SilentNode| record.unexpected_exits.iter().all(|exit| exit.node != one.node.to_string());
+    let has_not_crashed = |silent: &&SilentNode| {
+        record.unexpected_exits.iter().all(|exit| exit.node != silent.node.to_string())
+    };
     let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
     if !absent.is_empty() {
         return busy_host(suite, record).map_or_else(|| of_absent_nodes(&absent, healed), undecided);
@@ -172,17 +175,17 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
 }
 
 fn of_absent_nodes(absent: &[&SilentNode], healed: Nanos) -> Verdict {
-    let nodes = stores::ids::list(&Vec::from_iter(absent.iter().map(|one| one.node)));
-    let waited = seconds(absent.iter().map(|one| one.after_ns).min().unwrap_or(0));
+    let nodes = stores::ids::list(&Vec::from_iter(absent.iter().map(|silent| silent.node)));
+    let waited = seconds(absent.iter().map(|silent| silent.after_ns).min().unwrap_or(0));
     let mut summary = format!("{nodes} did not come back in the {waited} after everything was healed");
-    if absent.iter().any(|one| one.restart.is_none_or(|restart| restart.is_running)) {
+    if absent.iter().any(|silent| silent.restart.is_none_or(|restart| restart.is_running)) {
         summary.push_str(". If a node of your store may take this long, raise `recovery` or `quiesce`");
     }
-    let evidence = |one: &&SilentNode| Evidence {
+    let evidence = |silent: &&SilentNode| Evidence {
         start: healed,
-        end: Some(healed.saturating_add(one.after_ns)),
-        who: one.node.to_string(),
-        what: format!("did not serve: {}", state_of(one)),
+        end: Some(healed.saturating_add(silent.after_ns)),
+        who: silent.node.to_string(),
+        what: format!("did not serve: {}", state_of(silent)),
     };
     violated(summary, absent.iter().map(evidence).collect())
 }
@@ -338,10 +341,10 @@ pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     }));
     // The time for recovery passes in wall-clock time. A permanent fault or an intervention delays its start.
     let healed = record.healed_at().filter(|_| plan.permanent.is_none() && record.interventions.is_empty());
-    remarks.extend(record.returns.iter().filter_map(|one| {
-        let absent_ns = one.absent_until.checked_sub(healed?)?;
+    remarks.extend(record.returns.iter().filter_map(|returned| {
+        let absent_ns = returned.absent_until.checked_sub(healed?)?;
         (absent_ns > suite.quiesce_ns.saturating_mul(suite.system.speed.into()))
-            .then(|| format!("{} came back only {} after the healing", one.node, seconds(absent_ns)))
+            .then(|| format!("{} came back only {} after the healing", returned.node, seconds(absent_ns)))
     }));
     remarks.extend(unread_nodes(plan, recorded));
     remarks

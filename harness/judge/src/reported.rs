@@ -83,13 +83,13 @@ fn commit_advances(catch_up: Option<&CatchUp>) -> Verdict {
     let Some(first) = standing.first() else {
         return holds(*examined, if *examined == 0 { UNIT } else { "nodes" });
     };
-    let item = |one: &rundir::StandingNode| Evidence {
+    let item = |standing: &rundir::StandingNode| Evidence {
         start: *from,
         end: Some(*until),
-        who: one.node.to_string(),
+        who: standing.node.to_string(),
         what: format!(
             "reports the commit index {} all the time, while its group goes on to {}",
-            one.index, one.highest
+            standing.index, standing.highest
         ),
     };
     let seconds = until.saturating_sub(*from) / 1_000_000_000;

@@ -76,9 +76,9 @@ fn latest(states: &[Value]) -> impl Fn(&Reply) -> Fit {
 
 /// The fit of a collection that may have `all`, and must have `needed` of them.
 fn part_of(seen: &[Value], all: &[Value], needed: usize) -> Fit {
-    if !seen.iter().all(|one| all.contains(one)) {
+    if !seen.iter().all(|value| all.contains(value)) {
         Fit::Wrong
-    } else if all.iter().filter(|one| seen.contains(one)).count() < needed {
+    } else if all.iter().filter(|value| seen.contains(value)).count() < needed {
         Fit::Behind
     } else {
         Fit::Right

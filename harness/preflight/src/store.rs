@@ -185,9 +185,10 @@ impl Trial {
         let mut evidence = Vec::new();
         let nodes = self.nodes().collect::<Vec<_>>();
         let is_open = |all: &[Evidence]| {
-            all.iter().all(|one| one.wrong.is_none())
-                && all.iter().any(|one| {
-                    !one.was_right && !one.errors.most_frequent().is_some_and(|words| self.is_mistake(words))
+            all.iter().all(|evidence| evidence.wrong.is_none())
+                && all.iter().any(|evidence| {
+                    !evidence.was_right
+                        && !evidence.errors.most_frequent().is_some_and(|words| self.is_mistake(words))
                 })
         };
         for first in &self.at_nodes {
@@ -200,8 +201,9 @@ impl Trial {
                 (SECOND_CHANCE..SECOND_CHANCE + ROUNDS_MAX).zip(self.at_nodes.iter().cycle())
             {
                 // With shards, it is luck whether a key belongs to the node that is asked.
-                let is_unlucky =
-                    |one: &Evidence| !one.was_right && one.errors.most_frequent().is_some_and(is_redirect);
+                let is_unlucky = |evidence: &Evidence| {
+                    !evidence.was_right && evidence.errors.most_frequent().is_some_and(is_redirect)
+                };
                 if !is_open(&evidence)
                     || (number >= SECOND_CHANCE + nodes.len() as i64 && !evidence.iter().any(is_unlucky))
                 {
@@ -213,7 +215,7 @@ impl Trial {
         if let Some(first) = self.at_nodes.first()
             && self.groups.contains(&Group::Set)
             && self.facts.speaker != Speaker::BuiltIn
-            && evidence.iter().all(|one| one.was_right && one.wrong.is_none())
+            && evidence.iter().all(|evidence| evidence.was_right && evidence.wrong.is_none())
         {
             let clients = &self.clients;
             let evidence = &mut evidence;
@@ -233,7 +235,7 @@ impl Trial {
         }
         if let Some(first) = self.clients.all.first()
             && self.groups.contains(&Group::Lease)
-            && evidence.iter().all(|one| one.was_right && one.wrong.is_none())
+            && evidence.iter().all(|evidence| evidence.was_right && evidence.wrong.is_none())
         {
             let clients = &self.clients;
             let evidence = &mut evidence;

@@ -441,7 +441,7 @@ fn timeline(
 ) -> Result<Timeline> {
     let suite = &plan.suite;
     let is_live = guests.as_ref().is_some_and(|guests| guests.record().is_live);
-    let settings = DirectorSettings::of(plan);
+    let settings = DirectorSettings::new(plan);
     let workload = workload(plan)?;
     let facts = cluster.system().facts();
     let serving = facts.serving(suite.system.nodes);

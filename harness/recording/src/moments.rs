@@ -103,16 +103,16 @@ impl Timeline {
         let Some(watch) = self.watch.as_mut() else { return Ok(None) };
         self.state.last_watch = now;
         let new = watch.read(now)?;
-        let is_asked_for = |one: &&Followed| match one.event.kind() {
+        let is_asked_for = |followed: &&Followed| match followed.event.kind() {
             Some(kind) => watch.is_asked_for(kind),
             // An event under its name in the store file is made only if it was asked for.
-            None => one.event.source == events::Source::Log,
+            None => followed.event.source == events::Source::Log,
         };
-        let events = new.iter().filter(is_asked_for).map(|one| one.event.clone()).collect();
+        let events = new.iter().filter(is_asked_for).map(|followed| followed.event.clone()).collect();
         let mut end = self.notify_scenario(now, ScriptEvent::Happened { events })?;
-        new.iter().for_each(|one| self.state.election.follow(&one.event));
+        new.iter().for_each(|followed| self.state.election.follow(&followed.event));
         end = end.or(self.infer_moments()?);
-        for (moment, event) in new.iter().filter_map(|one| Some((one.moment()?, &one.event))) {
+        for (moment, event) in new.iter().filter_map(|followed| Some((followed.moment()?, &followed.event))) {
             self.update_view(moment, event);
             end = end.or(self.moment(moment, event.node, event.at)?);
         }

@@ -38,10 +38,11 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         side: hit.side,
     });
     // The earliest fault comes last, so its time stays.
-    let stalled = cluster.stalled_places().into_iter().rev().map(|one| (one.place, clock.at(one.first)));
-    let with_lines = cluster.stalled_places().into_iter().filter(|one| !one.lines.is_empty());
+    let stalled =
+        cluster.stalled_places().into_iter().rev().map(|stall| (stall.place, clock.at(stall.first)));
+    let with_lines = cluster.stalled_places().into_iter().filter(|stall| !stall.lines.is_empty());
     RunRecord {
-        stalled_lines: with_lines.map(|one| (one.place, one.lines)).collect(),
+        stalled_lines: with_lines.map(|stall| (stall.place, stall.lines)).collect(),
         points: points.collect(),
         strikes: hits.collect(),
         unreached_data: cluster.unreached_data(),

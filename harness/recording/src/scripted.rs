@@ -140,7 +140,8 @@ impl Timeline {
 
     /// Takes note that a node was seen running, which ends the fault of a step that had taken it down.
     pub(super) fn seen_running(&self, node: NodeId) {
-        let Some(scripted) = self.scripted.as_ref().filter(|one| one.executor.holds_down(node)) else {
+        let Some(scripted) = self.scripted.as_ref().filter(|scripted| scripted.executor.holds_down(node))
+        else {
             return;
         };
         let executor = scripted.executor.clone();

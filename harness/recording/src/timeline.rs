@@ -225,7 +225,7 @@ impl Timeline {
             recovered_after: state.recovered_after,
             interventions: state.interventions.clone(),
             are_final_reads_cut_short: end == EndRecord::Interrupted
-                && state.phases.iter().any(|one| one.phase == Phase::FinalReads),
+                && state.phases.iter().any(|begun| begun.phase == Phase::FinalReads),
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
             missed_moments: self

@@ -26,7 +26,7 @@ impl Reporter for Document {
     }
 
     fn concluded(&self, all: &[Judged], not_run: &[NotRun], exit: Exit) {
-        let problems = Vec::from_iter(not_run.iter().map(|one| &one.why));
+        let problems = Vec::from_iter(not_run.iter().map(|skipped| &skipped.why));
         print(&format!("{:#}\n", json!({ "format": 1, "exit": exit, "problems": problems, "runs": all })));
     }
 }

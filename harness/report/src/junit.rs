@@ -73,7 +73,7 @@ pub fn write_hunt(
 fn text(all: &[Judged], not_run: &[NotRun]) -> io::Result<String> {
     let mut suites: BTreeMap<&str, TestSuite> = BTreeMap::new();
     let cases = all.iter().map(|judged| (judged.suite.as_str(), judged_case(judged)));
-    let missing = not_run.iter().map(|one| (one.suite.as_str(), missing_case(one)));
+    let missing = not_run.iter().map(|skipped| (skipped.suite.as_str(), missing_case(skipped)));
     for (name, mut case) in cases.chain(missing) {
         let suite = suites.entry(name).or_insert_with(|| TestSuite::new(name));
         let before = suite.test_cases.len();
@@ -98,12 +98,12 @@ fn judged_case(judged: &Judged) -> TestCase {
     case
 }
 
-fn missing_case(one: &NotRun) -> TestCase {
-    let mut status = match one.exit {
+fn missing_case(skipped: &NotRun) -> TestCase {
+    let mut status = match skipped.exit {
         Exit::Unavailable => TestCaseStatus::skipped(),
         _ => TestCaseStatus::non_success(NonSuccessKind::Error),
     };
-    status.set_message(cut::lines(&one.why));
+    status.set_message(cut::lines(&skipped.why));
     TestCase::new("", status)
 }
 

@@ -133,7 +133,7 @@ pub struct Streams {
 }
 
 impl Streams {
-    fn of(seed: u64) -> Self {
+    fn new(seed: u64) -> Self {
         let stream = |purpose: u64| {
             let mut generator = ChaCha12Rng::seed_from_u64(seed);
             generator.set_stream(purpose);
@@ -145,7 +145,7 @@ impl Streams {
 
 impl Plan {
     pub fn draw(suite: Suite, command: &str, overrides: &[String], seed: u64) -> Result<Self, Failure> {
-        let streams = Streams::of(seed);
+        let streams = Streams::new(seed);
         let mut random = ChaCha12Rng::seed_from_u64(streams.faults);
         let mut in_order = |id: u64, used: &FaultUse| planned(id, used, suite.duration_ns, &mut random);
         let faults = match &suite.faults {
@@ -242,7 +242,8 @@ impl Plan {
 
     /// Whether a fault, a step or a copy of the cluster depends on where the nodes keep their data.
     pub fn touches_data(&self) -> bool {
-        let mut edits = self.fault_uses().any(|one| nemesis::faults::edits_files(&one.fault, &one.settings));
+        let mut edits =
+            self.fault_uses().any(|used| nemesis::faults::edits_files(&used.fault, &used.settings));
         if let Some(script) = &self.suite.script {
             script.walk(&mut |step| edits |= matches!(step.verb, script::model::Verb::Edit { .. }));
         }
@@ -252,17 +253,17 @@ impl Plan {
 
     /// Whether a fault waits for an operation on a file.
     pub fn watches_files(&self) -> bool {
-        self.fault_uses().any(|one| nemesis::faults::kinds_of_points(&one.fault, &one.settings).1)
+        self.fault_uses().any(|used| nemesis::faults::kinds_of_points(&used.fault, &used.settings).1)
     }
 
     /// Whether a fault waits for an operation on a file, or for a function.
     pub fn strikes_at_files(&self) -> bool {
-        self.fault_uses().any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
+        self.fault_uses().any(|used| nemesis::faults::strikes_at_files(&used.fault, &used.settings))
     }
 
     /// What the nodes need for stalls, and for the functions that are watched.
     pub fn stall_means(&self) -> StallMeans {
-        let means = self.fault_uses().map(|one| nemesis::faults::stall_means(&one.fault, &one.settings));
+        let means = self.fault_uses().map(|used| nemesis::faults::stall_means(&used.fault, &used.settings));
         let breakpoints = self.covered_functions.is_some()
             || moments(&self.suite).iter().any(|moment| moment.function().is_some());
         means.fold(StallMeans { breakpoints, ..StallMeans::default() }, StallMeans::and)
@@ -273,7 +274,7 @@ impl Plan {
         let lost = self.suite.script.as_ref().is_some_and(Script::loses_power).then(FailingDisk::default);
         let needed = self
             .fault_uses()
-            .filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
+            .filter_map(|used| (nemesis::faults::find(&used.fault)?.needs)(&used.settings).disk);
         needed.chain(lost).reduce(FailingDisk::and)
     }
 
@@ -307,10 +308,10 @@ pub fn network_lacks(suite: &Suite) -> Option<String> {
     }
     let steps = suite.script.as_ref().map(Script::faults).unwrap_or_default();
     let uses = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
-    let makes_lines_bad = |one: &&FaultUse| {
-        nemesis::faults::find(&one.fault).is_some_and(|kind| (kind.needs)(&one.settings).bad_lines)
+    let makes_lines_bad = |used: &&FaultUse| {
+        nemesis::faults::find(&used.fault).is_some_and(|kind| (kind.needs)(&used.settings).bad_lines)
     };
-    let mut names: BTreeSet<&str> = uses.filter(makes_lines_bad).map(|one| one.fault.as_str()).collect();
+    let mut names: BTreeSet<&str> = uses.filter(makes_lines_bad).map(|used| used.fault.as_str()).collect();
     if suite.script.as_ref().is_some_and(Script::loses_power) {
         names.insert("power-failure");
     }
@@ -400,7 +401,7 @@ mod tests {
             suite(include_str!("../../../suites/disk.yaml")),
         ];
         for (original, failover) in
-            suites.iter().flat_map(|one| [SECOND / 2, 2 * SECOND, 22 * SECOND].map(|ns| (one, ns)))
+            suites.iter().flat_map(|suite| [SECOND / 2, 2 * SECOND, 22 * SECOND].map(|ns| (suite, ns)))
         {
             let mut fitted = original.clone();
             fitted.fit_to_failover(failover);
@@ -426,10 +427,10 @@ mod tests {
 
     #[test]
     fn streams_differ_from_each_other_and_between_seeds() {
-        let streams = Streams::of(7);
-        assert_eq!(streams, Streams::of(7));
+        let streams = Streams::new(7);
+        assert_eq!(streams, Streams::new(7));
         assert_ne!(streams.workload, streams.nodes);
         assert_ne!(streams.nodes, streams.faults);
-        assert_ne!(streams.workload, Streams::of(8).workload);
+        assert_ne!(streams.workload, Streams::new(8).workload);
     }
 }

@@ -132,7 +132,7 @@ impl RunRecord {
     }
 
     pub fn repair(&self) -> Option<&Intervention> {
-        self.interventions.iter().find(|one| matches!(one, Intervention::Repair { .. }))
+        self.interventions.iter().find(|intervention| matches!(intervention, Intervention::Repair { .. }))
     }
 
     pub fn silent_nodes(&self, silence: Silence) -> impl Iterator<Item = &SilentNode> {

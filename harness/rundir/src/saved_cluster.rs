@@ -50,7 +50,7 @@ struct Entry {
 
 /// Adds the list of contents to a folder with the files of a cluster.
 pub fn list_contents(folder: &Path) -> io::Result<()> {
-    files::replace(&folder.join(CONTENTS), &serde_json::to_vec(&Contents::of(folder)?)?)
+    files::replace(&folder.join(CONTENTS), &serde_json::to_vec(&Contents::new(folder)?)?)
 }
 
 /// Writes a saved cluster, which is a folder or an archive, as the archive `to`.
@@ -61,7 +61,7 @@ pub fn pack(from: &Path, to: &Path) -> io::Result<()> {
     }
     let mut archive = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
     archive.follow_symlinks(false);
-    let contents = serde_json::to_vec(&Contents::of(from)?)?;
+    let contents = serde_json::to_vec(&Contents::new(from)?)?;
     let mut header = tar::Header::new_gnu();
     header.set_size(contents.len() as u64);
     header.set_mode(0o644);
@@ -155,7 +155,7 @@ fn refuse_too_few_bytes(record: &AuditRecord, present: &[(PathBuf, fs::Metadata)
 }
 
 impl Contents {
-    fn of(folder: &Path) -> io::Result<Self> {
+    fn new(folder: &Path) -> io::Result<Self> {
         let mut entries = BTreeMap::new();
         // The other files on top are the records, which may be written again.
         for (name, found) in below(folder)? {

@@ -23,7 +23,7 @@ pub fn ledger(judged: &Judged) -> Vec<LedgerEntry> {
 
 /// When a phase began, in nanoseconds since the start of the run.
 pub fn start_of(phase: Phase, record: &RunRecord) -> Option<u64> {
-    Some(record.phases.iter().find(|one| one.phase == phase)?.at)
+    Some(record.phases.iter().find(|begun| begun.phase == phase)?.at)
 }
 
 /// Removes the directory of a run that nobody needs. A directory that stays does no harm.

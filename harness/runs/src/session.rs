@@ -232,8 +232,9 @@ impl Session<'_> {
                     }
                 }
                 RunEvent::Progress { at, .. } => {
-                    if let Some(signal) =
-                        supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))
+                    if let Some(signal) = supervisor
+                        .as_mut()
+                        .and_then(|supervisor| supervisor.signal(&self.plan.suite, dir, *at))
                     {
                         // It may have exited just now.
                         let _ = nix::sys::signal::kill(recorder, signal);
@@ -327,6 +328,6 @@ fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
         "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),
         "cpus": std::thread::available_parallelism().map(std::num::NonZero::get).ok(),
         "uid": nix::unistd::getuid().as_raw(),
-        "arguments": std::env::args_os().map(|one| one.to_string_lossy().into_owned()).collect::<Vec<_>>(),
+        "arguments": std::env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect::<Vec<_>>(),
     })
 }

@@ -516,18 +516,19 @@ impl Script {
 
     /// Whether any step puts a value that expires.
     pub fn expires(&self) -> bool {
-        self.calls(|one| {
-            one.call.function == OpFunction::Put && matches!(one.write_mode, WriteUse::Expiring(_))
+        self.calls(|operation| {
+            operation.call.function == OpFunction::Put
+                && matches!(operation.write_mode, WriteUse::Expiring(_))
         })
     }
 
     /// Whether an operation is one of a lock.
     pub fn locks(&self) -> bool {
-        self.calls(|one| matches!(one.call.function, OpFunction::Lock | OpFunction::Unlock))
+        self.calls(|operation| matches!(operation.call.function, OpFunction::Lock | OpFunction::Unlock))
     }
 
     pub fn grants_leases(&self) -> bool {
-        self.calls(|one| one.call.function == OpFunction::GrantLease)
+        self.calls(|operation| operation.call.function == OpFunction::GrantLease)
     }
 
     /// Whether there is such an operation.

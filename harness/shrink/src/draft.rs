@@ -26,7 +26,7 @@ impl From<Suite> for Draft {
 
 impl Draft {
     /// `text` is the file that the suite was read from.
-    pub(crate) fn of(suite: Suite, text: &str) -> Result<Self, Failure> {
+    pub(crate) fn new(suite: Suite, text: &str) -> Result<Self, Failure> {
         let unreadable = || Failure::usage("suite.yaml does not have the steps that this run has taken");
         let scenario = suite.script.as_ref().map(|_| Scenario::read(&suite, text).ok_or_else(unreadable));
         Ok(Self { scenario: scenario.transpose()?, suite: Suite { script: None, ..suite } })

@@ -80,14 +80,16 @@ pub(super) fn parts(suite: &Suite) -> Vec<Part> {
     let part =
         |used: &FaultUse, is_point| Part { words: write::fault(used), class: Some(class_of(used)), is_point };
     let of_use = |used| match points(used) {
-        Some(points) => {
-            points.iter().filter_map(|one| at_points(used, &[one])).map(|one| part(&one, true)).collect()
-        }
+        Some(points) => points
+            .iter()
+            .filter_map(|point| at_points(used, &[point]))
+            .map(|narrowed| part(&narrowed, true))
+            .collect(),
         None => match stalls::named_places(used) {
             Some(places) => places
                 .iter()
-                .filter_map(|one| stalls::at_places(used, &[one]))
-                .map(|one| part(&one, false))
+                .filter_map(|place| stalls::at_places(used, &[place]))
+                .map(|narrowed| part(&narrowed, false))
                 .collect(),
             None => vec![part(used, false)],
         },

@@ -31,9 +31,9 @@ impl Recorded {
         };
         notes.extend(forget_missing_paths(system, sets));
         if given.is_some() || !sets.is_empty() {
-            let store = given.unwrap_or_else(|| Store::of(system));
+            let store = given.unwrap_or_else(|| Store::new(system));
             let suite = Suite { faults: None, ..self.plan.suite.clone() };
-            let text = Draft::of(suite, &self.text)?.text(&store.word);
+            let text = Draft::new(suite, &self.text)?.text(&store.word);
             let read = suite::read("the suite of the run", text.as_bytes(), sets, &store.vocabulary);
             let read = read.map_err(|why| Failure::usage(why.message()))?;
             self.plan.suite.system = read.system;
@@ -52,10 +52,15 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
     let Some(store) = system.described.as_deref_mut() else { return Ok(None) };
     let name = store.name.clone();
     let recorded = store.folder.clone();
-    let shipped =
-        if is_in_a_cache(store) { suite::shipped::descriptions().find(|one| one.name == name) } else { None };
+    let shipped = if is_in_a_cache(store) {
+        suite::shipped::descriptions().find(|description| description.name == name)
+    } else {
+        None
+    };
     // The name of such a folder is a hash of its files.
-    if let Some(same) = shipped.as_ref().filter(|one| one.folder.file_name() == recorded.file_name()) {
+    if let Some(same) =
+        shipped.as_ref().filter(|description| description.folder.file_name() == recorded.file_name())
+    {
         move_to(store, &same.folder);
         return Ok(None);
     }
@@ -93,7 +98,7 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
 
 /// The plan has the store file as it was read, so a fix in that file would go untested without this note.
 fn edited_file(system: &SystemUse, bundled: &Path) -> Option<String> {
-    let file = Some(PathBuf::from(Store::of(system).word)).filter(|file| file.is_absolute())?;
+    let file = Some(PathBuf::from(Store::new(system).word)).filter(|file| file.is_absolute())?;
     (fs::read(&file).ok()? != fs::read(bundled.join(file.file_name()?)).ok()?).then(|| {
         format!("the store file has changed, and this uses it as it was recorded. To use the new one, add --store {}", shell::near(&file))
     })

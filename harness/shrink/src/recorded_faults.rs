@@ -47,7 +47,7 @@ struct Begun {
 
 impl RecordedFaults {
     /// The faults of a suite, if nothing is known about which of them took effect.
-    pub fn of_suite(suite: Suite) -> Self {
+    pub fn from_suite(suite: Suite) -> Self {
         let took = suite.duration() / suite.system.speed;
         let whole = Draft::from(suite);
         let (turns_max, played_max) = (whole.turns(), whole.faults() * whole.turns() as usize);
@@ -70,7 +70,7 @@ impl RecordedFaults {
             || ![&self.whole, &self.start].contains(&result)
     }
 
-    pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {
+    pub fn new(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {
         let plan = &recorded.plan;
         let name = check.name.as_str();
         if ![RECOVERS, NODES_STAY_UP, AUDIT].contains(&name)
@@ -89,7 +89,7 @@ impl RecordedFaults {
         }
         let stalled = recorded.record.iter().flat_map(|record| record.stalled_places.keys().cloned());
         let suite = super::stalls::only_at(&suite, &Vec::from_iter(stalled)).unwrap_or(suite);
-        let whole = Draft::of(suite, &recorded.text)?;
+        let whole = Draft::new(suite, &recorded.text)?;
         let (start, last) = match (&whole.scenario, &plan.suite.script) {
             (Some(steps), Some(script)) => {
                 let until = if recorded.is_before_healing(until) { until } else { u64::MAX };
@@ -186,7 +186,7 @@ fn begun(plan: &FaultPlan, recorded: &Recorded, until: u64) -> BTreeMap<usize, B
     let mut turn = 0;
     let mut before = None;
     for step in plan.all_steps() {
-        let index = plan.steps.iter().position(|one| std::ptr::eq(one, step));
+        let index = plan.steps.iter().position(|planned| std::ptr::eq(planned, step));
         if index <= before {
             turn += 1;
         }

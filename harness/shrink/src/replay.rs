@@ -132,7 +132,7 @@ impl Recorded {
     /// What a run must test to show that this violation is gone.
     pub fn required(&self, check: &Check) -> Required {
         let until = self.last_violation().and_then(|check| self.time_of(check)).unwrap_or(u64::MAX);
-        Required::of_violations(&[check], &self.judged, &self.dir.fault_spans(), until)
+        Required::from_violations(&[check], &self.judged, &self.dir.fault_spans(), until)
             .fitted_to(&self.plan.suite)
     }
 

@@ -39,14 +39,16 @@ pub struct SameViolation<'a> {
 impl<'a> SameViolation<'a> {
     pub fn new(store: &'a Store, recorded: &Recorded, check: &str) -> Self {
         let has_exit =
-            recorded.judged.checks.iter().any(|one| one.name == NODES_STAY_UP && one.is_violated());
+            recorded.judged.checks.iter().any(|check| check.name == NODES_STAY_UP && check.is_violated());
         let messages = crash_messages(&recorded.judged, recorded.record.as_ref());
-        let violation = recorded.judged.checks.iter().find(|one| one.name == check);
+        let violation = recorded.judged.checks.iter().find(|judged| judged.name == check);
         Self {
             store,
             check: check.to_owned(),
-            required: violation
-                .map_or_else(|| Required::check(check), |one| recorded.required(one).of_checks_alone()),
+            required: violation.map_or_else(
+                || Required::check(check),
+                |violation| recorded.required(violation).of_checks_alone(),
+            ),
             message: if check == NODES_STAY_UP { messages.into_iter().next() } else { None },
             ends_at_exit: !has_exit && check != RECOVERS,
             examples: RefCell::default(),
@@ -110,5 +112,5 @@ impl Sought for SameViolation<'_> {
 
 fn crash_messages(judged: &Judged, record: Option<&RunRecord>) -> Vec<String> {
     let exits = record.iter().flat_map(|record| &record.unexpected_exits).filter(|exit| exit.words.is_some());
-    exits.map(|exit| StoreMessage::of_exit(&judged.directory, exit).message).collect()
+    exits.map(|exit| StoreMessage::from_exit(&judged.directory, exit).message).collect()
 }

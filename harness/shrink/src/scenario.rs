@@ -96,7 +96,7 @@ impl Scenario {
         let mut missing = Vec::<String>::new();
         for (at, step) in self.steps.iter().enumerate() {
             let ending = step.keys.iter().find(|entry| ENDINGS.contains(&entry.key.as_str()));
-            let ended = ending.and_then(|entry| missing.iter().position(|one| *one == flow(&entry.value)));
+            let ended = ending.and_then(|entry| missing.iter().position(|step| *step == flow(&entry.value)));
             match ended {
                 Some(ended) => drop(missing.remove(ended)),
                 None if !is_gone(at) => steps.push(step.clone()),
@@ -120,7 +120,8 @@ impl Scenario {
     fn text(&self) -> String {
         let mut text: String = self.settings.iter().map(|entry| block(entry) + "\n").collect();
         let called = self.called();
-        for (number, procedure) in self.procedures.iter().filter(|one| called.contains(&one.key)).enumerate()
+        for (number, procedure) in
+            self.procedures.iter().filter(|procedure| called.contains(&procedure.key)).enumerate()
         {
             text += &format!("{}  {}\n", if number == 0 { "procedures:\n" } else { "" }, block(procedure));
         }
@@ -244,7 +245,7 @@ fn word(text: &str, style: Quoting, special: &str) -> String {
         && text
             .trim_start_matches('-')
             .starts_with(|first: char| first.is_alphanumeric() || "(./_".contains(first))
-        && !text.contains(|one: char| one.is_control() || special.contains(one))
+        && !text.contains(|character: char| character.is_control() || special.contains(character))
         && !text.ends_with([':', ' '])
         && !text.contains(": ")
         && !text.contains(" #");

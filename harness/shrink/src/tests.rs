@@ -93,7 +93,7 @@ fn steps_of(suite: &Suite) -> String {
 }
 
 fn recorded_faults(steps: &str) -> RecordedFaults {
-    RecordedFaults { took: SECOND, ..RecordedFaults::of_suite(with_steps(steps)) }
+    RecordedFaults { took: SECOND, ..RecordedFaults::from_suite(with_steps(steps)) }
 }
 
 /// The result after `limit` seconds at most, with the trials as they have ended.
@@ -251,7 +251,7 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
         let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;
         for mut cell in cells.into_iter().filter(|cell| cell.script.is_some()) {
             cell.expect = suite::Expect::Safe;
-            let written = Draft::of(cell.clone(), &text).unwrap().text(&cell.system.system);
+            let written = Draft::new(cell.clone(), &text).unwrap().text(&cell.system.system);
             let again = suite::read("", written.as_bytes(), &[], &vocabulary);
             let mut again = again.unwrap_or_else(|why| panic!("{}: {why}", file.display()));
             for script in [&mut cell, &mut again].into_iter().filter_map(|suite| suite.script.as_mut()) {

@@ -55,7 +55,7 @@ pub(crate) fn read(
 ) -> (Option<ClientDescription>, Shared) {
     let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
     let Some(entry) = store.require("client", example, out) else { return Default::default() };
-    let Some(fields) = Fields::of(&entry.value, "`client`", out) else { return Default::default() };
+    let Some(fields) = Fields::new(&entry.value, "`client`", out) else { return Default::default() };
     let mut fields = fields.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
     let of_programs = known.and(["folder", "shared"]).and(TLS_FILES.map(|(name, _)| name));
@@ -145,7 +145,7 @@ fn resolution_of_requests(client: &Fields<'_>) -> Option<u64> {
 /// `limits: { op-timeout: 5s, rate: 20/s, clients: 4, start: 30s }`.
 fn limits(client: &mut Fields<'_>, out: &mut Diagnostics) -> CallLimits {
     let mut limits = CallLimits::default();
-    let Some(mut fields) = client.take("limits").and_then(|entry| Fields::of(&entry.value, "`limits`", out))
+    let Some(mut fields) = client.take("limits").and_then(|entry| Fields::new(&entry.value, "`limits`", out))
     else {
         return limits;
     };
@@ -239,7 +239,7 @@ pub(crate) fn step(
         return Some(CallStep { request, meanings: rows::meanings(shared), ..CallStep::default() });
     }
     let (Purpose::Call(name) | Purpose::Action(name)) = purpose;
-    let mut fields = Fields::of(node, format!("`{name}`"), out)?;
+    let mut fields = Fields::new(node, format!("`{name}`"), out)?;
     let step = step_in(&mut fields, purpose, known, shared, out);
     fields.finish(out);
     step
@@ -325,7 +325,7 @@ pub(crate) fn step_in(
 
 /// `page: { first: 0, next: /cursor, more: /has_more }`.
 fn paging(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<Paging> {
-    let mut fields = Fields::of(node, "`page`", out)?;
+    let mut fields = Fields::new(node, "`page`", out)?;
     let first = text(&mut fields, "first", known, out).unwrap_or_default();
     let pointers = [fields.require("next", "next: /next", out), fields.take("more")];
     let [next, more] = pointers

@@ -85,7 +85,7 @@ pub fn read_store_file(file: &str, bytes: &[u8], folder: &Path) -> Result<StoreF
 }
 
 fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnostics) -> Option<Description> {
-    let mut fields = Fields::of(root, "the store file", out)?;
+    let mut fields = Fields::new(root, "the store file", out)?;
     let name = fields.require("name", "name: my-kv", out).and_then(|entry| {
         let text = &scalar(&entry.value, "a name", out)?.text;
         if names_a_directory(text) {
@@ -122,7 +122,7 @@ fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnos
         let mut part = store.clone();
         part.client.calls.clear();
         part.client.port = role.port.unwrap_or(if role.is_backstage { 0 } else { store.client.port });
-        let mut fields = Fields::of(&role.keys, format!("the role `{}`", role.name), out)?;
+        let mut fields = Fields::new(&role.keys, format!("the role `{}`", role.name), out)?;
         let _ = (fields.take("nodes"), fields.take("port"));
         node::read(&mut fields, &mut part, &roles, &shared, &chosen, out);
         fields.finish(out);

@@ -19,7 +19,7 @@ pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> LogRules {
         rules.sets = like(node, out);
         return rules;
     }
-    let Some(mut fields) = Fields::of(node, "`logs`", out) else { return rules };
+    let Some(mut fields) = Fields::new(node, "`logs`", out) else { return rules };
     rules.sets = fields.take("like").map(|entry| like(&entry.value, out)).unwrap_or_default();
     for entry in entries(&mut fields, "events", r"events: { leader: 'leads term (?<term>\d+)' }", out) {
         let names: Vec<&str> = LogEvent::ALL.iter().map(|event| event.name()).collect();

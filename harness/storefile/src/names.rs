@@ -110,7 +110,7 @@ pub(crate) fn lists(
     let mut lists: Vec<MemberList> =
         scopes.iter().map(|(name, of)| list(name, (*of, ""), &each, ",")).collect();
     for role in roles {
-        let Some(mut fields) = Fields::of(&role.keys, "a role", out) else { continue };
+        let Some(mut fields) = Fields::new(&role.keys, "a role", out) else { continue };
         let each = each_member(&mut fields, &known, out);
         lists.extend(
             [scopes[0], scopes[2]]
@@ -131,7 +131,7 @@ pub(crate) fn lists(
         return lists;
     };
     for entry in entries {
-        let Some(mut fields) = Fields::of(&entry.value, format!("`{}`", entry.key), out) else { continue };
+        let Some(mut fields) = Fields::new(&entry.value, format!("`{}`", entry.key), out) else { continue };
         let of = fields.take("of").and_then(|entry| {
             let text = &scalar(&entry.value, "`members`, `others` or `first`", out)?.text;
             word(&entry.value, text, &words, "of", out)

@@ -89,7 +89,7 @@ pub(crate) fn requests_of(part: &mut Description) -> impl Iterator<Item = &mut R
 /// `./kv ...`, or `{ first: ..., again: ..., join: ... }`. Returns these three.
 fn starts(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> [Vec<String>; 3] {
     let is_map = matches!(node.value, YamlValue::Map(_));
-    let Some(mut fields) = is_map.then(|| Fields::of(node, "`start`", out)).flatten() else {
+    let Some(mut fields) = is_map.then(|| Fields::new(node, "`start`", out)).flatten() else {
         return [Vec::new(), words(node, known, out), Vec::new()];
     };
     let first = if fields.has("join") {
@@ -116,7 +116,7 @@ fn service(entry: &MapEntry, known: &KnownNames, out: &mut Diagnostics) -> Optio
         return Some(Service { start: words(&entry.value, known, out), ..service });
     }
     let mut fields =
-        Fields::of(&entry.value, format!("the service `{}`", entry.key), out)?.at(entry.key_place.clone());
+        Fields::new(&entry.value, format!("the service `{}`", entry.key), out)?.at(entry.key_place.clone());
     let start = fields.require("start", "start: ./agent", out);
     [service.first_start, service.start, service.join_start] =
         start.map(|entry| starts(&entry.value, known, out)).unwrap_or_default();
@@ -132,7 +132,7 @@ fn image(node: &YamlNode, chosen: &KnownNames, out: &mut Diagnostics) -> Option<
     let mut file = node;
     let mut user = None;
     if let YamlValue::Map(_) = node.value {
-        let mut fields = Fields::of(node, "`image`", out)?;
+        let mut fields = Fields::new(node, "`image`", out)?;
         let entry = fields.require("file", "file: ./db.tar", out);
         user = text(&mut fields, "user", &chosen.none(), out);
         fields.finish(out);

@@ -25,7 +25,7 @@ pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics)
     let mut known = known.clone();
     let mut questions = Vec::<StatusQuestion>::new();
     for item in items(node) {
-        let Some(mut fields) = Fields::of(item, "`status`", out) else { continue };
+        let Some(mut fields) = Fields::new(item, "`status`", out) else { continue };
         let request = request(&mut fields, &known, out);
         let mut found = Vec::new();
         for (field, key, _) in StatusField::ALL {
@@ -57,7 +57,7 @@ pub(crate) fn membership(
     known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Option<MembershipQuestion> {
-    let mut fields = Fields::of(node, "`membership`", out)?;
+    let mut fields = Fields::new(node, "`membership`", out)?;
     let request = request(&mut fields, known, out);
     let [value, id] = ["value", "id"]
         .map(|key| fields.take(key).and_then(|entry| pointer(&entry.value, known, out)).unwrap_or_default());
@@ -261,7 +261,7 @@ fn action(entry: &MapEntry, known: &KnownNames, refusals: &[Row], out: &mut Diag
     };
     let (mut fields, steps) = match &entry.value.value {
         YamlValue::Map(_) => {
-            let mut fields = Fields::of(&entry.value, owner.clone(), out)?;
+            let mut fields = Fields::new(&entry.value, owner.clone(), out)?;
             let steps = match fields.take("do") {
                 Some(steps) => list(&steps.value, known, out),
                 None => {

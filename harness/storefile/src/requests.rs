@@ -207,7 +207,7 @@ pub(crate) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
 
 /// `ready: { get: /health }`, `leader: { get: /status, has: '"leader"', term: /term }`.
 pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
-    let mut fields = Fields::of(node, format!("`{name}`"), out)?;
+    let mut fields = Fields::new(node, format!("`{name}`"), out)?;
     let request = request(&mut fields, known, out);
     // An empty pointer is the whole answer.
     let is_empty = |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(text) if text.text.is_empty());

@@ -58,7 +58,7 @@ pub(crate) fn read(
             );
         }
         let mut fields =
-            Fields::of(&role.value, format!("the role `{}`", role.key), out)?.at(role.key_place.clone());
+            Fields::new(&role.value, format!("the role `{}`", role.key), out)?.at(role.key_place.clone());
         let nodes = if at + 1 == given.len() {
             fields.take("nodes")
         } else {
@@ -108,7 +108,7 @@ fn merged<'n>(role: &YamlNode, inherited: impl Iterator<Item = &'n MapEntry>) ->
             (None, _) => all.push(entry.clone()),
             (Some(YamlValue::Map(own)), YamlValue::Map(more)) if MERGED.contains(&entry.key.as_str()) => {
                 let new: Vec<MapEntry> =
-                    more.iter().filter(|one| own.iter().all(|own| own.key != one.key)).cloned().collect();
+                    more.iter().filter(|entry| own.iter().all(|own| own.key != entry.key)).cloned().collect();
                 own.extend(new);
             }
             _ => {}

@@ -191,7 +191,7 @@ fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern>
 
 /// `{ status: 200, has: Err }`.
 fn by_parts(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
-    let mut fields = Fields::of(node, format!("`{row}`"), out)?;
+    let mut fields = Fields::new(node, format!("`{row}`"), out)?;
     let mut text = |name: &'static str, out: &mut Diagnostics| {
         let entry = fields.take(name)?;
         scalar(&entry.value, "a text", out).map(|scalar| scalar.text.clone())

@@ -11,7 +11,7 @@ use super::values::below_data;
 
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> Storage {
     let mut storage = Storage::default();
-    let Some(mut fields) = Fields::of(node, "`storage`", out) else { return storage };
+    let Some(mut fields) = Fields::new(node, "`storage`", out) else { return storage };
     for kind in FileKind::ALL {
         let Some(entry) = fields.take(kind.name()) else { continue };
         if matches!(entry.value.value, YamlValue::Map(_)) {
@@ -33,7 +33,7 @@ pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> Storage {
 
 /// `{ none: the vote is a record of the log }`.
 fn reason(node: &YamlNode, kind: FileKind, out: &mut Diagnostics) -> Option<String> {
-    let mut fields = Fields::of(node, format!("`{}`", kind.key()), out)?;
+    let mut fields = Fields::new(node, format!("`{}`", kind.key()), out)?;
     let entry = fields.require("none", "none: the vote is a record of the log", out);
     fields.finish(out);
     Some(scalar(&entry?.value, "the reason why the store has no such file", out)?.text.clone())

@@ -216,7 +216,7 @@ fn of_node<'n>(entry: &dyn Fn(&str) -> Option<&'n MapEntry>, part: &Description,
             let keys = ["ready", "leader", "prepare", "status", "membership"].into_iter().filter_map(entry);
             let actions = entry("actions").map_or(&[][..], |actions| actions.value.entries());
             for request in
-                keys.chain(actions).filter(|one| items(&one.value).iter().any(goes_to_the_client_port))
+                keys.chain(actions).filter(|entry| items(&entry.value).iter().any(goes_to_the_client_port))
             {
                 let help = "give it the `port` of a server that your program opens itself, or use `run`";
                 warn(

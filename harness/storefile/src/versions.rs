@@ -11,7 +11,7 @@ use yaml::tree::YamlNode;
 
 /// The default of such a setting. If no path matches, it is the pattern itself, which the error of a missing store then shows.
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
-    let mut fields = Fields::of(node, "the setting", out)?;
+    let mut fields = Fields::new(node, "the setting", out)?;
     let pattern = fields.take("newest");
     let has = fields.take("has").and_then(|entry| scalar(&entry.value, "the name of a file", out));
     fields.finish(out);

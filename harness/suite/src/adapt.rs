@@ -138,7 +138,7 @@ fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<St
         let dashed = rule_text.text.replace('_', "-");
         let spellings =
             [rule_text.text.clone(), dashed.replace("=off", "=false").replace("=on", "=true"), dashed];
-        spellings.into_iter().find(|one| store.cannot_restart_with(one).is_none())
+        spellings.into_iter().find(|spelling| store.cannot_restart_with(spelling).is_none())
     };
     let kept: Vec<String> = rules.iter().filter_map(translated).collect();
     if !kept.is_empty()

@@ -67,7 +67,7 @@ pub struct AuditUse {
 
 impl AuditUse {
     /// `None` unless these are values of all [`SETTINGS`].
-    pub(crate) fn of(params: &Params) -> Option<Self> {
+    pub(crate) fn new(params: &Params) -> Option<Self> {
         let number = |name: &str| match params.0.get(name)? {
             Param::Count(number) | Param::Duration(number) => Some(*number),
             _ => None,

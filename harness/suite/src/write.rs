@@ -90,7 +90,7 @@ fn faults(plan: &FaultPlan) -> String {
         return String::new();
     }
     let mut lines = vec!["faults:".to_owned(), "steps:".to_owned()];
-    lines.extend(plan.steps.iter().map(|one| format!("  - {}", step(one))));
+    lines.extend(plan.steps.iter().map(|planned| format!("  - {}", step(planned))));
     lines.extend((plan.repeat > 1).then(|| format!("repeat: {}", plan.repeat)));
     lines.extend(plan.within_ns.map(|ns| format!("within: {}", duration_text(ns))));
     lines.extend(plan.ends_early.then(|| "end: after-failover".to_owned()));

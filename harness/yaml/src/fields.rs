@@ -20,7 +20,7 @@ pub struct Fields<'n> {
 
 impl<'n> Fields<'n> {
     /// The map at a node; another kind of node is reported and read as an empty map by the caller's choice.
-    pub fn of(node: &'n YamlNode, owner: impl Into<String>, out: &mut Diagnostics) -> Option<Self> {
+    pub fn new(node: &'n YamlNode, owner: impl Into<String>, out: &mut Diagnostics) -> Option<Self> {
         let owner = owner.into();
         match &node.value {
             YamlValue::Map(entries) => {

@@ -88,7 +88,8 @@ impl Fault for Upgrade {
             let program = Some(Replaced { by, before, stays: self.stays });
             Target::Reconfigured(Reconfigured { nodes, rules: Vec::new(), before: Vec::new(), program })
         });
-        let is_done = |node: &NodeId| snapshot.nodes.iter().any(|one| one.id == *node && one.program == OWN);
+        let is_done =
+            |node: &NodeId| snapshot.nodes.iter().any(|member| member.id == *node && member.program == OWN);
         match &choice {
             TargetChoice::Target(target) if self.stays && target.processes().iter().all(is_done) => {
                 TargetChoice::Skipped("its nodes are upgraded already".to_owned())

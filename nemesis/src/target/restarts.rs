@@ -133,7 +133,7 @@ pub struct Replaced {
 impl Reconfigured {
     /// The rules of its own that this node had before.
     fn own(&self, node: NodeId) -> Vec<(String, String)> {
-        let before = self.before.iter().find(|(one, _)| *one == node);
+        let before = self.before.iter().find(|(id, _)| *id == node);
         before.map(|(_, rules)| rules.clone()).unwrap_or_default()
     }
 
@@ -152,7 +152,7 @@ impl Reconfigured {
     fn restart(&self, node: NodeId) -> StartAs {
         let rules = (!self.rules.is_empty()).then(|| self.own(node));
         let mut before = self.program.iter().flat_map(|program| &program.before);
-        let program = before.find(|(one, _)| *one == node).map(|(_, program)| program.clone());
+        let program = before.find(|(id, _)| *id == node).map(|(_, program)| program.clone());
         StartAs { rules, program, ..StartAs::default() }
     }
 }

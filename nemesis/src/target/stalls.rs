@@ -48,7 +48,7 @@ impl Family for Stall {
         if stalled.is_empty() {
             return Effect::None("no thread came to one of the places".to_owned());
         }
-        let unreached = self.places.iter().filter(|place| stalled.iter().all(|one| one.place != **place));
+        let unreached = self.places.iter().filter(|place| stalled.iter().all(|stall| stall.place != **place));
         let unreached = unreached.map(|place| format!("none in `{}`", place.escape_debug()));
         Effect::Seen(format!(
             "stalls: {}",

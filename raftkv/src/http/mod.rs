@@ -110,7 +110,7 @@ pub(crate) fn spawn(config: HttpConfig, listener: TcpListener, inbox: Inbox) -> 
 /// is carried out.
 #[cfg(feature = "simulation")]
 pub(crate) fn understands(head: &hyper::http::request::Parts, body: &[u8]) -> bool {
-    let fields = request::Head::of(head);
+    let fields = request::Head::new(head);
     match request::route(&head.method, head.uri.path()) {
         Ok(request::HttpRoute::Control(order)) => control::read(&head.method, &order, body).is_ok(),
         Ok(request::HttpRoute::Write(key, verb)) => request::write(key, verb, &fields, body).is_ok(),

@@ -31,7 +31,7 @@ pub(super) struct Head<'a> {
 }
 
 impl<'a> Head<'a> {
-    pub(super) fn of(parts: &'a Parts) -> Self {
+    pub(super) fn new(parts: &'a Parts) -> Self {
         let [session, sequence, seen] =
             [SESSION, SEQUENCE, SESSION_INDEX].map(|name| parts.headers.get(name).map(HeaderValue::as_bytes));
         Self { query: parts.uri.query(), session, sequence, seen }
@@ -411,7 +411,7 @@ mod tests {
             let request = pairs
                 .iter()
                 .fold(hyper::Request::builder(), |request, &(name, value)| request.header(name, value));
-            session(&Head::of(&request.body(()).unwrap().into_parts().0))
+            session(&Head::new(&request.body(()).unwrap().into_parts().0))
         };
         let both = [(SESSION, "18446744073709551615"), (SEQUENCE, "3")];
         assert_eq!(session(&both), Ok(Some(SessionCall { client: u64::MAX, sequence: 3 })));
@@ -439,7 +439,7 @@ mod tests {
     fn a_client_sends_what_it_has_seen() {
         let read = |seen: &str| {
             let request = hyper::Request::builder().header(SESSION_INDEX, seen).body(()).unwrap();
-            read("k".into(), &Head::of(&request.into_parts().0), "local")
+            read("k".into(), &Head::new(&request.into_parts().0), "local")
         };
         assert_eq!(read("7"), Ok(ClientRequest::Read("k".into(), ReadAsk { mode: None, seen: 7 })));
         assert!(read("-1").is_err() && read("").is_err() && read("18446744073709551616").is_err());

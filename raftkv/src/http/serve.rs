@@ -191,7 +191,7 @@ impl Server {
             HttpRoute::Control(path) => self.control(&path, request).await,
             HttpRoute::Get(key, shape) => {
                 let (head, _body) = request.into_parts();
-                let ask = request::read(key, &Head::of(&head), &self.config.read_mode)?;
+                let ask = request::read(key, &Head::new(&head), &self.config.read_mode)?;
                 Ok(self.ask(ask, shape).await)
             }
             HttpRoute::Write(key, verb) => {
@@ -200,7 +200,7 @@ impl Server {
                 }
                 let (head, body) = request.into_parts();
                 let body = self.body(body).await?;
-                let ask = request::write(key, verb, &Head::of(&head), &body)?;
+                let ask = request::write(key, verb, &Head::new(&head), &body)?;
                 match self.answer(ask).await {
                     Some(RequestResult::Refused(Refusal::NotLeader { leader }))
                         if forward::is_forwarded(&self.config, &head) =>

@@ -114,7 +114,7 @@ pub(super) struct ClusterArgs {
 }
 
 impl ClusterArgs {
-    pub(super) fn of(args: &Args) -> Result<Self, NodeError> {
+    pub(super) fn new(args: &Args) -> Result<Self, NodeError> {
         let mut members = BTreeMap::new();
         for member in &args.members {
             let address = SocketAddr::new(member.address, args.client_port);
@@ -201,7 +201,7 @@ mod tests {
     fn arguments_are_read() {
         let line = "--id n2 --members n1=10.0.0.1,n2=10.0.0.2 --data-dir d --rule read_mode=local --rule pre_vote=off";
         let args = parse(line).unwrap();
-        let cluster = ClusterArgs::of(&args).unwrap();
+        let cluster = ClusterArgs::new(&args).unwrap();
         assert_eq!(cluster.own, "10.0.0.2:7001".parse().unwrap());
         assert_eq!(
             peer_addresses(&args.members, args.id, args.peer_port),
@@ -221,7 +221,7 @@ mod tests {
             ("--id n3 --members n1=10.0.0.1 --data-dir d", "does not name it"),
             ("--id n1 --members n1=10.0.0.1,n1=10.0.0.2 --data-dir d", "names n1 twice"),
         ] {
-            let Err(error) = ClusterArgs::of(&parse(line).unwrap()) else { panic!("{line} is accepted") };
+            let Err(error) = ClusterArgs::new(&parse(line).unwrap()) else { panic!("{line} is accepted") };
             assert!(error.to_string().contains(expected), "{error}");
         }
         for (line, expected) in [

@@ -179,7 +179,7 @@ struct PreparedNode {
 impl PreparedNode {
     fn new(args: Args, runtime: Runtime) -> Result<Self, NodeError> {
         let began = Instant::now();
-        let cluster = ClusterArgs::of(&args)?;
+        let cluster = ClusterArgs::new(&args)?;
         let rules = rules(&args)?;
         arm(&args, PointAction::Crash);
         // Before anything can be refused: an empty trace is that of a node that never took part.

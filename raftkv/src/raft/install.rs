@@ -60,7 +60,7 @@ enum Entries {
 }
 
 impl Sending {
-    fn of(meta: &SnapshotMeta, now: Micros, entries: Entries) -> Self {
+    fn new(meta: &SnapshotMeta, now: Micros, entries: Entries) -> Self {
         Self { id: meta.id, total: meta.size, acknowledged: 0, sent: 0, moved: now, entries }
     }
 
@@ -144,7 +144,7 @@ impl Raft {
         // it is asked again after the next heartbeat.
         progress.mode = ReplicationMode::Probe(ProbeState::Sent);
         progress.inflight = Default::default();
-        progress.sending = latest.map(|meta| Sending::of(meta, now, Entries::Wait));
+        progress.sending = latest.map(|meta| Sending::new(meta, now, Entries::Wait));
     }
 
     /// Starts sending the latest snapshot to the witnesses that keep a log, because they cannot take
@@ -157,7 +157,7 @@ impl Raft {
         let (Some(leading), Some(latest)) = (&mut self.leading, &self.snapshots.latest) else { return };
         for (_, progress) in leading.progress.iter_mut().filter(|(peer, _)| witnesses.contains(peer)) {
             // One that is still on its way is as good until the next is due.
-            progress.sending.get_or_insert_with(|| Sending::of(latest, now, Entries::GoOn));
+            progress.sending.get_or_insert_with(|| Sending::new(latest, now, Entries::GoOn));
         }
     }
 

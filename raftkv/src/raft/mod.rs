@@ -190,7 +190,7 @@ impl Raft {
         if fit == Fit::Voided {
             durability.reset(log.base());
         }
-        let mut election_timeout = ElectionTimeout::of(&config.rules);
+        let mut election_timeout = ElectionTimeout::new(&config.rules);
         let mut random = Random(config.seed);
         let election_due = now.plus_millis(election_timeout.draw(&mut random));
         let mut this = Self {

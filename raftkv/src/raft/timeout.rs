@@ -25,7 +25,7 @@ pub(super) struct ElectionTimeout {
 impl ElectionTimeout {
     /// Timeouts are drawn at random so that split votes are rare and resolve (section 5.2 of the paper), from
     /// a range far above the time of a broadcast (section 5.6).
-    pub(super) fn of(rules: &Rules) -> Self {
+    pub(super) fn new(rules: &Rules) -> Self {
         let range = rules.vote.election_timeout;
         let (range, timer) = match rules.vote.election_timer {
             ElectionTimer::Random => (range, Timer::Armed),

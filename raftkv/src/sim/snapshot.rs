@@ -40,7 +40,7 @@ pub(super) struct Snapshot {
 type Header = (Position, Option<(u64, Configuration)>);
 
 impl Snapshot {
-    fn of(take: &SnapshotRequest, mut state: AppliedState) -> Option<Self> {
+    fn new(take: &SnapshotRequest, mut state: AppliedState) -> Option<Self> {
         state.extend(take.beyond.iter().map(EntryMark::from));
         let header: Header = (take.last, take.configuration.clone());
         let header = postcard::to_stdvec(&header).ok()?;
@@ -127,7 +127,7 @@ impl SimSnapshots {
     ) -> Option<SnapshotId> {
         let due = self.work.back().map_or(at, |(last, _)| at.max(*last));
         let work = match work {
-            SnapshotWork::Take(take) => Work::Write(Snapshot::of(&take, state.clone())),
+            SnapshotWork::Take(take) => Work::Write(Snapshot::new(&take, state.clone())),
             SnapshotWork::Store(chunk) => Work::Store(chunk),
             SnapshotWork::Complete(id, verification) => Work::Complete(id, verification),
             SnapshotWork::Send(chunk) => Work::Send(chunk),

@@ -487,7 +487,7 @@ fn files_that_no_release_names_so_are_refused() {
 fn numbers_at_the_end_of_their_range_are_read_or_refused() {
     let payload = |records: &[WalRecord<'_>]| {
         let mut payload = Vec::new();
-        records.iter().for_each(|one| record::encode(one, &mut payload));
+        records.iter().for_each(|written| record::encode(written, &mut payload));
         payload
     };
     let start = SegmentStart { format: FORMAT, sequence: 1, continues: Continuity::Base };

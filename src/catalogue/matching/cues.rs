@@ -77,7 +77,8 @@ impl Cues {
 
     /// "Not full but slow" denies a fault. Without the contrast, a negation usually belongs to the question: "does it not crash?"
     fn is_denied(&self, mention: &Mention<'_>, text: &[&str]) -> bool {
-        let all = |phrases: &[String]| phrases.iter().flat_map(|one| places(one, text)).collect::<Vec<_>>();
+        let all =
+            |phrases: &[String]| phrases.iter().flat_map(|phrase| places(phrase, text)).collect::<Vec<_>>();
         self.faults.iter().any(|fault| fault == mention.meaning)
             && all(&self.negations).iter().any(|negation| negation.end == mention.place.start)
             && all(&self.contrasts).iter().any(|contrast| contrast.start >= mention.place.end)
@@ -107,21 +108,23 @@ impl Cues {
         role: Option<&str>,
     ) -> Option<NamedFault<'_>> {
         let is_in = |list: &[String], meaning: &str| list.iter().any(|name| name == meaning);
-        let is_property = |one: &Mention<'_>| is_in(&self.properties, one.meaning);
+        let is_property = |mention: &Mention<'_>| is_in(&self.properties, mention.meaning);
         let is_symptom = |place: &Range<usize>| {
-            let mut around = mentions.iter().filter(|one| is_within(place, &one.place));
-            around.any(|one| is_in(&self.symptoms, one.meaning) || is_property(one))
+            let mut around = mentions.iter().filter(|mention| is_within(place, &mention.place));
+            around.any(|mention| is_in(&self.symptoms, mention.meaning) || is_property(mention))
         };
         let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
         let ambiguous = places_of_any(&self.ambiguous, &stems);
-        let others: Vec<&Mention<'_>> = mentions.iter().filter(|one| !is_symptom(&one.place)).collect();
+        let others: Vec<&Mention<'_>> =
+            mentions.iter().filter(|mention| !is_symptom(&mention.place)).collect();
         let has_named_fault = |wanted: &[String]| {
-            let mut faults = others.iter().filter(|one| is_in(&self.faults, one.meaning));
+            let mut faults = others.iter().filter(|mention| is_in(&self.faults, mention.meaning));
             faults.any(|fault| is_in(wanted, fault.meaning) && !ambiguous.contains(&fault.place))
         };
-        let all: Vec<&str> = mentions.iter().map(|one| one.meaning).chain(role).collect();
+        let all: Vec<&str> = mentions.iter().map(|mention| mention.meaning).chain(role).collect();
         // "Can a crash cause stale reads" is about a node, although it mentions none.
-        let rest: Vec<&str> = others.iter().map(|one| one.meaning).chain(role).chain(["node"]).collect();
+        let rest: Vec<&str> =
+            others.iter().map(|mention| mention.meaning).chain(role).chain(["node"]).collect();
         let (_, first) = self.first_cue(|wanted| fits(wanted, &all))?;
         let is_misled = match fits(first, &rest) {
             // The cue is right, but the words of a property would rank its definition above the scenario.
@@ -143,9 +146,9 @@ impl Cues {
         let mentions = self.mentions(&words);
         let meanings: Vec<&str> = mentions.iter().map(|mention| mention.meaning).collect();
         let says_no_more = |wanted: &[String]| {
-            let (own, other): (Vec<&Mention<'_>>, Vec<_>) = mentions
-                .iter()
-                .partition(|one| one.meaning == FILLER || wanted.iter().any(|name| name == one.meaning));
+            let (own, other): (Vec<&Mention<'_>>, Vec<_>) = mentions.iter().partition(|mention| {
+                mention.meaning == FILLER || wanted.iter().any(|name| name == mention.meaning)
+            });
             let is_own = |at: &usize| own.iter().any(|mention| mention.place.contains(at));
             let length = |at: usize| if words[at].is_ascii() { CHARACTERS_PER_WORD } else { 1 };
             let strange: usize = (0..words.len()).filter(|at| !is_own(at)).map(length).sum();

@@ -24,7 +24,7 @@ pub(super) fn terms(text: &str) -> Terms {
     let share = share::take(&mut words);
     let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
     let term = |parts: &[&str], weight| (hash(parts) as u32, weight);
-    let mut weights: Vec<(u32, f32)> = words.iter().map(|one| (word(one), 1.0)).collect();
+    let mut weights: Vec<(u32, f32)> = words.iter().map(|text| (word(text), 1.0)).collect();
     for pair in stems.windows(2) {
         let is_english = pair.iter().all(|word| word.is_ascii());
         weights.push(term(&["pair", pair[0], pair[1]], if is_english { ENGLISH_PAIR } else { 1.0 }));

@@ -42,7 +42,7 @@ fn measure(name: &str, file: &str) -> Figures {
     let mut sum = Figures::default();
     for line in file.lines().filter(|line| !line.starts_with('#') && !line.trim().is_empty()) {
         let (right, query) = line.split_once('\t').unwrap_or_else(|| panic!("no tab in: {line}"));
-        let is_right = |id: &&str| right.split(' ').any(|one| one == *id);
+        let is_right = |id: &&str| right.split(' ').any(|expected| expected == *id);
         let (answered, shown) = (answered(query), shown(query));
         let (is_at_once, is_shown) = (answered.iter().any(is_right), shown.iter().any(is_right));
         let is_wrong = !answered.is_empty() && !is_at_once;

@@ -47,13 +47,14 @@ struct Clauses {
 
 impl<'c> Wording<'c> {
     pub(in crate::catalogue) fn read(text: &str, cues: &'c Cues) -> Self {
-        let clauses = Clauses::of(text);
+        let clauses = Clauses::new(text);
         let mut mentions = cues.mentions(&clauses.words);
         let is_fault = |mention: &&Mention<'_>| cues.faults.iter().any(|fault| fault == mention.meaning);
         let is_asked = |mention: &Mention<'_>| clauses.is_question(mention.place.start);
         if mentions.iter().filter(is_fault).any(|fault| !is_asked(fault)) {
-            mentions
-                .retain(|one| !(is_asked(one) && cues.effects.iter().any(|effect| effect == one.meaning)));
+            mentions.retain(|mention| {
+                !(is_asked(mention) && cues.effects.iter().any(|effect| effect == mention.meaning))
+            });
         }
         let mut meanings: Vec<&str> = mentions.iter().map(|mention| mention.meaning).collect();
         let nouns = nouns(&mentions, &clauses);
@@ -86,7 +87,7 @@ impl<'c> Wording<'c> {
 }
 
 impl Clauses {
-    fn of(text: &str) -> Self {
+    fn new(text: &str) -> Self {
         let (mut all, mut starts) = (Vec::new(), Vec::new());
         for piece in text.split(PUNCTUATION) {
             for (at, word) in words(piece).into_iter().enumerate() {

@@ -70,7 +70,7 @@ impl<'a> CellRunner<'a> {
             if samples.iter().all(no_verdict) {
                 gap.get_or_insert_with(|| format!("no run of {} came to a verdict", suite.title()));
             }
-            let Some(result) = CellResult::of(&cell, &suite.expect.words(), &samples) else { continue };
+            let Some(result) = CellResult::new(&cell, &suite.expect.words(), &samples) else { continue };
             watch(&FinishedCell { result: &result, exit: worst, suite, run: shown.as_ref() });
             results.push(result);
         }
@@ -146,7 +146,7 @@ impl<'a> CellRunner<'a> {
             ..RunRequest::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
         };
         match runner().execute(&run, self.out, &Silent) {
-            Ok(judged) => (Sample::of(&judged, seconds()), Some(judged)),
+            Ok(judged) => (Sample::new(&judged, seconds()), Some(judged)),
             Err(failure) => (Sample::failed(failure.exit, &failure.message, seconds()), None),
         }
     }

@@ -36,7 +36,9 @@ pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Resul
     let query = args.query.join(" ");
     let is_bare = !args.list && !args.dry_run && !args.is_json();
     if args.all {
-        Ok(Chosen::named(Heading::listed().filter(|one| one.group != TEXTS).map(|one| one.id)))
+        Ok(Chosen::named(
+            Heading::listed().filter(|heading| heading.group != TEXTS).map(|heading| heading.id),
+        ))
     } else if let Some(group) = &args.group {
         Ok(Chosen::named(of_group(group)?))
     } else if !query.trim().is_empty() {
@@ -115,7 +117,8 @@ pub(in crate::cli) fn of_group(group: &str) -> Result<Vec<&'static str>, Failure
         let known = letters.map(String::from).join(", ");
         return Err(Failure::usage(format!("there is no group `{group}`; the groups are {known}")));
     };
-    let names: Vec<&str> = Heading::listed().filter(|one| one.group == letter).map(|one| one.id).collect();
+    let names: Vec<&str> =
+        Heading::listed().filter(|heading| heading.group == letter).map(|heading| heading.id).collect();
     if names.is_empty() {
         return Err(Failure::usage(format!("nothing of group {letter} is written yet")));
     }

@@ -19,7 +19,7 @@ pub(in crate::cli) struct Figures {
 }
 
 impl Figures {
-    pub(super) fn of(claims: &[Claim], run: &Judged) -> Self {
+    pub(super) fn new(claims: &[Claim], run: &Judged) -> Self {
         let mut figures = Self::default();
         for claim in claims {
             let check = run.checks.iter().find(|check| check.name == claim.name());

@@ -25,8 +25,7 @@ pub(super) fn contents(catalogue: &Catalogue, language: Language) -> Value {
 
 /// The document of a query that is not clear.
 pub(super) fn unanswered(candidates: &[&Heading], language: Language) -> Value {
-    let candidate =
-        |one: &&Heading| json!({ "id": one.id, "group": one.group, "question": one.question(language) });
+    let candidate = |heading: &&Heading| json!({ "id": heading.id, "group": heading.group, "question": heading.question(language) });
     let candidates: Vec<Value> = candidates.iter().map(candidate).collect();
     let language = language.to_possible_value().map(|value| value.get_name().to_owned());
     json!({ "format": 1, "language": language, "questions": [], "candidates": candidates })

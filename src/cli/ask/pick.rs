@@ -35,8 +35,13 @@ fn numbered(
     language: Language,
 ) -> String {
     let mut text = String::new();
-    for (number, one) in (first..).zip(questions) {
-        let _ = writeln!(text, "{number:3}  {}\n     {}", scope.title(one, language), args.command(one.id));
+    for (number, question) in (first..).zip(questions) {
+        let _ = writeln!(
+            text,
+            "{number:3}  {}\n     {}",
+            scope.title(question, language),
+            args.command(question.id)
+        );
     }
     text
 }

@@ -88,7 +88,7 @@ fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: 
     let checks = cell.run.iter().flat_map(|run| &run.checks);
     let violated: Vec<&str> =
         checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
-    let figures = cell.run.map(|run| Figures::of(cell.suite.expect.claims(), run)).unwrap_or_default();
+    let figures = cell.run.map(|run| Figures::new(cell.suite.expect.claims(), run)).unwrap_or_default();
     let mut lines = vec![outcome(cell.suite, &violated, figures, situation, language)];
     if cell.result.runs > 1 && figures != Figures::default() {
         lines.push(

@@ -206,7 +206,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 
 /// The time of the search of this rank. A search that was left out counts as one without a finding.
 fn seconds_of(searched: &[Searched], rank: u32) -> f64 {
-    searched.get(rank as usize).map_or(f64::INFINITY, |one| one.seconds)
+    searched.get(rank as usize).map_or(f64::INFINITY, |search| search.seconds)
 }
 
 fn cells_of(args: &Args, searched: &[Searched]) -> Vec<String> {
@@ -215,7 +215,7 @@ fn cells_of(args: &Args, searched: &[Searched]) -> Vec<String> {
         _ if args.episodes.is_some() => "not found".to_owned(),
         _ => format!("> {}", args.limit.as_secs_f64()),
     };
-    let proof = searched.first().and_then(|one| one.check.clone()).unwrap_or_default();
+    let proof = searched.first().and_then(|search| search.check.clone()).unwrap_or_default();
     let mut cells = vec![time(args.searches / 2), time(args.searches - 1), proof];
     if args.episodes.is_some() {
         cells.push(searched.iter().map(Searched::episodes_text).collect::<Vec<_>>().join(", "));
@@ -232,10 +232,10 @@ fn subject(value: &str, checks: Checks, folder: &Path, program: &Path) -> Result
         let mut sets = vec![format!("program={}", program.display())];
         sets.extend(rules.zip(1..).map(|(rule, number)| format!("rule-{number}={rule}")));
         let word = file.display().to_string();
-        return Subject::of_store(&word, &sets, &stores::with_file(suite::vocabulary(), &file, &word)?);
+        return Subject::from_store(&word, &sets, &stores::with_file(suite::vocabulary(), &file, &word)?);
     }
     let sets: Vec<String> = rules.map(str::to_owned).collect();
-    let mut subject = Subject::of_store("raftkv", &sets, &suite::vocabulary())?;
+    let mut subject = Subject::from_store("raftkv", &sets, &suite::vocabulary())?;
     if checks == Checks::Clients {
         subject.judge_clients_only();
     }
@@ -248,7 +248,7 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
     let mut searched: Vec<Searched> = Vec::new();
     for number in 0..args.searches {
         // If half of the searches have failed, the median and the worst time are known.
-        let failed = searched.iter().filter(|one| one.check.is_none()).count();
+        let failed = searched.iter().filter(|search| search.check.is_none()).count();
         if failed >= args.searches.div_ceil(2) as usize {
             break;
         }
@@ -276,7 +276,7 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             keep_in: None,
             keep_going: None,
             coverage: Default::default(),
-            capacity: Capacity::of_host(pool.jobs, args.jobs.is_some()),
+            capacity: Capacity::from_host(pool.jobs, args.jobs.is_some()),
             reduces_findings: false,
             covers_functions: false,
             language: suite::Language::En,

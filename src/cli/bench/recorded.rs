@@ -108,13 +108,13 @@ fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
 /// The row of totals. It has a time for the textbook search only if that search has judged every file.
 fn sum(all: &[Measured]) -> Measured {
     let total = |figure: fn(&Measured) -> f64| all.iter().map(figure).sum();
-    let textbook: Vec<f64> = all.iter().filter_map(|one| one.greedy_ms).collect();
+    let textbook: Vec<f64> = all.iter().filter_map(|measured| measured.greedy_ms).collect();
     Measured {
         file: format!("all {}", all.len()),
-        operations: all.iter().map(|one| one.operations).sum(),
-        median_ms: total(|one| one.median_ms),
-        min_ms: total(|one| one.min_ms),
-        max_ms: total(|one| one.max_ms),
+        operations: all.iter().map(|measured| measured.operations).sum(),
+        median_ms: total(|measured| measured.median_ms),
+        min_ms: total(|measured| measured.min_ms),
+        max_ms: total(|measured| measured.max_ms),
         greedy_ms: (textbook.len() == all.len()).then(|| textbook.iter().sum()),
         verdict: "",
     }

@@ -45,6 +45,8 @@ fn times_ns(dir: &RunDir) -> Result<Vec<u64>, Failure> {
     let text = std::fs::read(dir.file("history.jsonl"))?;
     let (history, _) = jsonl::read(text.split(|byte| *byte == b'\n')).map_err(Failure::harness)?;
     let operations = history.operations().map_err(Failure::harness)?;
-    let took = operations.iter().filter_map(|one| Some(one.acknowledged()?.time - one.invoked.time));
+    let took = operations
+        .iter()
+        .filter_map(|operation| Some(operation.acknowledged()?.time - operation.invoked.time));
     Ok(took.collect())
 }

@@ -79,7 +79,7 @@ pub(super) fn of_operations(
                     ),
                 ),
             ],
-            timeline: HistoryTimeline::of(|| recorded().map(html::call)),
+            timeline: HistoryTimeline::new(|| recorded().map(html::call)),
             remarks: operations.remarks.to_vec(),
             ..page(operations.file, operations.exit, operations.verdict, explanation, tab, chart)
         };
@@ -149,7 +149,7 @@ pub(super) fn of_transactions(
                     ),
                 ),
             ],
-            timeline: HistoryTimeline::of(calls),
+            timeline: HistoryTimeline::new(calls),
             ..page(file, exit, verdict, explanation, tab, chart)
         };
         html::write(path, &page).map_err(Failure::usage)?;

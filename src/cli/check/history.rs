@@ -152,7 +152,7 @@ fn check(
 ) -> Result<RenderedHistory, Failure> {
     let input = HistoryInput::open(file)?;
     let name = input.name.clone();
-    let test = MaelstromTest::of(file, options.workload);
+    let test = MaelstromTest::new(file, options.workload);
     let is_own = formats::detect(&input.head) == Some(Format::Raftcheck);
     let options = &if is_own { options.clone() } else { completed(options, &test, &input)? };
     let advice = encoding::advice(&input.head).unwrap_or_default();

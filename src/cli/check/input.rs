@@ -107,7 +107,7 @@ pub(super) struct JepsenStore {
 impl JepsenStore {
     /// Lists the contents of a test directory, a store, or a part of a store. Links are not followed, because `latest` and
     /// `current` lead to tests that are also there under their own names. Fails if the directory cannot be read.
-    pub(super) fn of(directory: &Path) -> Result<JepsenStore, Failure> {
+    pub(super) fn new(directory: &Path) -> Result<JepsenStore, Failure> {
         let mut store = JepsenStore::default();
         store.collect(directory, DEPTH)?;
         Ok(store)

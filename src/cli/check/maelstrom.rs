@@ -26,7 +26,7 @@ pub(super) struct MaelstromTest {
 }
 
 impl MaelstromTest {
-    pub(super) fn of(history: &Path, typed: Option<Exercise>) -> Self {
+    pub(super) fn new(history: &Path, typed: Option<Exercise>) -> Self {
         let history = history.canonicalize().unwrap_or_default();
         let mut log = Vec::new();
         if let Some(Ok(file)) = history.parent().map(|test| File::open(test.join("jepsen.log"))) {

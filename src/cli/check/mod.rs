@@ -75,7 +75,7 @@ impl Found {
             self.runs.push(path.to_owned());
             return Ok(());
         }
-        let store = input::JepsenStore::of(path)?;
+        let store = input::JepsenStore::new(path)?;
         for test in &store.without {
             terminal::note(&format!(
                 "note: {}: there is no history.edn or history.txt, so it is not judged",

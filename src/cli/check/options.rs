@@ -222,12 +222,12 @@ impl Options {
 
     /// The limits for judging one history.
     pub(super) fn limits(&self) -> JudgeLimits {
-        JudgeLimits::of(self.budget.memory, Some(self.budget.timeout.unwrap_or(TIMEOUT)))
+        JudgeLimits::new(self.budget.memory, Some(self.budget.timeout.unwrap_or(TIMEOUT)))
     }
 
     /// The limits for judging one run.
     pub(super) fn limits_of_run(&self) -> JudgeLimits {
-        JudgeLimits::of(self.budget.memory, self.budget.timeout)
+        JudgeLimits::new(self.budget.memory, self.budget.timeout)
     }
 
     /// The format from the options, or else `detected`, which is what the text looks like.

@@ -106,7 +106,7 @@ fn render(
                 .push("no transaction committed, so this history could not have shown anything".to_owned());
             Exit::Vacuous
         }
-        Verdict::Holds(_) if !all.list.iter().any(|one| one.steps.iter().any(read)) => {
+        Verdict::Holds(_) if !all.list.iter().any(|transaction| transaction.steps.iter().any(read)) => {
             remarks.push(show::NOTHING_READ.to_owned());
             Exit::Vacuous
         }

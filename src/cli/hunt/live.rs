@@ -128,10 +128,10 @@ impl News {
     fn since_last(&mut self, summary: &Summary) -> Vec<String> {
         let current: Vec<Finding> = summary.findings.iter().chain(summary.accepted()).cloned().collect();
         let before = std::mem::replace(&mut self.findings, current.clone());
-        let is_in = |all: &[Finding], one: &Finding| all.iter().any(|known| known.id() == one.id());
-        let mut added: Vec<&Finding> = current.iter().filter(|one| !is_in(&before, one)).collect();
+        let is_in = |all: &[Finding], finding: &Finding| all.iter().any(|known| known.id() == finding.id());
+        let mut added: Vec<&Finding> = current.iter().filter(|finding| !is_in(&before, finding)).collect();
         let mut news = Vec::new();
-        for old in before.iter().filter(|one| !is_in(&current, one)) {
+        for old in before.iter().filter(|finding| !is_in(&current, finding)) {
             let successor = current.iter().find(|new| is_successor(new, old));
             let what = match successor {
                 Some(new) => {
@@ -169,9 +169,11 @@ impl News {
 
 /// Whether a finding has taken the place of an older one: it needs fewer faults, or the two were merged.
 fn is_successor(new: &Finding, old: &Finding) -> bool {
-    let first_seen = |one: &Finding| one.cause.as_ref().map(|cause| cause.first_after_seconds);
-    new.members().any(|one| {
-        covers(&one.id(), &old.id()) || one.has_occurrence(old) || first_seen(one) == first_seen(old)
+    let first_seen = |finding: &Finding| finding.cause.as_ref().map(|cause| cause.first_after_seconds);
+    new.members().any(|finding| {
+        covers(&finding.id(), &old.id())
+            || finding.has_occurrence(old)
+            || first_seen(finding) == first_seen(old)
     })
 }
 

@@ -205,7 +205,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     };
     title_pages(&summary);
     let record = Record::read(out);
-    for reminder in results::read_all(results::in_folder(out)).iter().filter_map(|one| one.reminder(&record))
+    for reminder in
+        results::read_all(results::in_folder(out)).iter().filter_map(|result| result.reminder(&record))
     {
         note(&format!("note: {reminder}"));
     }
@@ -255,7 +256,7 @@ fn search(
     let accepted = args.keep_going.then(|| accepted(&folder, key, &args.common.out)).transpose()?;
     let kept = if args.no_found { Vec::new() } else { kept(&folder, accepted.as_ref())? };
     let pool = args.common.pool(subject.suite())?;
-    let capacity = Capacity::of_host(pool.jobs, args.common.jobs.is_some());
+    let capacity = Capacity::from_host(pool.jobs, args.common.jobs.is_some());
     let (limit, jobs) = (units::duration_text(args.limit.as_nanos() as u64), capacity.most);
     let clusters = counted(jobs as u64, "clusters");
     note(&localized!(
@@ -302,7 +303,7 @@ fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failur
     let mut accepted = Accepted::read(folder)?;
     accepted.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
     let earlier: Vec<StoredResult> =
-        results::near(out).into_iter().filter(|one| one.summary.subject == subject).collect();
+        results::near(out).into_iter().filter(|result| result.summary.subject == subject).collect();
     accepted.learn_origins(&earlier, &found::files(folder));
     Ok(accepted)
 }
@@ -310,10 +311,10 @@ fn accepted(folder: &Path, subject: &str, out: &Path) -> Result<Accepted, Failur
 fn kept(folder: &Path, accepted: Option<&Accepted>) -> Result<Vec<KeptSuite>, Failure> {
     let files: Vec<Source> = found::files(folder).into_iter().map(Source::File).collect();
     let mut kept = Vec::new();
-    for mut one in sources::load(&files, &[], None, Replaced::default())? {
-        let path = Path::new(&one.file);
-        found::name_by_id(&mut one.suite, path);
-        let mut suite = KeptSuite::new(one.file.clone(), one.suite, one.text.to_string());
+    for mut loaded in sources::load(&files, &[], None, Replaced::default())? {
+        let path = Path::new(&loaded.file);
+        found::name_by_id(&mut loaded.suite, path);
+        let mut suite = KeptSuite::new(loaded.file.clone(), loaded.suite, loaded.text.to_string());
         suite.is_accepted = accepted.is_some_and(|accepted| accepted.has_suite(path));
         kept.push(suite);
     }
@@ -342,7 +343,7 @@ fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) ->
             terminal::print(&std::mem::take(&mut text));
         }
         // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
-        let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
+        let file = finding.file.as_deref().filter(|file| kept.iter().all(|known| known.file != *file));
         let shrunk =
             shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), pool, &args.common);
         ending = ending.worst(exit(shrunk.map(|report| {
@@ -367,15 +368,15 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
     if !is_suite {
         let word = args.store.as_ref().map_or(word, |store| store.display().to_string());
         let vocabulary = stores::with_file(vocabulary, Path::new(&word), &word)?;
-        let subject = Subject::of_store(&word, &args.set, &vocabulary)?;
+        let subject = Subject::from_store(&word, &args.set, &vocabulary)?;
         let key = found::key(&subject.suite().system.system, None, &args.set);
         return Ok((subject, key));
     }
     let source = sources::of(std::slice::from_ref(&args.subject))?;
     let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
     let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced)?;
-    let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
-        let names: Vec<&str> = cells.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
+    let Some(one) = cells.iter().find(|loaded| loaded.suite.cell == args.cell) else {
+        let names: Vec<&str> = cells.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).collect();
         let advice = if names.is_empty() {
             "has no matrix: leave out --cell".to_owned()
         } else {
@@ -384,7 +385,7 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         return Err(Failure::usage(format!("{word} {advice}")));
     };
     Ok((
-        Subject::of_suite(one.suite.clone(), &one.text),
+        Subject::from_suite(one.suite.clone(), &one.text),
         found::key(&one.suite.system.system, Some(&one.suite.title()), &args.set),
     ))
 }

@@ -74,7 +74,7 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
 
     let recurrences: Vec<Recurrence<'_>> = violations(&recorded.judged)
         .into_iter()
-        .map(|check| Recurrence::of(check, &recorded, &whole))
+        .map(|check| Recurrence::new(check, &recorded, &whole))
         .collect();
     // A replay with other settings says nothing about the recorded run.
     let is_same = args.store.set.is_empty() && plan.suite.system.speed == recorded.plan.suite.system.speed;
@@ -89,8 +89,10 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
         recorded::save_result(&recorded, RESULT, &result);
     }
     let cut_short = runs.len() - whole.len();
-    let again: serde_json::Map<_, _> =
-        recurrences.iter().map(|one| (one.check.name.clone(), json!(one.rate))).collect();
+    let again: serde_json::Map<_, _> = recurrences
+        .iter()
+        .map(|recurrence| (recurrence.check.name.clone(), json!(recurrence.rate)))
+        .collect();
     args.common.print(
         &text(&recurrences, cut_short),
         &json!({ "again": again, "cut_short": cut_short, "runs": runs }),
@@ -100,7 +102,7 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     if crate::interrupt::interrupted() {
         exit = exit.worst(Exit::Interrupted);
     }
-    let is_open = |one: &Recurrence<'_>| one.check.is_unexpected() && !one.is_tested();
+    let is_open = |recurrence: &Recurrence<'_>| recurrence.check.is_unexpected() && !recurrence.is_tested();
     if matches!(exit, Exit::AsExpected | Exit::Thresholds) && recurrences.iter().any(is_open) {
         exit = Exit::Inconclusive;
     }
@@ -122,12 +124,13 @@ struct Recurrence<'a> {
 }
 
 impl<'a> Recurrence<'a> {
-    fn of(check: &'a Check, recorded: &Recorded, replays: &[Judged]) -> Self {
+    fn new(check: &'a Check, recorded: &Recorded, replays: &[Judged]) -> Self {
         let required = recorded.required(check);
         let mut omissions = BTreeMap::new();
         let mut counted = Vec::new();
         for replay in replays {
-            let has_recurred = replay.checks.iter().any(|one| one.name == check.name && one.is_violated());
+            let has_recurred =
+                replay.checks.iter().any(|replayed| replayed.name == check.name && replayed.is_violated());
             let is_stopped =
                 || run_files::record(replay).is_some_and(|record| record.end == EndRecord::Interrupted);
             let why = match replay.exercised.covers(&required) {
@@ -202,7 +205,9 @@ impl Args {
         };
         let last = if self.whole { None } else { recorded.last_violation() };
         let work = |_, (): &(), _: &dyn Fn(String)| {
-            let is_sought = |one: &Check| one.is_violated() && last.is_some_and(|last| last.name == one.name);
+            let is_sought = |replayed: &Check| {
+                replayed.is_violated() && last.is_some_and(|last| last.name == replayed.name)
+            };
             let supervision = Supervision { control: &Control::default, is_sought: &is_sought };
             let judged =
                 pool.runner.execute_plan(&request, plan, last.map(|_| supervision), &pool.out, reporter)?;
@@ -230,7 +235,7 @@ fn was_cut_short(judged: &Judged) -> bool {
 
 fn text(recurrences: &[Recurrence<'_>], cut_short: usize) -> String {
     let mut lines: Vec<String> =
-        recurrences.iter().filter(|one| one.rate.runs > 0).map(Recurrence::text).collect();
+        recurrences.iter().filter(|recurrence| recurrence.rate.runs > 0).map(Recurrence::text).collect();
     if recurrences.is_empty() {
         lines.push("the recorded run had no violation".to_owned());
     }

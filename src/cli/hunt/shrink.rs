@@ -151,16 +151,16 @@ impl<'a> Task<'a> {
             return Err(Failure::usage("this run has no violation; `raftcheck hunt` searches for one"));
         };
         let check = options.check.as_ref().unwrap_or(&first.name).clone();
-        let Some(violation) = violated.iter().find(|one| one.name == check) else {
-            let names: Vec<&str> = violated.iter().map(|one| one.name.as_str()).collect();
+        let Some(violation) = violated.iter().find(|violation| violation.name == check) else {
+            let names: Vec<&str> = violated.iter().map(|violation| violation.name.as_str()).collect();
             return Err(Failure::usage(format!(
                 "this run did not violate `{check}`, but {}",
                 names.join(", ")
             )));
         };
         options.to.iter().try_for_each(|file| crate::cli::can_write("--to", file))?;
-        let recorded_faults = RecordedFaults::of(&recorded, violation)?;
-        let store = Store::of(&recorded.plan.suite.system);
+        let recorded_faults = RecordedFaults::new(&recorded, violation)?;
+        let store = Store::new(&recorded.plan.suite.system);
         Ok(Self { start, source, recorded, options, recorded_faults, store, check })
     }
 
@@ -178,7 +178,7 @@ impl<'a> Task<'a> {
         ));
         let shrunk = {
             let mut processes = Processes::new(pool, *start);
-            let workers = Workers::new(&mut processes, Capacity::of_host(pool.jobs, common.jobs.is_some()));
+            let workers = Workers::new(&mut processes, Capacity::from_host(pool.jobs, common.jobs.is_some()));
             let sought = SameViolation::new(store, recorded, check);
             let mut trials = WorkerTrials::new(&workers, &sought, Duration::ZERO);
             let shrunk = workers

@@ -71,7 +71,7 @@ fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding
     for result in results {
         for finding in findings(&result.summary).flat_map(Finding::members) {
             let Some(run) = take(finding) else { continue };
-            let has_it = |one: &Finding| one.members().any(|member| member.id() == finding.id());
+            let has_it = |listed: &Finding| listed.members().any(|member| member.id() == finding.id());
             let entry = match findings(&summary).position(has_it) {
                 Some(at) if !result.is_closed(finding, record) => listed.get_mut(at),
                 _ => earlier.iter_mut().find(|entry| entry.id == Some(finding.id())),
@@ -82,8 +82,8 @@ fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding
         }
     }
     // The verdict of such a hunt was about an older store. The runs that have closed its findings give today's.
-    let is_outdated =
-        summary.findings.is_empty() && results.iter().any(|one| !one.is_earlier() && one.is_resolved(record));
+    let is_outdated = summary.findings.is_empty()
+        && results.iter().any(|result| !result.is_earlier() && result.is_resolved(record));
     let (_, headline) = summary.verdict(Language::En);
     Part {
         title: format!("Hunt of {}", summary.subject),
@@ -135,8 +135,10 @@ fn entry(finding: &Finding, summary: &Summary) -> overview::Finding {
             .or_else(|| finding.rate_sentence(Language::En)),
         finding.reason.as_ref().map(|reason| format!("Accepted: {reason}")),
     ];
-    let also =
-        finding.also.iter().map(|one| format!("It was also found as `{}`: {}.", one.id(), one.title()));
+    let also = finding
+        .also
+        .iter()
+        .map(|duplicate| format!("It was also found as `{}`: {}.", duplicate.id(), duplicate.title()));
     overview::Finding {
         severity: cause.map_or("A violation", |cause| cause.severity.text()),
         title: finding.title(),

@@ -159,10 +159,11 @@ fn of(folder: &Path, results: Results) -> Overview {
             parts
                 .iter()
                 .flat_map(|hunt| hunt.earlier.iter().chain(&hunt.findings))
-                .any(|one| one.id.as_deref() == Some(id))
+                .any(|listed| listed.id.as_deref() == Some(id))
         };
         let reviews = review::per_bug(&record.reviews(None));
-        part.earlier = reviews.iter().filter(|one| !is_listed(&one.id)).map(hunts::entry_of_review).collect();
+        part.earlier =
+            reviews.iter().filter(|review| !is_listed(&review.id)).map(hunts::entry_of_review).collect();
         counts.extend(part.result.iter().map(|(_, headline)| headline.clone()));
         parts.push(part);
     }

@@ -54,7 +54,7 @@ struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn of(run: &'a StoredRun) -> Option<Self> {
+    fn new(run: &'a StoredRun) -> Option<Self> {
         Some(Self { judged: &run.judged, environment: run.environment.as_ref()? })
     }
 
@@ -99,13 +99,13 @@ pub(super) fn of(runs: &[StoredRun]) -> Vec<bool> {
         Some((run.directory.parent(), run.request.as_ref()?))
     }
     let mut all: HashMap<_, Vec<Run<'_>>> = HashMap::new();
-    for (key, run) in runs.iter().filter_map(|run| key(run).zip(Run::of(run))) {
+    for (key, run) in runs.iter().filter_map(|run| key(run).zip(Run::new(run))) {
         all.entry(key).or_default().push(run);
     }
     let is_replaced = |stored: &StoredRun| {
-        let Some(run) = Run::of(stored) else { return false };
+        let Some(run) = Run::new(stored) else { return false };
         let source = Source::read(&stored.directory)
-            .and_then(|source| runs.iter().find(|one| source.is(&one.directory)));
+            .and_then(|source| runs.iter().find(|run| source.is(&run.directory)));
         key(stored).and_then(|key| all.get(&key)).is_some_and(|series| run.is_replaced(series))
             || source
                 .and_then(|source| all.get(&key(source)?))

@@ -229,7 +229,7 @@ impl Session<'_> {
         position: usize,
         mut rows: Vec<&'r Row>,
     ) -> Result<Vec<&'r Row>, Failure> {
-        let host = HostCheck::of(runner(), &column.subject, &rows)?;
+        let host = HostCheck::new(runner(), &column.subject, &rows)?;
         for sentence in host.sentences(self.args.language()) {
             terminal::note(&format!("{}: {sentence}", column.title));
         }

@@ -250,7 +250,7 @@ fn exit_of(profile: &Profile, comparison: Option<&Comparison>) -> Exit {
 fn print(args: &Args, profile: &Profile, comparison: Option<&Comparison>) -> Result<(), Failure> {
     let profile =
         if args.no_links { profile.without_links() } else { profile.seen_from(&std::env::current_dir()?) };
-    let table = Table::of(&profile, comparison, args.language());
+    let table = Table::new(&profile, comparison, args.language());
     let output = std::io::stdout();
     match (args.format, comparison) {
         (Format::Human, _) => terminal::print(&table.terminal(terminal::width(&output), Style::of(&output))),

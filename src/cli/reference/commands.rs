@@ -28,7 +28,9 @@ pub(in crate::cli) fn page() -> String {
         page += &format!("\n## {name}\n\n{}", code_block("text", &help::text(&command, name)));
     }
     page += DEVELOPMENT;
-    for name in command.get_subcommands().filter(|one| !one.is_hide_set()).map(clap::Command::get_name) {
+    for name in
+        command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()).map(clap::Command::get_name)
+    {
         if !help::user_commands().any(|listed| listed == name) {
             page += &format!("| `{name}` | {} |\n", help::about(&command, name));
         }

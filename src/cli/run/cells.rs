@@ -13,7 +13,7 @@ pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<L
     if names.is_empty() {
         return Ok(loaded);
     }
-    let cells: BTreeSet<&str> = loaded.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
+    let cells: BTreeSet<&str> = loaded.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).collect();
     if let Some(unknown) = names.iter().find(|name| !cells.contains(name.as_str())) {
         let near = cells.iter().max_by(|one, other| {
             strsim::jaro_winkler(one, unknown).total_cmp(&strsim::jaro_winkler(other, unknown))
@@ -26,16 +26,16 @@ pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<L
             ),
         }));
     }
-    let chosen = |one: &LoadedSuite| one.suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
+    let chosen = |loaded: &LoadedSuite| loaded.suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
     let controls: BTreeSet<(String, String)> = loaded
         .iter()
-        .filter(|one| chosen(one))
-        .filter_map(|one| Some((one.word.clone(), one.suite.control()?.to_owned())))
+        .filter(|loaded| chosen(loaded))
+        .filter_map(|loaded| Some((loaded.word.clone(), loaded.suite.control()?.to_owned())))
         .collect();
-    let needed = |one: &LoadedSuite| {
-        one.suite.cell.as_ref().is_some_and(|cell| controls.contains(&(one.word.clone(), cell.clone())))
+    let needed = |loaded: &LoadedSuite| {
+        loaded.suite.cell.as_ref().is_some_and(|cell| controls.contains(&(loaded.word.clone(), cell.clone())))
     };
-    Ok(loaded.into_iter().filter(|one| chosen(one) || needed(one)).collect())
+    Ok(loaded.into_iter().filter(|loaded| chosen(loaded) || needed(loaded)).collect())
 }
 
 /// The run of the control cell with the same seed, if this run is compared with one.

@@ -39,14 +39,15 @@ struct Document<'a> {
 /// Prints the runs.
 pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Result<Exit, Failure> {
     let mut exit = Exit::AsExpected;
-    for one in loaded {
-        if let Some(lack) = plan::network_lacks(&one.suite) {
-            terminal::note(&format!("error: {} cannot run like this: {lack}", one.file));
+    for entry in loaded {
+        if let Some(lack) = plan::network_lacks(&entry.suite) {
+            terminal::note(&format!("error: {} cannot run like this: {lack}", entry.file));
             exit = Exit::Unavailable;
         }
     }
     // Nobody asks which version of the system is here, or whether it is.
-    let suites: Vec<(LoadedSuite, String)> = loaded.iter().map(|one| (one.clone(), String::new())).collect();
+    let suites: Vec<(LoadedSuite, String)> =
+        loaded.iter().map(|loaded| (loaded.clone(), String::new())).collect();
     let mut text = String::new();
     let mut runs = Vec::new();
     let mut count = 0;

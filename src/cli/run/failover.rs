@@ -20,36 +20,39 @@ use crate::suite::scenario::{self, ScenarioSource};
 use crate::suite::{FaultUse, Language, Replaced, Suite};
 
 /// Whether this suite is fitted to its store, and must see a new leader to pass.
-pub(super) fn applies(args: &Args, one: &LoadedSuite) -> bool {
-    is_built_in_for_other_store(args, one)
-        && one.suite.system.nodes > 1
-        && one.suite.faults_against_leader().next().is_some()
+pub(super) fn applies(args: &Args, loaded: &LoadedSuite) -> bool {
+    is_built_in_for_other_store(args, loaded)
+        && loaded.suite.system.nodes > 1
+        && loaded.suite.faults_against_leader().next().is_some()
 }
 
-fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
-    args.store.is_some() && !one.is_found && builtin_suites::all().any(|suite| suite.text == &*one.text)
+fn is_built_in_for_other_store(args: &Args, loaded: &LoadedSuite) -> bool {
+    args.store.is_some() && !loaded.is_found && builtin_suites::all().any(|suite| suite.text == &*loaded.text)
 }
 
 /// Whether this is a portable scenario on a store whose failover can be measured.
-fn is_measurable_scenario(args: &Args, one: &LoadedSuite) -> bool {
-    let store = one.suite.system.facts();
+fn is_measurable_scenario(args: &Args, loaded: &LoadedSuite) -> bool {
+    let store = loaded.suite.system.facts();
     args.store.is_some()
         && store.may_be_slow
-        && store.serving(one.suite.system.nodes).len() > 1
+        && store.serving(loaded.suite.system.nodes).len() > 1
         && store.events.visible().has_all(EventKinds::of(&[EventKind::Role]))
-        && scenario::is_scenario(one.text.as_bytes())
+        && scenario::is_scenario(loaded.text.as_bytes())
 }
 
 /// Fits the built-in suites as far as that needs no run: their workload, and their faults if the store file states its failover.
 pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
-    for one in loaded.iter_mut().filter(|one| is_built_in_for_other_store(args, one)) {
-        one.suite.fit_workload();
-        if let Some(failover_ns) = stated_failover_ns(&one.suite) {
-            fit(args, one, failover_ns);
-        } else if one.suite.faults.is_some() && one.suite.system.nodes > 1 && is_unmeasurable(&one.suite) {
+    for entry in loaded.iter_mut().filter(|entry| is_built_in_for_other_store(args, entry)) {
+        entry.suite.fit_workload();
+        if let Some(failover_ns) = stated_failover_ns(&entry.suite) {
+            fit(args, entry, failover_ns);
+        } else if entry.suite.faults.is_some()
+            && entry.suite.system.nodes > 1
+            && is_unmeasurable(&entry.suite)
+        {
             terminal::note(&format!(
                 "note: {}: without `leader:`, no failover can be measured. If yours takes over a second, state it: `failover: 5s`",
-                one.file
+                entry.file
             ));
         }
     }
@@ -70,25 +73,25 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
     // By the size of the cluster, and the fault that is measured if the isolation gives no time.
     let mut known: BTreeMap<(u16, Option<String>), Option<u64>> = BTreeMap::new();
     let mut violated = Vec::new();
-    for (one, version) in ready.iter_mut().filter(|(one, _)| stated_failover_ns(&one.suite).is_none()) {
+    for (entry, version) in ready.iter_mut().filter(|(entry, _)| stated_failover_ns(&entry.suite).is_none()) {
         if crate::interrupt::interrupted() {
             break;
         }
-        let is_scenario = is_measurable_scenario(args, one);
-        if !is_scenario && !applies(args, one) {
+        let is_scenario = is_measurable_scenario(args, entry);
+        if !is_scenario && !applies(args, entry) {
             continue;
         }
-        let nodes = one.suite.system.nodes;
+        let nodes = entry.suite.system.nodes;
         let is_first = known.keys().all(|(size, _)| *size != nodes);
-        let key = (nodes, fallback(&one.suite).map(|used| used.fault.clone()));
+        let key = (nodes, fallback(&entry.suite).map(|used| used.fault.clone()));
         let failover = *known.entry(key).or_insert_with(|| {
-            measure(args, &Job { loaded: one, version, seed }, is_first, &mut violated)
+            measure(args, &Job { loaded: entry, version, seed }, is_first, &mut violated)
                 .inspect_err(|why| terminal::note(&format!("note: the faults keep their lengths: {why}")))
                 .ok()
         });
         match failover {
-            Some(failover_ns) if is_scenario => fit_scenario(args, one, failover_ns),
-            Some(failover_ns) => fit(args, one, failover_ns),
+            Some(failover_ns) if is_scenario => fit_scenario(args, entry, failover_ns),
+            Some(failover_ns) => fit(args, entry, failover_ns),
             None => {}
         }
     }
@@ -96,37 +99,43 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
 }
 
 /// Reads a scenario again with the measured failover, and takes over the times that depend on it.
-fn fit_scenario(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
-    let (store, vocabulary) = one.suite.system.word_and_vocabulary();
+fn fit_scenario(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
+    let (store, vocabulary) = loaded.suite.system.word_and_vocabulary();
     let replaced = Replaced {
         store: Some(&store),
         workload: args.workload.as_deref(),
-        nodes: Some(one.suite.system.nodes),
+        nodes: Some(loaded.suite.system.nodes),
         failover_ns: Some(failover_ns),
     };
-    let cell = one.suite.cell.as_deref().unwrap_or_default();
-    let source =
-        ScenarioSource { file: &one.file, bytes: one.text.as_bytes(), cell, case: scenario::Case::Worst };
+    let cell = loaded.suite.cell.as_deref().unwrap_or_default();
+    let source = ScenarioSource {
+        file: &loaded.file,
+        bytes: loaded.text.as_bytes(),
+        cell,
+        case: scenario::Case::Worst,
+    };
     match scenario::fit(replaced, source, &args.set, &vocabulary) {
         Ok(scenario::Fitted { suite: fitted, .. }) => {
-            one.suite.script = fitted.script;
-            one.suite.quiesce_ns = fitted.quiesce_ns;
-            one.suite.workload.op_timeout_ns = fitted.workload.op_timeout_ns;
-            one.suite.workload.settings = fitted.workload.settings;
+            loaded.suite.script = fitted.script;
+            loaded.suite.quiesce_ns = fitted.quiesce_ns;
+            loaded.suite.workload.op_timeout_ns = fitted.workload.op_timeout_ns;
+            loaded.suite.workload.settings = fitted.workload.settings;
         }
-        Err(unfit) => terminal::note(&format!("note: {}: the faults keep their lengths: {unfit}", one.file)),
+        Err(unfit) => {
+            terminal::note(&format!("note: {}: the faults keep their lengths: {unfit}", loaded.file))
+        }
     }
 }
 
 /// Stretches the faults of a suite to the failover time, and prints a note if they have become longer.
-fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
-    let factor = one.suite.fit_to_failover(failover_ns);
-    one.suite.duration_ns = args.duration_ns.unwrap_or(one.suite.duration_ns);
+fn fit(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
+    let factor = loaded.suite.fit_to_failover(failover_ns);
+    loaded.suite.duration_ns = args.duration_ns.unwrap_or(loaded.suite.duration_ns);
     if factor > 1.0 {
         terminal::note(&format!(
             "note: a failover takes {:.1} s, so faults last {factor:.1} times as long, for {}",
             failover_ns as f64 / 1e9,
-            duration_text(one.suite.duration_ns)
+            duration_text(loaded.suite.duration_ns)
         ));
     }
 }

@@ -25,32 +25,32 @@ pub(super) fn retest(
     reporter: &dyn Reporter,
 ) -> Vec<Review> {
     let mut reviews = Vec::new();
-    for (one, version) in suites.iter().filter(|(one, _)| one.is_found || runs_as_written(args)) {
-        let kept = KeptSuite::new(one.file.clone(), one.suite.clone(), one.text.to_string());
-        let is_kept = super::is_kept(args, one);
+    for (loaded, version) in suites.iter().filter(|(loaded, _)| loaded.is_found || runs_as_written(args)) {
+        let kept = KeptSuite::new(loaded.file.clone(), loaded.suite.clone(), loaded.text.to_string());
+        let is_kept = super::is_kept(args, loaded);
         if !is_kept && kept.header.source.is_none() {
             continue;
         }
-        let own: Vec<usize> = (0..judged.len()).filter(|at| is_run_of(one, &judged[*at])).collect();
+        let own: Vec<usize> = (0..judged.len()).filter(|at| is_run_of(loaded, &judged[*at])).collect();
         if let Some(source) = kept.header.source.as_ref().filter(|_| !is_kept) {
-            let store = runner().fingerprint(&one.suite.system);
+            let store = runner().fingerprint(&loaded.suite.system);
             own.iter().for_each(|at| Source::write(source, &judged[*at].directory, &store));
             continue;
         }
         // The parts of a CI matrix share the runs of a suite, and a command of the user would be missing from further runs.
         let may_add =
-            one.is_found && args.part.is_none() && args.command.is_empty() && !interrupt::interrupted();
+            loaded.is_found && args.part.is_none() && args.command.is_empty() && !interrupt::interrupted();
         let further = if may_add { FurtherRuns::Allowed } else { FurtherRuns::Forbidden };
         let pool =
             RunPool { runner: runner().clone(), out: args.out.clone(), jobs: 1, version: version.clone() };
-        let busy = terminal::busy(&format!("{}  checking whether it is fixed", one.suite.title()));
+        let busy = terminal::busy(&format!("{}  checking whether it is fixed", loaded.suite.title()));
         let retested =
             gate::retest(&kept, &Vec::from_iter(own.iter().map(|at| &judged[*at])), further, &pool);
         drop(busy);
         let Retested { reviews: its, failure } = match retested {
             Ok(retested) => retested,
             Err(why) => {
-                terminal::note(&format!("warning: {} could not be run again: {why}", one.file));
+                terminal::note(&format!("warning: {} could not be run again: {why}", loaded.file));
                 continue;
             }
         };

@@ -15,9 +15,9 @@ pub(super) fn duration(text: &str) -> Result<u64, String> {
     })
 }
 
-pub(super) fn replace(args: &Args, one: &mut LoadedSuite) -> Result<(), Failure> {
-    let suite = &mut one.suite;
-    let file = &one.file;
+pub(super) fn replace(args: &Args, loaded: &mut LoadedSuite) -> Result<(), Failure> {
+    let suite = &mut loaded.suite;
+    let file = &loaded.file;
     if let Some(duration_ns) = args.duration_ns {
         if suite.script.is_some() {
             return Err(Failure::usage(format!("{file} ends when its steps have ended: leave --for out")));

@@ -21,10 +21,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let parts = files.iter().map(|file| RunPart::read(file)).collect::<Result<Vec<_>, _>>()?;
     let mut not_run: Vec<NotRun> = Vec::new();
-    for one in parts.iter().flat_map(RunPart::not_run) {
+    for skipped in parts.iter().flat_map(RunPart::not_run) {
         // Every part reports a store that is not installed.
-        if not_run.iter().all(|known| known.suite != one.suite || known.why != one.why) {
-            not_run.push(one);
+        if not_run.iter().all(|known| known.suite != skipped.suite || known.why != skipped.why) {
+            not_run.push(skipped);
         }
     }
     for problem in merge::problems(&parts) {
@@ -35,12 +35,12 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&format!("warning: {warning}"));
     }
     let runs: Vec<_> = parts.into_iter().flat_map(|part| part.runs).collect();
-    let exits = runs.iter().map(|run| run.exit).chain(not_run.iter().map(|one| one.exit));
+    let exits = runs.iter().map(|run| run.exit).chain(not_run.iter().map(|skipped| skipped.exit));
     let exit = exits.fold(Exit::AsExpected, Exit::worst);
 
     let reporter = args.output.reporter(runs.len().max(SEVERAL));
     runs.iter().for_each(|run| reporter.judged(run));
-    not_run.iter().for_each(|one| terminal::note(&format!("error: {}", one.why)));
+    not_run.iter().for_each(|skipped| terminal::note(&format!("error: {}", skipped.why)));
     let exit = exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run)));
     reporter.concluded(&runs, &not_run, exit);
     Ok(exit)

@@ -155,7 +155,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.dry_run {
         return dry::main(args, &loaded, first);
     }
-    super::can_write_runs(&args.out, loaded.iter().map(|one| one.suite.title()))?;
+    super::can_write_runs(&args.out, loaded.iter().map(|loaded| loaded.suite.title()))?;
     args.output.can_write()?;
     interrupt::watch()?;
     let share = Share::of(args, &loaded);
@@ -166,7 +166,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(file) = &part_file {
         file.set_stores(&ready);
     }
-    ready.retain(|(one, _)| share.runs_of(one).next().is_some());
+    ready.retain(|(loaded, _)| share.runs_of(loaded).next().is_some());
     let measured = failover::fit_to_measured(args, &mut ready, first);
     let jobs = jobs(&ready, first, &share);
     if jobs.is_empty() && not_run.is_empty() {
@@ -191,7 +191,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&format!("error: {}", failure.why));
     }
     not_run.extend(failures);
-    let exit = not_run.iter().fold(Exit::AsExpected, |exit, one| exit.worst(one.exit));
+    let exit = not_run.iter().fold(Exit::AsExpected, |exit, skipped| exit.worst(skipped.exit));
     let mut exit = judged.iter().fold(exit, |exit, judged| exit.worst(judged.exit));
     // Ctrl-C is how nodes that were kept running are let go; a run that it cut short says so itself.
     if interrupt::interrupted() && !args.keep_running {
@@ -220,12 +220,12 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
     let loaded = sources::load(&sources::of(&args.paths)?, &args.set, args.store.as_deref(), replaced)?;
     let mut loaded = cells::choose(loaded, &args.cell)?;
     if let Some(net) = args.net {
-        loaded.iter_mut().for_each(|one| one.suite.system.network = net.into());
+        loaded.iter_mut().for_each(|loaded| loaded.suite.system.network = net.into());
     }
     if let Some(speed) = args.speed {
-        loaded.iter_mut().for_each(|one| one.suite.system.speed = speed);
+        loaded.iter_mut().for_each(|loaded| loaded.suite.system.speed = speed);
     }
-    let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
+    let captureless = |loaded: &&LoadedSuite| loaded.suite.system.network == NetworkKind::Kernel;
     if args.pcap
         && let Some(one) = loaded.iter().find(captureless)
     {
@@ -239,10 +239,10 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
-    loaded.iter_mut().try_for_each(|one| load::replace(args, one))?;
+    loaded.iter_mut().try_for_each(|loaded| load::replace(args, loaded))?;
     failover::fit_to_stated(args, &mut loaded);
-    for one in loaded.iter_mut().filter(|one| is_kept(args, one)) {
-        found::complete_name(&mut one.suite, one.file.as_ref());
+    for entry in loaded.iter_mut().filter(|entry| is_kept(args, entry)) {
+        found::complete_name(&mut entry.suite, entry.file.as_ref());
     }
     loaded.splice(..0, found_before(args, &loaded)?);
     Ok(loaded)
@@ -254,15 +254,15 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
         return Ok(Vec::new());
     }
     // A kept suite that you name yourself runs alone.
-    let asked = loaded.iter().filter(|one| !is_kept(args, one));
+    let asked = loaded.iter().filter(|loaded| !is_kept(args, loaded));
     let keys: BTreeSet<String> = asked
-        .flat_map(|one| {
-            [None, Some(one.suite.title())]
-                .map(|title| found::key(&one.suite.system.system, title.as_deref(), &args.set))
+        .flat_map(|loaded| {
+            [None, Some(loaded.suite.title())]
+                .map(|title| found::key(&loaded.suite.system.system, title.as_deref(), &args.set))
         })
         .collect();
     // The findings of a hunt without `--set` are easily missed, since the value may well be the default.
-    let stores: BTreeSet<&String> = loaded.iter().map(|one| &one.suite.system.system).collect();
+    let stores: BTreeSet<&String> = loaded.iter().map(|loaded| &loaded.suite.system.system).collect();
     for plain in stores.into_iter().map(|store| found::key(store, None, &[])).filter(|_| !args.set.is_empty())
     {
         let folder = args.found.join(plain);
@@ -285,17 +285,17 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
         );
     }
     let mut kept = sources::load(&files, &[], None, Replaced::default())?;
-    for one in &mut kept {
-        one.is_found = true;
-        found::name_by_id(&mut one.suite, one.file.as_ref());
-        terminal::note(&format!("note: a known finding runs first: {}", one.file));
+    for loaded in &mut kept {
+        loaded.is_found = true;
+        found::name_by_id(&mut loaded.suite, loaded.file.as_ref());
+        terminal::note(&format!("note: a known finding runs first: {}", loaded.file));
     }
     Ok(kept)
 }
 
 /// Whether a suite lies in the folder of the suites that `hunt` has kept.
-fn is_kept(args: &Args, one: &LoadedSuite) -> bool {
-    let file = std::fs::canonicalize(&one.file);
+fn is_kept(args: &Args, loaded: &LoadedSuite) -> bool {
+    let file = std::fs::canonicalize(&loaded.file);
     let root = args.found.canonicalize();
     file.is_ok_and(|file| root.is_ok_and(|root| file.starts_with(root)))
 }
@@ -313,14 +313,14 @@ fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, share: &Share)
 fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
-    for one in loaded {
-        let waiting = terminal::busy(&format!("preparing {}", one.suite.system.system));
-        let probed = runner().probe(&one.suite, &one.file);
+    for entry in loaded {
+        let waiting = terminal::busy(&format!("preparing {}", entry.suite.system.system));
+        let probed = runner().probe(&entry.suite, &entry.file);
         drop(waiting);
         match probed {
-            Ok(version) => ready.push((one, version)),
+            Ok(version) => ready.push((entry, version)),
             Err(failure) => not_run.push(NotRun {
-                suite: one.suite.title(),
+                suite: entry.suite.title(),
                 why: failure.to_string(),
                 exit: failure::print(failure),
             }),

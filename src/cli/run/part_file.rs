@@ -83,10 +83,10 @@ impl RunPart {
     }
 
     pub(super) fn not_run(&self) -> impl Iterator<Item = NotRun> {
-        self.not_run.iter().map(|one| NotRun {
-            suite: one.suite.clone(),
-            exit: one.exit,
-            why: one.why.clone(),
+        self.not_run.iter().map(|skipped| NotRun {
+            suite: skipped.suite.clone(),
+            exit: skipped.exit,
+            why: skipped.why.clone(),
         })
     }
 
@@ -94,9 +94,9 @@ impl RunPart {
     pub(super) fn unexplained_failure(&self) -> Option<NotRun> {
         let exit = self.exit.filter(|exit| *exit != Exit::AsExpected)?;
         let mut explained =
-            self.runs.iter().map(|run| run.exit).chain(self.not_run.iter().map(|one| one.exit));
+            self.runs.iter().map(|run| run.exit).chain(self.not_run.iter().map(|skipped| skipped.exit));
         let why = merge::failed_part(self, exit);
-        (!explained.any(|one| one == exit)).then(|| NotRun { suite: "parts".to_owned(), exit, why })
+        (!explained.any(|code| code == exit)).then(|| NotRun { suite: "parts".to_owned(), exit, why })
     }
 
     fn write(&self) -> Result<(), Failure> {
@@ -213,9 +213,9 @@ impl PartFile {
     /// Records the stores of these suites, each of which comes with its store's version.
     pub(super) fn set_stores(&self, ready: &[(LoadedSuite, String)]) {
         let mut result = self.result();
-        for (one, version) in ready {
-            let system = &one.suite.system;
-            let id = suite_id(one);
+        for (loaded, version) in ready {
+            let system = &loaded.suite.system;
+            let id = suite_id(loaded);
             let Some(position) = result.suites.iter().position(|suite| *suite == id) else { continue };
             let name = system.described.as_ref().map_or(&system.system, |store| &store.name).clone();
             let store = StoreId { name, version: version.clone(), fingerprint: runner().fingerprint(system) };
@@ -236,8 +236,11 @@ impl PartFile {
     pub(super) fn finish(&self, runs: &[Judged], not_run: &[NotRun], exit: Exit) -> Result<(), Failure> {
         let mut result = self.result();
         result.runs = runs.to_vec();
-        let skipped =
-            |one: &NotRun| Skipped { suite: one.suite.clone(), exit: one.exit, why: one.why.clone() };
+        let skipped = |skipped: &NotRun| Skipped {
+            suite: skipped.suite.clone(),
+            exit: skipped.exit,
+            why: skipped.why.clone(),
+        };
         result.not_run = not_run.iter().map(skipped).collect();
         if !crate::interrupt::interrupted() {
             result.exit = Some(exit);
@@ -250,8 +253,8 @@ impl PartFile {
     }
 }
 
-fn suite_id(one: &LoadedSuite) -> SuiteId {
-    SuiteId { title: one.suite.title(), checksum: crc32fast::hash(one.text.as_bytes()) }
+fn suite_id(loaded: &LoadedSuite) -> SuiteId {
+    SuiteId { title: loaded.suite.title(), checksum: crc32fast::hash(loaded.text.as_bytes()) }
 }
 
 fn options(args: &Args) -> BTreeMap<String, String> {

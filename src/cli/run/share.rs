@@ -19,22 +19,22 @@ pub(super) struct Share {
 impl Share {
     pub(super) fn of(args: &Args, loaded: &[LoadedSuite]) -> Self {
         let mut positions = BTreeMap::new();
-        for one in loaded {
+        for entry in loaded {
             let next = positions.len() as u64;
-            positions.entry(key(one)).or_insert(next);
+            positions.entry(key(entry)).or_insert(next);
         }
         Self { part: args.part.unwrap_or(Part::WHOLE), runs: args.runs, positions }
     }
 
     /// The runs of a suite that this part makes, as the distances of their seeds from the first seed.
-    pub(super) fn runs_of(&self, one: &LoadedSuite) -> impl Iterator<Item = u64> + use<> {
-        let first = self.positions.get(&key(one)).map_or(0, |position| position * self.runs);
+    pub(super) fn runs_of(&self, loaded: &LoadedSuite) -> impl Iterator<Item = u64> + use<> {
+        let first = self.positions.get(&key(loaded)).map_or(0, |position| position * self.runs);
         let part = self.part;
         (0..self.runs).filter(move |run| part.takes(first + run))
     }
 }
 
-fn key(one: &LoadedSuite) -> String {
-    let cell = one.suite.control().or(one.suite.cell.as_deref());
-    format!("{} {}", one.word, cell.unwrap_or_default())
+fn key(loaded: &LoadedSuite) -> String {
+    let cell = loaded.suite.control().or(loaded.suite.cell.as_deref());
+    format!("{} {}", loaded.word, cell.unwrap_or_default())
 }

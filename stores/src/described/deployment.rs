@@ -107,7 +107,10 @@ impl Description {
 
     /// The commands of all programs of a node.
     pub(super) fn commands(&self) -> impl Iterator<Item = &Vec<String>> {
-        let services = self.services.iter().flat_map(|one| [&one.first_start, &one.start, &one.join_start]);
+        let services = self
+            .services
+            .iter()
+            .flat_map(|service| [&service.first_start, &service.start, &service.join_start]);
         [&self.first_start, &self.start, &self.join_start].into_iter().chain(services)
     }
 
@@ -116,7 +119,7 @@ impl Description {
         self.parts().any(|part| {
             let files = part.files.iter().filter(|file| file.written == super::WriteTime::AtEachStart);
             let variables =
-                part.environment.iter().chain(part.services.iter().flat_map(|one| &one.environment));
+                part.environment.iter().chain(part.services.iter().flat_map(|service| &service.environment));
             let mut texts = part
                 .commands()
                 .flatten()

@@ -221,8 +221,8 @@ impl Watcher {
         };
         let mut all: Vec<Obstacle> = locked(&self.leads).iter().map(explain).collect();
         // The answer that nearly fits is that of the leader.
-        all.sort_by_key(|one| std::cmp::Reverse(one.outlook));
-        let causes: Vec<&str> = all.iter().map(|one| one.cause.as_str()).collect();
+        all.sort_by_key(|diagnosis| std::cmp::Reverse(diagnosis.outlook));
+        let causes: Vec<&str> = all.iter().map(|diagnosis| diagnosis.cause.as_str()).collect();
         all.first().map(|first| Obstacle::new(causes.join("\n"), (first.outlook, &first.cure)))
     }
 

@@ -27,13 +27,17 @@ fn each_event_of_each_library_is_found_in_its_log_with_all_its_parts() {
             let has = |name: &str, is_there: bool| {
                 is_there || !pattern.contains(&format!("<{name}>")) || pattern.ends_with('?')
             };
-            let is_whole = |one: &LoggedEvent| {
-                has("term", one.term.is_some())
-                    && has("index", one.index.is_some())
-                    && has("to", one.to.is_some())
-                    && has("group", one.group.is_some())
+            let is_whole = |logged: &LoggedEvent| {
+                has("term", logged.term.is_some())
+                    && has("index", logged.index.is_some())
+                    && has("to", logged.to.is_some())
+                    && has("group", logged.group.is_some())
             };
-            assert!(found.iter().any(|one| one.ev == *event && is_whole(one)), "{}: {pattern}", shipped.name);
+            assert!(
+                found.iter().any(|logged| logged.ev == *event && is_whole(logged)),
+                "{}: {pattern}",
+                shipped.name
+            );
         }
     }
 }
@@ -90,7 +94,7 @@ fn other_versions_and_formats_give_the_right_event_and_no_stray_number() {
         ),
     ] {
         let found = events(&LogRules::of(shipped::find(name).unwrap()), line.as_bytes());
-        let found: Vec<_> = found.iter().map(|one| (one.ev, one.term.or(one.index))).collect();
+        let found: Vec<_> = found.iter().map(|logged| (logged.ev, logged.term.or(logged.index))).collect();
         assert_eq!(found, Vec::from_iter(expected), "{line}");
     }
 }
@@ -133,7 +137,7 @@ fn a_line_without_its_group_is_of_none() {
         b"\x1b[32mrange \x1b[1m7\x1b[0m: 1 became leader at term 2\n1 became leader at term 2",
     );
     assert_eq!(
-        found.iter().map(|one| (one.group.as_deref(), one.term)).collect::<BTreeSet<_>>(),
+        found.iter().map(|logged| (logged.group.as_deref(), logged.term)).collect::<BTreeSet<_>>(),
         [(Some("7"), Some(2))].into()
     );
 }

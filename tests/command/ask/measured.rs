@@ -41,12 +41,12 @@ fn only_what_the_store_can_run_is_offered() {
     };
     let listed = json(&["--list", "--json"], 0);
     let can_run = |id: &Value| {
-        let question = listed["questions"].as_array().unwrap().iter().find(|one| one["id"] == *id);
-        question.is_some_and(|one| one["measured"]["rows"][0]["verdict"].is_null())
+        let question = listed["questions"].as_array().unwrap().iter().find(|question| question["id"] == *id);
+        question.is_some_and(|question| question["measured"]["rows"][0]["verdict"].is_null())
     };
     let unclear = json(&["a follower has filled its disk", "--json"], 64);
     let candidates = unclear["candidates"].as_array().unwrap();
-    assert!(candidates.len() == 5 && candidates.iter().all(|one| can_run(&one["id"])), "{unclear}");
+    assert!(candidates.len() == 5 && candidates.iter().all(|question| can_run(&question["id"])), "{unclear}");
     finish(&mut ask(&place, &["a follower has filled its disk"]))
         .exits(64)
         .prints("You ask about a follower");

@@ -51,7 +51,9 @@ fn outcome(check: &str, run: &Finished) -> Outcome {
         (found.is_some_and(Vec::is_empty), found.is_some_and(|found| !found.is_empty()))
     } else {
         let checks = run.judged["checks"].as_array().expect("checks");
-        let Some(found) = checks.iter().find(|one| one["name"] == check) else { return Outcome::Neither };
+        let Some(found) = checks.iter().find(|listed| listed["name"] == check) else {
+            return Outcome::Neither;
+        };
         let verdict = &found["verdict"];
         (verdict["verdict"] == "holds" && verdict["examined"] != 0, verdict["verdict"] == "violated")
     };

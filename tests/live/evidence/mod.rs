@@ -15,7 +15,7 @@ fn partition(failover: &str, arguments: &str) -> Finished {
         format!("  limits: {{ rate: 40/s, clients: 3 }}\n{LEADER}\nrecovery: 30s\nfailover: {failover}");
     let place = twin("register").store(&keys).place();
     let done = place.typed(&format!("run partition --store store.yaml --nodes 3 --out runs {arguments}"));
-    Finished::of(place, done)
+    Finished::new(place, done)
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn an_outage_may_end_by_waiting() {
     let mut live = Live::start(&mut store.command(&place));
     live.wait_for("the confirmation of the outage", |event| event.to_string().contains("waiting longer"));
     std::fs::remove_file(place.only_run().join("nodes/n1/data/broken")).unwrap();
-    assert_outage(Finished::of(place, live.finish().0), "waiting", "Waiting helped");
+    assert_outage(Finished::new(place, live.finish().0), "waiting", "Waiting helped");
 }
 
 #[test]

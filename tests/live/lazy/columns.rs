@@ -75,7 +75,10 @@ fn hunt(row: &Row) {
         Outcome::Violates(check) => {
             let result = json(&project.place.path().join(RESULT));
             let violated = result["findings"][0]["violated"].as_array().expect("a finding");
-            assert!(violated.iter().any(|one| one[0] == check), "`{check}` is not violated: {done}");
+            assert!(
+                violated.iter().any(|violation| violation[0] == check),
+                "`{check}` is not violated: {done}"
+            );
         }
         Outcome::Inconclusive(phrase) | Outcome::Vacuous(phrase) | Outcome::Refused(phrase) => {
             assert_says(&done, phrase);

@@ -80,8 +80,8 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         draws: Draws::of(params, &WORDS, clients, seed)?,
         keys: KeyPool::of('r', params)?,
         values: UniqueValues::new(clients)?,
-        once: WriteOnce::of(params, clients),
-        sizes: ValueSizes::of(params, seed)?,
+        once: WriteOnce::new(params, clients),
+        sizes: ValueSizes::new(params, seed)?,
         known: BTreeMap::new(),
         clients: BTreeMap::new(),
     }))

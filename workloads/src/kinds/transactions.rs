@@ -60,7 +60,7 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         update: if settings::is(params, "of", "registers") { "w" } else { "append" },
         steps: settings::count(params, "steps")?.clamp(1, 8) as u32,
         groups: BTreeMap::new(),
-        once: WriteOnce::of(params, clients),
+        once: WriteOnce::new(params, clients),
         clients: BTreeMap::new(),
     }))
 }

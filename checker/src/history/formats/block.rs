@@ -47,7 +47,7 @@ impl Parsed<'_> {
                     (position, sink.accept(entry, position))
                 }
             };
-            taken.map_err(|problem| FormatError::of(position, problem))?;
+            taken.map_err(|problem| FormatError::new(position, problem))?;
         }
         Ok(())
     }

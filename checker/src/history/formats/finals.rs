@@ -64,7 +64,7 @@ impl Recorded {
             if let Some((at, body)) = answer {
                 history.events[at].body = body;
             }
-            Recording::of(history).ok()
+            Recording::new(history).ok()
         })
     }
 

@@ -61,7 +61,7 @@ impl Layouts {
     /// Remembers the layout of the entry that this text begins with, unless it is too strange or there are enough.
     pub(super) fn learn(&mut self, text: &[u8]) {
         if self.known.len() < MOST
-            && let Some(layout) = Layout::of(text)
+            && let Some(layout) = Layout::new(text)
             && !self.known.contains(&layout)
         {
             self.known.push(layout);
@@ -84,7 +84,7 @@ struct Layout {
 }
 
 impl Layout {
-    fn of(text: &[u8]) -> Option<Layout> {
+    fn new(text: &[u8]) -> Option<Layout> {
         let mut values = Vec::new();
         let mut behind = 0;
         let mut usable = true;
@@ -248,7 +248,7 @@ struct ShortKeyword {
 }
 
 impl ShortKeyword {
-    const fn of(name: &str) -> Self {
+    const fn new(name: &str) -> Self {
         let mut bytes = [0; 8];
         let length = name.len() + 1;
         bytes[0] = b':';
@@ -260,10 +260,10 @@ impl ShortKeyword {
 /// The keywords of `$kind::ALL`, in that order.
 macro_rules! keywords {
     ($kind:ident) => {{
-        let mut keywords = [ShortKeyword::of(""); $kind::ALL.len()];
+        let mut keywords = [ShortKeyword::new(""); $kind::ALL.len()];
         let mut at = 0;
         while at < keywords.len() {
-            keywords[at] = ShortKeyword::of($kind::ALL[at].name());
+            keywords[at] = ShortKeyword::new($kind::ALL[at].name());
             at += 1;
         }
         keywords

@@ -186,16 +186,16 @@ pub struct FormatError {
 
 impl FormatError {
     pub(crate) fn at(text: &[u8], offset: usize, problem: impl Into<String>) -> Self {
-        Self::of(TextPosition::START.behind(&text[..offset.min(text.len())]), problem.into())
+        Self::new(TextPosition::START.behind(&text[..offset.min(text.len())]), problem.into())
     }
 
-    pub(crate) fn of(position: TextPosition, problem: String) -> Self {
+    pub(crate) fn new(position: TextPosition, problem: String) -> Self {
         FormatError { line: position.line, column: position.column, problem }
     }
 
     /// Makes the position of this error absolute. `base` is where the parsed part of the text begins.
     fn within(self, base: TextPosition) -> Self {
-        Self::of(base.then(TextPosition { line: self.line, column: self.column }), self.problem)
+        Self::new(base.then(TextPosition { line: self.line, column: self.column }), self.problem)
     }
 }
 

@@ -36,7 +36,7 @@ impl<'r> Reader<'r> {
             Format::JepsenJson => (Notation::Json, None),
             Format::JepsenEdn | Format::KnossosEdn | Format::PorcupineKv => (Notation::Edn, None),
         };
-        let parser = Parser::Entries(Stream::of(notation), Builder::new(reading, clock));
+        let parser = Parser::Entries(Stream::new(notation), Builder::new(reading, clock));
         Ok(Reader { format, parser })
     }
 

@@ -102,7 +102,7 @@ pub(super) fn by_event(
     let mut history = recorded.recording.history();
     spell(&mut history.events)?;
     // Only drains add events, and so only they can become too many.
-    recorded.recording = Recording::of(history)
+    recorded.recording = Recording::new(history)
         .map_err(|malformed| Unmodelled { function: "drain".to_owned(), why: malformed.to_string() })?;
     Ok(())
 }

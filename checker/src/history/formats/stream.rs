@@ -94,7 +94,7 @@ impl Stream {
         }
     }
 
-    pub(super) fn of(notation: Notation) -> Stream {
+    pub(super) fn new(notation: Notation) -> Stream {
         Stream { notation, ..Stream::edn() }
     }
 
@@ -122,7 +122,7 @@ impl Stream {
             _ if self.begun => return Ok(Some(self.position.line)),
             _ => "the text ends in the middle of its first entry",
         };
-        Err(FormatError::of(self.position, problem.to_owned()))
+        Err(FormatError::new(self.position, problem.to_owned()))
     }
 
     fn take(&mut self, sink: &mut dyn Sink, more: MoreInput) -> Result<(), FormatError> {
@@ -144,7 +144,7 @@ impl Stream {
         let consumed = scan(self.notation, &mut self.state, &text, more, &mut |entry, offset| {
             position = position.behind(&text[seen..offset]);
             (seen, entries) = (offset, true);
-            sink.accept(&entry, position).map_err(|problem| Stop::At(FormatError::of(position, problem)))
+            sink.accept(&entry, position).map_err(|problem| Stop::At(FormatError::new(position, problem)))
         });
         let consumed = consumed.map_err(|stop| stop.error(base))?;
         self.begun |= entries;
@@ -318,5 +318,5 @@ pub(super) fn step<'a>(
 }
 
 pub(super) fn too_long(position: TextPosition) -> FormatError {
-    FormatError::of(position, format!("this goes on for more than {} MiB without an end", LONGEST >> 20))
+    FormatError::new(position, format!("this goes on for more than {} MiB without an end", LONGEST >> 20))
 }

@@ -97,7 +97,7 @@ pub(super) struct Pieces<'h> {
 
 impl<'h> Pieces<'h> {
     /// Gathers what was appended and put; `None` if the pieces cannot be told apart.
-    pub(super) fn of(calls: &[Call<'h>]) -> Option<Self> {
+    pub(super) fn new(calls: &[Call<'h>]) -> Option<Self> {
         let all = || calls.iter().flat_map(|call| call.puts().into_iter().chain(call.observes()));
         let texts = all().all(|value| matches!(value, Value::Text(_) | Value::Nil));
         // A text in a list of texts may stand for all of them.

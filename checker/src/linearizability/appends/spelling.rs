@@ -56,8 +56,8 @@ pub(super) struct Spelling<'h> {
 }
 
 impl<'h> Spelling<'h> {
-    pub(super) fn of(calls: &[Call<'h>]) -> Result<Self, Unclear> {
-        let pieces = Pieces::of(calls).ok_or(Unclear::NotCovered)?;
+    pub(super) fn new(calls: &[Call<'h>]) -> Result<Self, Unclear> {
+        let pieces = Pieces::new(calls).ok_or(Unclear::NotCovered)?;
         let mut spelling = Spelling { pieces, seen: FxHashMap::default(), names: vec![None; calls.len()] };
         let swaps = spelling.swaps_of_unknown_outcome(calls);
         let mut open: Vec<usize> = (0..calls.len()).rev().filter(|&at| calls[at].ret != OPEN).collect();

@@ -99,10 +99,11 @@ fn the_effect_of_a_failed_call_is_traced_to_it() {
         println!("{}\n", found.summary);
         assert!(found.summary.contains(expected), "{specification:?}: {found:?}");
         assert!(found.summary.contains("record it as unknown"), "{specification:?}: {found:?}");
-        let failed =
-            |one: &crate::verdict::Evidence| one.what.ends_with("(reported as failed)") && one.end.is_some();
+        let failed = |evidence: &crate::verdict::Evidence| {
+            evidence.what.ends_with("(reported as failed)") && evidence.end.is_some()
+        };
         assert_eq!(
-            found.evidence.iter().filter(|one| failed(one)).count(),
+            found.evidence.iter().filter(|evidence| failed(evidence)).count(),
             1,
             "{specification:?}: {found:?}"
         );

@@ -23,7 +23,7 @@ pub(super) struct ElementSide {
 }
 
 impl ElementSide {
-    fn of(calls: &[Call<'_>], at: usize) -> ElementSide {
+    fn new(calls: &[Call<'_>], at: usize) -> ElementSide {
         ElementSide { call: calls[at].call.into(), ret: calls[at].ret.into(), by: Some(at) }
     }
 }
@@ -109,8 +109,8 @@ impl<'c, 'h> Elements<'c, 'h> {
             }
             (Some(put), &[take]) => {
                 self.known.push(QueueElement {
-                    put: ElementSide::of(calls, put),
-                    take: ElementSide::of(calls, take),
+                    put: ElementSide::new(calls, put),
+                    take: ElementSide::new(calls, take),
                 });
                 Ok(())
             }
@@ -118,7 +118,7 @@ impl<'c, 'h> Elements<'c, 'h> {
             (Some(put), []) if calls[put].ret == OPEN => Ok(()),
             (Some(put), []) => {
                 let take = ElementSide { call: NEVER, ret: NEVER, by: None };
-                self.known.push(QueueElement { put: ElementSide::of(calls, put), take });
+                self.known.push(QueueElement { put: ElementSide::new(calls, put), take });
                 Ok(())
             }
         }
@@ -200,7 +200,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         // element. If this choice takes some element too late, every other choice does too.
         sort::by_number(&mut needed, |&(at, _)| self.known[at].put.ret);
         for (position, &(at, b)) in needed.iter().enumerate() {
-            match self.unseen.get(position).map(|&unseen| ElementSide::of(self.calls, unseen)) {
+            match self.unseen.get(position).map(|&unseen| ElementSide::new(self.calls, unseen)) {
                 Some(side) if side.call <= b.take.ret => self.known[at].take = side,
                 _ => return Some(self.unexplained(&needed[..=position])),
             }
@@ -316,7 +316,7 @@ impl<'c, 'h> Elements<'c, 'h> {
 
     fn found_nothing(&self) -> impl Iterator<Item = QueueElement> {
         self.empty.iter().map(|&at| {
-            let side = ElementSide::of(self.calls, at);
+            let side = ElementSide::new(self.calls, at);
             QueueElement { put: side, take: side }
         })
     }
@@ -358,6 +358,6 @@ impl<'c, 'h> Elements<'c, 'h> {
             moves.push((free, 1, at, at));
         }
         moves.sort_unstable();
-        Some(moves.into_iter().map(|one| one.3).collect())
+        Some(moves.into_iter().map(|step| step.3).collect())
     }
 }

@@ -39,7 +39,7 @@ impl Totals {
 struct RunningTotals(Vec<(usize, Totals)>);
 
 impl RunningTotals {
-    fn of<'c, 'h: 'c>(updates: impl Iterator<Item = &'c Operation<'h>>) -> Self {
+    fn new<'c, 'h: 'c>(updates: impl Iterator<Item = &'c Operation<'h>>) -> Self {
         let mut all = Vec::new();
         let mut totals = Totals::default();
         for update in updates {
@@ -71,9 +71,9 @@ pub(in crate::properties) struct Increments<'c, 'h> {
 
 impl<'c, 'h> Increments<'c, 'h> {
     /// `calls` stand in the order of their invocations.
-    pub(in crate::properties) fn of(calls: impl Iterator<Item = &'c Operation<'h>>) -> Self {
+    pub(in crate::properties) fn new(calls: impl Iterator<Item = &'c Operation<'h>>) -> Self {
         let calls: Vec<_> = calls.filter(|call| change(call.op).is_some() && !call.failed()).collect();
-        Self { possible: RunningTotals::of(calls.iter().copied()), calls }
+        Self { possible: RunningTotals::new(calls.iter().copied()), calls }
     }
 
     /// The violation, if one of the earlier reads saw an update that the final read `last` lacks.
@@ -84,7 +84,7 @@ impl<'c, 'h> Increments<'c, 'h> {
     ) -> Option<Verdict> {
         let final_sum = sum(answer(last)?)?;
         let possible = self.possible.all();
-        let certain = RunningTotals::of(self.calls.iter().copied().filter(|update| precedes(update, last)));
+        let certain = RunningTotals::new(self.calls.iter().copied().filter(|update| precedes(update, last)));
         earlier.iter().filter(|read| precedes(read, last)).find_map(|read| {
             let seen = sum(answer(read)?)?;
             let begun = self.possible.until_end_of(read);
@@ -110,7 +110,7 @@ impl<'c, 'h> Increments<'c, 'h> {
 }
 
 pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
-    let increments = Increments::of(calls.updates.iter().copied());
+    let increments = Increments::new(calls.updates.iter().copied());
     for read in &calls.earlier {
         let seen = shown(read)?;
         let Totals { down, up } = increments.possible.until_end_of(read.call);

@@ -27,7 +27,7 @@ pub(super) fn shown<'h>(read: &Read<'_, 'h>) -> Result<&'h [Value], Verdict> {
 struct Adds<'c, 'h>(FxHashMap<&'h Value, &'c Operation<'h>>);
 
 impl<'c, 'h> Adds<'c, 'h> {
-    fn of(calls: &KeyCalls<'c, 'h>) -> Self {
+    fn new(calls: &KeyCalls<'c, 'h>) -> Self {
         let mut adds = FxHashMap::default();
         for &update in &calls.updates {
             let Some(element) = element(update) else { continue };
@@ -82,7 +82,7 @@ pub(super) fn first_sightings<'c, 'h>(
 }
 
 pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
-    let adds = Adds::of(calls);
+    let adds = Adds::new(calls);
     let mut observed = Vec::new();
     for (element, read) in first_sightings(&calls.earlier)? {
         observed.push((element, adds.explain(element, &read, "a read")?, read));
@@ -112,7 +112,7 @@ pub(super) fn judge_earlier_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdic
 }
 
 pub(super) fn judge_final_reads(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
-    let adds = Adds::of(calls);
+    let adds = Adds::new(calls);
     for read in &calls.finals {
         let elements = shown(read)?;
         let kept: FxHashSet<&Value> = elements.iter().collect();

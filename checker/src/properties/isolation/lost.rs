@@ -61,7 +61,7 @@ pub(super) fn judge(
     objects: Objects,
     level: Isolation,
 ) -> Result<Kept, Verdict> {
-    let commits = Commits::of(run, all, objects, level);
+    let commits = Commits::new(run, all, objects, level);
     let mut kept = Kept::default();
     let mut lost = Vec::new();
     for (writer, element) in commits.updates() {
@@ -122,7 +122,7 @@ struct Commits<'r> {
 }
 
 impl<'r> Commits<'r> {
-    fn of(run: &PackedRun<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
+    fn new(run: &PackedRun<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
         let mut writers = vec![None; all.elements.len()];
         for (number, transaction) in all.list.iter().enumerate() {
             updates(transaction).for_each(|element| writers[element.0 as usize] = Some(number));
@@ -164,8 +164,8 @@ impl<'r> Commits<'r> {
     fn updates(&self) -> impl Iterator<Item = (usize, Element)> {
         committed(self.all).flat_map(move |(number, transaction)| {
             let last = move |key| updates(transaction).filter(|other| self.all.key_of(*other) == key).last();
-            let stays = move |one: &Element| {
-                self.objects == Objects::Lists || last(self.all.key_of(*one)) == Some(*one)
+            let stays = move |element: &Element| {
+                self.objects == Objects::Lists || last(self.all.key_of(*element)) == Some(*element)
             };
             updates(transaction).filter(stays).map(move |element| (number, element))
         })

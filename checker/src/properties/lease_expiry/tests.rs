@@ -52,7 +52,7 @@ fn judged_at(nodes: &[&str], calls: &[Call], params: &Params, disturbances: &Dis
         events.push(event(time.end, EventBody::Complete(outcome.clone())));
     }
     events.sort_by_key(|event| event.time);
-    let history = Recording::of(History { events }).unwrap();
+    let history = Recording::new(History { events }).unwrap();
     let run = PackedRun { history: &history, final_reads_from: None, trace: &PackedTrace::default() };
     judge_leases(&run, params, disturbances, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
 }

@@ -15,7 +15,7 @@ pub(in crate::properties) fn judge(run: &PackedRun<'_>, budget: &Budget<'_>) -> 
             calls.iter().filter(|call| call.op.is_read() && is_final(run, call) && call.reply().is_some());
         let earlier: Vec<&Operation<'_>> =
             calls.iter().filter(|call| call.op.is_read() && !is_final(run, call)).collect();
-        let increments = Increments::of(calls.iter());
+        let increments = Increments::new(calls.iter());
         let any_loss = |read| loss(calls, read).or_else(|| increments.observed_loss(&earlier, read));
         let losses: Option<Vec<Verdict>> = reads.map(any_loss).collect();
         match losses.map(|losses| losses.into_iter().next()) {

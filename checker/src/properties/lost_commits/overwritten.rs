@@ -21,7 +21,7 @@ pub(super) struct Timeline<'c, 'h> {
 
 impl<'c, 'h> Timeline<'c, 'h> {
     /// `None` unless these are updates of a register. They stand in the order of their invocations.
-    pub(super) fn of(updates: &'c [Call<'h>]) -> Option<Self> {
+    pub(super) fn new(updates: &'c [Call<'h>]) -> Option<Self> {
         let mut writers = FxHashMap::default();
         for call in updates {
             if !matches!(call.op, Op::Write { .. } | Op::Cas { .. } | Op::Delete { .. }) {

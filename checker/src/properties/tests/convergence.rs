@@ -34,7 +34,7 @@ fn on(calls: &str) -> Verdict {
             history.events.push(Event { time, process, node: Some(words[0].to_owned()), body });
         }
     }
-    let history = Recording::of(history).unwrap();
+    let history = Recording::new(history).unwrap();
     let trace = PackedTrace::default();
     converges_within(&PackedRun { history: &history, final_reads_from, trace: &trace }, 3 * SECOND, &BUDGET)
 }

@@ -158,7 +158,7 @@ fn nodes_that_commit_by_themselves_need_not_agree() {
 
 fn anomalies(lines: &str) -> Anomalies {
     let (history, final_reads_from) = history(lines);
-    let recording = Recording::of(history).unwrap();
+    let recording = Recording::new(history).unwrap();
     let run = PackedRun { history: &recording, final_reads_from, trace: &PackedTrace::default() };
     count_anomalies(&run, &BUDGET).unwrap()
 }

@@ -16,11 +16,16 @@ pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) ->
     let first = links.iter().position(|link| link.kind == DependencyKind::Rw).unwrap_or(0);
     links.rotate_left(first);
     let mut transactions: Vec<u32> = links.iter().map(|link| link.from).collect();
-    let others: Vec<u32> =
-        conflict.transactions.iter().copied().filter(|one| !transactions.contains(one)).collect();
+    let others: Vec<u32> = conflict
+        .transactions
+        .iter()
+        .copied()
+        .filter(|transaction| !transactions.contains(transaction))
+        .collect();
     transactions.extend(others);
-    let label =
-        |number: u32| format!("T{}", transactions.iter().take_while(|one| **one != number).count() + 1);
+    let label = |number: u32| {
+        format!("T{}", transactions.iter().take_while(|transaction| **transaction != number).count() + 1)
+    };
     let reasons = arrows(&links).map(|(link, next)| reason(all, facts, link, next.from, &label) + ". ");
     let mut why = reasons.collect::<String>() + conclusion(links.len());
     if let Some((first, second)) =

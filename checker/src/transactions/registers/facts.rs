@@ -62,7 +62,7 @@ impl Facts {
         let facts = Facts {
             versions: keys.map(|key| Version { key, ..Version::default() }).collect(),
             written: vec![Vec::new(); all.keys.len()],
-            took_effect: all.list.iter().map(|one| one.fate == Fate::Committed).collect(),
+            took_effect: all.list.iter().map(|transaction| transaction.fate == Fate::Committed).collect(),
         };
         let mut reader = Reader { all, level, writes: writes(all, watch)?, facts, found };
         for (number, transaction) in (0..).zip(&all.list) {
@@ -85,10 +85,10 @@ impl Facts {
 /// The write of each element.
 fn writes(all: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Vec<Option<Write>>, Cause> {
     let mut writes = vec![None; all.elements.len()];
-    for (transaction, one) in (0..).zip(&all.list) {
-        watch.visit(1 + one.steps.len())?;
+    for (transaction, txn) in (0..).zip(&all.list) {
+        watch.visit(1 + txn.steps.len())?;
         let mut last = FxHashMap::default();
-        for (step, micro_op) in one.steps.iter().enumerate().rev() {
+        for (step, micro_op) in txn.steps.iter().enumerate().rev() {
             let MicroOp::Append(value) = *micro_op else { continue };
             let last = *last.entry(all.key_of(value)).or_insert(value);
             if writes[value.0 as usize].replace(Write { transaction, step, last }).is_some() {

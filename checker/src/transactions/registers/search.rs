@@ -234,7 +234,8 @@ impl Search<'_, '_> {
             return Ok(());
         }
         let committed = counted.clone().filter(|(_, transaction)| transaction.fate == Fate::Committed);
-        let mut ends: Vec<(usize, u32)> = committed.map(|(number, one)| (one.completed, number)).collect();
+        let mut ends: Vec<(usize, u32)> =
+            committed.map(|(number, transaction)| (transaction.completed, number)).collect();
         ends.sort_unstable();
         for (at, &(_, number)) in ends.iter().enumerate() {
             self.fact(self.commit(number), self.moment_after(number), link(number, Realtime, 0))?;

@@ -22,7 +22,9 @@ fn explained(transactions: &Transactions, level: Isolation) -> bool {
     match level.base() {
         Consistency::ReadUncommitted => {
             let transactions = without_uncommitted(transactions);
-            let lists = || transactions.list.iter().flat_map(|one| reads(&one.steps)).map(|read| read.2);
+            let lists = || {
+                transactions.list.iter().flat_map(|transaction| reads(&transaction.steps)).map(|read| read.2)
+            };
             lists().all(|seen| possible(&transactions, seen)) && extend(&transactions, level, &mut Vec::new())
         }
         _ => extend(transactions, level, &mut Vec::new()),
@@ -32,12 +34,15 @@ fn explained(transactions: &Transactions, level: Isolation) -> bool {
 /// Where reads may show what was rolled back, only what was committed proves anything.
 fn without_uncommitted(transactions: &Transactions) -> Transactions {
     let mut rest = transactions.clone();
-    rest.list.retain(|one| one.fate == Fate::Committed);
+    rest.list.retain(|transaction| transaction.fate == Fate::Committed);
     let dirty = |element: &Element| {
-        let appends = |one: &Transaction| one.steps.contains(&MicroOp::Append(*element));
-        transactions.list.iter().any(|one| one.fate != Fate::Committed && appends(one))
+        let appends = |transaction: &Transaction| transaction.steps.contains(&MicroOp::Append(*element));
+        transactions
+            .list
+            .iter()
+            .any(|transaction| transaction.fate != Fate::Committed && appends(transaction))
     };
-    for step in rest.list.iter_mut().flat_map(|one| &mut one.steps) {
+    for step in rest.list.iter_mut().flat_map(|transaction| &mut transaction.steps) {
         if let MicroOp::Read { seen: Some(seen), .. } = step {
             *seen = seen.iter().copied().filter(|element| !dirty(element)).collect();
         }
@@ -48,7 +53,7 @@ fn without_uncommitted(transactions: &Transactions) -> Transactions {
 /// Whether there may be such a list at all: of elements that somebody appended, each once.
 fn possible(transactions: &Transactions, seen: &[Element]) -> bool {
     let appended = |element: &Element| {
-        transactions.list.iter().any(|one| one.steps.contains(&MicroOp::Append(*element)))
+        transactions.list.iter().any(|transaction| transaction.steps.contains(&MicroOp::Append(*element)))
     };
     seen.iter().enumerate().all(|(at, element)| appended(element) && !seen[..at].contains(element))
 }
@@ -126,10 +131,16 @@ fn allows(transactions: &Transactions, level: Isolation, order: &[usize]) -> boo
 /// Whether the reads of a list contradict each other, or the order in which a transaction appended to it: then they
 /// show what was rolled back and done again, and say nothing of the order.
 fn disputed(transactions: &Transactions, key: u32) -> bool {
-    let all = || transactions.list.iter().flat_map(|one| reads(&one.steps)).filter(|read| read.1 == key);
+    let all = || {
+        transactions
+            .list
+            .iter()
+            .flat_map(|transaction| reads(&transaction.steps))
+            .filter(|read| read.1 == key)
+    };
     let compatible = |a: &[Element], b: &[Element]| a.starts_with(b) || b.starts_with(a);
-    let in_order = |seen: &[Element], one: &Transaction| {
-        let own: Vec<Element> = appends(transactions, &one.steps)
+    let in_order = |seen: &[Element], transaction: &Transaction| {
+        let own: Vec<Element> = appends(transactions, &transaction.steps)
             .filter(|(of, _)| *of == key)
             .map(|(_, element)| element)
             .collect();
@@ -137,7 +148,8 @@ fn disputed(transactions: &Transactions, key: u32) -> bool {
         own.starts_with(&shown)
     };
     all().any(|(_, _, a)| {
-        all().any(|(_, _, b)| !compatible(a, b)) || !transactions.list.iter().all(|one| in_order(a, one))
+        all().any(|(_, _, b)| !compatible(a, b))
+            || !transactions.list.iter().all(|transaction| in_order(a, transaction))
     })
 }
 
@@ -257,10 +269,13 @@ fn falsify(random: &mut ChaCha8Rng, transactions: &mut Transactions) {
     transactions.elements.push((0, Value::Int(-1)));
     let everybodys: Vec<(u32, Element)> =
         (0..).map(Element).zip(&transactions.elements).map(|(element, &(key, _))| (key, element)).collect();
-    let own: Vec<Vec<(u32, Element)>> =
-        transactions.list.iter().map(|one| appends(transactions, &one.steps).collect()).collect();
-    for (one, own) in transactions.list.iter_mut().zip(own) {
-        for step in &mut one.steps {
+    let own: Vec<Vec<(u32, Element)>> = transactions
+        .list
+        .iter()
+        .map(|transaction| appends(transactions, &transaction.steps).collect())
+        .collect();
+    for (transaction, own) in transactions.list.iter_mut().zip(own) {
+        for step in &mut transaction.steps {
             let MicroOp::Read { key, seen: Some(seen) } = step else { continue };
             if !random.random_bool(0.15) {
                 continue;
@@ -269,7 +284,7 @@ fn falsify(random: &mut ChaCha8Rng, transactions: &mut Transactions) {
             let of_key = |all: &[(u32, Element)]| -> Vec<Element> {
                 all.iter()
                     .filter(|(of, element)| of == key && !seen.contains(element))
-                    .map(|one| one.1)
+                    .map(|transaction| transaction.1)
                     .collect()
             };
             match random.random_range(0..7) {
@@ -328,13 +343,13 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
 }
 
 pub(super) fn described(transactions: &Transactions) -> String {
-    let described = transactions.list.iter().map(|one| {
+    let described = transactions.list.iter().map(|transaction| {
         format!(
             "{}..{} process {}: {}",
-            one.invoked,
-            one.completed,
-            one.process.0,
-            describe(transactions, one)
+            transaction.invoked,
+            transaction.completed,
+            transaction.process.0,
+            describe(transactions, transaction)
         )
     });
     described.collect::<Vec<_>>().join("\n")

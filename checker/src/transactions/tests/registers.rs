@@ -103,12 +103,14 @@ fn writes(steps: &[MicroOp]) -> impl Iterator<Item = Element> {
 fn may_commit(
     all: &Transactions,
     level: Isolation,
-    one: &Transaction,
+    transaction: &Transaction,
     order: &[usize],
     states: &[State],
 ) -> bool {
-    let mut reads = one.steps.iter().enumerate().filter_map(|(at, step)| match step {
-        MicroOp::Read { key, seen: Some(seen) } => Some((&one.steps[..at], *key, seen.first().copied())),
+    let mut reads = transaction.steps.iter().enumerate().filter_map(|(at, step)| match step {
+        MicroOp::Read { key, seen: Some(seen) } => {
+            Some((&transaction.steps[..at], *key, seen.first().copied()))
+        }
         _ => None,
     });
     let now = order.len();
@@ -122,17 +124,17 @@ fn may_commit(
     (oldest..=now).any(|from| {
         let own = |before, key| writes(before).filter(|value| all.key_of(*value) == key).last();
         reads.clone().all(|(before, key, seen)| own(before, key).or(states[from][key as usize]) == seen)
-            && writes(&one.steps)
+            && writes(&transaction.steps)
                 .map(|value| all.key_of(value) as usize)
                 .all(|key| states[from][key] == states[now][key])
-            && !order[from..].iter().any(|&missed| is_ordered(level, &all.list[missed], one))
+            && !order[from..].iter().any(|&missed| is_ordered(level, &all.list[missed], transaction))
     })
 }
 
 /// Random transactions on lists, of which each read sees only the last element.
 fn short(chance: &mut ChaCha8Rng) -> Transactions {
     let mut all = random(chance);
-    for step in all.list.iter_mut().flat_map(|one| &mut one.steps) {
+    for step in all.list.iter_mut().flat_map(|transaction| &mut transaction.steps) {
         if let MicroOp::Read { seen: Some(seen), .. } = step {
             *seen = seen.last().copied().into_iter().collect();
         }
@@ -153,8 +155,10 @@ fn tangled(chance: &mut ChaCha8Rng) -> Transactions {
     for own in &mut steps {
         let unwritten = |key: &u32| writes(own).all(|value| all.key_of(value) != *key);
         for key in (0..3).filter(unwritten).collect::<Vec<_>>() {
-            let values: Vec<_> =
-                (0..all.elements.len() as u32).map(Element).filter(|one| all.key_of(*one) == key).collect();
+            let values: Vec<_> = (0..all.elements.len() as u32)
+                .map(Element)
+                .filter(|element| all.key_of(*element) == key)
+                .collect();
             if chance.random_bool(0.5) {
                 own.push(MicroOp::Read {
                     key,

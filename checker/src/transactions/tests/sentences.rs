@@ -7,7 +7,7 @@ fn described(transactions: &Transactions) -> (String, Vec<String>) {
     let Verdict::Violated(found) = judge(transactions, Consistency::StrictSerializable) else {
         panic!("nothing is wrong with {transactions:?}");
     };
-    (found.summary, found.evidence.into_iter().map(|one| one.who).collect())
+    (found.summary, found.evidence.into_iter().map(|evidence| evidence.who).collect())
 }
 
 #[test]
@@ -132,7 +132,11 @@ fn the_dependencies_of_a_cycle_can_be_read_from_its_sentence() {
             panic!()
         };
         let described = dependencies(&found);
-        assert_eq!(described.iter().map(|one| one.kind).collect::<Vec<_>>(), kinds, "{found:?}");
+        assert_eq!(
+            described.iter().map(|dependency| dependency.kind).collect::<Vec<_>>(),
+            kinds,
+            "{found:?}"
+        );
         assert_eq!((&described[1].from[..], &described[1].to[..]), ("T2", "T1"));
         assert!(found.summary.contains(&described[0].why));
     }

@@ -21,7 +21,7 @@ enum Reason {
 
 /// The longest list that anybody read.
 fn longest(all: &Transactions, key: u32) -> &[Element] {
-    let steps = all.list.iter().flat_map(|one| &one.steps);
+    let steps = all.list.iter().flat_map(|transaction| &transaction.steps);
     let lists = steps.filter_map(|step| match step {
         MicroOp::Read { key: of, seen: Some(seen) } if *of == key => Some(&seen[..]),
         _ => None,
@@ -31,7 +31,8 @@ fn longest(all: &Transactions, key: u32) -> &[Element] {
 
 /// Why the second transaction comes after the first, straight from the definitions.
 fn reasons(all: &Transactions, first: &Transaction, second: &Transaction) -> Vec<Reason> {
-    let place = |element: &Element| longest(all, all.key_of(*element)).iter().position(|one| one == element);
+    let place =
+        |element: &Element| longest(all, all.key_of(*element)).iter().position(|listed| listed == element);
     let mut reasons = Vec::new();
     for (step, later) in
         first.steps.iter().flat_map(|step| second.steps.iter().map(move |later| (step, later)))
@@ -70,7 +71,7 @@ fn reasons(all: &Transactions, first: &Transaction, second: &Transaction) -> Vec
 
 /// Whether a cycle for these reasons has this name.
 fn is(anomaly: Anomaly, cycle: &[Reason]) -> bool {
-    let count = |reason| cycle.iter().filter(|one| **one == reason).count();
+    let count = |reason| cycle.iter().filter(|edge| **edge == reason).count();
     let apart = || {
         let pairs = cycle.iter().zip(cycle.iter().cycle().skip(1));
         count(Reason::Rw) > 0 && pairs.into_iter().all(|(a, b)| [a, b] != [&Reason::Rw; 2])

@@ -46,7 +46,7 @@ pub fn write(
     language: Language,
 ) -> Result<(), Failure> {
     let profile = profile.seen_from(&folder_of(file));
-    let table = render::Table::of(&profile, comparison, language);
+    let table = render::Table::new(&profile, comparison, language);
     files::replace(&file.with_extension("md"), table.markdown().as_bytes())?;
     files::replace(&file.with_extension("html"), table.html().as_bytes())?;
     // A merge reads this file, so it must not report a pass before the other writes have worked.
@@ -162,7 +162,7 @@ impl Baseline {
         } else if !profile.has_verdicts() {
             "none of its rows was tested"
         } else {
-            return Ok(Self::of(&profile));
+            return Ok(Self::new(&profile));
         };
         Err(Failure::usage(format!("{} cannot be a baseline: {mistake}", saved.display())))
     }

@@ -71,7 +71,7 @@ pub struct Comparison {
 
 impl Baseline {
     /// Leaves out the links and the durations of the rows, so that all copies of one baseline are equal.
-    pub(super) fn of(profile: &Profile) -> Self {
+    pub(super) fn new(profile: &Profile) -> Self {
         let mut profile = profile.without_links();
         for cell in profile.columns.iter_mut().flat_map(|column| column.cells.values_mut()) {
             cell.answer.iter_mut().chain(&mut cell.earlier_answers).for_each(|answer| answer.seconds = 0.0);
@@ -106,15 +106,15 @@ impl Baseline {
         let (Ok(baseline), Some(cell)) = (self.column_for(&column.title), column.cells.get(id)) else {
             return false;
         };
-        let is_doubtful = match Change::of_row(&profile.rows, baseline, column, id).map(|change| change.kind)
-        {
-            Some(ChangeKind::Unconfirmed) => true,
-            Some(ChangeKind::NoLongerTested) => {
-                let reason = cell.answer.as_ref().and_then(|answer| answer.not_tested.as_ref());
-                reason.is_some_and(|reason| reason.may_be_transient())
-            }
-            _ => false,
-        };
+        let is_doubtful =
+            match Change::from_row(&profile.rows, baseline, column, id).map(|change| change.kind) {
+                Some(ChangeKind::Unconfirmed) => true,
+                Some(ChangeKind::NoLongerTested) => {
+                    let reason = cell.answer.as_ref().and_then(|answer| answer.not_tested.as_ref());
+                    reason.is_some_and(|reason| reason.may_be_transient())
+                }
+                _ => false,
+            };
         is_doubtful && cell.earlier_attempts.len() + 1 < ATTEMPTS
     }
 
@@ -163,9 +163,9 @@ impl Comparison {
                 continue;
             }
             self.compared += usize::from(before.is_some_and(is_tested) && now.is_some_and(is_tested));
-            self.changes.extend(Change::of_row(&profile.rows, baseline, column, id));
+            self.changes.extend(Change::from_row(&profile.rows, baseline, column, id));
         }
-        self.changes.extend(Change::of_control_run(baseline, column));
+        self.changes.extend(Change::from_control_run(baseline, column));
     }
 
     pub fn exit(&self) -> Exit {
@@ -179,13 +179,13 @@ impl Comparison {
 }
 
 impl Change {
-    fn of_row(rows: &[RowHeading], baseline: &Column, column: &Column, id: &str) -> Option<Self> {
+    fn from_row(rows: &[RowHeading], baseline: &Column, column: &Column, id: &str) -> Option<Self> {
         let before = baseline.answer(id);
         let now = column.answer(id);
         let scenarios = [baseline, column].map(|column| column.cells.get(id).map(|cell| cell.scenario));
         let has_scenario_changed = matches!(scenarios, [Some(old), Some(new)] if old != new);
         let mut new_violations =
-            now.map(|now| KnownViolations::of(baseline, before).new_in(now)).unwrap_or_default();
+            now.map(|now| KnownViolations::new(baseline, before).new_in(now)).unwrap_or_default();
         // Such a row is not repeated to confirm a complaint. Outside the fault model, a store may rightly complain about its loss.
         if let (Some(before), Some(now)) = (before, now)
             && !has_scenario_changed
@@ -240,9 +240,9 @@ impl Change {
     }
 
     /// The new violations of the control run that no row reports, for example because none could be run.
-    fn of_control_run(baseline: &Column, column: &Column) -> Option<Self> {
+    fn from_control_run(baseline: &Column, column: &Column) -> Option<Self> {
         let mut new_violations =
-            KnownViolations::of(baseline, None).new_without_fault(column.control_violations());
+            KnownViolations::new(baseline, None).new_without_fault(column.control_violations());
         let of_rows = || column.answers().flat_map(|answer| &answer.without_fault);
         new_violations.retain(|check| of_rows().all(|violation| violation.check != *check));
         (!new_violations.is_empty()).then(|| Self {

@@ -33,7 +33,7 @@ pub(super) struct KnownViolations<'a> {
 
 impl<'a> KnownViolations<'a> {
     /// `row` is `None` for the control run, and for a row that the baseline lacks.
-    pub(super) fn of(baseline: &'a Column, row: Option<&'a Answer>) -> Self {
+    pub(super) fn new(baseline: &'a Column, row: Option<&'a Answer>) -> Self {
         Self {
             without_fault: violated_without_fault(baseline).collect(),
             of_row: row.map(checks_under_fault).unwrap_or_default(),

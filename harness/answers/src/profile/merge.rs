@@ -43,10 +43,10 @@ pub fn read_all(paths: &[PathBuf]) -> Result<Vec<Saved>, Failure> {
         saved.push(Saved { profile: file::read(&file)?, file });
     }
     // The result of an earlier merge may lie beside its parts.
-    let parts = saved.iter().filter(|one| one.profile.part.is_some());
+    let parts = saved.iter().filter(|saved| saved.profile.part.is_some());
     let beside_parts: BTreeSet<PathBuf> =
         parts.filter_map(|part| Some(file::path(part.file.parent()?, None))).collect();
-    saved.retain(|one| !(one.profile.is_merged && beside_parts.contains(&one.file)));
+    saved.retain(|saved| !(saved.profile.is_merged && beside_parts.contains(&saved.file)));
     Ok(saved)
 }
 
@@ -54,7 +54,7 @@ pub fn read_all(paths: &[PathBuf]) -> Result<Vec<Saved>, Failure> {
 /// not belong together.
 pub fn merge(saved: Vec<Saved>) -> Result<Merged, Failure> {
     let (parts, wholes): (Vec<Saved>, Vec<Saved>) =
-        saved.into_iter().partition(|one| one.profile.part.is_some());
+        saved.into_iter().partition(|saved| saved.profile.part.is_some());
     if let (Some(part), Some(whole)) = (parts.first(), wholes.first()) {
         return Err(Failure::usage(format!(
             "{} is a part, and {} is a whole profile. Name only the parts, or only whole profiles",
@@ -66,13 +66,15 @@ pub fn merge(saved: Vec<Saved>) -> Result<Merged, Failure> {
         return merge_parts(parts);
     }
     check_limits(&wholes)?;
-    let profile = wholes.into_iter().map(|one| one.profile).reduce(side_by_side);
+    let profile = wholes.into_iter().map(|saved| saved.profile).reduce(side_by_side);
     let profile = profile.ok_or_else(|| Failure::usage("no profile was named"))?;
     Ok(Merged { warning: profile.mixed_limits(), profile, problems: Vec::new(), baseline: None })
 }
 
 fn check_limits(wholes: &[Saved]) -> Result<(), Failure> {
-    let Some(first) = wholes.iter().find(|one| one.profile.outage_limit_ms.is_some()) else { return Ok(()) };
+    let Some(first) = wholes.iter().find(|saved| saved.profile.outage_limit_ms.is_some()) else {
+        return Ok(());
+    };
     for other in wholes {
         if let Some([first_limit, other_limit]) = limit::conflict(&first.profile, &other.profile) {
             return Err(Failure::usage(format!(

@@ -154,7 +154,7 @@ impl Text {
 impl Profile {
     /// A table without answers. The cells are dealt out to the parts in turn.
     pub fn plan(rows: &[Row], mut columns: Vec<Column>, selection: Selection, part: Option<Part>) -> Self {
-        let rows: Vec<RowHeading> = rows.iter().map(RowHeading::of).collect();
+        let rows: Vec<RowHeading> = rows.iter().map(RowHeading::new).collect();
         let cells = (0..columns.len()).flat_map(|column| rows.iter().map(move |row| (column, row)));
         for (column, row) in part.unwrap_or(Part::WHOLE).share_of(cells) {
             columns[column].cells.insert(row.id.clone(), Cell::pending(row));
@@ -231,7 +231,7 @@ impl Profile {
 }
 
 impl RowHeading {
-    fn of(row: &Row) -> Self {
+    fn new(row: &Row) -> Self {
         Self {
             id: row.id(),
             topic: row.topic,

@@ -159,7 +159,7 @@ fn joining_profiles_drops_no_answer() {
     let other = finished(plan_of_first_row(column("db", "b")), Safe);
     let joined = merged(&[&other, &with_attempts(&[Safe])]).unwrap().profile;
     assert!(joined.is_complete() && joined.rows.len() == 3);
-    assert_eq!(Table::of(&joined, None, Language::En).markdown().matches("| not asked | safe |").count(), 2);
+    assert_eq!(Table::new(&joined, None, Language::En).markdown().matches("| not asked | safe |").count(), 2);
 }
 
 #[test]
@@ -280,7 +280,7 @@ fn a_new_row_and_the_control_run_fail_only_with_a_new_violation() {
 
     let now = control(with_attempts(&[Safe]), "stale-read lost-commits");
     let comparison = Baseline(before).compare(&now).unwrap();
-    let text = Table::of(&now, Some(&comparison), Language::En).terminal(None, Style::Plain);
+    let text = Table::new(&now, Some(&comparison), Language::En).terminal(None, Style::Plain);
     assert!(text.contains("FAIL") && text.contains("without a fault now violates lost-commits"), "{text}");
 }
 
@@ -362,7 +362,7 @@ fn links_follow_a_folder_that_is_moved() {
     let moved = merge::read_all(&[root.join("moved")]).unwrap().remove(0).profile;
     let page = fs::read_to_string(root.join("moved/profile.html")).unwrap();
     assert!(page.contains("href=\"./runs/a%20b/report.html\""), "{page}");
-    let markdown = Table::of(&moved.seen_from(&root.join("other")), None, Language::En).markdown();
+    let markdown = Table::new(&moved.seen_from(&root.join("other")), None, Language::En).markdown();
     assert!(markdown.contains("[safe](./../moved/runs/a%20b/report.html)"), "{markdown}");
     assert!(!file::json(&moved.without_links()).unwrap().contains("report.html"));
 }
@@ -382,13 +382,13 @@ fn a_note_shows_only_on_the_verdict_that_it_explains() {
     let read = notes(place.path(), &text).unwrap();
     let noted = Profile { notes: read.clone(), ..with_attempts(&[Unsafe]) };
     assert!(
-        Table::of(&noted, None, Language::En)
+        Table::new(&noted, None, Language::En)
             .markdown()
             .contains("1. [documented](https://kv.example/a): Why")
     );
-    assert!(Table::of(&noted, None, Language::Zh).html().contains("文档已说明</a></b> 原因"));
+    assert!(Table::new(&noted, None, Language::Zh).html().contains("文档已说明</a></b> 原因"));
     let fixed = Profile { notes: read, ..with_attempts(&[Safe]) };
-    assert!(!Table::of(&fixed, None, Language::En).markdown().contains("documented"));
+    assert!(!Table::new(&fixed, None, Language::En).markdown().contains("documented"));
     assert_eq!((noted.unused_notes().count(), fixed.unused_notes().count()), (0, 1));
 
     assert!(notes(place.path(), &text.replace("https://", "file:")).is_err());
@@ -398,7 +398,7 @@ fn a_note_shows_only_on_the_verdict_that_it_explains() {
 #[test]
 fn a_title_stays_text_in_every_format() {
     let profile = finished(plan(&[column("a|b <i>*c*\x1b[2J", "a")], None), Safe);
-    let table = Table::of(&profile, None, Language::En);
+    let table = Table::new(&profile, None, Language::En);
     assert!(table.markdown().contains(r"| a\|b \<i\>\*c\*"), "{}", table.markdown());
     assert!(table.html().contains("a|b &lt;i&gt;*c*") && !table.html().contains("<i>*"));
     assert!(!table.terminal(None, Style::Plain).contains('\x1b'));
@@ -410,7 +410,7 @@ fn a_narrow_terminal_gets_every_cell_within_its_width() {
     let profile = finished(plan(&stores, None), NeedsOperator);
     for language in [Language::En, Language::Zh] {
         let word = NeedsOperator.word(language);
-        let text = Table::of(&profile, None, language).terminal(Some(80), Style::Plain);
+        let text = Table::new(&profile, None, language).terminal(Some(80), Style::Plain);
         let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("  ")).collect();
         assert_eq!(rows.concat().matches(word).count(), 15, "{text}");
         assert!(rows.iter().all(|row| columns(row) <= 80), "{text}");

@@ -47,7 +47,7 @@ impl<'a> Reference<'a> {
             common.is_of_verdict &= other.is_of_verdict;
             common
                 .grown_outages
-                .retain(|own| other.grown_outages.iter().any(|one| one.measure == own.measure));
+                .retain(|own| other.grown_outages.iter().any(|outage| outage.measure == own.measure));
             tested += 1;
         }
         let earlier = &cell.earlier_attempts;

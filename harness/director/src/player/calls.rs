@@ -137,7 +137,8 @@ impl Player {
         if to == Some(None) {
             return not_known(self, "whom to ask again");
         }
-        let found = self.operations.iter_mut().rev().find(|(_, one)| one.name.as_deref() == Some(op));
+        let found =
+            self.operations.iter_mut().rev().find(|(_, operation)| operation.name.as_deref() == Some(op));
         let Some((number, operation)) = found else {
             return InstructionResult::Miss(format!("the operation {op} has not begun"));
         };
@@ -191,7 +192,7 @@ impl Player {
         };
         let Some(operation) = self.operations.get(&number) else { return InstructionResult::Stay };
         let seen = operation.outcome.as_ref().map(in_words);
-        let wanted = || expect.iter().map(|one| expected(*one)).collect::<Vec<_>>().join(" or ");
+        let wanted = || expect.iter().map(|outcome| expected(*outcome)).collect::<Vec<_>>().join(" or ");
         let (class, seen) = match (&operation.outcome, seen) {
             (Some(outcome), Some(seen)) => (class_of(outcome), seen),
             _ if operation.unanswered => (OpExpect::Unknown, "no definite answer".to_owned()),
@@ -253,8 +254,8 @@ fn class_of(outcome: &Outcome) -> OpExpect {
     }
 }
 
-fn expected(one: OpExpect) -> &'static str {
-    match one {
+fn expected(outcome: OpExpect) -> &'static str {
+    match outcome {
         OpExpect::Ok => "ok",
         OpExpect::Failed => "failed",
         OpExpect::Unknown => "unknown",

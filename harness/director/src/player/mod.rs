@@ -181,7 +181,7 @@ impl Player {
             scene.nodes.insert(NodeId(number), ObservedNode { process, ..ObservedNode::default() });
         }
         Self {
-            program: Program::of(script),
+            program: Program::new(script),
             within_ns: script.within_ns,
             op_timeout_ns: script.op_timeout_ns,
             scene,

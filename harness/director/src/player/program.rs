@@ -92,7 +92,7 @@ pub(super) struct Program {
 
 impl Program {
     /// Compiles a scenario.
-    pub(super) fn of(script: &Script) -> Self {
+    pub(super) fn new(script: &Script) -> Self {
         let mut program = Self::default();
         program.steps(&script.steps);
         let step = program.titles.len().saturating_sub(1);
@@ -124,7 +124,7 @@ impl Program {
 
     fn step(&mut self, step: &ScriptStep) {
         let number = self.titles.len();
-        self.titles.push(Title::of(step));
+        self.titles.push(Title::new(step));
         match &step.verb {
             Verb::Wait { until, moment, hold_ns, then, otherwise } => {
                 let wait = |then, otherwise| Opcode::Wait {
@@ -194,7 +194,7 @@ impl Program {
 }
 
 impl Title {
-    fn of(step: &ScriptStep) -> Self {
+    fn new(step: &ScriptStep) -> Self {
         Self {
             line: step.line,
             text: step.text.clone(),

@@ -17,7 +17,7 @@ const NO_FAULT: &str = "wait: 1ms";
 
 impl Offer {
     /// What the store and `--without` allow, by the verdict of the suite reader.
-    pub fn of(subject: &Subject) -> Self {
+    pub fn new(subject: &Subject) -> Self {
         if subject.faults != FaultSource::Patterns {
             return Self::default();
         }

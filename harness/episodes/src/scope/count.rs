@@ -55,7 +55,7 @@ impl Scope {
         self.count(Topic::Workloads, &suite.workload.kind, 1);
         self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
         self.add_faults(suite, exercised);
-        let values = ValueRange::of_suite(suite);
+        let values = ValueRange::from_suite(suite);
         if exercised.clients.value_bytes_max > 0 {
             self.count(Topic::Data, LARGE_VALUES, 1);
             self.value_bytes_max = self.value_bytes_max.max(values.largest_bytes);

@@ -190,11 +190,11 @@ mod tests {
     fn minimal_store() -> Subject {
         let file = suite::read_store_file("kv.yaml", MINIMAL_FILE.as_bytes(), Path::new("/")).unwrap();
         let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", file.description);
-        Subject::of_store("kv.yaml", &[], &vocabulary).unwrap()
+        Subject::from_store("kv.yaml", &[], &vocabulary).unwrap()
     }
 
     fn scope_of(subject: &Subject) -> Scope {
-        Scope::of(subject, &crate::situations::choice::Offer::of(subject))
+        Scope::of(subject, &crate::situations::choice::Offer::new(subject))
     }
 
     const MORE_TIME: &str = "more time";
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn each_fault_action_and_workload_of_the_registries_is_listed() {
         let built_in = ["raftkv", "etcd-gateway", "nats"];
-        let subjects = built_in.map(|name| Subject::of_store(name, &[], &suite::vocabulary()).unwrap());
+        let subjects = built_in.map(|name| Subject::from_store(name, &[], &suite::vocabulary()).unwrap());
         for subject in subjects.iter().chain([&minimal_store()]) {
             let scope = scope_of(subject);
             let facts = subject.suite().system.facts();

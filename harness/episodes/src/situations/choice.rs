@@ -54,7 +54,7 @@ impl PairChooser<'_> {
         let pairs: Vec<Pair> = self.offer.pairs().filter(|pair| self.is_possible(pair)).collect();
         let situations = BTreeSet::from_iter(pairs.iter().map(|pair| pair.situation));
         let loads: BTreeMap<Situation, f64> =
-            situations.into_iter().map(|one| (one, self.load(one, aimed))).collect();
+            situations.into_iter().map(|situation| (situation, self.load(situation, aimed))).collect();
         let least = loads.values().copied().fold(f64::INFINITY, f64::min);
         let of_situation =
             |pair: &Pair| (1.0 + loads[&pair.situation] - least).powi(-self.options.situation_decay);
@@ -82,10 +82,11 @@ impl PairChooser<'_> {
     fn weight(&self, pair: &Pair, aimed: &PairCounts) -> f64 {
         let options = self.options;
         let silence = nemesis::traits::silence(&pair.fault);
-        let weighted = options.fault_weights.iter().find(|(one, _)| Some(*one) == silence);
+        let weighted = options.fault_weights.iter().find(|(fault, _)| Some(*fault) == silence);
         let of_fault = weighted.map_or(1.0, |(_, weight)| *weight);
-        let sum =
-            |counts| self.offer.situations.iter().map(|one| times(counts, *one, &pair.fault)).sum::<f64>();
+        let sum = |counts| {
+            self.offer.situations.iter().map(|situation| times(counts, *situation, &pair.fault)).sum::<f64>()
+        };
         // A fault may have no effect, such as a full disk that nobody writes to. It then keeps a part of its lead.
         let is_new_fault = sum(self.this_hunt) == 0.0;
         let of_novelty =
@@ -154,6 +155,6 @@ mod tests {
             1,
         );
         assert_eq!(aimed.faults(), ["clock", "defragment", "kill", "pause"]);
-        assert!(aimed.situations().iter().all(|one| !one.description().needs_partition));
+        assert!(aimed.situations().iter().all(|situation| !situation.description().needs_partition));
     }
 }

@@ -68,9 +68,9 @@ pub fn reached(plan: &Plan, record: &RunRecord, spans: &[FaultSpan], ledger: &[L
         let name = name_in_pair(&planned.kind, &planned.params);
         Some(Injected { name, target, start: span.start, end: span.end().unwrap_or(Nanos::MAX) })
     };
-    let elections = record.moment_times.iter().filter(|one| one.moment == Moment::Elected);
+    let elections = record.moment_times.iter().filter(|seen| seen.moment == Moment::Elected);
     let viewed = record.leaders.iter().flatten().map(|leader| (leader.at, leader.node));
-    let mut leaders: Vec<_> = viewed.chain(elections.map(|one| (one.at, one.node))).collect();
+    let mut leaders: Vec<_> = viewed.chain(elections.map(|seen| (seen.at, seen.node))).collect();
     leaders.sort_unstable();
     let within_ns = plan.suite.faults.as_ref().and_then(|faults| faults.within_ns).unwrap_or(0);
     let course = Course {
@@ -118,7 +118,7 @@ impl Course<'_> {
     fn situations(&self, node: NodeId, past: Past, at: Nanos) -> Vec<Situation> {
         let is_recent = |time: Nanos| time <= at && at - time <= self.recent_ns;
         let had = |moment| {
-            self.moments.iter().any(|one| (one.moment, one.node) == (moment, node) && is_recent(one.at))
+            self.moments.iter().any(|seen| (seen.moment, seen.node) == (moment, node) && is_recent(seen.at))
         };
         let leader = self.leader(at);
         let leads = leader == Some(node);
@@ -249,7 +249,7 @@ mod tests {
         let crosses = |from: &NodeId, to: &NodeId| side.contains(&from.0) != side.contains(&to.0);
         let links =
             all().flat_map(|from| all().filter(move |to| crosses(&from, to)).map(move |to| link(from, to)));
-        Target::Links(Cut { what: String::new(), rules: links.map(|one| (one, LinkRule::Drop)).collect() })
+        Target::Links(Cut { what: String::new(), rules: links.map(|link| (link, LinkRule::Drop)).collect() })
     }
 
     /// The situations in which a kill hits this node at this time. n1 leads at first, and n3 from 300 on if `has_successor`.

@@ -43,7 +43,7 @@ impl Capacity {
     }
 
     /// The capacity of this host for a command, whose user may have fixed the number of `jobs`.
-    pub fn of_host(jobs: usize, is_fixed: bool) -> Self {
+    pub fn from_host(jobs: usize, is_fixed: bool) -> Self {
         if is_fixed { Self::fixed(jobs) } else { Self::filling(jobs, runs::load::cores()) }
     }
 

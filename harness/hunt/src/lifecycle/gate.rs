@@ -145,16 +145,19 @@ fn run_further(
 fn occurrences_in(judged: &Judged, kept: &KeptSuite) -> Vec<Finding> {
     let files = RunDir::open(&judged.directory).and_then(|dir| Ok((dir.plan()?, dir.record()?)));
     let (Exit::Differs, Ok((plan, record))) = (judged.exit, files) else { return Vec::new() };
-    let subject = Subject::of_suite(plan.suite.clone(), "");
+    let subject = Subject::from_suite(plan.suite.clone(), "");
     let occurrences = FailedRun { subject: &subject, plan: &plan, judged, record: &record }.occurrences(0.0);
-    occurrences.into_iter().map(|one| Finding { file: Some(kept.file.clone()), ..one }).collect()
+    occurrences
+        .into_iter()
+        .map(|occurrence| Finding { file: Some(kept.file.clone()), ..occurrence })
+        .collect()
 }
 
 fn fixed_runs(reviews: &[Review], out: &Path) -> Vec<String> {
     let results = results::read_all(results::in_folder(out));
     let findings = results.iter().flat_map(|result| &result.summary.findings).flat_map(Finding::members);
     let is_fixed = |finding: &&Finding| {
-        reviews.iter().any(|one| one.state() == FindingState::Fixed && one.id == finding.id())
+        reviews.iter().any(|review| review.state() == FindingState::Fixed && review.id == finding.id())
     };
     findings.filter(is_fixed).map(|finding| finding.directory.clone()).collect()
 }

@@ -46,7 +46,7 @@ impl Sources<'_> {
         for head in results.flat_map(|result| &result.summary.findings) {
             for finding in head.members() {
                 let known = self.of_finding(finding, head);
-                all.retain(|one| one.reference.id != known.reference.id);
+                all.retain(|earlier| earlier.reference.id != known.reference.id);
                 all.push(known);
             }
         }
@@ -79,7 +79,7 @@ impl Sources<'_> {
             None => {
                 let of_suite = |suite| match &finding.required {
                     Some(required) => required.clone().fitted_to(suite),
-                    None => Required::of_suite(suite, finding.main_check()),
+                    None => Required::from_suite(suite, finding.main_check()),
                 };
                 let reference = FindingRef {
                     subject: self.subject.to_owned(),
@@ -163,12 +163,15 @@ impl Known {
         };
         // A run of its own suite may fail after other faults. A suite that is not named after a finding owns any failure.
         let has_no_id = self.finding.is_none() && !id.contains('+') && id::readable_part(id).is_none();
-        let is_its_failure = |one: &Finding| {
-            one.file.is_some()
-                && one.file == self.reference.suite
-                && (has_no_id || one.id().split('+').next() == id.split('+').next())
+        let is_its_failure = |occurrence: &Finding| {
+            occurrence.file.is_some()
+                && occurrence.file == self.reference.suite
+                && (has_no_id || occurrence.id().split('+').next() == id.split('+').next())
         };
-        is_alike || occurrences.iter().any(|one| is_its_failure(one) && new.has_occurrence(one))
+        is_alike
+            || occurrences
+                .iter()
+                .any(|occurrence| is_its_failure(occurrence) && new.has_occurrence(occurrence))
     }
 }
 

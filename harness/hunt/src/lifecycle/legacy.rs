@@ -46,9 +46,12 @@ pub(super) fn of_results(results: &[StoredResult], gates: &[Observation]) -> Vec
             });
             let after_gates = gates.filter(precedes).map(|gate| gate.command.next());
             // A hunt may have been moved behind a gate, and the next hunt must still follow it.
-            let earlier =
-                all.iter().filter(|one| one.finding.id == review.id && one.store != summary.fingerprint);
-            let time = after_gates.chain(earlier.map(|one| one.command.next())).fold(*time, Timestamp::max);
+            let earlier = all.iter().filter(|observation| {
+                observation.finding.id == review.id && observation.store != summary.fingerprint
+            });
+            let time = after_gates
+                .chain(earlier.map(|observation| observation.command.next()))
+                .fold(*time, Timestamp::max);
             all.push(observation(review, &summary.subject, summary.fingerprint.clone(), time));
         }
     }

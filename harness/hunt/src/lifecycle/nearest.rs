@@ -38,8 +38,9 @@ fn at_a_time(suite: &Suite) -> Option<(Suite, Vec<String>)> {
             continue;
         }
         let how = settings::text(&used.settings, "how").ok();
-        let effect =
-            [CrashEffect::Kill, CrashEffect::PowerFailure].into_iter().find(|one| Some(one.word()) == how)?;
+        let effect = [CrashEffect::Kill, CrashEffect::PowerFailure]
+            .into_iter()
+            .find(|effect| Some(effect.word()) == how)?;
         let Some(Param::Duration(down_ns)) = used.settings.0.get("down") else { return None };
         *used = timed_crash(effect, used.settings.0.get("target")?.clone(), *down_ns)?;
         names.push(used.fault.clone());
@@ -84,8 +85,8 @@ fn points_near<'r>(used: &FaultUse, passed: &'r [PointRecord]) -> Vec<&'r str> {
     let own = settings::words(&used.settings, "point").unwrap_or_default();
     let stage = settings::text(&used.settings, "during").ok();
     let is_restricted = rundir::Stage::ALL.iter().any(|known| Some(known.word()) == stage);
-    let in_stage = passed.iter().filter(|one| !is_restricted || Some(one.stage.word()) == stage);
-    let mut points: Vec<&str> = in_stage.map(|one| one.point.as_str()).collect();
+    let in_stage = passed.iter().filter(|passed| !is_restricted || Some(passed.stage.word()) == stage);
+    let mut points: Vec<&str> = in_stage.map(|passed| passed.point.as_str()).collect();
     points.retain(|point| !own.contains(point));
     points.sort_by_key(|point| (Reverse(own.iter().map(|own| likeness(own, point)).max()), *point));
     points.dedup();
@@ -123,7 +124,7 @@ mod tests {
     use episodes::subject::Subject;
 
     fn nearest(steps: &str, record: &RunRecord) -> Vec<String> {
-        let subject = Subject::of_store("raftkv", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
         let mut suite = subject.suite().clone();
         suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system).unwrap()));
         let gone = if steps.contains("crash-at") { Item::CrashPoint } else { Item::Moment };

@@ -19,7 +19,7 @@ pub struct FailureRate {
 impl FailureRate {
     /// The stored form of a count of runs. A run that failed in another way counts as one without the bug, which only makes a fix
     /// need more passes. `None` if no run has a verdict.
-    pub fn of(rate: &Rate) -> Option<Self> {
+    pub fn new(rate: &Rate) -> Option<Self> {
         let runs = u64::from(rate.runs - rate.undecided);
         (runs > 0).then_some(Self { failed: rate.failed.into(), runs })
     }

@@ -51,15 +51,15 @@ impl Record {
     }
 
     pub(super) fn new(mut all: Vec<Observation>) -> Self {
-        all.sort_by_key(|one| (one.command, one.time));
+        all.sort_by_key(|observation| (observation.command, observation.time));
         follow_renames(&mut all);
         let mut record = Self::default();
-        for one in all {
+        for observation in all {
             record
                 .findings
-                .entry((one.finding.subject.clone(), one.finding.id.clone()))
+                .entry((observation.finding.subject.clone(), observation.finding.id.clone()))
                 .or_default()
-                .push(one);
+                .push(observation);
         }
         record
     }
@@ -74,7 +74,7 @@ impl Record {
 
     /// The time for a command that begins now. It follows all earlier ones, even if their machine's clock was ahead.
     pub(super) fn next_time(&self) -> Timestamp {
-        self.all().map(|one| one.command.next()).fold(Timestamp::now(), Timestamp::max)
+        self.all().map(|observation| observation.command.next()).fold(Timestamp::now(), Timestamp::max)
     }
 
     /// The states of the findings that a later command has known, of one subject or of all. The other findings are new.
@@ -87,9 +87,11 @@ impl Record {
 
     /// The file of the kept suite of the finding that the run of this name belongs to.
     pub fn suite_of(&self, run: &str) -> Option<&str> {
-        let finding =
-            self.findings.values().find(|all| all.iter().any(|one| one.run.as_deref() == Some(run)))?;
-        finding.iter().rev().find_map(|one| one.finding.suite.as_deref())
+        let finding = self
+            .findings
+            .values()
+            .find(|all| all.iter().any(|observation| observation.run.as_deref() == Some(run)))?;
+        finding.iter().rev().find_map(|observation| observation.finding.suite.as_deref())
     }
 
     /// Whether the finding's failures on `store` no longer count, because the finding has since been
@@ -107,10 +109,11 @@ impl Record {
     pub fn closed_runs<'r>(&self, runs: &'r [PathBuf]) -> BTreeSet<&'r PathBuf> {
         let names: BTreeMap<String, &PathBuf> = runs.iter().map(|run| (run_name(run), run)).collect();
         let mut verdicts: BTreeMap<&PathBuf, bool> = BTreeMap::new();
-        for one in self.all() {
-            if let Some(run) = one.run.as_ref().and_then(|name| names.get(name)) {
-                let FindingRef { subject, id, .. } = &one.finding;
-                *verdicts.entry(run).or_insert(true) &= self.is_closed(subject, id, one.store.as_deref());
+        for observation in self.all() {
+            if let Some(run) = observation.run.as_ref().and_then(|name| names.get(name)) {
+                let FindingRef { subject, id, .. } = &observation.finding;
+                *verdicts.entry(run).or_insert(true) &=
+                    self.is_closed(subject, id, observation.store.as_deref());
             }
         }
         verdicts.into_iter().filter_map(|(run, is_closed)| is_closed.then_some(run)).collect()
@@ -121,21 +124,31 @@ impl Record {
     pub(super) fn extract(&self, subject: &str, id: &str, store: &str) -> Vec<Observation> {
         let all = self.about(subject, id);
         let mut stores = BTreeSet::new();
-        let mut is_needed = |one: &Observation| {
-            matches!(one.result, Observed::Declared { .. })
-                || is_same_store(one.store.as_deref(), Some(store))
-                || (one.shows_bug() && stores.len() < FAILED_STORES_KEPT && stores.insert(one.store.clone()))
+        let mut is_needed = |observation: &Observation| {
+            matches!(observation.result, Observed::Declared { .. })
+                || is_same_store(observation.store.as_deref(), Some(store))
+                || (observation.shows_bug()
+                    && stores.len() < FAILED_STORES_KEPT
+                    && stores.insert(observation.store.clone()))
         };
-        let mut extract: Vec<Observation> =
-            all.iter().rev().filter(|one| is_needed(one)).map(|one| (*one).clone()).collect();
+        let mut extract: Vec<Observation> = all
+            .iter()
+            .rev()
+            .filter(|observation| is_needed(observation))
+            .map(|observation| (*observation).clone())
+            .collect();
         extract.reverse();
         for review in state::reviews(&all) {
-            let is_its = |one: &&&Observation| {
-                one.finding.suite == review.suite && Some(one.command) == review.last_fix
+            let is_its = |observation: &&&Observation| {
+                observation.finding.suite == review.suite && Some(observation.command) == review.last_fix
             };
-            let proof = all.iter().find(is_its).filter(|one| !extract.contains(one));
+            let proof = all.iter().find(is_its).filter(|observation| !extract.contains(observation));
             let declared = Observed::Declared { state: FindingState::Fixed };
-            extract.extend(proof.map(|one| Observation { run: None, result: declared, ..(*one).clone() }));
+            extract.extend(proof.map(|observation| Observation {
+                run: None,
+                result: declared,
+                ..(*observation).clone()
+            }));
         }
         extract
     }
@@ -165,7 +178,7 @@ fn collect(results: &[StoredResult], runs: &[PathBuf]) -> Vec<Observation> {
     let reproduced: Vec<Observation> = runs.iter().flat_map(|run| reproductions(run, &all)).collect();
     all.extend(reproduced);
     let mut seen = BTreeSet::new();
-    all.retain(|one| seen.insert(serde_json::to_string(one).unwrap_or_default()));
+    all.retain(|observation| seen.insert(serde_json::to_string(observation).unwrap_or_default()));
     all
 }
 
@@ -193,9 +206,9 @@ fn reports(result: &StoredResult) -> impl Iterator<Item = Observation> {
 /// A run of `shrink` or `replay` belongs to the findings of the run that it comes from.
 fn reproductions(run: &Path, all: &[Observation]) -> Vec<Observation> {
     let Some(source) = Source::read(run).filter(|source| source.has_failed) else { return Vec::new() };
-    let of_source = all.iter().filter(|one| one.run.as_ref() == Some(&source.run));
-    let reproduction = |one: &Observation| Observation {
-        finding: one.finding.clone(),
+    let of_source = all.iter().filter(|observation| observation.run.as_ref() == Some(&source.run));
+    let reproduction = |observation: &Observation| Observation {
+        finding: observation.finding.clone(),
         store: Some(source.store.clone()),
         command: source.time,
         time: source.time,
@@ -208,24 +221,27 @@ fn reproductions(run: &Path, all: &[Observation]) -> Vec<Observation> {
 /// A suite goes by the name of its file until a hunt has given its failure an id. Its earlier observations then get that id.
 fn follow_renames(all: &mut [Observation]) {
     let mut newest: BTreeMap<(String, String), (Timestamp, Vec<String>)> = BTreeMap::new();
-    let suite_of =
-        |one: &Observation| Some((one.finding.subject.clone(), one.finding.suite_name()?.to_owned()));
-    for one in all.iter().filter(|one| one.is_of_retest()) {
-        let Some(suite) = suite_of(one) else { continue };
+    let suite_of = |observation: &Observation| {
+        Some((observation.finding.subject.clone(), observation.finding.suite_name()?.to_owned()))
+    };
+    for observation in all.iter().filter(|observation| observation.is_of_retest()) {
+        let Some(suite) = suite_of(observation) else { continue };
         let (command, ids) = newest.entry(suite).or_default();
-        if std::mem::replace(command, one.command) != one.command {
+        if std::mem::replace(command, observation.command) != observation.command {
             ids.clear();
         }
-        ids.push(one.finding.id.clone());
+        ids.push(observation.finding.id.clone());
     }
-    for one in all {
-        let is_file_name =
-            one.finding.suite_name().is_some_and(|name| crate::found::id_of(name.as_ref()) == one.finding.id);
+    for observation in all {
+        let is_file_name = observation
+            .finding
+            .suite_name()
+            .is_some_and(|name| crate::found::id_of(name.as_ref()) == observation.finding.id);
         if is_file_name
-            && let Some((_, ids)) = suite_of(one).and_then(|suite| newest.get(&suite))
-            && !ids.contains(&one.finding.id)
+            && let Some((_, ids)) = suite_of(observation).and_then(|suite| newest.get(&suite))
+            && !ids.contains(&observation.finding.id)
         {
-            one.finding.id.clone_from(&ids[0]);
+            observation.finding.id.clone_from(&ids[0]);
         }
     }
 }

@@ -76,16 +76,19 @@ impl Retests {
     }
 
     pub(super) fn of(known: Vec<Known>, record: &Record, store: String) -> Self {
-        let is_of_subject =
-            |one: &&Observation| known.iter().any(|own| own.reference.subject == one.finding.subject);
+        let is_of_subject = |observation: &&Observation| {
+            known.iter().any(|own| own.reference.subject == observation.finding.subject)
+        };
         let mut observations: Vec<Observation> = record.all().filter(is_of_subject).cloned().collect();
         for of_header in known.iter().flat_map(Known::observations_of_header) {
             if !observations.contains(&of_header) {
                 observations.push(of_header);
             }
         }
-        let started =
-            observations.iter().map(|one| one.command.next()).fold(record.next_time(), Timestamp::max);
+        let started = observations
+            .iter()
+            .map(|observation| observation.command.next())
+            .fold(record.next_time(), Timestamp::max);
         Self { store, started, start: Some(Instant::now()), known, observations, progress: BTreeMap::new() }
     }
 
@@ -105,16 +108,20 @@ impl Retests {
 
     /// The observations of a finding and its suite on today's store.
     fn here(&self, known: &Known) -> Vec<&Observation> {
-        let is_its = |one: &&Observation| {
-            (&one.finding.id, one.finding.suite_name()) == (&known.reference.id, known.reference.suite_name())
-                && is_same_store(one.store.as_deref(), Some(&self.store))
+        let is_its = |observation: &&Observation| {
+            (&observation.finding.id, observation.finding.suite_name())
+                == (&known.reference.id, known.reference.suite_name())
+                && is_same_store(observation.store.as_deref(), Some(&self.store))
         };
         self.observations.iter().filter(is_its).collect()
     }
 
     /// How many observations of this command about a finding are of a kind.
     fn count(&self, known: &Known, is_it: impl Fn(&Observation) -> bool) -> u64 {
-        self.here(known).into_iter().filter(|one| one.command == self.started && is_it(one)).count() as u64
+        self.here(known)
+            .into_iter()
+            .filter(|observation| observation.command == self.started && is_it(observation))
+            .count() as u64
     }
 
     pub(crate) fn begun(&self, kept: &KeptSuite) -> u64 {
@@ -146,7 +153,7 @@ impl Retests {
     pub(crate) fn is_idle(&self, kept: &KeptSuite) -> bool {
         let is_idle = |known: &Known| {
             self.count(known, Observation::is_pass) == 0
-                && self.count(known, |one| one.omission().is_some()) > 0
+                && self.count(known, |observation| observation.omission().is_some()) > 0
         };
         self.progress.get(&kept.file).is_some_and(|progress| progress.substitutes.is_empty())
             && self.of_suite(Some(&kept.file)).any(is_idle)
@@ -165,7 +172,7 @@ impl Retests {
         let (name, suite) = progress.substitutes[progress.substitutes_begun % of].clone();
         progress.substitutes_begun += 1;
         let named = Suite { name: found::suite_name(&suite.name), ..suite.clone() };
-        let text = write::suite(&named, &Store::of(&suite.system).word);
+        let text = write::suite(&named, &Store::new(&suite.system).word);
         (Aim::Substitute(Substitute { name, of }), Episode { suite, text })
     }
 
@@ -181,8 +188,9 @@ impl Retests {
         for known in self.of_suite(file) {
             let result = result_of(known, aim, suite, judged);
             let most = rate::passes_needed(known.reference.rate).max(RECORDED_RUNS_MIN);
-            let is_alike =
-                |one: &Observation| std::mem::discriminant(&one.result) == std::mem::discriminant(&result);
+            let is_alike = |observation: &Observation| {
+                std::mem::discriminant(&observation.result) == std::mem::discriminant(&result)
+            };
             if self.count(known, is_alike) < most {
                 new.push(self.observation(known, Some(&judged.directory), result));
             }
@@ -202,7 +210,8 @@ impl Retests {
     /// Forgets a failed run that only the speed has caused.
     pub(crate) fn retract(&mut self, run: &Path) {
         let name = Some(run_name(run));
-        self.observations.retain(|one| one.command != self.started || one.run != name);
+        self.observations
+            .retain(|observation| observation.command != self.started || observation.run != name);
     }
 
     fn observation(&self, known: &Known, run: Option<&Path>, result: Observed) -> Observation {
@@ -234,11 +243,10 @@ impl Retests {
             let is_accepted = accepted
                 .zip(cause)
                 .is_some_and(|(file, cause)| file.decide(cause, &findings).reason.is_some());
-            for one in all
-                .iter_mut()
-                .filter(|one| one.command == self.started && one.finding.id == known.reference.id)
-            {
-                one.finding.is_accepted = is_accepted;
+            for observation in all.iter_mut().filter(|observation| {
+                observation.command == self.started && observation.finding.id == known.reference.id
+            }) {
+                observation.finding.is_accepted = is_accepted;
             }
         }
         Record::new(all)
@@ -247,8 +255,8 @@ impl Retests {
     /// The state of one finding by the runs of its suite alone. Each episode asks for this, so it looks at no other finding.
     fn review_so_far(&self, known: &Known) -> Option<Review> {
         let FindingRef { id, suite, .. } = &known.reference;
-        let is_related = |one: &&Observation| {
-            one.finding.id == *id || one.finding.suite_name() == known.reference.suite_name()
+        let is_related = |observation: &&Observation| {
+            observation.finding.id == *id || observation.finding.suite_name() == known.reference.suite_name()
         };
         let related = self.observations.iter().filter(is_related).cloned();
         let record = Record::new(related.chain([self.observation(known, None, Observed::NotRun)]).collect());

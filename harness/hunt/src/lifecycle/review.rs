@@ -176,11 +176,12 @@ pub fn per_bug(reviews: &[Review]) -> Vec<Review> {
             .filter(|other| other.id == one.id && other.found_in == one.found_in && other.suite == one.suite);
         one.state() == FindingState::NotReproduced && twins.any(|other| other.state() == FindingState::Fixed)
     };
-    let mut reviews: Vec<&Review> = reviews.iter().rev().filter(|one| !is_fixed_elsewhere(one)).collect();
-    reviews.sort_by_key(|one| one.state());
+    let mut reviews: Vec<&Review> =
+        reviews.iter().rev().filter(|review| !is_fixed_elsewhere(review)).collect();
+    reviews.sort_by_key(|review| review.state());
     let mut seen = BTreeSet::new();
-    reviews.retain(|one| seen.insert(one.id.clone()));
-    reviews.sort_by_key(|one| one.same_as.is_some());
+    reviews.retain(|review| seen.insert(review.id.clone()));
+    reviews.sort_by_key(|review| review.same_as.is_some());
     let mut bugs: Vec<Review> = Vec::new();
     for review in reviews {
         match bugs.iter_mut().find(|bug| review.same_as.as_ref() == Some(&bug.id)) {

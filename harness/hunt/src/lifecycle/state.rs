@@ -22,16 +22,19 @@ use super::{FindingState, Review, Timestamp, rate};
 pub(super) fn reviews(all: &[&Observation]) -> Vec<Review> {
     let all = without_repetitions(all);
     let Some(newest) = commands(&all).rfind(|command| has_result(command)) else { return Vec::new() };
-    let stored = newest.iter().filter_map(|one| match &one.result {
-        Observed::Reviewed { review } => Some(Review { tested: one.store.clone(), ..(**review).clone() }),
+    let stored = newest.iter().filter_map(|observation| match &observation.result {
+        Observed::Reviewed { review } => {
+            Some(Review { tested: observation.store.clone(), ..(**review).clone() })
+        }
         _ => None,
     });
     let stored: Vec<Review> = stored.collect();
     if !stored.is_empty() {
         return stored;
     }
-    let retests = newest.iter().filter(|one| one.is_of_retest());
-    let mut suites: BTreeSet<Option<&str>> = retests.map(|one| one.finding.suite_name()).collect();
+    let retests = newest.iter().filter(|observation| observation.is_of_retest());
+    let mut suites: BTreeSet<Option<&str>> =
+        retests.map(|observation| observation.finding.suite_name()).collect();
     if suites.is_empty() {
         suites.insert(newest[0].finding.suite_name());
     }
@@ -58,7 +61,7 @@ fn commands<'a, 'o>(all: &'a [&'o Observation]) -> impl DoubleEndedIterator<Item
 }
 
 fn has_result(command: &[&Observation]) -> bool {
-    command.iter().any(|one| !matches!(one.result, Observed::Declared { .. }))
+    command.iter().any(|observation| !matches!(observation.result, Observed::Declared { .. }))
 }
 
 /// Whether two fingerprints belong to the same build.
@@ -73,8 +76,11 @@ fn compare(one: Option<&str>, other: Option<&str>) -> StoreMatch {
 
 fn review(all: &[&Observation], suite: Option<&str>) -> Option<Review> {
     // A failure is a fact about the store, whichever suite has shown it.
-    let own: Vec<&Observation> =
-        all.iter().copied().filter(|one| one.shows_bug() || one.finding.suite_name() == suite).collect();
+    let own: Vec<&Observation> = all
+        .iter()
+        .copied()
+        .filter(|observation| observation.shows_bug() || observation.finding.suite_name() == suite)
+        .collect();
     let mut life = Life::default();
     let mut review: Option<Review> = None;
     for command in commands(&own) {
@@ -88,8 +94,8 @@ fn review(all: &[&Observation], suite: Option<&str>) -> Option<Review> {
         }
         // A command that did not run the suite keeps what the command before it has found out, except a fix of another store.
         let may_keep = |last: &Review| life.fixed_in.is_empty() || last.tested == next.tested;
-        let is_idle =
-            command.iter().all(|one| one.result == Observed::NotRun) && next.store == StoreChange::Changed;
+        let is_idle = command.iter().all(|observation| observation.result == Observed::NotRun)
+            && next.store == StoreChange::Changed;
         review =
             review.filter(|last| is_idle && may_keep(last) && last.outcome == Outcome::Gone).or(Some(next));
     }
@@ -109,18 +115,20 @@ struct Life<'o> {
 impl<'o> Life<'o> {
     fn add(&mut self, command: &[&'o Observation]) {
         self.seen.extend(command);
-        let has_failed = command.iter().any(|one| one.shows_bug());
+        let has_failed = command.iter().any(|observation| observation.shows_bug());
         if has_failed {
             self.has_regressed |= !std::mem::take(&mut self.fixed_in).is_empty();
         }
-        for one in command {
-            let declared = match &one.result {
+        for observation in command {
+            let declared = match &observation.result {
                 Observed::Declared { state } => *state,
                 Observed::Reviewed { review } => review.state(),
                 _ => continue,
             };
             match declared {
-                FindingState::Fixed if !has_failed => self.fix(one.command, one.store.clone()),
+                FindingState::Fixed if !has_failed => {
+                    self.fix(observation.command, observation.store.clone())
+                }
                 FindingState::BackAgain => (self.fixed_in, self.has_regressed) = (Vec::new(), true),
                 _ => {}
             }
@@ -135,13 +143,14 @@ impl<'o> Life<'o> {
     }
 
     fn failures(&self) -> impl DoubleEndedIterator<Item = &'o Observation> {
-        self.seen.iter().copied().filter(|one| one.shows_bug())
+        self.seen.iter().copied().filter(|observation| observation.shows_bug())
     }
 
     /// Compares a store with those on which the finding had failed before this command.
     fn change(&self, store: Option<&str>, command: Timestamp) -> StoreChange {
-        let earlier = self.failures().filter(|one| one.command < command);
-        let matches: Vec<StoreMatch> = earlier.map(|one| compare(one.store.as_deref(), store)).collect();
+        let earlier = self.failures().filter(|observation| observation.command < command);
+        let matches: Vec<StoreMatch> =
+            earlier.map(|observation| compare(observation.store.as_deref(), store)).collect();
         match matches.last() {
             _ if matches.contains(&StoreMatch::Same) => StoreChange::Unchanged,
             Some(StoreMatch::Different) => StoreChange::Changed,
@@ -151,17 +160,24 @@ impl<'o> Life<'o> {
 
     /// The review after the newest command, which has been added.
     fn review(&self, command: &[&Observation], suite: Option<&str>) -> Review {
-        let own = command.iter().rfind(|one| one.is_of_retest() && one.finding.suite_name() == suite);
+        let own = command
+            .iter()
+            .rfind(|observation| observation.is_of_retest() && observation.finding.suite_name() == suite);
         let newest = own.unwrap_or(&command[0]);
         let (finding, store) = (&newest.finding, newest.store.as_deref());
         let change = self.change(store, newest.command);
-        let has_failed = command.iter().any(|one| one.shows_bug());
+        let has_failed = command.iter().any(|observation| observation.shows_bug());
         // Passes add up only where they can prove something.
         let pool = if change == StoreChange::Changed && !has_failed { &self.seen[..] } else { command };
-        let here: Vec<&Observation> =
-            pool.iter().copied().filter(|one| is_same_store(one.store.as_deref(), store)).collect();
-        let failed =
-            command.iter().filter(|one| matches!(one.result, Observed::Failed { .. })).count() as u64;
+        let here: Vec<&Observation> = pool
+            .iter()
+            .copied()
+            .filter(|observation| is_same_store(observation.store.as_deref(), store))
+            .collect();
+        let failed = command
+            .iter()
+            .filter(|observation| matches!(observation.result, Observed::Failed { .. }))
+            .count() as u64;
         let runs = SuiteRuns { failed, ..count_runs(&here) };
         let was_fixed = !self.fixed_in.is_empty();
         let was_fixed_here = self.fixed_in.iter().any(|fixed| is_same_store(fixed.as_deref(), store));
@@ -174,7 +190,7 @@ impl<'o> Life<'o> {
         let is_proven = runs.passed >= passes_needed && (runs.passed > 0 || runs.without_evidence == 0);
         let state = match outcome {
             Outcome::Gone if is_proven => FindingState::Fixed,
-            _ if command.iter().all(|one| one.finding.is_accepted) => FindingState::Accepted,
+            _ if command.iter().all(|observation| observation.finding.is_accepted) => FindingState::Accepted,
             Outcome::CameBack if self.has_regressed => FindingState::BackAgain,
             Outcome::CameBack if self.seen.len() == command.len() && own.is_none() => FindingState::New,
             Outcome::CameBack => FindingState::StillFailing,
@@ -203,17 +219,22 @@ impl<'o> Life<'o> {
 
 /// Whether a run has met the crash point or the moment of the suite. It is then not gone, even if other runs never came to it.
 pub(super) fn has_met_aim(runs: &[&Observation]) -> bool {
-    let has_missed = |one: &Observation| {
-        one.omission()
+    let has_missed = |observation: &Observation| {
+        observation
+            .omission()
             .is_some_and(|omission| matches!(omission.item, Item::CrashPoint(_)) && !omission.is_unreached())
     };
-    runs.iter().any(|one| one.substitute().is_none() && (one.is_pass() || has_missed(one)))
+    runs.iter().any(|observation| {
+        observation.substitute().is_none() && (observation.is_pass() || has_missed(observation))
+    })
 }
 
 /// Counts the runs on one store that did not fail.
 fn count_runs(runs: &[&Observation]) -> SuiteRuns {
-    let count = |is_it: &dyn Fn(&Observation) -> bool| runs.iter().filter(|one| is_it(one)).count() as u64;
-    let substitutes = || runs.iter().filter_map(|one| one.substitute());
+    let count = |is_it: &dyn Fn(&Observation) -> bool| {
+        runs.iter().filter(|observation| is_it(observation)).count() as u64
+    };
+    let substitutes = || runs.iter().filter_map(|observation| observation.substitute());
     let tried: BTreeSet<&String> = substitutes().map(|substitute| &substitute.name).collect();
     let do_substitutes_count =
         !has_met_aim(runs) && substitutes().all(|substitute| tried.len() >= substitute.of);
@@ -231,18 +252,18 @@ fn count_runs(runs: &[&Observation]) -> SuiteRuns {
 
 /// Adds what the sentence of a review needs. None of it changes the state.
 fn with_details(mut review: Review, command: &[&Observation], here: &[&Observation]) -> Review {
-    for one in command {
-        if let Observed::CameBack { found_as, count } = &one.result {
+    for observation in command {
+        if let Observed::CameBack { found_as, count } = &observation.result {
             review.found_as.insert(found_as.clone());
             review.count = review.count.saturating_add(*count);
         }
     }
     review.count = review.count.max(u64::from(review.outcome == Outcome::CameBack));
-    for one in here {
-        if let Observed::Passed { milliseconds, .. } = one.result {
+    for observation in here {
+        if let Observed::Passed { milliseconds, .. } = observation.result {
             review.run_milliseconds = Some(milliseconds);
         }
-        match (one.substitute(), one.omission()) {
+        match (observation.substitute(), observation.omission()) {
             (Some(substitute), _) if !review.nearest.contains(&substitute.name) => {
                 review.nearest.push(substitute.name.clone())
             }

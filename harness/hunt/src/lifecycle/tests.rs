@@ -180,7 +180,7 @@ fn the_runs_of_a_finding_close_with_it_unless_they_tested_the_newest_store() {
     let closed = |commands: &str| {
         let all = observations(commands);
         let runs: Vec<PathBuf> =
-            all.iter().map(|one| Path::new("out").join(one.run.as_ref().unwrap())).collect();
+            all.iter().map(|observation| Path::new("out").join(observation.run.as_ref().unwrap())).collect();
         let closed =
             Record::new(all).closed_runs(&runs).into_iter().map(|run| run_name(run)).collect::<Vec<_>>();
         closed.join(" ").replace("suite/", "")
@@ -195,12 +195,12 @@ fn the_runs_of_a_finding_close_with_it_unless_they_tested_the_newest_store() {
 fn a_merged_finding_is_fixed_when_all_its_suites_are() {
     let lines = |of_member: &str| {
         let mut all = observations(of_member);
-        for one in &mut all {
-            one.finding = FindingRef {
+        for observation in &mut all {
+            observation.finding = FindingRef {
                 id: "other".to_owned(),
                 same_as: Some(ID.to_owned()),
                 suite: None,
-                ..one.finding.clone()
+                ..observation.finding.clone()
             };
         }
         all.extend(observations("a:R b:ppp"));
@@ -218,10 +218,10 @@ fn a_merged_finding_is_fixed_when_all_its_suites_are() {
 #[test]
 fn a_suite_with_a_name_of_its_own_keeps_its_history_under_the_id_of_its_failure() {
     let mut all = observations("a:R b:fC b:ppp");
-    for one in &mut all {
-        one.finding.suite = Some("mine.yaml".to_owned());
-        if one.command < at(2) {
-            one.finding.id = "mine".to_owned();
+    for observation in &mut all {
+        observation.finding.suite = Some("mine.yaml".to_owned());
+        if observation.command < at(2) {
+            observation.finding.id = "mine".to_owned();
         }
     }
     let reviews = Record::new(all).reviews(None);
@@ -261,11 +261,10 @@ fn the_parts_of_a_hunt_add_their_passes_and_a_failure_in_any_part_counts() {
         let part = |number: usize| {
             let mut observations =
                 observations(&format!("a:R {}b:{}", "b: ".repeat(number), letters[number]));
-            observations.iter_mut().for_each(|one| one.run = None);
-            observations
-                .iter_mut()
-                .zip(0..)
-                .for_each(|(one, ms)| one.time = one.time.after(Duration::from_millis(ms)));
+            observations.iter_mut().for_each(|observation| observation.run = None);
+            observations.iter_mut().zip(0..).for_each(|(observation, ms)| {
+                observation.time = observation.time.after(Duration::from_millis(ms))
+            });
             let summary = Summary {
                 observations,
                 parts: vec![(number as u64 + 1, 2)],
@@ -326,10 +325,10 @@ fn the_passes_of_an_older_release_do_not_add_to_new_ones() {
 #[test]
 fn a_kept_suite_records_its_state_and_keeps_everything_else() {
     let folder = tempfile::tempdir().unwrap();
-    let suite = Subject::of_store("raftkv", &[], &suite::vocabulary()).unwrap().suite().clone();
+    let suite = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap().suite().clone();
     let mut kept =
         KeptSuite::new(folder.path().join("crash.yaml").display().to_string(), suite, String::new());
-    let required = Some(Required::of_suite(&kept.suite, None));
+    let required = Some(Required::from_suite(&kept.suite, None));
     kept.header = Header { store: Some("buggy".to_owned()), rate: Some(RATE), required, ..Header::default() };
     let text = found::comment(&kept.header.lines()) + "version: 1\n";
     std::fs::write(&kept.file, &text).unwrap();

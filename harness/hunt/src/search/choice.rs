@@ -96,7 +96,7 @@ impl Hunt<'_> {
             }
             Strategy::Leaks => {
                 let topic =
-                    EpisodeTopic::of_leak_check(turn, &subject, self.time_for_faults(), &options.topics);
+                    EpisodeTopic::from_leak_check(turn, &subject, self.time_for_faults(), &options.topics);
                 guide.topic = Some(topic?);
             }
             _ => {

@@ -31,7 +31,7 @@ pub(super) struct KnownSymptoms(Arc<Mutex<BTreeSet<String>>>);
 
 impl KnownSymptoms {
     /// A hunt that does not keep going knows none, because it ends at any violation.
-    pub(super) fn of_earlier_hunts(search: &Search<'_>) -> Self {
+    pub(super) fn from_earlier_hunts(search: &Search<'_>) -> Self {
         let known = Self::default();
         if let Some(accepted) = search.keep_going {
             accepted

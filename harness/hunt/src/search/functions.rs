@@ -141,7 +141,9 @@ impl Hunt<'_> {
 
     pub(super) fn note_new_functions(&self, judged: &Judged, functions: Vec<String>) {
         let directory = shown(&judged.directory);
-        for occurrence in self.state().occurrences.iter_mut().filter(|one| one.directory == directory) {
+        for occurrence in
+            self.state().occurrences.iter_mut().filter(|occurrence| occurrence.directory == directory)
+        {
             occurrence.new_functions.clone_from(&functions);
         }
     }
@@ -179,7 +181,7 @@ impl Hunt<'_> {
         }
         let duration_ns = plan.suite.duration_ns.min(lasted_ns.max(self.subject().failover_ns));
         let calm = Suite { faults: None, script: None, audit: None, duration_ns, ..plan.suite.clone() };
-        let Ok(Episode { suite, text }) = Episode::of(&calm, self.search.subject) else { return Ok(false) };
+        let Ok(Episode { suite, text }) = Episode::new(&calm, self.search.subject) else { return Ok(false) };
         let run = async |covered_functions| {
             let plan = Plan { covered_functions, ..run_pool::plan(suite.clone(), plan.seed)? };
             self.run_until_deadline(Strategy::Calibration, Job::new(plan, text.clone())).await

@@ -163,11 +163,11 @@ impl Hunt<'_> {
             }
             let check =
                 recorded.judged.checks.iter().find(|check| Some(&*check.name) == finding.main_check())?;
-            RecordedFaults::of(&recorded, check).ok()
+            RecordedFaults::new(&recorded, check).ok()
         };
         match read() {
             Some(recorded) => recorded.in_suite(suite),
-            None => RecordedFaults::of_suite(suite),
+            None => RecordedFaults::from_suite(suite),
         }
     }
 
@@ -179,7 +179,7 @@ impl Hunt<'_> {
             after_seconds: first.after_seconds,
             true_speed: current.true_speed.clone(),
             former_ids: Vec::from_iter(example.is_some().then(|| first.id())),
-            rate: FailureRate::of(&reliable.rate),
+            rate: FailureRate::new(&reliable.rate),
             attempts: reliable.vain_runs.into(),
             investigation: Some(number),
             ..example.unwrap_or_else(|| first.clone())

@@ -38,7 +38,7 @@ impl Hunt<'_> {
         };
         // A suite that cannot be made longer leaves the growth unconfirmed, and the result says so.
         let longer =
-            lengthened(&plan.suite, wanted / cycles).and_then(|suite| Episode::of(&suite, subject).ok());
+            lengthened(&plan.suite, wanted / cycles).and_then(|suite| Episode::new(&suite, subject).ok());
         let Some(Episode { suite, text }) = longer else { return Ok(()) };
         let demands = Demands { is_kept_suite: false, ..plan.demands };
         let plan = Plan { demands, ..run_pool::plan(suite, plan.seed)? };

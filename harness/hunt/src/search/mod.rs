@@ -194,7 +194,7 @@ impl<'a> Hunt<'a> {
         }
         subject.set_speed(search.given_speed().unwrap_or(1));
         subject.has_given_speed = search.given_speed() > Some(1);
-        let offer = Offer::of(&subject);
+        let offer = Offer::new(&subject);
         let summary = search.empty_summary(&subject, &offer);
         Self {
             search,
@@ -207,7 +207,7 @@ impl<'a> Hunt<'a> {
             measurements: RefCell::default(),
             measuring_runner: search.pool.runner.noting_late_code(),
             choices: RefCell::default(),
-            known: KnownSymptoms::of_earlier_hunts(search),
+            known: KnownSymptoms::from_earlier_hunts(search),
             speed_adjustment: Cell::default(),
             breakpoints: Breakpoints::new(search),
         }
@@ -320,8 +320,11 @@ impl<'a> Hunt<'a> {
         }
         // The findings take turns, so an older step may be waiting for a worker.
         let state = self.state();
-        let step =
-            state.investigations.iter().filter_map(|one| one.step.as_ref()).max_by_key(|step| step.since)?;
+        let step = state
+            .investigations
+            .iter()
+            .filter_map(|investigation| investigation.step.as_ref())
+            .max_by_key(|step| step.since)?;
         Some(progress::reducing(
             &step.text,
             step.deadline.saturating_sub(self.workers.now()),

@@ -89,7 +89,7 @@ impl Hunt<'_> {
                     && !faults.any(|fault| subject.without.contains(fault));
                 // Its crash points are of use in any case.
                 if let Some(record) = run.record.as_ref().filter(|_| !counts) {
-                    self.state().add_coverage(Coverage::of_run(&run.plan, record, &[]));
+                    self.state().add_coverage(Coverage::from_run(&run.plan, record, &[]));
                 }
                 counts
             }
@@ -183,8 +183,11 @@ impl Hunt<'_> {
         if let Some(record) = record
             && subject.faults != FaultSource::AsWritten
         {
-            let mut coverage =
-                Coverage::of_run(plan, &without_blind_hits(record, judged), &run_files::fault_spans(judged));
+            let mut coverage = Coverage::from_run(
+                plan,
+                &without_blind_hits(record, judged),
+                &run_files::fault_spans(judged),
+            );
             reached
                 .pairs
                 .iter()
@@ -222,7 +225,7 @@ impl Hunt<'_> {
     fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
         let subject = Some(self.search.subject).filter(|subject| subject.faults != FaultSource::AsWritten)?;
         let places = Vec::from_iter(record.stalled_places.keys().cloned());
-        Episode::of(&shrink::stalls::only_at(suite, &places)?, subject).ok()
+        Episode::new(&shrink::stalls::only_at(suite, &places)?, subject).ok()
     }
 
     pub(super) fn add_occurrences(&self, run: &Run, mut occurrences: Vec<Finding>) {
@@ -230,11 +233,12 @@ impl Hunt<'_> {
             return;
         }
         if self.search.keep_going.is_none() {
-            let anomaly = occurrences.iter().filter_map(|one| one.cause.as_ref()?.anomaly).max();
+            let anomaly =
+                occurrences.iter().filter_map(|occurrence| occurrence.cause.as_ref()?.anomaly).max();
             occurrences.truncate(1);
             occurrences
                 .iter_mut()
-                .filter_map(|one| one.cause.as_mut())
+                .filter_map(|occurrence| occurrence.cause.as_mut())
                 .for_each(|cause| cause.anomaly = anomaly);
         }
         self.writer.borrow_mut().add_run(run);
@@ -253,8 +257,8 @@ impl Hunt<'_> {
         // Any outage answers the question, whatever would have ended it.
         plan.demands.confirmed_outage = false;
         let job = |_| Job::new(plan.clone(), run.text.clone()).ending_at(|_| false);
-        let runs = self.workers.repeat(STALL_RUNS, job, |runs| Rate::of(RECOVERS, runs).failed > 0).await?;
-        Ok(match Rate::of(RECOVERS, &runs) {
+        let runs = self.workers.repeat(STALL_RUNS, job, |runs| Rate::new(RECOVERS, runs).failed > 0).await?;
+        Ok(match Rate::new(RECOVERS, &runs) {
             rate if rate.failed > 0 => None,
             _ if runs.len() < STALL_RUNS => Some(NO_TIME_FOR_NEW_RUNS),
             _ => Some("the cluster recovered too late once, and that did not come back"),

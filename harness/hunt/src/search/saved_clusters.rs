@@ -30,7 +30,7 @@ impl Hunt<'_> {
         drop(run);
         if matches!(self.state().reuse, Reuse::Untried) {
             let trial = grown::trial_of(&plan.suite, &saved, &self.search.options.audit);
-            let Episode { suite, text } = Episode::of(&trial, self.search.subject)?;
+            let Episode { suite, text } = Episode::new(&trial, self.search.subject)?;
             let job = Job::new(run_pool::plan(suite, plan.seed)?, text);
             let trial = self.measure(Strategy::GrownClusters, job).await?;
             let Some(Run { judged, .. }) = &trial.filter(|trial| !trial.status.is_stopped()) else {

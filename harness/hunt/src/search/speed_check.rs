@@ -90,6 +90,6 @@ impl Hunt<'_> {
         let speed = std::mem::replace(&mut suite.system.speed, 1);
         suite.workload.rate = suite.workload.rate.map(|rate| rate * f64::from(speed));
         suite.faults.take_if(|_| finding.needs_no_fault());
-        Episode::of(&plain::with_stalls(&subject, &suite, &self.state().left_out(&subject))?, &subject).ok()
+        Episode::new(&plain::with_stalls(&subject, &suite, &self.state().left_out(&subject))?, &subject).ok()
     }
 }

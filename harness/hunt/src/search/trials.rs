@@ -66,7 +66,7 @@ impl<'h, 'a> SameFinding<'h, 'a> {
 
 impl Sought for SameFinding<'_, '_> {
     fn job(&self, draft: &Draft, _: Purpose) -> Result<Job, Failure> {
-        let Episode { suite, text } = Episode::of(&draft.suite, self.hunt.search.subject)?;
+        let Episode { suite, text } = Episode::new(&draft.suite, self.hunt.search.subject)?;
         let runs = &mut self.hunt.state().investigations[self.number].runs;
         *runs += 1;
         let mut plan = run_pool::plan(suite, self.finding.seed.wrapping_add(*runs))?;

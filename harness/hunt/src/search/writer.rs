@@ -51,8 +51,9 @@ impl<'a> Writer<'a> {
 
     /// The failing findings whose suites this hunt has written.
     pub(super) fn with_new_suites(&self) -> Vec<Finding> {
-        let is_new =
-            |one: &&Finding| one.file.as_ref().is_some_and(|file| self.suites.contains_key(Path::new(file)));
+        let is_new = |finding: &&Finding| {
+            finding.file.as_ref().is_some_and(|file| self.suites.contains_key(Path::new(file)))
+        };
         self.saved.findings.iter().flat_map(Finding::members).filter(is_new).cloned().collect()
     }
 
@@ -117,19 +118,21 @@ impl<'a> Writer<'a> {
 
     fn spare_runs(&self, summary: &Summary, state: &State) -> Vec<String> {
         let is_spare = |run: &&String| {
-            self.runs.contains(*run) && summary.all_findings().all(|one| one.directory != **run)
+            self.runs.contains(*run) && summary.all_findings().all(|finding| finding.directory != **run)
         };
-        let possible = dedup::possible_examples(&state.occurrences).into_iter().map(|one| &one.directory);
+        let possible =
+            dedup::possible_examples(&state.occurrences).into_iter().map(|finding| &finding.directory);
         let held = state.investigations.iter().flat_map(|investigation| &investigation.held_runs);
         held.filter(is_spare).chain(possible.filter(is_spare).take(SPARE_RUNS_MAX)).cloned().collect()
     }
 
     fn remove_runs(&mut self, summary: &Summary) {
         let needed = Vec::from_iter(
-            summary.all_findings().filter(|one| self.runs.contains(&one.directory)).take(RUNS_MAX),
+            summary.all_findings().filter(|finding| self.runs.contains(&finding.directory)).take(RUNS_MAX),
         );
-        let is_kept =
-            |run: &String| summary.spare_runs.contains(run) || needed.iter().any(|one| one.directory == *run);
+        let is_kept = |run: &String| {
+            summary.spare_runs.contains(run) || needed.iter().any(|finding| finding.directory == *run)
+        };
         for run in self.runs.extract_if(.., |run| !is_kept(run)) {
             episodes::run_pool::remove_run(Path::new(&run));
         }

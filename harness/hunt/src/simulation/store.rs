@@ -77,7 +77,7 @@ pub(super) fn faults_of(plan: &Plan) -> Vec<Fault> {
         };
         if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) {
             faults.extend(
-                ArmedPoints::of(&planned.params).points.iter().map(|point| fault(Some(point.to_string()))),
+                ArmedPoints::new(&planned.params).points.iter().map(|point| fault(Some(point.to_string()))),
             );
         } else {
             faults.push(fault(None));

@@ -75,7 +75,7 @@ struct Hunted {
 fn hunt(store: Store, options: Options) -> Hunted {
     let out = tempfile::tempdir().unwrap();
     let file = suite::read_store_file("kv.yaml", STORE_FILE.as_bytes(), Path::new("/")).unwrap();
-    let mut subject = Subject::of_store(
+    let mut subject = Subject::from_store(
         "kv.yaml",
         &[],
         &suite::with_store(suite::vocabulary(), "kv.yaml", file.description),

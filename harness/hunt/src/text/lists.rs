@@ -238,7 +238,7 @@ impl Summary {
             }
             Detail::All => lines,
         };
-        let problems = self.problems.iter().map(|one| one.why.clone()).collect();
+        let problems = self.problems.iter().map(|problem| problem.why.clone()).collect();
         let unfinished =
             self.unfinished_work.iter().map(|line| translated(&visible(line), language)).collect();
         let shortfalls =

@@ -34,7 +34,7 @@ pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
     let line = |(topic, items): (Topic, Vec<(&str, u64)>)| {
         let label = label(topic, language)?;
         let items =
-            Vec::from_iter(items.into_iter().map(|one| item(topic, one))).join(language.pick("、", ", "));
+            Vec::from_iter(items.into_iter().map(|gap| item(topic, gap))).join(language.pick("、", ", "));
         Some(visible(&localized!(language, "{label}：{items}", "{label}: {items}")).into_owned())
     };
     scope.tested().into_iter().filter_map(line).collect()

@@ -84,7 +84,7 @@ pub struct Answers<'r> {
 }
 
 impl<'r> Answers<'r> {
-    pub fn of(record: &'r AuditRecord, reading: &'r Reading) -> Self {
+    pub fn new(record: &'r AuditRecord, reading: &'r Reading) -> Self {
         let begun = reading.neighbours.first().map_or(reading.first_pass_end, |first| first.written);
         let prompt = prompt_ns(record, reading);
         // After the first pass, only keys that were wrong are read.
@@ -249,8 +249,11 @@ impl<'r> Answers<'r> {
 /// replica's median delay, within bounds that follow from `patience_ns`. With a fixed time, a replica that
 /// gets every write late would have its losses excused too.
 pub fn prompt_ns(record: &AuditRecord, reading: &Reading) -> Nanos {
-    let mut delays: Vec<Nanos> =
-        reading.neighbours.iter().filter_map(|one| Some(one.shown?.saturating_sub(one.written))).collect();
+    let mut delays: Vec<Nanos> = reading
+        .neighbours
+        .iter()
+        .filter_map(|neighbour| Some(neighbour.shown?.saturating_sub(neighbour.written)))
+        .collect();
     delays.sort_unstable();
     let usual = delays.get(delays.len() / 2).copied().unwrap_or(0);
     usual.saturating_add(usual / 2).clamp(record.patience_ns / PROMPTS_PER_PATIENCE, record.patience_ns)
@@ -281,7 +284,7 @@ fn wrong_keys<'r>(record: &AuditRecord, reading: &'r Reading) -> Vec<WrongKey<'r
 
 /// The first reading with a lasting error, and that error.
 pub fn first_error(record: &AuditRecord) -> Option<(&Reading, LastingError<'_>)> {
-    record.readings.iter().find_map(|reading| Some((reading, Answers::of(record, reading).lasting_error()?)))
+    record.readings.iter().find_map(|reading| Some((reading, Answers::new(record, reading).lasting_error()?)))
 }
 
 /// The last round, if the digests rest and differ, and no lag explains that. A digest names no key, so no read can repair it, and

@@ -183,7 +183,7 @@ fn shown(stretch: Stretch) -> Evidence {
 }
 
 fn asked(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Vec<Stretch> {
-    let wanted = |one: &Operation<'_>| is_of_kind(one, claim.of);
+    let wanted = |operation: &Operation<'_>| is_of_kind(operation, claim.of);
     stretches(recorded.history.operations().filter(wanted), window, claim.bound_ns / 4)
 }
 

@@ -40,7 +40,7 @@ pub struct ClientAnswers {
 }
 
 impl ClientAnswers {
-    pub(super) fn of(recorded: &RecordedRun) -> Self {
+    pub(super) fn new(recorded: &RecordedRun) -> Self {
         let faults = || recorded.faults.spans.iter().filter(|span| span.may_have_caused(Nanos::MAX));
         let first_fault = faults().map(|span| span.start).min().unwrap_or(0);
         let end = |span: &FaultSpan| span.end().unwrap_or(Nanos::MAX);

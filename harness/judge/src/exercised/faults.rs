@@ -51,7 +51,8 @@ fn why_without_effect(span: &FaultSpan) -> Option<&str> {
 
 /// How often a fault was injected at each crash point that a node has passed.
 pub(super) fn crash_points(record: &RunRecord) -> BTreeMap<String, u64> {
-    let mut points: BTreeMap<String, u64> = record.points.iter().map(|one| (one.point.clone(), 0)).collect();
+    let mut points: BTreeMap<String, u64> =
+        record.points.iter().map(|passed| (passed.point.clone(), 0)).collect();
     for hit in &record.strikes {
         *points.entry(hit.point.clone()).or_default() += 1;
     }
@@ -67,8 +68,10 @@ pub(super) fn missed_aim(plan: &Plan, recorded: &RecordedRun) -> Option<Omission
         let points = settings::words(&fault.params, "point").unwrap_or_default();
         let during = settings::text(&fault.params, "during").ok();
         let stage = Stage::ALL.into_iter().find(|stage| Some(stage.word()) == during);
-        let mut passed = record.points.iter().filter(|one| stage.is_none_or(|stage| one.stage == stage));
-        let is_passed = passed.any(|one| points.iter().any(|point| rundir::point_fits(point, &one.point)));
+        let mut passed =
+            record.points.iter().filter(|passed| stage.is_none_or(|stage| passed.stage == stage));
+        let is_passed =
+            passed.any(|passed| points.iter().any(|point| rundir::point_fits(point, &passed.point)));
         let name = visible(&points.join("`, `")).into_owned();
         return Some(if is_passed { missed_point(&name) } else { unreached_point(&name) });
     }

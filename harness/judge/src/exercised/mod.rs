@@ -107,7 +107,7 @@ pub struct Skipped {
 }
 
 impl Exercised {
-    pub(super) fn of(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Self {
+    pub(super) fn new(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Self {
         let mut struck = BTreeMap::new();
         for fault in &recorded.faults.struck {
             *struck.entry(fault.clone()).or_default() += 1;
@@ -121,7 +121,7 @@ impl Exercised {
         };
         Self {
             crashes: deaths.filter(|death| death.is_crash && !death.is_excused).count() as u64,
-            silent: silent.map(|one| one.node.to_string()).collect(),
+            silent: silent.map(|silent| silent.node.to_string()).collect(),
             leader_changes: measures::leader_changes(recorded),
             restarts: recorded.record.as_ref().and_then(|record| record.restarts),
             struck,
@@ -133,7 +133,7 @@ impl Exercised {
             moments: recorded.record.iter().flat_map(|record| record.moments.keys().cloned()).collect(),
             symbol_level: recorded.record.as_ref().and_then(SymbolLevel::from_run),
             checks: required::judged_checks(&plan.suite, checks).collect(),
-            clients: ClientAnswers::of(recorded),
+            clients: ClientAnswers::new(recorded),
             call_success: CallSuccess::from_run(&plan.suite, recorded),
             damaged: recorded.record.as_ref().map(|record| record.damaged.clone()).unwrap_or_default(),
             omissions: aim.into_iter().chain(faults::without_effect(plan, recorded)).collect(),
@@ -151,7 +151,7 @@ impl Exercised {
 
     /// The crash point or the moment that the suite aims at, if the run has injected nothing there.
     pub fn missed_aim(&self) -> Option<&Omission> {
-        self.omissions.iter().find(|one| matches!(one.item, Item::CrashPoint(_) | Item::Moment(_)))
+        self.omissions.iter().find(|omission| matches!(omission.item, Item::CrashPoint(_) | Item::Moment(_)))
     }
 
     /// The counts that are not zero, for a list of runs, which shows no remarks of a pass: "9 faults, 1 skipped, 3 leader changes".
@@ -188,8 +188,11 @@ impl Exercised {
         });
         let mut faults =
             vec![format!("{} installed{}", counted(counts.installed, "faults"), within(kinds.collect()))];
-        let reasons =
-            self.skipped.iter().take(REASONS_MAX).map(|one| format!("{}: {}", one.fault, short(&one.why)));
+        let reasons = self
+            .skipped
+            .iter()
+            .take(REASONS_MAX)
+            .map(|skipped| format!("{}: {}", skipped.fault, short(&skipped.why)));
         let more = (self.skipped.len() > REASONS_MAX).then(|| "more in faults.jsonl".to_owned());
         for (count, what) in [
             (counts.skipped, format!("skipped{}", within(reasons.chain(more).collect()))),

@@ -143,7 +143,7 @@ impl Required {
     }
 
     /// For the claim that these violations are gone: all that their run had tested until they were complete.
-    pub fn of_violations(checks: &[&Check], judged: &Judged, spans: &[FaultSpan], until: Nanos) -> Self {
+    pub fn from_violations(checks: &[&Check], judged: &Judged, spans: &[FaultSpan], until: Nanos) -> Self {
         let Exercised { clients, audit, moments, classes, .. } = &judged.exercised;
         let causes = || spans.iter().filter(|span| span.may_have_caused(until));
         let audit = audit.as_ref().filter(|_| checks.iter().any(|check| check.name == AUDIT));
@@ -177,7 +177,7 @@ impl Required {
     }
 
     /// For a suite whose failing run is not known: each fault of its steps, and the check that it has violated, if that is known.
-    pub fn of_suite(suite: &Suite, violated: Option<&str>) -> Self {
+    pub fn from_suite(suite: &Suite, violated: Option<&str>) -> Self {
         let first = suite.checks.first().map(|used| used.check.as_str());
         let likely = first.into_iter().chain(suite.audit.as_ref().map(|_| AUDIT));
         let checks: BTreeSet<String> = match violated {

@@ -34,10 +34,10 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
         ));
     }
     let spans = &recorded.faults.spans;
-    let could_never = |one: &&Skipped| {
+    let could_never = |skipped: &&Skipped| {
         let is_no_chance =
-            plan.has_steps() || one.count >= SKIPS_MIN || was_skipped_in_peace(&one.fault, spans);
-        plan.demands.every_fault && is_no_chance && !was_installed(&one.fault, spans)
+            plan.has_steps() || skipped.count >= SKIPS_MIN || was_skipped_in_peace(&skipped.fault, spans);
+        plan.demands.every_fault && is_no_chance && !was_installed(&skipped.fault, spans)
     };
     if let Some(Skipped { fault, why, .. }) = exercised.skipped.iter().find(could_never) {
         return Some(format!("`{fault}` could never be installed: {}", visible(why)));
@@ -126,7 +126,7 @@ mod tests {
     }
 
     fn lack(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
-        vacuity(plan, recorded, &Exercised::of(plan, recorded, &[]))
+        vacuity(plan, recorded, &Exercised::new(plan, recorded, &[]))
     }
 
     #[test]

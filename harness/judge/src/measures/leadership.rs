@@ -26,7 +26,7 @@ pub(super) struct Leadership {
 
 impl Leadership {
     /// Computes the statistics of `window` from the traces. Returns `None` if there are no traces.
-    pub(super) fn of(trace: &Trace, window: Window) -> Option<Self> {
+    pub(super) fn new(trace: &Trace, window: Window) -> Option<Self> {
         if trace.events.is_empty() {
             return None;
         }
@@ -95,10 +95,10 @@ mod tests {
         let mut builder = TraceBuilder::new(0);
         builder.read("trace", &lines).unwrap();
         let trace = builder.finish();
-        let found = Leadership::of(&trace, Window { from: 100, to: 200 }).unwrap();
+        let found = Leadership::new(&trace, Window { from: 100, to: 200 }).unwrap();
         assert_eq!(found, Leadership { elections: 2, changes: 1, terms: 3, leaderless: vec![20, 30] });
-        let calm = Leadership::of(&trace, Window { from: 20, to: 100 }).unwrap();
+        let calm = Leadership::new(&trace, Window { from: 20, to: 100 }).unwrap();
         assert_eq!(calm, Leadership::default());
-        assert_eq!(Leadership::of(&Trace::default(), Window { from: 0, to: 1 }), None);
+        assert_eq!(Leadership::new(&Trace::default(), Window { from: 0, to: 1 }), None);
     }
 }

@@ -17,7 +17,7 @@ pub struct DamagedValue<'h> {
 
 impl<'h> DamagedValue<'h> {
     /// `None` unless the counterexample is of this kind.
-    pub fn of(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
+    pub fn new(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
         ValueCheck::named(check)?;
         let mut reads = calls_of(&found.evidence, history)?.into_iter().filter(|call| call.op.is_read());
         reads.find_map(|read| {

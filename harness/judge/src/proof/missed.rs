@@ -38,7 +38,7 @@ pub(super) struct Origin<'h> {
 
 impl<'h> MissedUpdate<'h> {
     /// `None` unless the counterexample is of this kind.
-    pub fn of(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
+    pub fn new(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
         let check = ValueCheck::named(check)?;
         let mut calls = calls_of(&found.evidence, history)?;
         // A failed call is in a proof because its effect was seen. The check has a hint for that.

@@ -55,15 +55,20 @@ fn restate_in(
     history: &Recording,
     fault_starts: &[Nanos],
 ) -> Counterexample {
-    if let Some(damaged) = DamagedValue::of(check, &found, history) {
+    if let Some(damaged) = DamagedValue::new(check, &found, history) {
         let evidence = [damaged.write, damaged.read].iter().map(linearizability::evidence).collect();
         return Counterexample { summary: damaged.text(), evidence };
     }
-    let Some(missed) = MissedUpdate::of(check, &found, history) else { return found };
+    let Some(missed) = MissedUpdate::new(check, &found, history) else { return found };
     let shortest = match missed.check {
         ValueCheck::Linearizable => {
             // The faults before the end of a proof are part of the id of its finding, so the end stays behind all of them.
-            let end = found.evidence.iter().map(|one| one.end.unwrap_or(one.start)).max().unwrap_or(0);
+            let end = found
+                .evidence
+                .iter()
+                .map(|evidence| evidence.end.unwrap_or(evidence.start))
+                .max()
+                .unwrap_or(0);
             let last_fault = fault_starts.iter().copied().filter(|start| *start <= end).max();
             missed.with_first_wrong_answer(last_fault.unwrap_or(0)).with_last_update()
         }
@@ -88,12 +93,12 @@ pub fn in_chinese(check: &str, found: &Counterexample, history: &Recording) -> O
 
 /// Like [`in_chinese`], but only if the sentence says what is wrong, and does not just list the calls.
 pub fn missed_update_in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
-    Some(MissedUpdate::of(check, found, history)?.text(Language::Zh))
+    Some(MissedUpdate::new(check, found, history)?.text(Language::Zh))
 }
 
 /// The operations behind the evidence. `None` if a piece of it is no call.
 fn calls_of<'h>(evidence: &[Evidence], history: &'h Recording) -> Option<Vec<Operation<'h>>> {
-    let start = |one: &Evidence| Some((one.start, one.caller()?.process_id()?));
+    let start = |evidence: &Evidence| Some((evidence.start, evidence.caller()?.process_id()?));
     let mut starts = evidence.iter().map(start).collect::<Option<Vec<_>>>()?;
     starts.sort_unstable();
     starts.dedup();

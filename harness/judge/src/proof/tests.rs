@@ -91,7 +91,7 @@ fn a_proof_has_the_last_good_answer_and_the_first_wrong_one() {
         in_chinese("linearizable", &proof, &history).unwrap(),
         "客户端 3 向 x 写入 7，n2 在 3.200 秒时确认。4.200 秒时，n1 返回了旧值 5"
     );
-    let again = MissedUpdate::of("linearizable", &proof, &history).unwrap().seen_again();
+    let again = MissedUpdate::new("linearizable", &proof, &history).unwrap().seen_again();
     assert_eq!(again.map(|read| read.process), Some(ProcessId(5)));
 }
 

@@ -82,7 +82,7 @@ pub fn failed_assertions(dir: &RunDir) -> Vec<FailedAssertion> {
 fn injects_disk_errors(span: &FaultSpan) -> bool {
     let fault = span.crash_point().map_or(&*span.kind, |hit| traits::timed_fault(hit.how));
     span.may_have_caused(u64::MAX)
-        && traits::of(fault).is_some_and(|one| one.class == Some(FaultClass::DISK_ERROR))
+        && traits::of(fault).is_some_and(|fault_traits| fault_traits.class == Some(FaultClass::DISK_ERROR))
 }
 
 /// The names of the nodes that have got a disk error from a fault.

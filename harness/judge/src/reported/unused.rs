@@ -33,7 +33,7 @@ pub(crate) fn remarks(facts: &StoreFacts, dir: &RunDir) -> Vec<String> {
         remarks.extend(of_patterns(role, &events));
         if file.exists() {
             let sources: Vec<&ReportSource> =
-                used.iter().filter(|one| has_role(one.node)).map(|one| &one.source).collect();
+                used.iter().filter(|used| has_role(used.node)).map(|used| &used.source).collect();
             remarks.extend(of_logs(role, &sources));
             remarks.extend(of_status(facts, role, &sources));
         }

@@ -35,11 +35,11 @@ impl StoreMessage {
         Self { symptom: symptom(line), message: normalise(&whole), location, is_distinctive: true }
     }
 
-    pub fn of_line(run: &Path, line: &str) -> Self {
+    pub fn from_line(run: &Path, line: &str) -> Self {
         Self::new(run, line, line, None)
     }
 
-    pub fn of_exit(run: &Path, exit: &ExitRecord) -> Self {
+    pub fn from_exit(run: &Path, exit: &ExitRecord) -> Self {
         // Whether a core is dumped depends on the host.
         let status = exit.status.trim_end_matches(" (core dumped)");
         let Some(words) = &exit.words else {
@@ -56,7 +56,7 @@ impl StoreMessage {
             .rev()
             .filter_map(|name| log_tail::read(&node.join(name), CRASH_MESSAGE_BYTES).ok());
         let Some(crash) = logs.find_map(|lines| crash_message::in_full(&lines, words)) else {
-            return Self::of_line(run, words);
+            return Self::from_line(run, words);
         };
         // An ordinary last line says little, so the way in which the process exited counts too.
         let is_ordinary = Alarm::of(words) == Alarm::None;

@@ -15,7 +15,8 @@ pub fn symptom(line: &str) -> String {
         }
         _ => word.to_owned(),
     };
-    let words = crash_message::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
+    let words =
+        crash_message::without_date(line).split_whitespace().map(|token| without_numbers(&word(token)));
     let text = words.collect::<Vec<_>>().join(" ");
     let text = symptom_before_data(&text);
     let text = text.trim_start_matches(|c: char| !c.is_alphabetic());

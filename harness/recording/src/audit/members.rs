@@ -50,7 +50,7 @@ impl Auditor {
     /// The replicas that have shown all audited keys, or the same digest as one that has.
     fn current_replicas(&self) -> BTreeSet<NodeId> {
         let record = &self.keys().record;
-        let right = record.readings.iter().filter(|reading| Answers::of(record, reading).are_right());
+        let right = record.readings.iter().filter(|reading| Answers::new(record, reading).are_right());
         let mut replicas: BTreeSet<NodeId> =
             right.filter_map(|reading| Some(reading.replica?.node)).collect();
         if let Some(round) = record.digests.last().filter(|round| round.agrees() && !replicas.is_empty()) {

@@ -108,7 +108,7 @@ impl Auditor {
     /// is unlikely to decide that.
     fn next_round(&self, reading: &Reading, begun: Nanos) -> Option<NextRound> {
         let record = &self.keys().record;
-        let answers = Answers::of(record, reading);
+        let answers = Answers::new(record, reading);
         let (open_keys, suspects) = (answers.open_keys(), answers.suspects());
         let rewrite = answers.key_to_rewrite().filter(|_| reading.rewrites.len() < REWRITES_MAX);
         let mut deadline = begun.max(answers.last_progress).saturating_add(self.settings.within_ns);

@@ -137,7 +137,7 @@ impl Tour<'_> {
         let answered: BTreeSet<u64> = reading.reads.iter().map(|read| read.key).collect();
         let is_silent = self.intact_keys().iter().any(|key| !answered.contains(key));
         let record = &mut self.auditor.keys().record;
-        let answers = Answers::of(record, &reading);
+        let answers = Answers::new(record, &reading);
         if answers.lasting_error().is_some() {
             self.gaps.remove(&replica.node);
         } else if let Some(gap) = answers.gap() {

@@ -87,7 +87,7 @@ impl<'a> Comparison<'a> {
             if is_proved {
                 return auditor.keys().record.readings.push(reading);
             }
-            let agrees = Answers::of(&auditor.keys().record, &reading).are_right();
+            let agrees = Answers::new(&auditor.keys().record, &reading).are_right();
             keys.iter().for_each(|key| self.withdraw(*key));
             self.add(replica.node, reading.reads);
             if !agrees {
@@ -115,7 +115,7 @@ impl<'a> Comparison<'a> {
                 shown.neighbours = common.map(|neighbour| Neighbour { shown: None, ..*neighbour }).collect();
                 auditor.look_for_neighbours(&mut local, &mut shown).await;
             }
-            let mut keys = Answers::of(&auditor.keys().record, reading).open_keys();
+            let mut keys = Answers::new(&auditor.keys().record, reading).open_keys();
             keys.retain(|key| !reading.rewrites.contains_key(key));
             // A read repair may change the reference as well.
             auditor.first_pass(&mut ordinary, &keys).await;
@@ -130,7 +130,7 @@ impl<'a> Comparison<'a> {
     }
 
     fn lasting_key(&self, reading: &Reading) -> Option<u64> {
-        Answers::of(&self.auditor.keys().record, reading).lasting_error().map(|error| error.last.key)
+        Answers::new(&self.auditor.keys().record, reading).lasting_error().map(|error| error.last.key)
     }
 
     /// Makes the answers of the reference the right ones.

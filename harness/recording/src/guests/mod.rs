@@ -215,7 +215,7 @@ impl Timeline {
             "store": self.plan.suite.system.system,
             "phase": self.phase(),
             "takes_steps": self.guests.as_ref().is_some_and(|guests| guests.steps.is_some()),
-            "nodes": self.snapshot_with_spares().nodes.iter().map(|one| node(one.id)).collect::<Vec<_>>(),
+            "nodes": self.snapshot_with_spares().nodes.iter().map(|member| node(member.id)).collect::<Vec<_>>(),
             "leader": self.shown_leader().map(|node| node.to_string()),
             "faults": self.faults.active(),
         })

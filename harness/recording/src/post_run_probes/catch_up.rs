@@ -29,7 +29,8 @@ impl PostRunProbes<'_> {
     /// Notes the nodes that stand still in the record. One that has got a disk error gets a restart first.
     pub(super) async fn examine_commits(&mut self, record: &mut RunRecord) {
         record.catch_up = self.catch_up().await;
-        let standing = record.catch_up.iter().flat_map(|catch_up| &catch_up.standing).map(|one| one.node);
+        let standing =
+            record.catch_up.iter().flat_map(|catch_up| &catch_up.standing).map(|standing| standing.node);
         let nodes = Vec::from_iter(standing.filter(|node| self.cluster.has_met_disk_error(*node)));
         if nodes.is_empty() {
             return;

@@ -47,10 +47,10 @@ impl PostRunProbes<'_> {
             self.confirm_silence(healed, record).await;
         }
         record.returns = self.returns(&record.silent);
-        let is_restarted = |one: &&mut SilentNode| {
-            one.restart.is_none()
+        let is_restarted = |silent: &&mut SilentNode| {
+            silent.restart.is_none()
                 && (demands.restart_of_silent_nodes
-                    || (demands.every_node && one.silence == Silence::Confirmed))
+                    || (demands.every_node && silent.silence == Silence::Confirmed))
         };
         self.restart_nodes(record.silent.iter_mut().filter(is_restarted).collect()).await;
     }
@@ -65,8 +65,11 @@ impl PostRunProbes<'_> {
             || (system.facts().keeps == Keeps::Nothing && exits.last_exit(node).is_some());
         let is_taken_out =
             self.cluster.is_outside(node) || exits.set_aside.contains(&node) || self.may_be_retired(node);
-        let is_standing =
-            record.catch_up.iter().flat_map(|catch_up| &catch_up.standing).any(|one| one.node == node);
+        let is_standing = record
+            .catch_up
+            .iter()
+            .flat_map(|catch_up| &catch_up.standing)
+            .any(|standing| standing.node == node);
         self.demands_full_recovery()
             && !(lacks_data || is_taken_out || is_standing || exits.has_crashed(node))
     }
@@ -84,37 +87,37 @@ impl PostRunProbes<'_> {
     /// Gives the nodes that have to serve the restart that they may need, and then more time.
     async fn confirm_silence(&mut self, healed: Nanos, record: &mut RunRecord) {
         // `nodes-stay-up` judges the exit of a node that is down. What matters here is whether it can start.
-        let may_need_restart = |one: &&mut SilentNode| {
-            one.silence == Silence::Unconfirmed
-                && (self.cluster.has_met_disk_error(one.node)
-                    || self.cluster.was_limited(one.node)
-                    || self.is_down(one.node))
+        let may_need_restart = |silent: &&mut SilentNode| {
+            silent.silence == Silence::Unconfirmed
+                && (self.cluster.has_met_disk_error(silent.node)
+                    || self.cluster.was_limited(silent.node)
+                    || self.is_down(silent.node))
         };
         self.restart_nodes(record.silent.iter_mut().filter(may_need_restart).collect()).await;
         self.save(record);
 
-        let nodes = Vec::from_iter(record.silent_nodes(Silence::Unconfirmed).map(|one| one.node));
+        let nodes = Vec::from_iter(record.silent_nodes(Silence::Unconfirmed).map(|silent| silent.node));
         let has_waited = record
             .silent_nodes(Silence::Unconfirmed)
-            .all(|one| one.restart.is_none() && self.overdue.contains(&one.node));
+            .all(|silent| silent.restart.is_none() && self.overdue.contains(&silent.node));
         let timeout = if has_waited { Duration::ZERO } else { self.confirmation_time() };
         let mut absent = self.probe(&nodes, healed, timeout, Some(healed)).await;
         if self.wait.is_interrupted {
             return;
         }
-        record.silent.retain_mut(|one| {
-            if one.silence != Silence::Unconfirmed {
+        record.silent.retain_mut(|silent| {
+            if silent.silence != Silence::Unconfirmed {
                 return true;
             }
-            let Some(absence) = absent.remove(&one.node) else {
-                one.silence = Silence::Excused;
-                one.restart.iter_mut().for_each(|restart| restart.has_helped = true);
-                return one.restart.is_some();
+            let Some(absence) = absent.remove(&silent.node) else {
+                silent.silence = Silence::Excused;
+                silent.restart.iter_mut().for_each(|restart| restart.has_helped = true);
+                return silent.restart.is_some();
             };
-            one.silence =
-                if self.wait.exits.has_crashed(one.node) { Silence::Excused } else { Silence::Confirmed };
-            one.after_ns = self.wait.clock.now().saturating_sub(healed);
-            one.why = absence.text();
+            silent.silence =
+                if self.wait.exits.has_crashed(silent.node) { Silence::Excused } else { Silence::Confirmed };
+            silent.after_ns = self.wait.clock.now().saturating_sub(healed);
+            silent.why = absence.text();
             true
         });
         self.save(record);
@@ -157,7 +160,7 @@ impl PostRunProbes<'_> {
 
     /// Restarts these nodes, and gives them their time for recovery once more. One that is not yet blamed is excused if that helps.
     async fn restart_nodes(&mut self, silent: Vec<&mut SilentNode>) {
-        let nodes = Vec::from_iter(silent.iter().map(|one| one.node));
+        let nodes = Vec::from_iter(silent.iter().map(|silent| silent.node));
         let restarted = self
             .wait
             .with("restarting the nodes that do not serve", restart(&self.cluster, &nodes, STOP_GRACE))
@@ -168,13 +171,14 @@ impl PostRunProbes<'_> {
             return;
         }
         let absent = self.await_nodes(&nodes, self.wait.clock.now()).await;
-        for one in silent.into_iter().filter(|_| !self.wait.is_interrupted) {
-            let has_helped = !absent.contains_key(&one.node);
-            one.restart = Some(NodeRestart { has_helped, is_running: !self.is_down(one.node) });
+        for silent_node in silent.into_iter().filter(|_| !self.wait.is_interrupted) {
+            let has_helped = !absent.contains_key(&silent_node.node);
+            silent_node.restart =
+                Some(NodeRestart { has_helped, is_running: !self.is_down(silent_node.node) });
             if has_helped {
-                excuse(one);
+                excuse(silent_node);
             } else {
-                one.error = self.last_error(one.node).or(one.error.take());
+                silent_node.error = self.last_error(silent_node.node).or(silent_node.error.take());
             }
         }
     }
@@ -186,7 +190,7 @@ impl PostRunProbes<'_> {
             Some(NodeReturn { node, absent_until: starting.max(self.absent_until.get(&node).copied())? })
         };
         let is_back =
-            |node: &NodeId| !self.removed.contains(node) && silent.iter().all(|one| one.node != *node);
+            |node: &NodeId| !self.removed.contains(node) && silent.iter().all(|silent| silent.node != *node);
         self.cluster.nodes().into_iter().filter(is_back).filter_map(of_node).collect()
     }
 

@@ -91,7 +91,8 @@ pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec
             is_wrong: false,
         }
     };
-    let mut actors: Vec<Actor> = evidence.iter().enumerate().map(|(at, one)| actor(at, one)).collect();
+    let mut actors: Vec<Actor> =
+        evidence.iter().enumerate().map(|(at, evidence)| actor(at, evidence)).collect();
     // An acknowledged write says nothing of the state, so only another answer can contradict it.
     let observes = |actor: &Actor| {
         actor.operation.is_none_or(|at| {

@@ -133,7 +133,7 @@ fn violated(property: &str, counterexample: &Counterexample, context: &ExplainCo
         _ => Vec::new(),
     };
     Explanation {
-        sketch: Sketch::of(&actors),
+        sketch: Sketch::new(&actors),
         actors,
         left_out,
         cycle,

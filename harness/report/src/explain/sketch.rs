@@ -39,7 +39,7 @@ const BARS: usize = 12;
 const WIDTH: usize = 96;
 
 impl Sketch {
-    pub(super) fn of(actors: &[Actor]) -> Self {
+    pub(super) fn new(actors: &[Actor]) -> Self {
         let skipped = actors.len().saturating_sub(BARS);
         let actors = &actors[skipped..];
         let mut rows: Vec<String> = Vec::new();

@@ -56,7 +56,7 @@ pub(super) fn render(page: &Page) -> String {
         viewer(&mut text, page);
     }
     remarks(&mut text, page);
-    page.tables.iter().for_each(|one| frame::table(&mut text, one));
+    page.tables.iter().for_each(|table| frame::table(&mut text, table));
     text.push_str("</main>\n");
     let data = Data { picture: &page.picture, story: page.lanes.as_ref() };
     let data = serde_json::to_string(&data).unwrap_or_else(|_| "null".to_owned());

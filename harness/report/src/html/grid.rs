@@ -116,12 +116,12 @@ pub fn render(grid: &Grid) -> String {
     if let Some(outcome) = &grid.outcome {
         list(&mut text, &outcome.reasons);
     }
-    for one in &grid.sections {
-        section(&mut text, grid, one);
+    for rows in &grid.sections {
+        section(&mut text, grid, rows);
     }
     footnotes(&mut text, grid);
-    for one in &grid.lists {
-        list(&mut text, one);
+    for items in &grid.lists {
+        list(&mut text, items);
     }
     text.push_str("</main>\n</div>\n");
     frame::close(text, &[])
@@ -177,7 +177,7 @@ fn section(text: &mut String, grid: &Grid, section: &Section) {
             write!(text, "<tr><th scope=\"row\">{}<small>{}</small></th>", prose(&row.title), html(&row.id));
         for (column, entries) in grid.columns.iter().zip(&row.cells) {
             let _ = write!(text, "<td data-column=\"{}\"><div>", html(&column.title));
-            entries.iter().for_each(|one| entry(text, grid, one));
+            entries.iter().for_each(|item| entry(text, grid, item));
             text.push_str("</div></td>");
         }
         text.push_str("</tr>\n");

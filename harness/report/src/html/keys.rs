@@ -69,7 +69,7 @@ pub fn draw(context: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> 
         others: named,
         more: rest.len().saturating_sub(NAMED) as u64,
         unit: context.unit,
-        ..Chart::of(context.clock)
+        ..Chart::new(context.clock)
     };
     (chart, shown)
 }
@@ -341,8 +341,8 @@ pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> 
     for (place, &old) in sorted.iter().enumerate() {
         new[old] = place;
     }
-    for one in &mut row {
-        *one = new[*one];
+    for index in &mut row {
+        *index = new[*index];
     }
     for (item, &process) in items.iter_mut().zip(&of) {
         item.lane = row[index(process)];

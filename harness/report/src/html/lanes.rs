@@ -86,7 +86,7 @@ struct LogLine(Nanos, String, &'static str, &'static str, String, String);
 struct Anchors(Vec<Nanos>);
 
 impl Anchors {
-    fn of(proof: &[Actor], end: Nanos) -> Self {
+    fn new(proof: &[Actor], end: Nanos) -> Self {
         let mut times: Vec<Nanos> =
             proof.iter().flat_map(|actor| [Some(actor.start), actor.end]).flatten().collect();
         if proof.is_empty() {
@@ -115,7 +115,7 @@ impl Anchors {
 
 /// The lanes, and the faults that all figures of the page show.
 pub(super) fn of(timeline: &RunTimeline, samples: &[TrafficSample], proof: &[Actor]) -> (Lanes, Vec<Band>) {
-    let anchors = Anchors::of(proof, timeline.end);
+    let anchors = Anchors::new(proof, timeline.end);
     let faults =
         anchors.nearest(&timeline.faults, FAULTS, |fault| (fault.start, fault.end().unwrap_or(Nanos::MAX)));
     let nodes: Vec<Lane> = timeline

@@ -200,8 +200,8 @@ pub(super) fn render(overview: &Overview) -> String {
         text.push_str("<p class=\"hint\">The hunt was still running when it wrote this page. The page reloads itself.</p>\n");
     }
     text.push_str("</header>\n<main class=\"overview\">\n");
-    for one in &overview.parts {
-        part(&mut text, one);
+    for item in &overview.parts {
+        part(&mut text, item);
     }
     // The verdicts of all parts come before the long lists of any.
     for part in &overview.parts {
@@ -242,7 +242,7 @@ fn part(text: &mut String, part: &Part) {
             "<section class=\"{class}\"><h2>{} <small>{count}</small></h2>",
             html(alike[0].severity)
         );
-        alike.iter().for_each(|one| finding(text, one));
+        alike.iter().for_each(|item| finding(text, item));
         text.push_str("</section>\n");
     }
     more(text, part.findings.len(), "findings");
@@ -263,11 +263,11 @@ fn coverage(text: &mut String, part: &Part) {
 fn coverage_sections(text: &mut String, part: &Part) {
     list(text, "Tested", &part.tested);
     gaps(text, &part.not_tested);
-    part.grid.iter().for_each(|one| grid(text, one));
+    part.grid.iter().for_each(|item| grid(text, item));
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
         text.push_str("<section><h2>What was reached, and what was not</h2>\n");
-        reach.into_iter().for_each(|one| reached(text, one));
+        reach.into_iter().for_each(|item| reached(text, item));
         text.push_str("</section>\n");
     }
     functions(text, &part.functions);
@@ -279,7 +279,7 @@ fn earlier_findings(text: &mut String, findings: &[Finding]) {
         return;
     }
     text.push_str("<section><h2>Known findings</h2>\n");
-    findings.iter().take(LISTED).for_each(|one| finding(text, one));
+    findings.iter().take(LISTED).for_each(|item| finding(text, item));
     more(text, findings.len(), "findings");
     text.push_str("</section>\n");
 }

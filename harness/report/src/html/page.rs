@@ -180,7 +180,7 @@ pub enum BarShape {
 
 impl Chart {
     /// A picture without anything, for times of this clock.
-    pub fn of(clock: Clock) -> Self {
+    pub fn new(clock: Clock) -> Self {
         Chart { lines: clock == Clock::Lines, zero: clock.told(0), ..Chart::default() }
     }
 

@@ -124,7 +124,7 @@ fn of(run: &RunData<'_>) -> Page {
         headline: clip(&judged.headline, LONG),
         facts: facts(run),
         repeat: Some(judged.reproduce.trim_start_matches("REPRODUCE WITH: ").to_owned()),
-        timeline: HistoryTimeline::of(calls),
+        timeline: HistoryTimeline::new(calls),
         picture: chart,
         findings,
         tables: [

@@ -20,7 +20,7 @@ struct Made {
 }
 
 impl Made {
-    fn of(count: usize, key: impl Fn(usize) -> Key, value: impl Fn(usize) -> Value) -> Self {
+    fn new(count: usize, key: impl Fn(usize) -> Key, value: impl Fn(usize) -> Value) -> Self {
         let op = |at: usize| match at % 2 {
             0 => Op::Write { key: key(at), value: value(at) },
             _ => Op::Read { key: key(at) },
@@ -96,7 +96,7 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
         facts: vec![("fact", summary.to_owned())],
         repeat: Some(summary.to_owned()),
         findings,
-        timeline: HistoryTimeline::of(|| recording.operations().map(call)),
+        timeline: HistoryTimeline::new(|| recording.operations().map(call)),
         picture,
         tables: vec![Table { title: "Faults", head: vec!["what"], rows: vec![vec![summary.to_owned()]] }],
         remarks: vec![summary.to_owned()],
@@ -192,7 +192,8 @@ fn unescaped(text: &str) -> Option<usize> {
 
 #[test]
 fn what_a_history_says_stays_text() {
-    let made = Made::of(8, |_| Key::new(HOSTILE), |at| Value::Text(format!("{at}{HOSTILE}").as_str().into()));
+    let made =
+        Made::new(8, |_| Key::new(HOSTILE), |at| Value::Text(format!("{at}{HOSTILE}").as_str().into()));
     let (page, text) = page(&made.recording(8, 2), &[2, 5], HOSTILE);
     let parsed = parse(&text);
     assert_eq!(parsed.scripts.len(), 2, "the data and the program, and none of the history's");
@@ -208,7 +209,7 @@ fn what_a_history_says_stays_text() {
 
 #[test]
 fn the_page_shows_the_counterexample_without_its_script() {
-    let made = Made::of(40, |_| Key::new("x"), |at| Value::Int(at as i64 / 2));
+    let made = Made::new(40, |_| Key::new("x"), |at| Value::Int(at as i64 / 2));
     let (_, text) = page(&made.recording(40, 4), &[10, 12, 15], "the read came too late");
     let parsed = parse(&text);
     let words = text.split("<script").next().expect("before the scripts");
@@ -231,7 +232,7 @@ fn the_page_shows_the_counterexample_without_its_script() {
 #[test]
 fn a_long_history_makes_a_small_page() {
     let count = testkit::quick_or_full(100_000, 1_000_000);
-    let made = Made::of(count / 5, |at| Key::new(format!("key-{}", at % 5_000)), |at| Value::Int(at as i64));
+    let made = Made::new(count / 5, |at| Key::new(format!("key-{}", at % 5_000)), |at| Value::Int(at as i64));
     let recording = made.recording(count, 50);
     let (page, text) = page(&recording, &[count / 2, count / 2 + 2], "reason");
     assert!(text.len() < LARGEST, "{} bytes", text.len());
@@ -251,8 +252,11 @@ fn a_long_history_makes_a_small_page() {
 #[ignore = "slow: renders a history of several hundred megabytes"]
 fn long_values_and_many_clients_make_a_small_page() {
     let long = "v".repeat(20_000);
-    let made =
-        Made::of(20_000, |at| Key::new(format!("k{}{long}", at % 30)), |_| Value::Text(long.as_str().into()));
+    let made = Made::new(
+        20_000,
+        |at| Key::new(format!("k{}{long}", at % 30)),
+        |_| Value::Text(long.as_str().into()),
+    );
     let recording = made.recording(20_000, 5_000);
     let core: Vec<usize> = (0..600).map(|at| at * 30).collect();
     let (page, text) = page(&recording, &core, &long);

@@ -53,7 +53,7 @@ pub struct HistoryTimeline {
 
 impl HistoryTimeline {
     /// The timeline of these operations, which come in the order of their beginnings. They are gone through twice.
-    pub fn of<I: Iterator<Item = TimedCall>>(calls: impl Fn() -> I) -> Self {
+    pub fn new<I: Iterator<Item = TimedCall>>(calls: impl Fn() -> I) -> Self {
         let mut from = u64::MAX;
         let mut to = 0;
         for (begun, ended, _) in calls() {
@@ -68,7 +68,7 @@ impl HistoryTimeline {
         let bucket = |at: u64| ((at - from) as u128 * count as u128 / width as u128) as usize;
         let mut buckets = vec![Bucket::default(); count];
         let mut latencies = vec![vec![0_u32; STEPS]; count];
-        let mut answers = Answers::of(calls());
+        let mut answers = Answers::new(calls());
         for (begun, ended, how) in calls() {
             let at = bucket(ended);
             buckets[at].ended[how as usize] += 1;
@@ -97,7 +97,7 @@ struct Answers {
 
 impl Answers {
     /// Prepares for the answers to these calls. None of them is added yet.
-    fn of(calls: impl Iterator<Item = TimedCall>) -> Self {
+    fn new(calls: impl Iterator<Item = TimedCall>) -> Self {
         let ends = calls.filter(|(.., how)| *how == CallEnd::Ok).map(|(_, ended, _)| ended);
         let mut count: u64 = 0;
         let mut first = u64::MAX;
@@ -180,7 +180,7 @@ mod tests {
     fn every_operation_is_counted_where_it_ended() {
         let ms = 1_000_000;
         let calls = || (0..1000_u64).map(|at| (at * ms, at * ms + ms / 2, CallEnd::Ok));
-        let timeline = HistoryTimeline::of(calls);
+        let timeline = HistoryTimeline::new(calls);
         assert_eq!(timeline.buckets.len(), BUCKETS);
         assert_eq!(timeline.buckets.iter().map(|bucket| bucket.ended[0]).sum::<u64>(), 1000);
         assert!(timeline.buckets.iter().all(|bucket| bucket.ended[0] == 5));
@@ -198,7 +198,7 @@ mod tests {
         let many = (0..50_u64).map(move |at| (9 * second, 9 * second + at, CallEnd::Ok));
         let calls = || late.into_iter().chain(many.clone());
         assert_eq!(
-            HistoryTimeline::of(calls).gaps,
+            HistoryTimeline::new(calls).gaps,
             [(second, 5 * second), (5 * second, 8 * second), (8 * second, 9 * second)]
         );
     }
@@ -208,10 +208,10 @@ mod tests {
         let second = 1_000_000_000;
         let steady = |from: u64| (0..50_u64).map(move |at| (from, from + at, CallEnd::Ok));
         let calls = || steady(0).chain([(2, second, CallEnd::Unknown)]).chain(steady(2 * second));
-        assert_eq!(HistoryTimeline::of(calls).gaps, [(49, 2 * second)]);
+        assert_eq!(HistoryTimeline::new(calls).gaps, [(49, 2 * second)]);
         // Where answers are rare, their absence says nothing.
         let rare = || (0..50_u64).map(|at| (at * second, at * second, CallEnd::Ok));
-        assert!(HistoryTimeline::of(rare).gaps.is_empty());
-        assert_eq!(HistoryTimeline::of(std::iter::empty).buckets.len(), 0);
+        assert!(HistoryTimeline::new(rare).gaps.is_empty());
+        assert_eq!(HistoryTimeline::new(std::iter::empty).buckets.len(), 0);
     }
 }

@@ -86,7 +86,7 @@ pub fn picture(
         span: (span.0.min(span.1), span.1),
     };
     let shown = tab.violated.then_some(0);
-    let chart = Chart { tabs: vec![tab], ..Chart::of(clock) };
+    let chart = Chart { tabs: vec![tab], ..Chart::new(clock) };
     (chart, shown)
 }
 

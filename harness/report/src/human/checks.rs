@@ -25,9 +25,10 @@ pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
     let (shown, others): (Vec<&Check>, Vec<&Check>) = judged.checks.iter().partition(is_shown);
     let mut text: String = shown.iter().map(|check| line(check, judged, detail, style)).collect();
     // That anything happened at all is only news if nothing did.
-    let thresholds = judged.thresholds.iter().filter(|one| !one.kept || one.bound != "count>=1");
+    let thresholds =
+        judged.thresholds.iter().filter(|threshold| !threshold.kept || threshold.bound != "count>=1");
     let (shown, kept): (Vec<&JudgedThreshold>, Vec<_>) =
-        thresholds.partition(|one| detail == Detail::All || !one.kept);
+        thresholds.partition(|threshold| detail == Detail::All || !threshold.kept);
     for threshold in shown {
         let mark = if threshold.kept { style.good("ok") } else { style.bad("missed") };
         let _ = writeln!(text, "  {mark} {} {}: {}", threshold.measure, threshold.bound, threshold.measured);

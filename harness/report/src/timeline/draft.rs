@@ -24,7 +24,7 @@ pub fn draft(
 ) -> Option<String> {
     let timeline = RunTimeline::read(dir, judgement);
     let Violation { check, summary, title, .. } = timeline.violation.as_ref()?;
-    let paths = LocalPaths::of(dir, &judgement.plan);
+    let paths = LocalPaths::new(dir, &judgement.plan);
     let summary = &paths.shorten(summary);
     let environment: Json = dir.read_json("env.json").unwrap_or_default();
     let fact = |name: &str| escaped(environment[name].as_str().unwrap_or("not known"));
@@ -91,7 +91,7 @@ fn reproduction(dir: &RunDir, hunt_rate: Option<(u64, u64)>) -> String {
 
 /// A code block that no line of the text can end.
 fn block(language: &str, text: &str) -> String {
-    let longest = text.split(|one| one != '`').map(str::len).max().unwrap_or(0);
+    let longest = text.split(|character| character != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);
     let lines: Vec<_> = text.lines().map(visible).collect();
     format!("{fence}{language}\n{}\n{fence}", lines.join("\n"))
@@ -100,13 +100,13 @@ fn block(language: &str, text: &str) -> String {
 /// A text that stays text in a line of Markdown, and mentions nobody.
 fn escaped(text: &str) -> String {
     let mut plain = String::new();
-    for one in visible(text).chars() {
-        match one {
+    for character in visible(text).chars() {
+        match character {
             '@' => plain.push_str("@&#8203;"),
             '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '#' | '&' | '|' | '~' | '$' => {
-                plain.extend(['\\', one])
+                plain.extend(['\\', character])
             }
-            _ => plain.push(one),
+            _ => plain.push(character),
         }
     }
     plain

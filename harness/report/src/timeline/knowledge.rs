@@ -56,8 +56,9 @@ impl RunTimeline {
             return Vec::new();
         };
         let end = violation.end();
-        let last = violation.proof.iter().max_by_key(|one| one.end.unwrap_or(one.start));
-        let wrong = last.and_then(|one| one.caller().map_or(Some(one.who.clone()), |caller| caller.node));
+        let last = violation.proof.iter().max_by_key(|evidence| evidence.end.unwrap_or(evidence.start));
+        let wrong = last
+            .and_then(|evidence| evidence.caller().map_or(Some(evidence.who.clone()), |caller| caller.node));
         let elections =
             self.nodes.iter().filter_map(|node| Some((last_leadership(&node.spans, end)?.from, &node.name)));
         let leader = elections.max().filter(|_| !self.has_shards).map(|(_, node)| node.clone());
@@ -112,7 +113,7 @@ impl RunTimeline {
     pub(super) fn commit_rows(&self, reports: &[Report]) -> Vec<Row> {
         let end = self.violation.as_ref().map_or(0, super::Violation::end);
         let commits: Vec<Commit> =
-            reports.iter().filter(|report| report.t <= end).filter_map(Commit::of).collect();
+            reports.iter().filter(|report| report.t <= end).filter_map(Commit::new).collect();
         // The indexes of different shards cannot be compared.
         let all: &[Commit] = if self.has_shards { &[] } else { &commits };
         let mut rows = Vec::new();
@@ -189,7 +190,7 @@ struct Commit {
 }
 
 impl Commit {
-    fn of(report: &Report) -> Option<Self> {
+    fn new(report: &Report) -> Option<Self> {
         let Reported::Status(Status { commit: Some(index), .. }) = report.what else { return None };
         Some(Self { at: report.t, node: report.node.to_string(), index })
     }

@@ -98,7 +98,8 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], calm_until: Nanos, around: 
     let total = distances.len();
     let reach = if total > LINES_MAX { *distances.select_nth_unstable(LINES_MAX).1 } else { Nanos::MAX };
     // A flood may have one time for more lines than are wanted.
-    let mut room_at_reach = LINES_MAX.saturating_sub(distances.iter().filter(|one| **one < reach).count());
+    let mut room_at_reach =
+        LINES_MAX.saturating_sub(distances.iter().filter(|distance| **distance < reach).count());
     let mut lines = Vec::new();
     each_timed(dir, &mut |node, at, kind, text| {
         if !kind.is_printed() || distance(at) < reach {
@@ -121,7 +122,7 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], calm_until: Nanos, around: 
         }
     }
     lines.sort_by_key(|line| line.at);
-    classify(&mut lines, &reported, &Usual::of(dir), calm_until);
+    classify(&mut lines, &reported, &Usual::new(dir), calm_until);
     Logs { lines, left_out, are_timed: total > 0 }
 }
 

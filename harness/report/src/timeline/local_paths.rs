@@ -9,7 +9,7 @@ use rundir::plan::Plan;
 pub(super) struct LocalPaths(Vec<(PathBuf, &'static str)>);
 
 impl LocalPaths {
-    pub(super) fn of(dir: &RunDir, plan: &Plan) -> Self {
+    pub(super) fn new(dir: &RunDir, plan: &Plan) -> Self {
         let mut folders = vec![(dir.path().to_owned(), "")];
         // The run carries a copy of the store's files there.
         folders.extend(plan.suite.system.described.as_ref().map(|store| (store.folder.clone(), "store/")));

@@ -115,7 +115,7 @@ impl RunTimeline {
 
     /// One row for each shape of a line, at its best place. In a window that the reader has chosen, each line has its row.
     pub(super) fn log_rows(&self, lines: &[&Line], focus: &Focus) -> Vec<Row> {
-        let ranking = LineRanking::of(self);
+        let ranking = LineRanking::new(self);
         let mut shapes: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
         for &line in lines.iter().filter(|line| line.message.contains(char::is_alphanumeric)) {
             shapes.entry(&line.shape).or_default().push(line);
@@ -173,8 +173,9 @@ struct LineRanking<'t> {
 }
 
 impl<'t> LineRanking<'t> {
-    fn of(timeline: &'t RunTimeline) -> Self {
-        let node = |one: &Evidence| one.caller().map_or(Some(one.who.clone()), |caller| caller.node);
+    fn new(timeline: &'t RunTimeline) -> Self {
+        let node =
+            |evidence: &Evidence| evidence.caller().map_or(Some(evidence.who.clone()), |caller| caller.node);
         let proof = timeline.violation.iter().flat_map(|violation| &violation.proof);
         let calm_until = timeline.faults.first().map_or(0, |first| first.start);
         let is_restart = |line: &&Line| line.kind == LineKind::Start && line.at > calm_until;

@@ -130,10 +130,10 @@ impl RunTimeline {
         let violated = judgement.judged.checks.iter().filter(|check| check.is_violated());
         // An outage is often the effect of another violation.
         let first = violated.min_by_key(|check| (!check.is_unexpected(), check.name == judge::RECOVERS));
-        Self::of_check(dir, judgement, first)
+        Self::from_check(dir, judgement, first)
     }
 
-    pub fn of_check(dir: &RunDir, judgement: &Judgement, check: Option<&Check>) -> Self {
+    pub fn from_check(dir: &RunDir, judgement: &Judgement, check: Option<&Check>) -> Self {
         let Judgement { judged, recorded, .. } = judgement;
         let mut violation = check.and_then(|check| match &check.verdict {
             Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, judgement)),
@@ -148,9 +148,9 @@ impl RunTimeline {
         );
         facts.extend(roles::setbacks(&reports));
         let interventions = || recorded.record.iter().flat_map(|record| &record.interventions);
-        facts.extend(
-            interventions().map(|one| Row::new(one.at(), RowKind::Fact, one.text(), Relevance::Essential)),
-        );
+        facts.extend(interventions().map(|intervention| {
+            Row::new(intervention.at(), RowKind::Fact, intervention.text(), Relevance::Essential)
+        }));
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
         let calm_until = faults.first().map_or(0, |first| first.start);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);
@@ -202,7 +202,7 @@ impl RunTimeline {
             timeline.facts.extend(commits);
         }
         if let Some(Check { name, verdict: Verdict::Violated(found), .. }) = check
-            && let Some(missed) = MissedUpdate::of(name, found, &recorded.history)
+            && let Some(missed) = MissedUpdate::new(name, found, &recorded.history)
         {
             timeline.after_proof = timeline.rows_after_proof(&missed);
         }
@@ -219,12 +219,12 @@ impl Violation {
         };
         let proof = counterexample.evidence.clone();
         // Evidence of the whole run has no time.
-        let times = proof.iter().map(|one| one.end.unwrap_or(one.start)).filter(|at| *at > 0);
-        let is_long = |one: &&Evidence| {
-            one.start > 0 && one.end.is_some_and(|end| end.saturating_sub(one.start) > LONG)
+        let times = proof.iter().map(|evidence| evidence.end.unwrap_or(evidence.start)).filter(|at| *at > 0);
+        let is_long = |evidence: &&Evidence| {
+            evidence.start > 0 && evidence.end.is_some_and(|end| end.saturating_sub(evidence.start) > LONG)
         };
         let mut anchors: Vec<Nanos> =
-            times.chain(proof.iter().filter(is_long).map(|one| one.start)).collect();
+            times.chain(proof.iter().filter(is_long).map(|evidence| evidence.start)).collect();
         anchors.sort_unstable();
         let others = judged.checks.iter().filter(|other| other.is_violated() && other.name != check.name);
         Self {

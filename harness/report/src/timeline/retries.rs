@@ -41,7 +41,11 @@ impl RetryLoop {
 /// The loops during a violation of `commit-advances`.
 pub(super) fn loops(violation: &Violation, lines: &[Line], reports: &[Report]) -> Vec<RetryLoop> {
     let Some(first) = violation.proof.first() else { return Vec::new() };
-    let stuck = violation.proof.iter().map(|one| (&*one.who, last_progress(reports, &one.who))).collect();
+    let stuck = violation
+        .proof
+        .iter()
+        .map(|evidence| (&*evidence.who, last_progress(reports, &evidence.who)))
+        .collect();
     find(lines, &stuck, &(first.start..=violation.end()))
 }
 

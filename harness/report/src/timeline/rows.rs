@@ -203,7 +203,9 @@ impl RunTimeline {
         let crashes = self.violation.as_ref().map_or(&[][..], Violation::crashes);
         let is_in_proof = |line: &Line| {
             line.is_unrequested_exit()
-                && crashes.iter().any(|one| one.who == line.node && one.start.abs_diff(line.at) < TOGETHER)
+                && crashes
+                    .iter()
+                    .any(|crash| crash.who == line.node && crash.start.abs_diff(line.at) < TOGETHER)
         };
         let mut points: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
         let mut exited = BTreeSet::new();

@@ -16,7 +16,7 @@ const LEGEND: &str = "!! fault  => proof  | log line. See more with --lines, --f
 
 /// A text in `most` lines at most, broken at words.
 fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
-    let columns = |one: char| terminal::columns(one.encode_utf8(&mut [0; 4]));
+    let columns = |character: char| terminal::columns(character.encode_utf8(&mut [0; 4]));
     let text =
         text[..text.floor_char_boundary(8 * width.saturating_mul(most).min(1 << 16))].replace('\t', "  ");
     let text = visible(&text);
@@ -26,11 +26,11 @@ fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
         let is_last = lines.len() + 1 >= most;
         let end = |width: usize| {
             let mut used = 0;
-            let mut is_beyond = |one| {
-                used += columns(one);
+            let mut is_beyond = |character| {
+                used += columns(character);
                 used > width
             };
-            rest.char_indices().find(|(_, one)| is_beyond(*one)).map(|(at, _)| at)
+            rest.char_indices().find(|(_, character)| is_beyond(*character)).map(|(at, _)| at)
         };
         let Some(full) = end(width) else { break };
         if is_last {

@@ -19,10 +19,10 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
             None => format!("{} {}", exit.node, exit.summary()),
         };
     }
-    if let Some(damaged) = DamagedValue::of(&check.name, found, &recorded.history) {
+    if let Some(damaged) = DamagedValue::new(&check.name, found, &recorded.history) {
         return damaged.title();
     }
-    match MissedUpdate::of(&check.name, found, &recorded.history) {
+    match MissedUpdate::new(&check.name, found, &recorded.history) {
         Some(missed) => missed.title(),
         None => capitalised(found.summary.split(". ").next().unwrap_or_default()),
     }

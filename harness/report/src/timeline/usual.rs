@@ -31,7 +31,7 @@ pub(super) struct Usual {
 
 impl Usual {
     /// What was known when the run was recorded.
-    pub(super) fn of(dir: &RunDir) -> Self {
+    pub(super) fn new(dir: &RunDir) -> Self {
         dir.read_json(FILE).unwrap_or_default()
     }
 
@@ -48,8 +48,11 @@ impl Usual {
 fn cache_file(dir: &RunDir, store: &str) -> Option<PathBuf> {
     let environment: serde_json::Value = dir.read_json("env.json").ok()?;
     let name = format!("{store}-{}", environment["system"].as_str()?);
-    let name: String =
-        name.chars().filter(|one| one.is_ascii_alphanumeric() || "-.".contains(*one)).take(120).collect();
+    let name: String = name
+        .chars()
+        .filter(|character| character.is_ascii_alphanumeric() || "-.".contains(*character))
+        .take(120)
+        .collect();
     Some(files::cache().join("usual-lines").join(name + ".json"))
 }
 

@@ -154,7 +154,9 @@ impl<'a> Request<'a> {
         let mut samples = self.take_samples(fault)?;
         let times = times_of(&samples);
         let has_result = !self.runner.interrupt().is_requested()
-            && samples.iter().any(|one| matches!(one.failover_ns, Ok(_) | Err(NoFailover::NoSuccessor)));
+            && samples
+                .iter()
+                .any(|sample| matches!(sample.failover_ns, Ok(_) | Err(NoFailover::NoSuccessor)));
         if !self.has_partitions && fault.fault == ISOLATION {
             sample::drop_violations_after_the_fault(&mut samples);
         }
@@ -163,8 +165,8 @@ impl<'a> Request<'a> {
         {
             file.write(&times, self.timeout_ns, load.is_saturated());
         }
-        samples.sort_by_key(|one| (!one.is_violated(), !one.is_finished()));
-        samples.iter().skip(1).for_each(|one| run_files::discard(&one.judged));
+        samples.sort_by_key(|sample| (!sample.is_violated(), !sample.is_finished()));
+        samples.iter().skip(1).for_each(|sample| run_files::discard(&sample.judged));
         let failover = if has_result { median(&times) } else { Failover::NotMeasurable };
         let kept = samples.into_iter().next();
         Ok(Measurement { failover, reused_from: None, kept })
@@ -178,7 +180,9 @@ impl<'a> Request<'a> {
         let lock = || samples.lock().unwrap_or_else(PoisonError::into_inner);
         let has_enough = || {
             let samples = lock();
-            samples.iter().any(|one| one.failover_ns.is_err() || (one.is_violated() && self.has_partitions))
+            samples
+                .iter()
+                .any(|sample| sample.failover_ns.is_err() || (sample.is_violated() && self.has_partitions))
                 || is_settled(&times_of(&samples))
         };
         let work = |number: usize, _: &(), _: &dyn Fn(String)| {
@@ -202,7 +206,7 @@ impl<'a> Request<'a> {
 
 /// The times of the samples that have one, in ascending order.
 fn times_of(samples: &[Sample]) -> Vec<u64> {
-    let mut times: Vec<u64> = samples.iter().filter_map(|one| one.failover_ns.ok()).collect();
+    let mut times: Vec<u64> = samples.iter().filter_map(|sample| sample.failover_ns.ok()).collect();
     times.sort_unstable();
     times
 }

@@ -24,7 +24,7 @@ pub(super) fn reachable(
     is_foreign: &dyn Fn(&Path) -> bool,
 ) -> BTreeSet<PathBuf> {
     let mut search = Search::default();
-    let runs_java = loads.iter().any(|(_, path)| Language::of_name(path) == Some(Language::Java));
+    let runs_java = loads.iter().any(|(_, path)| Language::from_name(path) == Some(Language::Java));
     for (access, path) in loads {
         if path.is_dir() {
             if *access == Access::SearchPath && runs_java {
@@ -51,7 +51,7 @@ fn own_code(access: Access, path: &Path) -> Option<PathBuf> {
         Access::Executed => true,
         // The JVM opens the jars of its class path only when it needs them.
         Access::Opened | Access::SearchPath => code_files::is_code(&file),
-        _ => Language::of_name(&file).is_some(),
+        _ => Language::from_name(&file).is_some(),
     };
     (is_code && !code_files::is_of_platform(&file)).then_some(file)
 }
@@ -75,7 +75,7 @@ impl Search {
         let package = code_files::package_of(&file);
         let top = package.as_ref().map_or(&file, |(package, _)| package);
         top.parent().into_iter().for_each(|folder| self.add_root(folder));
-        if Language::of_name(&file) == Some(Language::JavaScript) {
+        if Language::from_name(&file) == Some(Language::JavaScript) {
             file.ancestors().skip(1).for_each(|folder| self.add_root(&folder.join("node_modules")));
         }
         package.into_iter().for_each(|(package, language)| self.add_package(&package, language));
@@ -104,7 +104,7 @@ impl Search {
         }
         for entry in entries(folder).into_iter().filter(|entry| !code_files::is_test(entry)) {
             if !entry.is_dir() {
-                if Language::of_name(&entry).is_some_and(|own| language.loads(own)) {
+                if Language::from_name(&entry).is_some_and(|own| language.loads(own)) {
                     self.add_file(&entry);
                 }
             } else if !entry.is_symlink() && code_files::may_hold_code(&entry) {

@@ -39,7 +39,7 @@ pub(super) enum Language {
 }
 
 impl Language {
-    pub(super) fn of_name(file: &Path) -> Option<Self> {
+    pub(super) fn from_name(file: &Path) -> Option<Self> {
         let name = name_of(file);
         let is_version = |rest: &str| rest.chars().all(|sign| sign == '.' || sign.is_ascii_digit());
         if name.rsplit_once(".so").is_some_and(|(_, rest)| is_version(rest)) {
@@ -78,7 +78,7 @@ impl Language {
     }
 
     /// The language of a script without an extension.
-    fn of_first_line(text: &str) -> Self {
+    fn from_first_line(text: &str) -> Self {
         let line = text.lines().next().unwrap_or_default();
         let known = [
             ("python", Self::Python),
@@ -103,7 +103,7 @@ pub(super) fn is_code(file: &Path) -> bool {
     let mut start = Vec::new();
     // Python imports from zip files, and tools such as Maven also keep data in them.
     let is_archive = || name_of(file).ends_with(".zip");
-    Language::of_name(file).is_some() || is_archive() || {
+    Language::from_name(file).is_some() || is_archive() || {
         let _ = File::open(file).and_then(|file| file.take(ELF.len() as u64).read_to_end(&mut start));
         start.starts_with(ELF) || start.starts_with(SCRIPT)
     }
@@ -128,7 +128,7 @@ pub(super) fn source_of(file: &Path) -> PathBuf {
 
 /// The folder of the package that a file belongs to.
 pub(super) fn package_of(file: &Path) -> Option<(PathBuf, Language)> {
-    let language = Language::of_name(file)?;
+    let language = Language::from_name(file)?;
     let mut folders = file.ancestors().skip(1);
     let package = match language {
         Language::Python => folders.take_while(|folder| folder.join("__init__.py").is_file()).last()?,
@@ -158,7 +158,7 @@ pub(super) fn is_test(path: &Path) -> bool {
 
 /// Whether this is a source that a package manager has installed.
 pub(super) fn is_installed_source(file: &Path) -> bool {
-    Language::of_name(file) != Some(Language::Native)
+    Language::from_name(file) != Some(Language::Native)
         && file.iter().any(|part| part == NODE_MODULES || PYTHON_PACKAGES.iter().any(|name| part == *name))
 }
 
@@ -170,7 +170,7 @@ pub(super) fn is_system_folder(folder: &Path) -> bool {
 }
 
 pub(super) fn is_system_library(file: &Path) -> bool {
-    Language::of_name(file) == Some(Language::Native) && file.parent().is_some_and(is_system_folder)
+    Language::from_name(file) == Some(Language::Native) && file.parent().is_some_and(is_system_folder)
 }
 
 /// Whether this is a utility, a library of the system, or a part of a language's standard library. Its interpreter stands for that.
@@ -180,7 +180,9 @@ pub(super) fn is_of_platform(path: &Path) -> bool {
     if is_system_library(path) || name.starts_with("__editable__") {
         return true;
     }
-    if path.parent().is_some_and(is_system_folder) && UTILITIES.split_whitespace().any(|one| one == name) {
+    if path.parent().is_some_and(is_system_folder)
+        && UTILITIES.split_whitespace().any(|utility| utility == name)
+    {
         return true;
     }
     let is_runtime = |folder: &Path| {
@@ -212,7 +214,7 @@ pub(super) struct NamedPaths {
 
 impl Mentions {
     pub(super) fn read(&mut self, file: &Path) -> NamedPaths {
-        let language = Language::of_name(file);
+        let language = Language::from_name(file);
         // The C library names the modules that it loads when it first resolves a name or ends a thread.
         let is_opaque = matches!(language, Some(Language::Java | Language::Beam)) || stem_of(file) == "libc";
         let bytes = if is_opaque { Vec::new() } else { fs::read(file).unwrap_or_default() };
@@ -221,7 +223,7 @@ impl Mentions {
         } else if let Ok(text) = str::from_utf8(&bytes)
             && text.len() <= SCANNED_BYTES_MAX
         {
-            let language = language.unwrap_or_else(|| Language::of_first_line(text));
+            let language = language.unwrap_or_else(|| Language::from_first_line(text));
             return self.read_script(text, language, file.parent().unwrap_or(file));
         }
         NamedPaths::default()
@@ -234,7 +236,7 @@ impl Mentions {
             let imports = language.import_words().iter().any(|word| line.contains(word));
             let is_search_path = ["sys.path", "PATH", "use lib"].iter().any(|word| line.contains(word));
             for word in line.split(|sign: char| !sign.is_alphanumeric() && !"._-/@".contains(sign)) {
-                if Language::of_name(word.as_ref()).is_some() {
+                if Language::from_name(word.as_ref()).is_some() {
                     self.files.insert(name_of(word.as_ref()).to_owned());
                 }
                 let mut names = word.split(['.', '/']).filter(|name| !name.is_empty());
@@ -255,7 +257,7 @@ impl Mentions {
     }
 
     pub(super) fn names_file(&self, file: &Path) -> bool {
-        let Some(own) = Language::of_name(file) else { return false };
+        let Some(own) = Language::from_name(file) else { return false };
         let stem = stem_of(file);
         let library = stem.strip_prefix("lib").filter(|_| own == Language::Native);
         let mut importers =

@@ -112,7 +112,7 @@ struct Reproduced {
 
 /// The results of several hunts that have found a bug with these steps.
 fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
-    let mut subject = Subject::of_store("raftkv", &[], &suite::vocabulary()).unwrap();
+    let mut subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
     subject.include(&["stall-thread".parse().unwrap()]).unwrap();
     let steps = subject.store.read_steps(steps, &subject.suite().system).unwrap();
     let suite = Suite { faults: Some(FaultPlan::of_steps(steps)), ..subject.suite().clone() };
@@ -123,7 +123,7 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
         is_distinctive: false,
         new_functions: Vec::new(),
     };
-    let recorded = RecordedFaults::of_suite(suite.clone());
+    let recorded = RecordedFaults::from_suite(suite.clone());
     let with_seed = |seed| {
         let random = ChaCha12Rng::seed_from_u64(seed);
         let mut store = Store { bug, random, suites: Vec::new(), open: VecDeque::new() };
@@ -140,7 +140,7 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
 }
 
 fn count(all: &[Reproduced], is_right: impl Fn(&Reproduced) -> bool) -> usize {
-    all.iter().filter(|one| is_right(one)).count()
+    all.iter().filter(|reproduced| is_right(reproduced)).count()
 }
 
 fn set(classes: &[&str]) -> BTreeSet<String> {
@@ -157,10 +157,10 @@ fn a_race_that_luck_has_shown_gets_its_place_and_loses_the_other_faults() {
         (true, _) => 0.03,
     };
     let all = reproduced(MANY, race, 1000);
-    let is_right = |one: &Reproduced| {
-        one.result.proven_needs == set(&["kill", STALL])
-            && one.needs == one.result.proven_needs
-            && one.result.line.as_deref() == Some("kv.c:51")
+    let is_right = |reproduced: &Reproduced| {
+        reproduced.result.proven_needs == set(&["kill", STALL])
+            && reproduced.needs == reproduced.result.proven_needs
+            && reproduced.result.line.as_deref() == Some("kv.c:51")
     };
     assert!(count(&all, is_right) >= samples() * 9 / 10, "{}", count(&all, is_right));
 }
@@ -170,8 +170,9 @@ fn a_race_that_came_before_the_first_stall_of_its_episode_gets_its_place() {
     let race: Bug = |_, places, _| if places.contains(&"commit") { 1.0 } else { 0.03 };
     let steps = "stall-thread: { target: all, at: [commit, handle, serve] }, wait: write, kill: { for: 1s }";
     let all = reproduced(steps, race, 1000);
-    let has_place =
-        |one: &Reproduced| one.result.proven_needs.contains(STALL) && faults::count(&one.suite) == 1;
+    let has_place = |reproduced: &Reproduced| {
+        reproduced.result.proven_needs.contains(STALL) && faults::count(&reproduced.suite) == 1
+    };
     assert!(count(&all, has_place) >= samples() * 9 / 10, "{}", count(&all, has_place));
 }
 
@@ -181,7 +182,8 @@ fn a_bug_that_any_failover_shows_gets_one_id_whichever_fault_has_found_it() {
         |classes, _, _| f64::from(["kill", "pause", "network"].iter().any(|class| classes.contains(*class)));
     for steps in ["wait: write, pause: { for: 1s }", "wait: write, partition: { for: 1s }", MANY] {
         assert_eq!(
-            count(&reproduced(steps, failover, 1000), |one| one.result.proven_needs == set(&["kill"])),
+            count(&reproduced(steps, failover, 1000), |reproduced| reproduced.result.proven_needs
+                == set(&["kill"])),
             samples(),
             "{steps}"
         );
@@ -197,7 +199,7 @@ fn a_bug_that_a_partition_always_shows_is_not_blamed_on_a_stall_that_helps_a_kil
             (false, has_kill) => f64::from(has_kill),
         };
     let all = reproduced("wait: write, partition: { for: 1s }", commits_alone, 1000);
-    assert_eq!(count(&all, |one| one.result.proven_needs == set(&["network"])), samples());
+    assert_eq!(count(&all, |reproduced| reproduced.result.proven_needs == set(&["network"])), samples());
 }
 
 #[test]
@@ -205,22 +207,22 @@ fn a_rare_bug_gets_more_turns_and_is_seldom_blamed_on_a_stall() {
     let rare: Bug =
         |classes, _, turns| if classes.contains("slow-disk") { 1.0 - 0.5f64.powi(turns as i32) } else { 0.0 };
     let all = reproduced(MANY, rare, 1000);
-    assert!(count(&all, |one| one.needs == set(&["slow-disk"])) >= samples() * 9 / 10);
+    assert!(count(&all, |reproduced| reproduced.needs == set(&["slow-disk"])) >= samples() * 9 / 10);
     assert!(
-        count(&all, |one| one.suite.faults.as_ref().is_some_and(|plan| plan.repeat == 4))
+        count(&all, |reproduced| reproduced.suite.faults.as_ref().is_some_and(|plan| plan.repeat == 4))
             >= samples() * 3 / 4
     );
-    assert!(count(&all, |one| one.result.proven_needs.contains(STALL)) <= 1);
+    assert!(count(&all, |reproduced| reproduced.result.proven_needs.contains(STALL)) <= 1);
 }
 
 #[test]
 fn nothing_is_proven_without_time_or_without_a_failure() {
     for (bug, seconds) in [((|_, _, _| 1.0) as Bug, 0), (|_, _, _| 0.0, 1000)] {
-        let is_untouched = |one: &Reproduced| {
-            one.result.example.is_none()
-                && one.result.proven_needs.is_empty()
-                && one.needs.len() == 3
-                && (one.result.vain_runs > 0) == (seconds > 0)
+        let is_untouched = |reproduced: &Reproduced| {
+            reproduced.result.example.is_none()
+                && reproduced.result.proven_needs.is_empty()
+                && reproduced.needs.len() == 3
+                && (reproduced.result.vain_runs > 0) == (seconds > 0)
         };
         assert_eq!(count(&reproduced(MANY, bug, seconds), is_untouched), samples());
     }

@@ -21,11 +21,11 @@ pub(super) fn read(
     let place = &entry.key_place;
     let mut fields = match entry.value.value {
         YamlValue::Null => Fields::none("`audit`", place.clone()),
-        _ => Fields::of(&entry.value, "`audit`", out)?.at(place.clone()),
+        _ => Fields::new(&entry.value, "`audit`", out)?.at(place.clone()),
     };
     let read = settings::read(SETTINGS, &mut fields, &system.scope(), out);
     fields.finish(out);
-    let audit = AuditUse::of(&read?.params)?;
+    let audit = AuditUse::new(&read?.params)?;
 
     let mut refuse = |message: &str, help: &str| out.push(Diagnostic::new(place.clone(), message).help(help));
     if scripted == HasSteps::Yes {

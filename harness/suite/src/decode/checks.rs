@@ -270,7 +270,7 @@ fn check(
     }
     let owner = format!("`{}`", named.name);
     let mut fields = match named.settings {
-        Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
+        Some(settings) => Fields::new(settings, owner, out)?.at(named.place.clone()),
         None => Fields::none(owner, named.place.clone()),
     };
     let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);

@@ -63,7 +63,7 @@ pub(super) fn read(
 
 fn map(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Expect> {
     let before = out.len();
-    let mut fields = Fields::of(&entry.value, "`expect`", out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, "`expect`", out)?.at(entry.key_place.clone());
     let violates = fields.take("violates");
     let mut claims = Vec::new();
     let mut given = Vec::new();
@@ -122,7 +122,7 @@ fn liveness(
     out: &mut Diagnostics,
 ) -> Option<Liveness> {
     let owner = format!("`{}`", entry.key);
-    let mut fields = Fields::of(&entry.value, owner, out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
     let bound_ns = fields.require(bound, &format!("{bound}: 2s"), out).and_then(|entry| time(entry, out));
     let of = match fields.take("of") {
         None => Some(ProgressKind::Writes),
@@ -221,7 +221,7 @@ fn label(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) ->
 
 /// `degrades: { measure: latency.p99, at-least: 2x, control: cell }`.
 fn degrades(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Degrades> {
-    let mut fields = Fields::of(&entry.value, "`degrades`", out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, "`degrades`", out)?.at(entry.key_place.clone());
     let measure = fields.require("measure", "measure: latency.p99", out);
     let measure = measure.and_then(|entry| measured(entry, context, out));
     let node = match (fields.take("node"), &measure) {
@@ -318,7 +318,7 @@ fn cell(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) ->
 /// `behaviour: { occurs: elected, node: n3, term: 2 }`, `behaviour: { never: truncates }`.
 fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Behaviour> {
     let before = out.len();
-    let mut fields = Fields::of(node, "`behaviour`", out)?;
+    let mut fields = Fields::new(node, "`behaviour`", out)?;
     let occurs = fields.take("occurs");
     let never = fields.take("never");
     let event = match (occurs, never) {

@@ -54,7 +54,7 @@ pub(super) fn read(
         return FaultsSection { value: Some(None), given: SectionPresence::No, every: None };
     };
     let mut faults = FaultsSection { value: None, given: SectionPresence::Yes, every: None };
-    let Some(fields) = Fields::of(&entry.value, "`faults`", out) else { return faults };
+    let Some(fields) = Fields::new(&entry.value, "`faults`", out) else { return faults };
     let mut fields = fields.at(entry.key_place.clone());
     let plan = match fields.take("steps") {
         Some(entry) => {
@@ -123,8 +123,9 @@ fn steps(
     };
     let mut has_actor = false;
     // A store file may have an action that is called like one of the newer steps.
-    let is_action =
-        |name: &str| system.entry.is_some_and(|store| store.facts.actions().any(|one| one.name == name));
+    let is_action = |name: &str| {
+        system.entry.is_some_and(|store| store.facts.actions().any(|action| action.name == name))
+    };
     let read: Vec<Option<FaultStep>> = items
         .iter()
         .map(|item| {
@@ -285,7 +286,7 @@ pub(super) fn named_fault(
     let mut cues = given.as_mut().map(moments::take_actor_targets).unwrap_or_default();
     let needs_actor = !cues.0.is_empty();
     let mut fields = match &given {
-        Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
+        Some(settings) => Fields::new(settings, owner, out)?.at(named.place.clone()),
         None => Fields::none(owner, named.place.clone()),
     };
     let (weight, has_actor) = take_cues(place, &mut fields, &mut cues, system, out);

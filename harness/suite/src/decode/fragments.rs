@@ -27,7 +27,7 @@ pub fn read_steps(
     let source = format!("faults: {{ steps: [{steps}] }}");
     let mut out = Diagnostics::default();
     let plan = tree::parse(&source, &mut out).and_then(|root| {
-        let mut fields = Fields::of(&root, FILE, &mut out)?;
+        let mut fields = Fields::new(&root, FILE, &mut out)?;
         faults::read(&mut fields, &section, vocabulary, &mut out).value?
     });
     match plan {

@@ -91,7 +91,7 @@ fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell
         Some(YamlValue::Scalar(name)) => format!("the cell `{}`", name.text),
         _ => "the cell".to_owned(),
     };
-    let mut fields = Fields::of(item, owner, out)?.at(item.place.clone());
+    let mut fields = Fields::new(item, owner, out)?.at(item.place.clone());
     let name = fields.require("cell", "cell: durable", out);
     let rules = fields.take("rules");
     let nodes = fields.take("nodes");

@@ -117,7 +117,7 @@ fn suite(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Suite> {
-    let mut fields = Fields::of(root, "the suite", out)?;
+    let mut fields = Fields::new(root, "the suite", out)?;
     let scripted = steps::scripted(root);
     let version = version(&mut fields, out);
     let name = name(&mut fields, out);

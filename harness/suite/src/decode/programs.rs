@@ -63,7 +63,7 @@ fn other(entry: &MapEntry, out: &mut Diagnostics) -> Option<(String, ProgramUse)
     let program = match &entry.value.value {
         YamlValue::Map(_) => {
             let owner = format!("the program `{}`", entry.key);
-            let mut fields = Fields::of(&entry.value, owner, out)?.at(entry.key_place.clone());
+            let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
             let executable = fields.require("path", "path: builds/store-1.0", out);
             let executable = executable.and_then(|entry| path(&entry.value, out));
             let get = match fields.take("get") {

@@ -12,7 +12,7 @@ pub(crate) const GROUPS: &str = "ABCDEFGHIJP";
 pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Option<Question>> {
     let Some(entry) = entry else { return Some(None) };
     let before = out.len();
-    let mut fields = Fields::of(&entry.value, "`question`", out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, "`question`", out)?.at(entry.key_place.clone());
     let group = group(&mut fields, out);
     let asked = asked(&mut fields, out);
     let question = both(&mut fields, out);
@@ -82,7 +82,7 @@ pub(crate) fn is_number(text: &str) -> bool {
 
 fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> Option<Bilingual> {
     let entry = fields.require(name, &format!("{name}: {{ zh: ..., en: ... }}"), out)?;
-    let mut fields = Fields::of(&entry.value, format!("`{name}`"), out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, format!("`{name}`"), out)?.at(entry.key_place.clone());
     let read = both(&mut fields, out);
     fields.finish(out);
     read

@@ -61,7 +61,7 @@ pub(super) fn read<'v>(
     let Some(entry) = suite.require("system", "system: { use: raftkv, nodes: 5 }", out) else {
         return system;
     };
-    let Some(fields) = Fields::of(&entry.value, "`system`", out) else { return system };
+    let Some(fields) = Fields::new(&entry.value, "`system`", out) else { return system };
     let mut fields = fields.at(entry.key_place.clone());
     let used = fields.require("use", "use: raftkv", out);
     system.entry = used.and_then(|used| lookup(&used.value, vocabulary, out));

@@ -71,7 +71,7 @@ pub(super) fn read<'v>(
         HasSteps::No => suite.require("workload", "workload: { kind: register }", out),
     };
     let Some(entry) = given else { return workload };
-    let Some(fields) = Fields::of(&entry.value, "`workload`", out) else { return workload };
+    let Some(fields) = Fields::new(&entry.value, "`workload`", out) else { return workload };
     let mut fields = fields.at(entry.key_place.clone());
     let kind = fields.require("kind", "kind: register", out);
     workload.clients = clients(&mut fields, out);

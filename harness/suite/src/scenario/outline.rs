@@ -68,14 +68,14 @@ pub(super) fn parse(file: &str, bytes: &[u8]) -> Result<ParsedScenario, Problems
 }
 
 fn scenario(root: &YamlNode, out: &mut Diagnostics) -> Option<Scenario> {
-    let mut fields = Fields::of(root, "the scenario", out)?;
+    let mut fields = Fields::new(root, "the scenario", out)?;
     let name = fields.require("name", "name: leader-crash", out);
     let name = name.and_then(|entry| scalar(&entry.value, "a name", out));
     let section = fields.require(SECTION, "scenario: { topic: nodes, en: ..., zh: ... }", out);
     let matrix = fields.require("matrix", "matrix: [{ cell: leader, situation: { en: ..., zh: ... } }]", out);
     let situations = matrix.and_then(|entry| situations(&entry.value, out));
 
-    let mut fields = Fields::of(&section?.value, "`scenario`", out)?;
+    let mut fields = Fields::new(&section?.value, "`scenario`", out)?;
     let topic = fields.require("topic", "topic: nodes", out);
     let topic = topic.and_then(|entry| choice(&entry.value, "topic", TOPICS, out));
     let question = both_languages(&mut fields, out);
@@ -106,7 +106,7 @@ fn situations(matrix: &YamlNode, out: &mut Diagnostics) -> Option<Vec<Situation>
 }
 
 fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
-    let mut fields = Fields::of(cell, "the cell", out)?;
+    let mut fields = Fields::new(cell, "the cell", out)?;
     let name = fields.require("cell", "cell: leader", out);
     let name = name.and_then(|entry| scalar(&entry.value, "the name of a cell", out));
     if let Some(expect) = fields.peek("expect") {
@@ -115,7 +115,7 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
     }
     let section = fields.require(SITUATION, "situation: { en: ..., zh: ... }", out)?;
 
-    let mut fields = Fields::of(&section.value, "`situation`", out)?;
+    let mut fields = Fields::new(&section.value, "`situation`", out)?;
     let text = both_languages(&mut fields, out);
     let hits = one_of(&mut fields, "hits", Hits::One, HITS, out);
     let role = one_of(&mut fields, "role", None, ROLES, out);
@@ -146,10 +146,10 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
 }
 
 fn reports(node: &YamlNode, out: &mut Diagnostics) -> Option<BTreeMap<String, Report>> {
-    Fields::of(node, "`reports`", out)?;
+    Fields::new(node, "`reports`", out)?;
     let mut reports = BTreeMap::new();
     for entry in node.entries() {
-        let mut fields = Fields::of(&entry.value, format!("the report `{}`", entry.key), out)?;
+        let mut fields = Fields::new(&entry.value, format!("the report `{}`", entry.key), out)?;
         let sentence = both_languages(&mut fields, out);
         let brief = possible(&mut fields, "brief", None, out, |node, out| {
             text(node, "`brief`".to_owned(), out).map(Some)
@@ -161,7 +161,7 @@ fn reports(node: &YamlNode, out: &mut Diagnostics) -> Option<BTreeMap<String, Re
 }
 
 fn worst_case(node: &YamlNode, out: &mut Diagnostics) -> Option<WorstCase> {
-    let mut fields = Fields::of(node, "`worst-case`", out)?;
+    let mut fields = Fields::new(node, "`worst-case`", out)?;
     let [with, without] = ["with", "without"].map(|key| {
         let entry = fields.require(key, &format!("{key}: {{ en: ..., zh: ... }}"), out)?;
         text(&entry.value, format!("`{key}`"), out)
@@ -171,7 +171,7 @@ fn worst_case(node: &YamlNode, out: &mut Diagnostics) -> Option<WorstCase> {
 }
 
 fn text(node: &YamlNode, what: String, out: &mut Diagnostics) -> Option<Bilingual> {
-    let mut fields = Fields::of(node, what, out)?;
+    let mut fields = Fields::new(node, what, out)?;
     let text = both_languages(&mut fields, out);
     fields.finish(out);
     text

@@ -126,8 +126,10 @@ fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
         assert_eq!(invalid(&schema, &yaml(&text), &name), None);
         let outline = scenario::outline(&name, text.as_bytes()).unwrap();
         assert_eq!(outline.name, name);
-        for (situation, case) in
-            outline.situations.iter().flat_map(|one| cases(one).map(move |case| (one, case)))
+        for (situation, case) in outline
+            .situations
+            .iter()
+            .flat_map(|situation| cases(situation).map(move |case| (situation, case)))
         {
             let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell, case };
             let fit = |replaced| scenario::fit(replaced, source, &[], &vocabulary);

@@ -144,7 +144,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
     assert_eq!(suite.system.rules.as_ref().expect("it has settings").set["reads"], "local");
     assert_eq!(suite.system.described.as_deref(), Some(&my_kv()), "the plan needs nothing of the file");
     let faults: Vec<&str> =
-        suite.faults.iter().flat_map(|faults| &faults.mix).map(|one| one.fault.as_str()).collect();
+        suite.faults.iter().flat_map(|faults| &faults.mix).map(|used| used.fault.as_str()).collect();
     assert_eq!(faults, ["kill"]);
     assert!(suite.checks.iter().all(|check| check.check != "election-safety"));
     assert!(suite.checks.iter().any(|check| check.check == "linearizable"));

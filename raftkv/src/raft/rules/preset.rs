@@ -112,7 +112,7 @@ impl Rules {
     /// Refuses combinations with which no cluster could work, and says why.
     pub fn validate(&self) -> Result<(), RuleError> {
         self.validate_sizes()?;
-        let election_timeout = super::super::timeout::ElectionTimeout::of(self);
+        let election_timeout = super::super::timeout::ElectionTimeout::new(self);
         let longest = election_timeout.range.max;
         let heartbeat = self.vote.heartbeat_interval.0;
         if election_timeout.timer == super::super::timeout::Timer::Armed && heartbeat >= longest {

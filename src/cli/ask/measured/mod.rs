@@ -109,7 +109,7 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         outcome.add_to(&mut document, language);
         super::json::print(&document);
     }
-    for advice in outcome.questions.iter().filter_map(|one| one.deeper_test(args, language)) {
+    for advice in outcome.questions.iter().filter_map(|answered| answered.deeper_test(args, language)) {
         session.print(&advice);
     }
     session.print(&unanswered);
@@ -189,7 +189,8 @@ impl Session<'_> {
 
     fn answer(&self, questions: Vec<Question>) -> Result<Outcome, Failure> {
         let mut outcome = self.plan(questions)?;
-        let mut has_runs = outcome.questions.iter().any(|one| one.answers.len() < one.question.rows.len());
+        let mut has_runs =
+            outcome.questions.iter().any(|answered| answered.answers.len() < answered.question.rows.len());
         if has_runs && !self.args.dry_run {
             has_runs = self.check_host(&mut outcome)?;
         }
@@ -197,7 +198,7 @@ impl Session<'_> {
             let blocks: Vec<String> = outcome
                 .questions
                 .iter()
-                .map(|one| self.heading(&one.question) + &show::planned(one, self.language))
+                .map(|answered| self.heading(&answered.question) + &show::planned(answered, self.language))
                 .collect();
             self.print(&blocks.join("\n"));
             if self.args.dry_run {
@@ -207,19 +208,21 @@ impl Session<'_> {
         } else {
             self.run(&mut outcome)?;
         }
-        outcome.exit = outcome.questions.iter().fold(outcome.exit, |exit, one| exit.worst(one.exit()));
+        outcome.exit =
+            outcome.questions.iter().fold(outcome.exit, |exit, answered| exit.worst(answered.exit()));
         Ok(outcome)
     }
 
     /// Answers the rows whose faults this host cannot inject. Returns whether any row is left to run.
     fn check_host(&self, outcome: &mut Outcome) -> Result<bool, Failure> {
-        let rows: Vec<&Row> = outcome.questions.iter().flat_map(|one| &one.question.rows).collect();
-        let host = HostCheck::of(runner(), self.subject, &rows)?;
+        let rows: Vec<&Row> = outcome.questions.iter().flat_map(|answered| &answered.question.rows).collect();
+        let host = HostCheck::new(runner(), self.subject, &rows)?;
         for Answered { question, answers } in &mut outcome.questions {
             let is_own = |answer: &&Answer| question.rows.iter().any(|row| row.id() == answer.id());
             answers.extend(host.untested.iter().filter(is_own).cloned());
         }
-        let has_runs = outcome.questions.iter().any(|one| one.answers.len() < one.question.rows.len());
+        let has_runs =
+            outcome.questions.iter().any(|answered| answered.answers.len() < answered.question.rows.len());
         if has_runs {
             host.sentences(self.language).iter().for_each(|line| report::terminal::note(line));
         }
@@ -228,7 +231,8 @@ impl Session<'_> {
 
     fn run(&self, outcome: &mut Outcome) -> Result<(), Failure> {
         let Self { args, language, .. } = *self;
-        let questions: Vec<Question> = outcome.questions.iter().map(|one| one.question.clone()).collect();
+        let questions: Vec<Question> =
+            outcome.questions.iter().map(|answered| answered.question.clone()).collect();
         crate::cli::can_write_runs(
             &args.out,
             questions.iter().flat_map(|question| &question.rows).map(Row::id),
@@ -261,7 +265,7 @@ impl Session<'_> {
         let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
         let done = runner()
             .in_order(args.jobs.unwrap_or(cores.min(JOBS_MAX)), &tasks, work, |text| self.print(text));
-        outcome.questions.iter_mut().for_each(|one| one.answers.clear());
+        outcome.questions.iter_mut().for_each(|answered| answered.answers.clear());
         for (task, (answers, exit)) in tasks.iter().zip(done) {
             outcome.questions[task.question].answers.extend(answers);
             outcome.exit = outcome.exit.worst(exit);
@@ -270,7 +274,7 @@ impl Session<'_> {
             outcome.exit = outcome.exit.worst(Exit::Interrupted);
         }
         self.print(&show::summary(&outcome.questions, args, language));
-        for sentence in outcome.questions.iter().filter_map(|one| one.conclusion(language)) {
+        for sentence in outcome.questions.iter().filter_map(|answered| answered.conclusion(language)) {
             self.print(&format!("\n{sentence}\n"));
         }
         outcome.calibration = Some(examiner.calibration().clone());

@@ -41,7 +41,7 @@ pub(super) fn heading(
     let entry = if question.relation == Relation::Same { None } else { catalogue.entry(&question.id) };
     let Some(entry) = entry else {
         let (title, id) = scenario.unwrap_or((&question.id, &question.id));
-        let reading = question.reading.map(|one| reading(one, language)).unwrap_or_default();
+        let reading = question.reading.map(|source| reading(source, language)).unwrap_or_default();
         return titled(opening, title, id) + &reading;
     };
     let mut text = titled(opening, entry.question.text(language), &entry.id);
@@ -184,7 +184,7 @@ pub(super) fn planned(answered: &Answered, language: Language) -> String {
 /// All questions by topic, with what keeps their rows from running on this store.
 pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> String {
     let style = style();
-    let width = questions.iter().map(|one| one.question.id.len()).max().unwrap_or(0);
+    let width = questions.iter().map(|answered| answered.question.id.len()).max().unwrap_or(0);
     let mut text = String::new();
     let mut current = None;
     for Answered { question, answers } in questions {
@@ -200,7 +200,8 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
         }
     }
     let all = questions.len();
-    let possible = questions.iter().filter(|one| one.answers.len() < one.question.rows.len()).count();
+    let possible =
+        questions.iter().filter(|answered| answered.answers.len() < answered.question.rows.len()).count();
     let command = args.command(language.pick("问题", "QUESTION"));
     let _ = match language {
         Language::Zh => writeln!(text, "\n{all} 个问题中有 {possible} 个可以在这个存储上实测：{command}"),
@@ -234,7 +235,7 @@ fn tally<'a>(answers: impl Iterator<Item = &'a Answer>, language: Language) -> S
 
 /// The verdicts of several questions in one line, and how to find out whether a pass was luck.
 pub(super) fn summary(questions: &[Answered], args: &Args, language: Language) -> String {
-    let answers = || questions.iter().flat_map(|one| &one.answers);
+    let answers = || questions.iter().flat_map(|answered| &answered.answers);
     let mut text = String::new();
     if questions.len() > 1 {
         let _ = writeln!(

@@ -293,5 +293,5 @@ fn grid(names: &[String]) -> Json {
     let neighbours = |one| {
         (0..names.len()).filter(move |other| distance(one, *other) == 1).map(|other| names[other].as_str())
     };
-    names.iter().enumerate().map(|(one, name)| (name, neighbours(one).collect::<Json>())).collect()
+    names.iter().enumerate().map(|(index, name)| (name, neighbours(index).collect::<Json>())).collect()
 }

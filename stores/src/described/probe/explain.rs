@@ -146,9 +146,9 @@ impl Question<'_> {
 
 /// The part of a text that is the wanted one, if spaces do not count.
 fn nearly<'t>(text: &'t str, wanted: &str, same: impl Fn(&char, &char) -> bool) -> Option<&'t str> {
-    let wanted: Vec<char> = wanted.chars().filter(|one| !one.is_whitespace()).collect();
+    let wanted: Vec<char> = wanted.chars().filter(|character| !character.is_whitespace()).collect();
     let signs: Vec<(usize, char)> =
-        text.char_indices().filter(|(_, one)| !one.is_whitespace()).take(SEARCHED).collect();
+        text.char_indices().filter(|(_, character)| !character.is_whitespace()).take(SEARCHED).collect();
     let fits =
         |window: &&[(usize, char)]| window.iter().zip(&wanted).all(|((_, one), other)| same(one, other));
     if wanted.is_empty() {

@@ -42,7 +42,9 @@ impl Table {
             |position: usize| if is_folded { self.headings[position].first_of_store } else { position };
         let all = || 0..self.headings.len();
         let firsts = all().filter(|position| owner(*position) == *position);
-        firsts.map(|first| self.page_column(all().filter(|one| owner(*one) == first).collect())).collect()
+        firsts
+            .map(|first| self.page_column(all().filter(|column| owner(*column) == first).collect()))
+            .collect()
     }
 
     /// The legend, with the sentence that explains a column of several configurations.

@@ -59,10 +59,10 @@ impl Table {
     }
 
     fn grid_summary(&self) -> grid::Summary {
-        let statement = |one: &Statement| grid::Statement {
-            text: one.text.clone(),
-            detail: one.detail.clone(),
-            is_bad: one.is_harm,
+        let statement = |statement: &Statement| grid::Statement {
+            text: statement.text.clone(),
+            detail: statement.detail.clone(),
+            is_bad: statement.is_harm,
         };
         let row = |line: &Line| [&line.store].into_iter().chain(&line.statements).map(statement).collect();
         grid::Summary {

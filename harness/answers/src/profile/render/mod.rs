@@ -91,7 +91,7 @@ struct Gate {
 }
 
 impl Table {
-    pub fn of(profile: &Profile, comparison: Option<&Comparison>, language: Language) -> Self {
+    pub fn new(profile: &Profile, comparison: Option<&Comparison>, language: Language) -> Self {
         let headings = Heading::of_all(profile, language);
         let mut table = Self {
             language,
@@ -100,7 +100,7 @@ impl Table {
                 .as_ref()
                 .map_or_else(|| words::title(&headings, language), |title| plain(title.get(language))),
             warning: words::warning(profile, language),
-            summary: Summary::of(profile, &headings, language),
+            summary: Summary::new(profile, &headings, language),
             sections: Vec::new(),
             stores: profile
                 .columns

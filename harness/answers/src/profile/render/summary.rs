@@ -61,7 +61,7 @@ struct Tally<'a> {
 }
 
 impl Summary {
-    pub(super) fn of(profile: &Profile, headings: &[Heading], language: Language) -> Self {
+    pub(super) fn new(profile: &Profile, headings: &[Heading], language: Language) -> Self {
         let effects: Vec<Option<Statement>> =
             (0..headings.len()).map(|position| effect(profile, headings, position, language)).collect();
         let has_effects = effects.iter().any(Option::is_some);
@@ -126,7 +126,7 @@ fn caption(profile: &Profile, has_effects: bool, language: Language) -> String {
 fn store(heading: &Heading, language: Language) -> Statement {
     let version = heading.further_version().cloned();
     let facts: Vec<String> =
-        version.into_iter().chain(heading.further_settings().map(|one| code(one))).collect();
+        version.into_iter().chain(heading.further_settings().map(|setting| code(setting))).collect();
     Statement { text: heading.title.clone(), detail: words::list(&facts, language), is_harm: false }
 }
 
@@ -152,8 +152,9 @@ impl Harm {
             return None;
         }
         let numbers = answer.numbers.as_ref();
-        let violates =
-            |checks: &[&str]| answer.violations.iter().any(|one| checks.contains(&one.check.as_str()));
+        let violates = |checks: &[&str]| {
+            answer.violations.iter().any(|violation| checks.contains(&violation.check.as_str()))
+        };
         let (count, is_proved) = match self {
             Harm::Loss => (numbers.and_then(|numbers| numbers.lost_writes), violates(&[LOST_COMMITS])),
             Harm::StaleReads => {
@@ -199,10 +200,14 @@ impl Harm {
     /// The count in the situations that all columns have tested, and then that in the column's other
     /// situations if any of them did harm. A column that has tested nothing is not compared.
     fn counts(self, profile: &Profile, column: &Column, language: Language) -> Vec<String> {
-        let compared: Vec<&Column> =
-            profile.columns.iter().filter(|one| self.tally(one, self.rows(profile)).tested > 0).collect();
-        let (shared, others): (Vec<&RowHeading>, Vec<&RowHeading>) =
-            self.rows(profile).partition(|row| compared.iter().all(|one| self.in_cell(one, row).is_some()));
+        let compared: Vec<&Column> = profile
+            .columns
+            .iter()
+            .filter(|column| self.tally(column, self.rows(profile)).tested > 0)
+            .collect();
+        let (shared, others): (Vec<&RowHeading>, Vec<&RowHeading>) = self
+            .rows(profile)
+            .partition(|row| compared.iter().all(|column| self.in_cell(column, row).is_some()));
         let mut counts = Vec::from_iter(self.tally(column, shared.into_iter()).share(language));
         let others = self.tally(column, others.into_iter());
         let (harmed, tested) = (others.harmed.len(), others.tested);
@@ -295,7 +300,8 @@ fn failover(column: &Column, language: Language) -> Statement {
         outages.push(outage);
     }
     let runs = outages.len();
-    let times: Vec<u64> = outages.iter().filter(|one| is_failover(one)).map(|one| one.ms).collect();
+    let times: Vec<u64> =
+        outages.iter().filter(|outage| is_failover(outage)).map(|outage| outage.ms).collect();
     let (Some(shortest), Some(longest)) = (times.iter().min(), times.iter().max()) else {
         let text = localized!(language, "leader 宕机期间没有发生", "none while the leader was down");
         return Statement { text, detail: String::new(), is_harm: true };
@@ -363,7 +369,8 @@ fn effect(profile: &Profile, headings: &[Heading], position: usize, language: La
 /// which luck has decided. Returns `None` if the two counts are equal.
 fn change(profile: &Profile, pair: [&Column; 2], harm: Harm, language: Language) -> Option<String> {
     let is_clear = |answer: &Answer| harm.is_in(answer).is_some() && !harm.depends_on_luck(answer);
-    let is_shared = |row: &&RowHeading| pair.iter().all(|one| one.answer(&row.id).is_some_and(is_clear));
+    let is_shared =
+        |row: &&RowHeading| pair.iter().all(|column| column.answer(&row.id).is_some_and(is_clear));
     let [from, to] = pair.map(|column| harm.tally(column, harm.rows(profile).filter(is_shared)).harmed.len());
     let name = harm.name(language);
     (from != to).then(|| localized!(language, "{name}：{from} → {to}", "{name}: {from} → {to}"))

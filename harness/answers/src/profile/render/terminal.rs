@@ -82,7 +82,7 @@ impl Table {
         for summary in &self.summary.lines {
             text += &format!("\n{}\n", self.statement_text(style.bold(&summary.store.text), &summary.store));
             for (label, statement) in
-                labels.iter().zip(&summary.statements).filter(|(_, one)| !one.text.is_empty())
+                labels.iter().zip(&summary.statements).filter(|(_, statement)| !statement.text.is_empty())
             {
                 let words =
                     if statement.is_harm { style.bad(&statement.text) } else { statement.text.clone() };

@@ -70,7 +70,7 @@ fn steady(before: &Answer, now: &Answer) -> (Exit, bool) {
 
 fn report(before: &Profile, now: &Profile) -> String {
     let comparison = Baseline(before.clone()).compare(now).unwrap();
-    Table::of(now, Some(&comparison), Language::En).terminal(None, Style::Plain)
+    Table::new(now, Some(&comparison), Language::En).terminal(None, Style::Plain)
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn answers_of_an_older_release_join_newer_ones_with_a_warning() {
     assert_eq!(merged(&[&older, &older]).unwrap().warning, None);
     let joined = merged(&[&older, &asked(&[&writes(own(1000))])]).unwrap();
     assert!(joined.warning.unwrap().contains("judged 1 of the cells"));
-    let page = Table::of(&joined.profile, None, Language::En).markdown();
+    let page = Table::new(&joined.profile, None, Language::En).markdown();
     assert!(page.contains("limit is 5.0 s") && page.contains("An older release has judged 1 of"), "{page}");
 
     let new_column = Profile { outage_limit_ms: Some(5000), ..plan_of_first_row(column("db", "b")) };

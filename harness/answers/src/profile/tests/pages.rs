@@ -27,15 +27,15 @@ fn assert_snapshot(name: &str, text: &str) {
 
 /// The line of a column in the summary of the Markdown.
 fn summary_of(profile: &Profile, title: &str) -> String {
-    let page = Table::of(profile, None, Language::En).markdown();
+    let page = Table::new(profile, None, Language::En).markdown();
     page.lines().find(|line| line.starts_with(&format!("| {title}"))).unwrap().to_owned()
 }
 
 #[test]
 fn the_markdown_and_the_page_of_six_columns_have_one_column_for_each_store() {
-    let english = Table::of(&saved(), None, Language::En);
+    let english = Table::new(&saved(), None, Language::En);
     assert_snapshot("six-columns.md", &english.markdown());
-    assert_snapshot("six-columns.zh.md", &Table::of(&saved(), None, Language::Zh).markdown());
+    assert_snapshot("six-columns.zh.md", &Table::new(&saved(), None, Language::Zh).markdown());
     // The frame has the release, and the details are the sentences of `ask`.
     let page = english.html();
     let main = &page[page.find("<main").unwrap()..page.find("</main>").unwrap()];
@@ -49,8 +49,9 @@ fn the_markdown_and_the_page_of_six_columns_have_one_column_for_each_store() {
 
 #[test]
 fn a_terminal_shows_the_summary_and_both_results_of_each_cell() {
-    let screen =
-        |profile: Profile, language, width| Table::of(&profile, None, language).terminal(width, Style::Plain);
+    let screen = |profile: Profile, language, width| {
+        Table::new(&profile, None, language).terminal(width, Style::Plain)
+    };
     assert_snapshot("one-column.txt", &screen(only(&["Elm, defaults"]), Language::En, Some(80)));
     let two = || only(&["Elm, defaults", "Elm, safest"]);
     assert_snapshot("two-columns.zh.txt", &screen(two(), Language::Zh, Some(100)));
@@ -103,14 +104,14 @@ fn a_cell_shows_no_time_that_is_within_the_noise() {
         let answer = answer_at(&mut profile, 0, "zombie-leader-resume/leader");
         answer.numbers.as_mut().unwrap().leader_changes = Some(leader_changes);
         answer.service.as_mut().unwrap().limit_ms = limit_ms;
-        Table::of(&profile, None, Language::En).markdown().contains("down for 1.5 s")
+        Table::new(&profile, None, Language::En).markdown().contains("down for 1.5 s")
     };
     assert!(is_outage_shown(Some(100), 0, 5000));
     assert!(!is_outage_shown(Some(800), 0, 5000) && !is_outage_shown(None, 0, 5000));
     assert!(is_outage_shown(Some(800), 1, 5000), "a failover");
     assert!(is_outage_shown(Some(800), 0, 1000), "a stall");
 
-    let page = Table::of(&saved(), None, Language::En).markdown();
+    let page = Table::new(&saved(), None, Language::En).markdown();
     assert!(page.contains("4.0 ms → 305 ms") && !page.contains("4.0 ms → 4.1 ms"), "{page}");
 }
 
@@ -125,7 +126,7 @@ fn a_summary_tells_of_stale_reads_that_need_no_fault() {
 fn columns_without_labels_show_neither_paths_nor_an_unknown_version() {
     let mut profile = saved();
     profile.columns.iter_mut().for_each(|column| column.label = Label::default());
-    let table = Table::of(&profile, None, Language::En);
+    let table = Table::new(&profile, None, Language::En);
     for page in [table.markdown(), table.html(), table.terminal(None, Style::Plain)] {
         assert!(!page.contains("/opt/") && !page.contains("version unknown"), "{page}");
     }

@@ -58,7 +58,7 @@ fn proof(record: &AuditRecord) -> Option<Proof<'_>> {
 
 #[track_caller]
 fn assert_undecided(record: &AuditRecord, gap: Gap) {
-    assert_eq!((proof(record), Answers::of(record, &record.readings[0]).gap()), (None, Some(gap)));
+    assert_eq!((proof(record), Answers::new(record, &record.readings[0]).gap()), (None, Some(gap)));
 }
 
 fn miss(neighbour: &mut Neighbour) {
@@ -82,7 +82,7 @@ fn many_lost_keys_are_proved_by_their_neighbours_unless_a_shard_may_lag() {
 fn one_lost_key_needs_a_rewrite_or_a_wrong_answer_to_clients() {
     let record = lacking(&[7]);
     assert_undecided(&record, Gap::Lags);
-    assert_eq!(Answers::of(&record, &record.readings[0]).key_to_rewrite(), Some(7));
+    assert_eq!(Answers::new(&record, &record.readings[0]).key_to_rewrite(), Some(7));
     let for_clients = changed(&record, |reading| reading.ordinary_reads[0].found = Found::Nothing);
     assert_eq!(proof(&for_clients), Some(Proof::Neighbours(100)));
     assert_undecided(&rewritten_after(PATIENCE / 2, record.clone()), Gap::Lags);
@@ -154,7 +154,7 @@ fn a_foreign_value_and_a_deleted_key_are_errors_and_a_key_of_unknown_outcome_is_
     let mut record = rewritten_after(20, record);
     assert!(matches!(proof(&record), Some(Proof::Rewrite(_))));
     record.keys.remove(&7);
-    assert!(Answers::of(&record, &record.readings[0]).are_right());
+    assert!(Answers::new(&record, &record.readings[0]).are_right());
 }
 
 #[test]

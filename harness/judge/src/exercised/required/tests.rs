@@ -85,7 +85,7 @@ fn required() -> Required {
         "checks": [], "thresholds": [], "remarks": [], "reproduce": "",
     });
     let judged = serde_json::from_value(verdict).unwrap();
-    Required::of_violations(&violated.each_ref(), &judged, &spans, 50).fitted_to(&whole_suite())
+    Required::from_violations(&violated.each_ref(), &judged, &spans, 50).fitted_to(&whole_suite())
 }
 
 #[test]
@@ -141,9 +141,9 @@ fn a_smaller_suite_need_not_inject_the_faults_that_it_has_lost() {
 
 #[test]
 fn a_suite_without_its_failing_run_requires_all_its_faults_and_every_replica() {
-    let required = Required::of_suite(&whole_suite(), None);
+    let required = Required::from_suite(&whole_suite(), None);
     assert_eq!(thorough().covers(&required).unwrap_err().item, Item::Replica(NodeId(3)));
-    let required = Required::of_suite(&whole_suite(), Some("linearizable"));
+    let required = Required::from_suite(&whole_suite(), Some("linearizable"));
     assert!(thorough().covers(&required).is_ok());
     let without_pause = Exercised { struck: [("crash-at".to_owned(), 1)].into(), ..thorough() };
     assert_eq!(without_pause.covers(&required).unwrap_err().item, Item::Fault("pause".to_owned()));

@@ -241,7 +241,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         if !matches!(given.value.value, YamlValue::Map(_)) {
             return Some((self.nodes(given.value, out)?, Fields::none(owner, given.place.clone())));
         }
-        let mut fields = Fields::of(given.value, owner, out)?.at(given.place.clone());
+        let mut fields = Fields::new(given.value, owner, out)?.at(given.place.clone());
         let nodes = fields.require(key, &format!("{key}: n1"), out);
         let nodes = nodes.and_then(|entry| self.nodes(&entry.value, out));
         Some((nodes?, fields))
@@ -263,7 +263,7 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     /// The map after a verb.
     pub(super) fn map(&self, given: &super::Given<'n>, out: &mut Diagnostics) -> Option<Fields<'n>> {
-        Some(Fields::of(given.value, format!("`{}`", given.verb), out)?.at(given.place.clone()))
+        Some(Fields::new(given.value, format!("`{}`", given.verb), out)?.at(given.place.clone()))
     }
 
     /// A key of a map that is an expression, where it is there.

@@ -262,7 +262,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         let owner = format!("`with` of `{name}`");
         let mut fields = match given_args {
-            Some(entry) => Fields::of(&entry.value, owner, out)?.at(entry.key_place.clone()),
+            Some(entry) => Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone()),
             None => Fields::none(owner, given.place.clone()),
         };
         let before = out.len();

@@ -165,7 +165,7 @@ fn procedures<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> BTreeMap<&'n st
 }
 
 fn procedure<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> Option<Procedure<'n>> {
-    let mut fields = Fields::of(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
+    let mut fields = Fields::new(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
     let takes = fields.take("takes").map_or(&[][..], |takes| crate::fields::items(&takes.value));
     let takes: Option<Vec<&str>> =
         takes.iter().map(|node| Some(scalar(node, "the name of an argument", out)?.text.as_str())).collect();
@@ -385,7 +385,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         };
         let given = self.verb(node, entries, out)?;
         let before = out.len();
-        let mut fields = Fields::of(node, "this step", out)?.at(given.place.clone());
+        let mut fields = Fields::new(node, "this step", out)?.at(given.place.clone());
         fields.take(given.verb).or_else(|| fields.take(nemesis::faults::registry_name(given.verb)));
         let label = fields.take("label").and_then(|entry| self.fresh(&entry.value, "a label", out));
         let note =

@@ -98,7 +98,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(given.place.clone(), message).help(help));
             return None;
         };
-        let fields = Fields::of(&entry.value, format!("`{word}`"), out)?.at(entry.key_place.clone());
+        let fields = Fields::new(&entry.value, format!("`{word}`"), out)?.at(entry.key_place.clone());
         let (operation, fields) = self.operation_of(word, fields, RunMode::Background, out);
         fields.finish(out);
         let mut operation = operation?;
