@@ -247,6 +247,7 @@ impl Cluster {
         for host in self.nodes.iter() {
             let path = host.records.join(TIMED_LOG);
             host.tail().timed = Some(TimedLog::create(&path, host.host(), origin, speed)?);
+            host.output.limit_backlog();
         }
         crate::spawn::task(super::log_keeper::read_often(self.this.clone()));
         Ok(())

@@ -25,6 +25,9 @@ pub(crate) use lines::{Excuse, Line, LineBuffer};
 
 /// How much may wait for the reader of the lines. Beyond that the node waits. If nobody reads the lines, only the file gets the rest.
 const UNREAD_BYTES_MAX: usize = 16 << 20;
+/// How much may wait for a reader on the event loop of a run. The clients stand still while it works through
+/// these lines, and a long pause would look like an outage of the store.
+const BACKLOG_BYTES_MAX: usize = 128 << 10;
 /// After copying less than this, the copier pauses, so that a node does not wake it for each line.
 const BATCH_BYTES: usize = 4 << 10;
 const BATCH_PAUSE: Duration = Duration::from_micros(500);
@@ -53,6 +56,8 @@ struct Stream {
     is_line_open: bool,
     unread: Arrived,
     has_reader: bool,
+    /// The node has to wait while this many bytes are unread.
+    backlog_max: usize,
 }
 
 impl NodeOutput {
@@ -86,6 +91,11 @@ impl NodeOutput {
                 stream.store(b"\n");
             }
         }
+    }
+
+    /// Keeps each result of [`Self::take`] small. The caller must then call that every few milliseconds.
+    pub(crate) fn limit_backlog(&self) {
+        self.0.iter().for_each(|stream| locked(stream).backlog_max = BACKLOG_BYTES_MAX);
     }
 
     /// All that the node has printed since the last call.
@@ -137,7 +147,7 @@ fn copy_until_closed(stream: &Mutex<Stream>, pipe: &Arc<PipeReader>) {
         if !stream.pipe.as_ref().is_some_and(|current| Arc::ptr_eq(current, pipe)) {
             return;
         }
-        let is_backed_up = stream.has_reader && stream.unread.bytes() >= UNREAD_BYTES_MAX;
+        let is_backed_up = stream.has_reader && stream.unread.bytes() >= stream.backlog_max;
         let copied = if is_backed_up { 0 } else { stream.copy() };
         if stream.cursor.offset() > stream.limit.bytes() {
             stream.shorten();
@@ -170,6 +180,7 @@ impl Stream {
             is_line_open: false,
             unread: Arrived::default(),
             has_reader: false,
+            backlog_max: UNREAD_BYTES_MAX,
         }
     }
 

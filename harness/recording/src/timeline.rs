@@ -339,6 +339,9 @@ impl Timeline {
             .min(self.state.next_progress)
             .min(self.memory.next());
         if due <= self.clock.now() {
+            // The clients and the faults run on this thread too. If each turn of the loop outlasts the next
+            // deadline, as it does while a node floods its log, this is their only chance to run.
+            tokio::task::yield_now().await;
             return self.incoming.try_recv().ok();
         }
         let until = self.clock.instant(due).unwrap_or_else(Instant::now);
