@@ -142,8 +142,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(page) = &args.options.display.html {
         super::can_write("--html", page)?;
     }
-    args.output.can_write()?;
     if histories.is_empty() {
+        args.output.can_write()?;
         return Ok(exit.worst(check_runs(args, &runs)?));
     }
     if args.output.junit.is_some() {

@@ -272,6 +272,10 @@ impl Session<'_> {
         }
         if interrupt::interrupted() {
             outcome.exit = outcome.exit.worst(Exit::Interrupted);
+            self.print(language.pick(
+                "\n已中断：未完成的情形没有答案。\n",
+                "\nThe command was interrupted, so the situations that had not finished have no answer.\n",
+            ));
         }
         self.print(&show::summary(&outcome.questions, args, language));
         for sentence in outcome.questions.iter().filter_map(|answered| answered.conclusion(language)) {
