@@ -156,9 +156,11 @@ class Score:
 
     def markdown(self) -> str:
         shown = [bug for bug in self.bugs if self.groups(bug, *self.named(bug))]
+        # A bug is not missed if only its fixed version was asked for.
+        sought = [bug for bug in self.bugs if any(f"{bug.store}-{version}" in self.results for version in bug.versions)]
         parts = ["\n".join([HEAD, *map(self.row, shown)])] if shown else []
         for title, lines in [
-            ("Not found", [self.missed(bug) for bug in self.bugs if bug not in shown]),
+            ("Not found", [self.missed(bug) for bug in sought if bug not in shown]),
             ("Not traced", self.untraced()),
             ("Hunts", self.hunts()),
             ("Strategies", self.strategies()),

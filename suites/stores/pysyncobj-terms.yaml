@@ -21,4 +21,5 @@ steps:
   - start: [L, F]
   - let: { LAST: leader() }
   - get: { at: LAST, key: x }
-expect: { violates: [lost-commits, linearizable] }
+# A term that is used twice may also get two leaders.
+expect: { violates: [lost-commits, linearizable, election-safety] }
