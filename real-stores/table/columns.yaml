@@ -41,19 +41,20 @@ columns:
     show: ["sync_interval: always", reads at the leader]
 
   # The append-only file is off by default. Whoever wants to keep data turns it on, and then gets `everysec`.
-  - store: redis-sentinel
+  - store: valkey.yaml
     product: Valkey
     configuration: *basic
-    set: { program: valkey-server, appendfsync: everysec }
+    set: { appendfsync: everysec }
     show: [appendonly yes, appendfsync everysec, no WAIT, down-after-milliseconds 1000 (not 30000),
-      failover-timeout 3000, repl-diskless-sync-delay 0, no periodic RDB, clients ignore Sentinel]
-  - store: redis-sentinel
+      failover-timeout 3000, repl-diskless-sync-delay 0, no periodic RDB, clients ask Sentinel]
+  - store: valkey.yaml
     product: Valkey
     configuration: *safest
-    set: { program: valkey-server, appendfsync: always, wait-always: 1, min-replicas-to-write: 1, min-replicas-max-lag: 2 }
-    show: [appendonly yes, appendfsync always, WAIT 1, min-replicas-to-write 1, min-replicas-max-lag 2,
+    set: { appendfsync: always, wait: majority, min-replicas-to-write: 1, min-replicas-max-lag: 2 }
+    show: [appendonly yes, appendfsync always, WAIT for a majority, min-replicas-to-write 1,
+      min-replicas-max-lag 2,
       down-after-milliseconds 1000 (not 30000), failover-timeout 3000, repl-diskless-sync-delay 0,
-      no periodic RDB, clients ignore Sentinel]
+      no periodic RDB, clients ask Sentinel]
 
   # dqlite-demo cannot print its version.
   - store: dqlite

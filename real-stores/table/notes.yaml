@@ -149,28 +149,27 @@
 - { column: "Valkey, basic", row: memory-exhaustion, kind: documented, link: *async-link, text: *async }
 - { column: "Valkey, basic", row: wal-torn-tail, kind: documented, link: *async-link, text: *async }
 - { column: "Valkey, basic", row: ttl-lease-clock/failover, kind: documented, link: *async-link, text: *async }
+- { column: "Valkey, basic", row: correlated-failure-3-of-5/minority, kind: documented, link: *async-link, text: *async }
 
 - { column: "Valkey, basic", row: crash-loop, kind: documented,
     link: &old-primary-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/sentinel.md#consistency-under-partitions",
     text: &old-primary "Sentinel promotes a replica. The old primary answers until Sentinel reconfigures it, and the writes that it accepts meanwhile are discarded." }
 - { column: "Valkey, basic", row: cascading-gc-pauses, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: majority-down, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, basic", row: fd-and-connection-exhaustion, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: rolling-restart/followers-first, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: zombie-leader-resume, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: asymmetric-link, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, basic", row: even-cluster-2-2-split, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: flapping-link, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: minority-leader-writes, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: network-half-open, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: read-local-deposed-leader, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: correlated-failure-3-of-5/one, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, basic", row: correlated-failure-3-of-5/minority, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: disk-full-leader/leader, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: fsync-eio/once, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: leader-disk-dead, kind: documented, link: *old-primary-link, text: *old-primary }
-- { column: "Valkey, basic", row: read-only-fs, kind: documented, link: *old-primary-link, text: *old-primary }
 - { column: "Valkey, basic", row: lease-read-clock, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: snapshot-corrupt, kind: documented, link: *old-primary-link, text: *old-primary }
+- { column: "Valkey, basic", row: wal-bitflip-middle, kind: documented, link: *old-primary-link, text: *old-primary }
 
 - { column: "Valkey, basic", row: power-loss-whole-rack, kind: documented,
     link: &everysec-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/persistence.md",
@@ -182,28 +181,28 @@
 - { column: "Valkey, safest", row: cascading-gc-pauses, kind: documented,
     link: &old-reads-link "https://github.com/valkey-io/valkey-doc/blob/main/topics/sentinel.md#consistency-under-partitions",
     text: &old-reads "The old primary acknowledges no write without a replica, but it answers reads until Sentinel reconfigures it. No acknowledged write was lost." }
-- { column: "Valkey, safest", row: fd-and-connection-exhaustion, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: zombie-leader-resume, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: asymmetric-link, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: minority-leader-writes, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: network-half-open, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: read-local-deposed-leader, kind: documented, link: *old-reads-link, text: *old-reads }
-- { column: "Valkey, safest", row: leader-disk-dead/hangs, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: slow-disk-leader/leader-very-slow, kind: documented, link: *old-reads-link, text: *old-reads }
 - { column: "Valkey, safest", row: lease-read-clock, kind: documented, link: *old-reads-link, text: *old-reads }
 
 - { column: "Valkey, safest", row: unavailability-during-election, kind: documented,
     link: &dirty-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
     text: &dirty "No acknowledged write was lost. But other clients can read a write before `WAIT` has confirmed it, and the failover then undoes what they have read." }
-- { column: "Valkey, safest", row: crash-loop, kind: documented, link: *dirty-link, text: *dirty }
 - { column: "Valkey, safest", row: rolling-restart/followers-first, kind: documented, link: *dirty-link, text: *dirty }
 - { column: "Valkey, safest", row: flapping-link, kind: documented, link: *dirty-link, text: *dirty }
-- { column: "Valkey, safest", row: leader-disk-dead/fails, kind: documented, link: *dirty-link, text: *dirty }
+- { column: "Valkey, safest", row: correlated-failure-3-of-5/minority, kind: documented, link: *dirty-link, text: *dirty }
+- { column: "Valkey, safest", row: read-only-fs, kind: documented, link: *dirty-link, text: *dirty }
 
-- { column: "Valkey, safest", row: correlated-failure-3-of-5, kind: documented,
-    link: &one-replica-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
-    text: &one-replica "`WAIT 1` confirms a write at one replica, and Sentinel may promote another. On five nodes, that is less than a majority. `WAIT` does not make Valkey strongly consistent." }
-- { column: "Valkey, safest", row: omni-quorum-loss, kind: documented, link: *one-replica-link, text: *one-replica }
+- { column: "Valkey, safest", row: correlated-failure-3-of-5/majority, kind: documented,
+    link: &not-a-quorum-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
+    text: &not-a-quorum "`WAIT` confirms a write at a majority of the nodes, but Sentinel may promote a replica outside of it. `WAIT` does not make Valkey strongly consistent." }
+- { column: "Valkey, safest", row: crash-loop, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
+- { column: "Valkey, safest", row: wal-torn-tail, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
+- { column: "Valkey, safest", row: snapshot-corrupt, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
 
 - { column: Valkey, row: ttl-lease-clock/jump, kind: documented,
     link: "https://github.com/valkey-io/valkey-doc/blob/main/commands/expire.md",
@@ -218,9 +217,11 @@
 - { column: Valkey, row: log-tail-truncated/worst-case, kind: outside-fault-model, text: *promoted }
 - { column: Valkey, row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model, text: *promoted }
 
-- { column: Valkey, row: wal-bitflip-middle, verdict: needs-operator, kind: remark,
-    text: &bad-aof "The server refuses to start with \"Bad file format reading the append only file\", and recommends `valkey-check-aof --fix`." }
-- { column: Valkey, row: wal-torn-tail, verdict: needs-operator, kind: remark, text: *bad-aof }
+- { column: "Valkey, safest", row: wal-bitflip-middle, verdict: needs-operator, kind: remark,
+    text: "The server refuses to start on its damaged append-only file." }
+
+- { column: "Valkey, safest", row: disk-full-leader/all, verdict: stalls, kind: remark,
+    text: "The node that was promoted while its disk was full restarts as a replica. Sentinel still names it as the primary for 30 s, and then promotes another node." }
 
 # dqlite
 
