@@ -1,5 +1,6 @@
 //! Scenarios that wait for moments and events, on a store with traces and on one without.
 
+use crate::support::twin::twin;
 use crate::support::{Place, json_lines};
 
 /// Elections begin by steps only, so each actor is known.
@@ -75,4 +76,12 @@ steps:
         .run(&suite("event(old, commit)"), &[])
         .exits(64)
         .complains("`kv` does not report the event `commit`");
+}
+
+#[test]
+fn clients_and_faults_go_on_while_a_node_floods_its_log() {
+    let flood = format!("(yes {} &)", "too many open files ".repeat(20));
+    let steps =
+        ["wait: write", "{ fault: { pause: { target: n1 } }, label: nap }", "heal: nap", "wait: write"];
+    twin("set").before_start(&flood).store("logs: { never: PANIC }").steps(&steps).run().exits(0);
 }
