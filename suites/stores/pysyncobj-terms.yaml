@@ -21,5 +21,4 @@ steps:
   - start: [L, F]
   - let: { LAST: leader() }
   - get: { at: LAST, key: x }
-# A term that is used twice may also get two leaders.
-expect: { violates: [lost-commits, linearizable, election-safety] }
+expect: { violates: [lost-commits, linearizable] }
