@@ -73,6 +73,7 @@ fn a_run_from_earlier_files_knows_their_keys_and_is_replayed_without_them() {
     assert_violated(&judged, "n1 has lost the key audit-1, whose write was acknowledged in an earlier run");
     assert_eq!(judged["exercised"]["audit"]["earlier_runs"], 1);
     assert_eq!(judged["exercised"]["audit"]["earlier_faults"], json!({ "power-failure": "a power failure" }));
+    place.typed("explain --out runs").exits(0).prints("started from a saved cluster");
 
     fs::remove_dir_all(folder).unwrap();
     let replay = finish(raftcheck(&["replay", "--runs", "1"]).arg(run).current_dir(place.path()));

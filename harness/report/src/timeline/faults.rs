@@ -49,7 +49,24 @@ pub(super) fn steps(steps: &[StepRecord], faults: &[FaultSpan], proof: &[Evidenc
             0 => first.text(),
             more => format!("({}x from here on) {}", more + 1, first.text()),
         };
-        Some(Row::new(first.t, RowKind::Step, text, Relevance::Unusual))
+        // An edit of a node's files, such as `wipe`, is a fault that has no other row.
+        let relevance = match first.action {
+            Some(StepAction::Edit) => Relevance::Suspect,
+            _ => Relevance::Unusual,
+        };
+        Some(Row::new(first.t, RowKind::Step, text, relevance))
     };
     steps.chunk_by(|one, next| one.text() == next.text()).filter_map(row).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn warnings_in_a_log_do_not_crowd_out_an_edit_of_the_files() {
+        let wipe = r#"{"from":1,"t":2,"line":3,"step":"wipe: n1","seen":"","came":"done","action":"edit"}"#;
+        let rows = steps(&[serde_json::from_str(wipe).unwrap()], &[], &[]);
+        assert!(rows[0].score > Relevance::Warning.score(), "{rows:?}");
+    }
 }

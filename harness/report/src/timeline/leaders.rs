@@ -165,6 +165,7 @@ mod tests {
             lines_left_out: 0,
             has_timed_logs: true,
             has_shards: false,
+            is_from_saved_cluster: false,
             end: 30 * SECOND,
             facts: (0..100).map(|at| alarm(at % 20)).collect(),
             after_proof: Vec::new(),

@@ -67,6 +67,8 @@ pub struct RunTimeline {
     pub has_timed_logs: bool,
     /// Whether the nodes belong to several shards, each with its own leader.
     has_shards: bool,
+    /// Whether the nodes began with the files of earlier runs, whose faults are not among `faults`.
+    is_from_saved_cluster: bool,
     pub end: Nanos,
     /// Before `end` if the proof comes from a probe after the run, during which nobody records the roles.
     pub(crate) roles_known_until: Nanos,
@@ -190,6 +192,7 @@ impl RunTimeline {
             lines_left_out: logs.left_out,
             has_timed_logs: logs.are_timed,
             has_shards: reports.iter().any(|report| names_shard(&report.what)),
+            is_from_saved_cluster: judged.exercised.audit.iter().any(|audit| audit.earlier_runs > 0),
             end,
             roles_known_until: roles::known_until(judgement, &reports),
             facts,

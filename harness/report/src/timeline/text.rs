@@ -13,6 +13,7 @@ use crate::{Style, terminal};
 const TIME: usize = 8;
 const WIDTH_MIN: usize = 40;
 const LEGEND: &str = "!! fault  => proof  | log line. See more with --lines, --from, --to or --node.";
+const SAVED_CLUSTER: &str = "This run started from a saved cluster, so the cause may lie in an earlier run.";
 
 /// A text in `most` lines at most, broken at words.
 fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
@@ -93,6 +94,9 @@ impl RunTimeline {
         };
         let mut lines = wrap(&result, width, 4);
         lines.extend(wrap(&about, width, 3));
+        if self.is_from_saved_cluster && self.violation.is_some() {
+            lines.extend(wrap(SAVED_CLUSTER, width, 3));
+        }
         if !self.has_timed_logs {
             lines.extend(wrap(
                 "This run has no times of log lines. `raftcheck replay` records them.",
