@@ -14,6 +14,7 @@
     text: &forgets "The damaged node helps to elect a leader that lacks the latest writes. Raft and Zab assume that a node keeps what it has synced." }
 - { column: ZooKeeper, row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model, text: *forgets }
 - { column: "NATS, safest", row: log-tail-truncated/worst-case, kind: outside-fault-model, text: *forgets }
+- { column: "NATS, safest", row: amnesia-one-of-three/worst-case, kind: outside-fault-model, text: *forgets }
 - { column: "NATS, safest", row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model, text: *forgets }
 - { column: dqlite, row: log-tail-truncated/worst-case, kind: outside-fault-model, text: *forgets }
 - { column: dqlite, row: restore-one-node-from-old-copy/worst-case, kind: outside-fault-model, text: *forgets }
@@ -42,16 +43,8 @@
     link: &local-reads-link "https://zookeeper.apache.org/doc/current/zookeeperInternals.html",
     text: &local-reads "A server answers reads from its own state, so any lag makes them stale. No write was lost." }
 - { column: "ZooKeeper, basic", row: zombie-leader-resume, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: flapping-link, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: message-loss-dup-reorder, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: partial-three-node-chain, kind: documented, link: *local-reads-link, text: *local-reads }
 - { column: "ZooKeeper, basic", row: read-lagging-follower, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: wan-deployment, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: correlated-failure-3-of-5, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: snapshot-corrupt, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: wal-bitflip-middle, kind: documented, link: *local-reads-link, text: *local-reads }
 - { column: "ZooKeeper, basic", row: lease-read-clock, kind: documented, link: *local-reads-link, text: *local-reads }
-- { column: "ZooKeeper, basic", row: snapshot-transfer-interrupted, kind: documented, link: *local-reads-link, text: *local-reads }
 
 - { column: "ZooKeeper, basic", row: amnesia-majority, kind: documented, brief: diverged replicas,
     link: &empty-votes-link "https://zookeeper.apache.org/doc/current/zookeeperAdmin.html",
@@ -69,15 +62,16 @@
     link: "https://issues.apache.org/jira/browse/ZOOKEEPER-2354",
     text: "The node refuses to start, because its current epoch is older than its last zxid." }
 
-- { column: ZooKeeper, row: asymmetric-link/incoming, verdict: stalls, kind: remark,
-    text: "A follower first tries to rejoin the old leader, and gives that up only after `initLimit`, which is 10 s here. That does not happen in every run." }
+- { column: "ZooKeeper, safest", row: asymmetric-link/incoming, verdict: safe, kind: remark,
+    text: "The outage can be longer than in this run. A follower may first try to rejoin the old leader, and gives that up only after `initLimit`, which is 10 s here." }
 
 # NATS
 
 - { column: "NATS, defaults", row: cascading-gc-pauses, kind: documented,
     link: &direct-link "https://docs.nats.io/nats-concepts/jetstream/key-value-store",
     text: &direct "Any replica may answer a direct read, also one that lags, is cut off or has a broken disk. No write was lost." }
-- { column: "NATS, defaults", row: majority-down, kind: documented, link: *direct-link, text: *direct }
+- { column: "NATS, defaults", row: crash-loop, kind: documented, link: *direct-link, text: *direct }
+- { column: "NATS, defaults", row: rolling-restart/followers-first, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: zombie-leader-resume, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: asymmetric-link, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: even-cluster-2-2-split, kind: documented, link: *direct-link, text: *direct }
@@ -89,20 +83,21 @@
 - { column: "NATS, defaults", row: read-lagging-follower, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: read-local-deposed-leader, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: rejoin-term-inflation, kind: documented, link: *direct-link, text: *direct }
-- { column: "NATS, defaults", row: wan-deployment, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: amnesia-one-of-three/worst-case, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: leader-disk-dead/fails, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: read-only-fs, kind: documented, link: *direct-link, text: *direct }
+- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: snapshot-corrupt, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: voted-for-lost, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: lease-read-clock, kind: documented, link: *direct-link, text: *direct }
-- { column: "NATS, defaults", row: leader-transfer, kind: documented, link: *direct-link, text: *direct }
 - { column: "NATS, defaults", row: snapshot-transfer-interrupted, kind: documented, link: *direct-link, text: *direct }
 
-- { column: "NATS, safest", row: minority-leader-writes, kind: documented,
+- { column: "NATS, safest", row: cascading-gc-pauses, kind: documented,
     link: &deposed-link "https://github.com/nats-io/nats.docs/blob/master/nats-concepts/jetstream/README.md",
     text: &deposed "The old leader of the stream answers reads after it was replaced. JetStream promises linearizable writes, but not that a read sees the latest write." }
 - { column: "NATS, safest", row: network-half-open, kind: documented, link: *deposed-link, text: *deposed }
+- { column: "NATS, safest", row: asymmetric-link, kind: documented, link: *deposed-link, text: *deposed }
+- { column: "NATS, safest", row: flapping-link, kind: documented, link: *deposed-link, text: *deposed }
 - { column: "NATS, safest", row: read-local-deposed-leader, kind: documented, link: *deposed-link, text: *deposed }
 - { column: "NATS, safest", row: leader-disk-dead/hangs, kind: documented, link: *deposed-link, text: *deposed }
 - { column: "NATS, safest", row: lease-read-clock, kind: documented, link: *deposed-link, text: *deposed }
@@ -114,9 +109,9 @@
 - { column: "NATS, defaults", row: fsync-eio/then-power-loss, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 - { column: "NATS, defaults", row: single-node-durability, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 
-- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: suspected-bug, brief: diverged replicas,
+- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: remark,
     link: "https://github.com/nats-io/nats-server/issues/7567",
-    text: "The replicas still differed at the end of the run: only some had the last writes before the power failure. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
+    text: "The replicas can also diverge for good here, so that only some have the last writes before the power failure, although the run of this cell did not show it. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
 
 - { column: "NATS, defaults", row: log-tail-truncated/worst-case, kind: outside-fault-model,
     brief: diverged replicas,
@@ -131,13 +126,13 @@
 - { column: "NATS, safest", row: snapshot-corrupt, verdict: needs-operator, kind: remark,
     text: "The server reports `raft: snapshot corrupt` in its health check, and does not repair its replica. The other two serve the stream." }
 
-- { column: NATS, row: disk-full-leader/all, verdict: needs-operator, kind: remark,
+- { column: NATS, row: disk-full-leader/all, verdict: stalls, kind: remark,
     text: "JetStream disables itself, and takes no write after there is space again, until the servers are restarted." }
 
-- { column: NATS, row: correlated-failure-3-of-5/minority, verdict: stalls, kind: remark,
-    text: "The stream has three replicas on the five servers, so two servers can be a majority of them." }
+- { column: "NATS, defaults", row: correlated-failure-3-of-5/minority, verdict: stalls, kind: remark,
+    text: "The stream has three replicas on the five servers, so two servers can be a majority of them. The result depends on where the replicas are, and not on the settings." }
 
-- { column: "NATS, safest", row: even-cluster-2-2-split, verdict: stalls, kind: remark,
+- { column: "NATS, safest", row: even-cluster-2-2-split, verdict: safe, kind: remark,
     text: "The stream has three replicas on the four servers, so one half has a majority of them and takes writes. Reads at the leader go through the JetStream API, which needs a majority of all servers." }
 
 # Valkey

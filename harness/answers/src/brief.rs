@@ -1,6 +1,6 @@
 //! An answer in a few words, for a cell of a table: what became of the data, then of the service, then of the nodes.
 //!
-//! Invariant: the scenario's own wait is never shown as the length of an outage.
+//! Invariant: a wait of the scenario or of the harness is never shown as the length of an outage.
 
 use checker::verdict::counted;
 use judge::Recovery;
@@ -38,7 +38,7 @@ impl Answer {
         parts.extend(self.brief_tally(language));
         if !matches!(numbers.recovery, Some(Recovery::ClusterStaysDown | Recovery::AfterRepair)) {
             let service = self.known_service(numbers);
-            parts.extend(outages(&service, language));
+            parts.extend(outages(&service, numbers, language));
             parts.extend(partial_outage(numbers, language));
             parts.extend(slowdown(&service, language));
         }
@@ -186,28 +186,42 @@ fn longest_stall(run: &RunResult) -> Option<u64> {
 }
 
 /// The outage of writes, and that of reads if it is worse.
-fn outages(service: &Service, language: Language) -> Vec<String> {
+fn outages(service: &Service, numbers: &Numbers, language: Language) -> Vec<String> {
+    let text = |what: &str, measured| outage(what, measured, service.limit_ms, numbers, language);
     let [writes, reads] =
         [service.writes, service.reads].map(|outage| outage.filter(|outage| outage.ms >= OUTAGE_MS_MIN));
     let both = localized!(language, "不可用", "down");
     let no_writes = localized!(language, "无法写入", "no writes");
     let no_reads = localized!(language, "无法读取", "no reads");
     let Some(writes) = writes else {
-        return reads.map(|reads| outage(&no_reads, reads, language)).into_iter().collect();
+        return reads.map(|reads| text(&no_reads, reads)).into_iter().collect();
     };
     match reads {
         Some(reads) if reads.ms > writes.ms + READS_LONGER_MS => {
-            vec![outage(&no_writes, writes, language), outage(&no_reads, reads, language)]
+            vec![text(&no_writes, writes), text(&no_reads, reads)]
         }
-        Some(reads) if reads.ms + READS_LONGER_MS >= writes.ms => vec![outage(&both, writes, language)],
-        _ => vec![outage(&no_writes, writes, language)],
+        Some(reads) if reads.ms + READS_LONGER_MS >= writes.ms => vec![text(&both, writes)],
+        _ => vec![text(&no_writes, writes)],
     }
 }
 
-fn outage(what: &str, outage: Outage, language: Language) -> String {
+/// Whether the outage went on until the harness gave up waiting, and restarted a node.
+fn lasted_until_restart(outage: Outage, numbers: &Numbers) -> bool {
+    let mut restarts = numbers.troubled_nodes.iter().filter_map(|node| node.restart);
+    restarts.any(|restart| restart.has_helped && outage.after_healing_ms >= Some(restart.waited_ms))
+}
+
+fn outage(what: &str, outage: Outage, limit_ms: u64, numbers: &Numbers, language: Language) -> String {
     let time = duration(outage.ms, language);
     match outage.after_healing_ms.map(|ms| duration(ms, language)) {
+        // The clients may have stopped in the middle of a short pause.
+        None if !outage.has_ended && outage.ms <= limit_ms => {
+            localized!(language, "{what}至少 {time}", "{what} for at least {time}")
+        }
         _ if !outage.has_ended => localized!(language, "直到运行结束都{what}", "{what} until the end"),
+        _ if lasted_until_restart(outage, numbers) => {
+            localized!(language, "直到重启都{what}", "{what} until a restart")
+        }
         Some(after) if outage.lasted_until_healing => {
             localized!(
                 language,

@@ -4,7 +4,7 @@ use suite::Language;
 use util::exit::Exit;
 
 use super::*;
-use crate::answer::{FailingWrites, KeyOutage, NodeReport, Numbers, Outage, Speed};
+use crate::answer::{FailingWrites, KeyOutage, NodeReport, Numbers, Outage, Restart, Speed};
 use crate::observation::ObservedViolation;
 use crate::rows;
 use crate::service::ObservedOutage;
@@ -145,6 +145,31 @@ fn a_stall_without_a_majority_is_reported_and_does_not_fail_the_command() {
     assert_eq!(restart.verdict(), Verdict::Safe);
     let slow = restart.with(|case| case.seen.writes = outage(14, Some(12_000)));
     assert_eq!(slow.answer().stall, Some(Stall::SlowRecovery));
+}
+
+#[test]
+fn the_wait_before_a_restart_is_not_shown_as_the_time_to_recover() {
+    let restart = Some(Restart { waited_ms: 60_000, has_helped: true });
+    let brief = |after_healing_ms| {
+        let case = Case::new().with(|case| {
+            case.seen.writes = outage(90, Some(after_healing_ms));
+            case.numbers.recovery = Some(Recovery::AfterRestart);
+            case.numbers.troubled_nodes = vec![NodeReport { restart, ..NodeReport::default() }];
+        });
+        case.answer().brief(Language::En)
+    };
+    assert_eq!(brief(67_000), "no writes until a restart, node needs a restart");
+    assert_eq!(brief(7000), "no writes until the fault ended, back after 7.0 s, node needs a restart");
+}
+
+#[test]
+fn a_short_pause_at_the_end_of_a_run_is_shown_with_its_length() {
+    let brief = |seconds| {
+        let mut writes = outage(seconds, None).unwrap();
+        writes.longest.has_ended = false;
+        Case::new().with(|case| case.seen.writes = Some(writes)).answer().brief(Language::En)
+    };
+    assert_eq!([brief(1), brief(9)], ["no writes for at least 1.0 s", "no writes until the end"]);
 }
 
 #[test]
