@@ -111,7 +111,7 @@
 
 - { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: remark,
     link: "https://github.com/nats-io/nats-server/issues/7567",
-    text: "The replicas can also diverge for good here, so that only some have the last writes before the power failure, although the run of this cell did not show it. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
+    text: "The replicas can also still differ at the end of a run, so that only some have the last writes before the power failure, although the run of this cell did not show it. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
 
 - { column: "NATS, defaults", row: log-tail-truncated/worst-case, kind: outside-fault-model,
     brief: diverged replicas,
