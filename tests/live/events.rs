@@ -85,3 +85,10 @@ fn clients_and_faults_go_on_while_a_node_floods_its_log() {
         ["wait: write", "{ fault: { pause: { target: n1 } }, label: nap }", "heal: nap", "wait: write"];
     twin("set").before_start(&flood).store("logs: { never: PANIC }").steps(&steps).run().exits(0);
 }
+
+#[test]
+fn the_proof_of_never_shows_a_match_at_the_end_of_a_very_long_line() {
+    let store =
+        twin("set").before_start("printf %0100000d 0; echo PANIC at last").store("logs: { never: PANIC }");
+    store.steps(&["wait: write"]).run().exits(1).done.prints("PANIC at last");
+}

@@ -89,7 +89,13 @@ impl Reporter {
         });
         let report = |finding| {
             let text = without_colours(line.text.trim_ascii());
-            let most = if finding == LineMatch::Never { NEVER_BYTES_MAX } else { TEXT_BYTES_MAX };
+            let (text, most) = match self.readers.get(&line.node).and_then(|reader| reader.find_never(&text))
+            {
+                _ if finding != LineMatch::Never => (&text[..], TEXT_BYTES_MAX),
+                // The beginning of such a long line would not show what was matched.
+                Some(start) if start >= NEVER_BYTES_MAX => (&text[start..], TEXT_BYTES_MAX),
+                _ => (&text[..], NEVER_BYTES_MAX),
+            };
             let text = String::from_utf8_lossy(&text[..text.len().min(most)]).into_owned();
             let what =
                 Reported::Line(LogLine { finding, file: line.file, is_excused: line.is_excused, text });

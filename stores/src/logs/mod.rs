@@ -235,6 +235,11 @@ impl LogReader {
         events.map(LineMatch::Event).chain(trouble).collect()
     }
 
+    /// The offset of the first match of a `never` pattern in a line without colours.
+    pub fn find_never(&self, line: &[u8]) -> Option<usize> {
+        self.never.iter().filter_map(|pattern| Some(pattern.find(line)?.start())).min()
+    }
+
     /// `None` if the node has several groups, and the line names none: it could be of any.
     fn event(&self, set: usize, ev: LogEvent, found: &Captures<'_>, line: &[u8]) -> Option<LoggedEvent> {
         let group = match (text(found, "group"), &self.group) {
