@@ -134,6 +134,11 @@ impl Observation {
             let times = fault_times(judgement, window, failover_ns);
             observation.writes = times.outage(recorded, ProgressKind::Writes);
             observation.reads = times.outage(recorded, ProgressKind::Reads);
+            let outages = observation.writes.iter().chain(&observation.reads);
+            let longest_ns = outages.map(|outage| outage.longest.ms * NS_PER_MS).max().unwrap_or(0);
+            if let Some(why) = recorded.doubt_about_outage(times.span.clone(), longest_ns) {
+                observation.covered = observation.covered.and(Err(NotTested::Undecided { why }));
+            }
             observation.speeds = times.speeds(recorded);
             observation.numbers = Some(Numbers {
                 writes_unavailable_ms: observation.writes.map(|outage| outage.longest.ms),

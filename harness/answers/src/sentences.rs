@@ -420,8 +420,8 @@ fn recovery(numbers: &Numbers, language: Language) -> String {
         ),
         (Some(Recovery::ClusterStaysDown), _) if numbers.are_only_reads_down => localized!(
             language,
-            "故障结束后，集群再也没有应答任何读取。",
-            "The cluster answered no read after the fault had ended."
+            "故障结束后，集群的读取一直没有恢复。",
+            "Reads did not recover after the fault had ended."
         ),
         (Some(Recovery::ClusterStaysDown), Some(Restart { waited_ms, has_helped })) => {
             let time = duration(waited_ms, language);

@@ -12,14 +12,14 @@ use std::path::PathBuf;
 
 use checker::history::{Recording, visible};
 use checker::trace::{PackedTrace, Trace};
-use checker::verdict::{Budget, Cause};
+use checker::verdict::{Budget, Cause, Verdict};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
 use rundir::layout::RunDir;
 use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
 use super::reported::assertions::Assertions;
-use super::{FaultCounts, JudgeLimits, LeakCheck};
+use super::{Check, FaultCounts, JudgeLimits, LeakCheck};
 
 /// Everything that is judged.
 #[derive(Default)]
@@ -113,6 +113,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
             .remarks
             .push(format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status));
     }
+    recorded.remarks.extend(recorded.doubt_about_outage(0..u64::MAX, 0));
     recorded.faults = FaultsRecord::new(dir.fault_spans());
     recorded.remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);
@@ -175,6 +176,18 @@ impl FaultsRecord {
             }
         }
         remarks
+    }
+
+    /// Names the limit of the disk model that can make a failed call visible. See `Disk::forget_failed_writes`.
+    pub(super) fn remark_on_refused_writes(&self, checks: &[Check]) -> Option<String> {
+        let may_have_refused = self.struck.iter().any(|kind| kind == "disk-error" || kind == "disk-full");
+        let shows_failed_call = |check: &Check| matches!(&check.verdict, Verdict::Violated(found) if found.summary.contains("reported as failed"));
+        (may_have_refused && checks.iter().any(shows_failed_call)).then(|| {
+            "the data of a write that the disk has refused can stay in the page cache of FUSE. If your store overwrites a file \
+             in place and reads it back or maps it, that may explain this violation. See \
+             docs/reference/disks.md#limits-of-the-model"
+                .to_owned()
+        })
     }
 }
 

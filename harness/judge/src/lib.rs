@@ -33,6 +33,7 @@ mod claims;
 mod evidence;
 mod exercised;
 mod expectation;
+mod freezes;
 mod guests;
 mod impact;
 mod implied;
@@ -170,6 +171,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         .or_else(|| guests::vacuity(suite, &recorded))
         .or_else(|| unchecked::vacuity(&plan, dir, &recorded, &checks, &exercised));
     add_remarks_on_limits(&plan, &mut recorded);
+    recorded.remarks.extend(recorded.faults.remark_on_refused_writes(&checks));
     implied::mark(&mut checks, suite);
     // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix either.
     let missed_aim = exercised.missed_aim().filter(|_| plan.demands.is_kept_suite).map(Omission::to_string);

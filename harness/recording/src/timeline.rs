@@ -237,6 +237,7 @@ impl Timeline {
             leaders: has_roles.then(|| state.leaders.seen.clone()),
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
             restarts: Some(self.exits.restarts()),
+            freezes: self.timer_delay.freezes(self.clock),
             unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             guests: self.guests.as_ref().map(Guests::record),

@@ -3,12 +3,17 @@
 //! The clients and the packet switch run in this process. On a host that gives it too little processor time, calls time out and
 //! messages come late, and a correct store can miss its deadline for recovery.
 
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use rundir::Nanos;
 
+use crate::clock::RunClock;
+
 const INTERVAL: Duration = Duration::from_millis(25);
+/// A gap of this length between two ticks is recorded as a freeze.
+const FREEZE_MIN: Duration = Duration::from_millis(500);
 
 /// A timer that repeats until this is dropped.
 pub(super) struct TimerDelay(Arc<Mutex<Ticks>>);
@@ -16,6 +21,8 @@ pub(super) struct TimerDelay(Arc<Mutex<Ticks>>);
 struct Ticks {
     since: Instant,
     count: u32,
+    last: Instant,
+    freezes: Vec<Range<Instant>>,
 }
 
 impl TimerDelay {
@@ -25,9 +32,17 @@ impl TimerDelay {
         Self(ticks)
     }
 
-    /// Forgets the delays so far.
+    /// Restarts the mean. The freezes are kept.
     pub(super) fn reset(&self) {
-        *lock(&self.0) = Ticks::none();
+        let mut ticks = lock(&self.0);
+        (ticks.since, ticks.count) = (Instant::now(), 0);
+    }
+
+    /// The freezes since the start, including one that has only just ended.
+    pub(super) fn freezes(&self, clock: RunClock) -> Vec<Range<Nanos>> {
+        let mut ticks = lock(&self.0);
+        ticks.note_running(Instant::now());
+        ticks.freezes.iter().map(|freeze| clock.at(freeze.start)..clock.at(freeze.end)).collect()
     }
 
     /// The mean delay since the start or the last reset, in wall-clock time.
@@ -39,7 +54,15 @@ impl TimerDelay {
 
 impl Ticks {
     fn none() -> Self {
-        Self { since: Instant::now(), count: 0 }
+        let now = Instant::now();
+        Self { since: now, count: 0, last: now, freezes: Vec::new() }
+    }
+
+    fn note_running(&mut self, now: Instant) {
+        if now.duration_since(self.last) >= FREEZE_MIN {
+            self.freezes.push(self.last..now);
+        }
+        self.last = now;
     }
 
     fn mean_delay_ns(&self, elapsed: Duration) -> Nanos {
@@ -55,6 +78,7 @@ async fn count_ticks(ticks: Weak<Mutex<Ticks>>) {
         let Some(ticks) = ticks.upgrade() else { return };
         let mut ticks = lock(&ticks);
         ticks.count = ticks.count.saturating_add(1);
+        ticks.note_running(Instant::now());
     }
 }
 
@@ -72,6 +96,14 @@ mod tests {
         // This blocks the only thread of the runtime, as a busy host does.
         std::thread::sleep(5 * INTERVAL);
         assert!(u128::from(delay.mean_ns()) >= (4 * INTERVAL).as_nanos());
+    }
+
+    #[test]
+    fn only_long_gaps_between_ticks_are_freezes() {
+        let mut ticks = Ticks::none();
+        let times = [25, 400, 3000, 3025, 4000].map(|ms| ticks.last + Duration::from_millis(ms));
+        times.iter().for_each(|now| ticks.note_running(*now));
+        assert_eq!(ticks.freezes, [times[1]..times[2], times[3]..times[4]]);
     }
 
     #[test]

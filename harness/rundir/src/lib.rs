@@ -117,6 +117,9 @@ pub struct RunRecord {
     /// for that, in wall-clock time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timer_delay_ns: Option<Nanos>,
+    /// The times in which the recording process ran neither its clients nor its faults.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub freezes: Vec<std::ops::Range<Nanos>>,
     /// The nodes that served nothing after the healing, although they should.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub silent: Vec<SilentNode>,
@@ -251,6 +254,7 @@ impl RunRecord {
             restarts: None,
             outage: None,
             timer_delay_ns: None,
+            freezes: Vec::new(),
             silent: Vec::new(),
             returns: Vec::new(),
             deaths: Vec::new(),

@@ -16,6 +16,7 @@ use suite::{Liveness, ProgressKind, duration_text};
 
 use super::{Window, holds, seconds, violated};
 use crate::evidence::RecordedRun;
+use crate::freezes;
 
 /// An outage of more than [`RARE_CALLS_NS`] needs this many calls. With fewer, it may be only the pause between two rare calls.
 const ATTEMPTS_MIN: u64 = 3;
@@ -54,7 +55,9 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
     let Some(longest) = longest(&stretches) else {
         return Err(format!("no client asked for {what} in the {} that count", seconds(window.length())));
     };
-    if longest.length() > claim.bound_ns {
+    let frozen = |stretch: Stretch| recorded.freezes_within(stretch.from..stretch.to).sum();
+    let is_proof = |stretch: &Stretch| stretch.length().saturating_sub(frozen(*stretch)) > claim.bound_ns;
+    if let Some(longest) = stretches.iter().copied().filter(is_proof).max_by_key(|stretch| stretch.length()) {
         let bound = duration_text(claim.bound_ns);
         let summary = format!(
             "no {what} were acknowledged for {}, and the bound is {bound}",
@@ -62,6 +65,10 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
         );
         return Ok(violated(summary, vec![shown(longest)]));
     }
+    if longest.length() > claim.bound_ns {
+        return Err(freezes::describe(frozen(longest)));
+    }
+    require_observed(claim, window, recorded)?;
     if answers == 0 {
         let reason = format!(
             "no {what} were acknowledged, and they were tried for {} only: less than the bound of {}",
@@ -88,6 +95,9 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
         return Err(format!("no client asked for {what} in the {} that count", seconds(window.length())));
     };
     if longest.length() >= claim.bound_ns {
+        if let Some(doubt) = recorded.doubt_about_outage(longest.from..longest.to, longest.length()) {
+            return Err(doubt);
+        }
         let unit = format!(
             "attempts at {what} without an answer, for {} from {} on",
             seconds(longest.length()),
@@ -95,6 +105,7 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
         );
         return Ok(holds(longest.asked, unit));
     }
+    require_observed(claim, window, recorded)?;
     if !longest.answered && stretches.iter().all(|stretch| !stretch.answered) {
         let reason = format!(
             "{what} were tried for {} only, less than the bound of {bound}",
@@ -107,6 +118,12 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
         seconds(longest.length())
     );
     Ok(violated(summary, vec![shown(longest)]))
+}
+
+/// Fails if a freeze of the clients was long enough to hide an outage that exceeds the bound.
+fn require_observed(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<(), String> {
+    let hiding = recorded.freezes_within(window.from..window.to).find(|length| *length > claim.bound_ns);
+    hiding.map_or(Ok(()), |length| Err(freezes::describe(length)))
 }
 
 /// The times without an acknowledged call of this kind, for clients that never stop asking. They may overlap. `None` if nobody asked.
@@ -407,6 +424,21 @@ mod tests {
         };
         let claim = claim(of, bound_ms);
         [mark(live(&claim, WINDOW, recorded)), mark(stalls(&claim, WINDOW, recorded))].iter().collect()
+    }
+
+    #[test]
+    fn a_freeze_of_the_clients_neither_proves_nor_hides_an_outage() {
+        let verdicts = |calls: &[(u64, u64, char)], frozen_ms: Range<u64>| {
+            let mut record = rundir::RunRecord::empty();
+            record.freezes.push(frozen_ms.start * MS..frozen_ms.end * MS);
+            both(&RecordedRun { record: Some(record), ..writes(calls) }, ProgressKind::Writes, 2000)
+        };
+        let slow = [(1100, 4500, '+')];
+        assert_eq!(verdicts(&slow, 1200..4400), "??");
+        assert_eq!(verdicts(&slow, 1200..2300), "-+", "the rest of the outage exceeds the bound");
+        let quick = [(1100, 1110, '+'), (4500, 4510, '+')];
+        assert_eq!(verdicts(&quick, 1200..4400), "??");
+        assert_eq!(verdicts(&quick, 4600..9000), "+-", "most of the freeze is outside the window");
     }
 
     #[test]

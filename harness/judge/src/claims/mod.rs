@@ -129,6 +129,6 @@ fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {
 }
 
 /// A time of the run as it is printed: "1.234 s".
-fn seconds(ns: u64) -> String {
+pub(crate) fn seconds(ns: u64) -> String {
     format!("{}.{:03} s", ns / 1_000_000_000, ns / 1_000_000 % 1000)
 }
