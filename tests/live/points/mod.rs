@@ -194,7 +194,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
         .typed("hunt --merge raftcheck-runs/hunt-1-of-1.json --details")
         .exits(0)
         .prints("Tested:\n  faults injected: ")
-        .prints("clock, disk-error, disk-full, power-failure: left out by --without");
+        .prints("power-failure, clock, disk-error, disk-full: left out by --without");
     let gate = gate();
     assert!(both.iter().all(|id| !gate.stderr.contains(id)), "{gate}");
 }

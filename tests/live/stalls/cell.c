@@ -21,7 +21,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CELLS = 4096, TEXT = 64 };
+enum { CELLS = 65536, TEXT = 64 };  // A hunt writes thousands of keys.
 
 static struct Shared {
     pthread_mutex_t mutex;
