@@ -75,6 +75,7 @@ pub(crate) fn process(id: i32) -> Option<Stat> {
 }
 
 /// The id under which `/proc` shows the memory, descriptors and namespaces of a process. A main thread that has exited has none.
+/// This reads another file, so the functions that are polled try the main thread first.
 pub(crate) fn live_thread(id: i32) -> i32 {
     read_stat(&format!("/proc/{id}/stat")).and_then(|main| survivor(&main)).map_or(id, |thread| thread.id)
 }
@@ -104,17 +105,20 @@ pub(crate) fn processor_time(id: i32) -> Option<Duration> {
 pub(crate) fn resident_bytes(id: i32) -> Option<u64> {
     // SAFETY: sysconf only reads a number of the system.
     let page = u64::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).ok()?;
-    parse_start(&format!("/proc/{}/statm", live_thread(id)), parse_resident_pages).map(|pages| pages * page)
+    let read = |id| parse_start(&format!("/proc/{id}/statm"), parse_resident_pages);
+    read(id).filter(|pages| *pages > 0).or_else(|| read(live_thread(id))).map(|pages| pages * page)
 }
 
 /// How many bytes of writable memory a process has of its own, used or not: what `RLIMIT_DATA` is compared with.
 pub(crate) fn data_bytes(id: i32) -> Option<u64> {
-    parse_data_bytes(&String::from_utf8_lossy(&fs::read(format!("/proc/{}/status", live_thread(id))).ok()?))
+    let read = |id| parse_data_bytes(&String::from_utf8_lossy(&fs::read(format!("/proc/{id}/status")).ok()?));
+    read(id).or_else(|| read(live_thread(id)))
 }
 
 /// The network namespace that a process is in; zombies are in none.
 pub(crate) fn network_of(process: i32) -> Option<u64> {
-    fs::metadata(format!("/proc/{}/ns/net", live_thread(process))).ok().map(|namespace| namespace.ino())
+    let read = |id| fs::metadata(format!("/proc/{id}/ns/net")).ok().map(|namespace| namespace.ino());
+    read(process).or_else(|| read(live_thread(process)))
 }
 
 fn numbers(directory: &str) -> Vec<i32> {

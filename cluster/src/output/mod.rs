@@ -188,8 +188,14 @@ impl Stream {
     fn copy(&mut self) -> usize {
         let Some(pipe) = &self.pipe else { return 0 };
         let bytes = read_available(pipe);
-        self.read_direct_writes();
-        self.reopen_if_replaced();
+        // This runs every few milliseconds for each stream, so both questions share one `stat`.
+        let own = self.metadata();
+        if let Some(own) = &own {
+            self.read_up_to(own.len());
+        }
+        if !self.is_in_place(own) {
+            self.reopen();
+        }
         if !bytes.is_empty() {
             self.store(&bytes);
             if self.keeps_unread() {
@@ -203,12 +209,14 @@ impl Stream {
         self.has_reader || self.unread.bytes() < UNREAD_BYTES_MAX
     }
 
+    fn metadata(&self) -> Option<fs::Metadata> {
+        self.file.as_ref()?.metadata().ok()
+    }
+
     fn read_direct_writes(&mut self) {
-        let Some(size) = self.file.as_ref().and_then(|file| file.metadata().ok()).map(|file| file.len())
-        else {
-            return;
-        };
-        self.read_up_to(size);
+        if let Some(own) = self.metadata() {
+            self.read_up_to(own.len());
+        }
     }
 
     fn read_up_to(&mut self, size: u64) {
@@ -220,10 +228,7 @@ impl Stream {
     }
 
     /// Restores the file if the node has removed it, and goes on in the node's own file if it has put one there.
-    fn reopen_if_replaced(&mut self) {
-        if self.is_in_place() {
-            return;
-        }
+    fn reopen(&mut self) {
         // The node may have put a link or a directory there. Then only `timed.log` has the lines.
         let old = std::mem::replace(&mut self.file, open_log(&self.path).ok());
         let known = std::mem::take(&mut self.cursor).offset();
@@ -236,8 +241,8 @@ impl Stream {
         }
     }
 
-    fn is_in_place(&self) -> bool {
-        let own = self.file.as_ref().and_then(|file| file.metadata().ok());
+    /// Whether the path still leads to the open file, whose metadata is `own`.
+    fn is_in_place(&self, own: Option<fs::Metadata>) -> bool {
         own.zip(fs::symlink_metadata(&self.path).ok()).is_some_and(|(own, there)| own.ino() == there.ino())
     }
 
@@ -262,7 +267,7 @@ impl Stream {
     }
 
     fn shorten(&mut self) {
-        if !self.is_in_place() || !self.limit.is_too_long() {
+        if !self.is_in_place(self.metadata()) || !self.limit.is_too_long() {
             return;
         }
         self.read_direct_writes();
