@@ -41,6 +41,8 @@ pub(crate) struct Observation {
     pub(crate) stale_before_fault_ms: Option<u64>,
     pub(crate) writes: Option<ObservedOutage>,
     pub(crate) reads: Option<ObservedOutage>,
+    /// How long raftcheck's own clients were frozen from the fault on. The outages may be off by that much.
+    pub(crate) frozen_ms: u64,
     /// The speed of writes before the fault and during the fault.
     pub(crate) speeds: Option<[Speed; 2]>,
     pub(crate) unsynced: Option<UnsyncedWrites>,
@@ -81,6 +83,7 @@ impl Observation {
             stale_before_fault_ms: None,
             writes: None,
             reads: None,
+            frozen_ms: 0,
             speeds: None,
             unsynced: None,
             has_unexplained_failure: false,
@@ -134,11 +137,7 @@ impl Observation {
             let times = fault_times(judgement, window, failover_ns);
             observation.writes = times.outage(recorded, ProgressKind::Writes);
             observation.reads = times.outage(recorded, ProgressKind::Reads);
-            let outages = observation.writes.iter().chain(&observation.reads);
-            let longest_ns = outages.map(|outage| outage.longest.ms * NS_PER_MS).max().unwrap_or(0);
-            if let Some(why) = recorded.doubt_about_outage(times.span.clone(), longest_ns) {
-                observation.covered = observation.covered.and(Err(NotTested::Undecided { why }));
-            }
+            observation.frozen_ms = recorded.frozen_ns(times.span.clone()) / NS_PER_MS;
             observation.speeds = times.speeds(recorded);
             observation.numbers = Some(Numbers {
                 writes_unavailable_ms: observation.writes.map(|outage| outage.longest.ms),

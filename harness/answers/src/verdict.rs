@@ -46,6 +46,10 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
         Verdict::NotTested
     } else if needs_operator {
         Verdict::NeedsOperator
+    } else if may_freeze_decide(&seen, yardstick) {
+        answer.not_tested =
+            Some(judge::NotTested::Undecided { why: judge::describe_freeze(seen.frozen_ms * NS_PER_MS) });
+        Verdict::NotTested
     } else {
         match seen.covered {
             Ok(covered) => without_harm(&covered, stall, answer),
@@ -68,6 +72,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
         answer.brief_notes.push(Bilingual { zh: "没有 sync".to_owned(), en: "no sync".to_owned() });
     }
     answer.notes.extend(seen.complaints.iter().map(complaint));
+    answer.notes.extend((seen.frozen_ms > 0).then(|| note_on_freeze(seen.frozen_ms)));
     answer.stall = stall;
     answer.data = data;
     answer.service = seen.numbers.is_some().then_some(service);
@@ -95,6 +100,15 @@ fn without_sync(UnsyncedWrites { nodes, writes, .. }: &UnsyncedWrites) -> Biling
         en: format!(
             "The store acknowledged {counted} without a sync at {nodes}, so this fault cannot affect it. \
              A power failure can lose writes that were not synced."
+        ),
+    }
+}
+
+fn note_on_freeze(ms: u64) -> Bilingual {
+    Bilingual {
+        zh: format!("raftcheck 自己的客户端停顿了 {ms} ms，所以这些时间可能有同样大的误差。"),
+        en: format!(
+            "raftcheck's own clients were frozen for {ms} ms, so these times may be off by that much."
         ),
     }
 }
@@ -213,6 +227,17 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
         Majority::Kept => Stall::DespiteMajority,
         Majority::Lost => Stall::WithoutMajority,
     })
+}
+
+/// Whether a freeze of the clients may make the difference between `safe` and `stalls`.
+fn may_freeze_decide(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
+    let stalls_with = |limit_ms| stall(seen, Yardstick { limit_ms, ..yardstick }).is_some();
+    if stalls_with(yardstick.limit_ms.saturating_add(seen.frozen_ms)) {
+        // A short outage is a stall if it lasts until the healing, and a freeze at that moment looks the same.
+        let mut outages = seen.writes.iter().chain(&seen.reads);
+        return seen.frozen_ms > 0 && outages.all(|outage| outage.longest.ms <= 2 * seen.frozen_ms);
+    }
+    yardstick.limit_ms.checked_sub(seen.frozen_ms).is_none_or(stalls_with)
 }
 
 /// A node that stops on a disk error needs no operator if a restart fixes it: stopping is the right reaction, and a supervisor restarts it.

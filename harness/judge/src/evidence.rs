@@ -113,7 +113,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
             .remarks
             .push(format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status));
     }
-    recorded.remarks.extend(recorded.doubt_about_outage(0..u64::MAX, 0));
+    recorded.remarks.extend(recorded.require_no_freeze(0..u64::MAX).err());
     recorded.faults = FaultsRecord::new(dir.fault_spans());
     recorded.remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);

@@ -33,8 +33,8 @@ pub(super) struct RunContext<'a> {
     pub(super) interrupted: Option<Interrupted>,
     /// Why the scenario could not be played to its end.
     pub(super) missed: Option<&'a str>,
-    /// Not all that was recorded could be read, for this reason.
-    pub(super) unread: Option<&'a str>,
+    /// Why a missed threshold proves nothing: a part of the run was not read, or the clients were frozen.
+    pub(super) unmeasured: Option<&'a str>,
     /// The run has not exercised what it is meant to, for this reason.
     pub(super) vacuous: Option<&'a str>,
     /// The run is vacuous, and too few of its calls have succeeded. That also explains a check that could not be decided.
@@ -93,8 +93,7 @@ pub(super) fn result(
     if !open.is_empty() && !context.do_calls_fail {
         return (Exit::Inconclusive, format!("could not be decided: {}", open.join(", ")));
     }
-    // Nobody knows what was measured in the part that was not read.
-    if let Some(reason) = context.unread
+    if let Some(reason) = context.unmeasured
         && thresholds.iter().any(|threshold| !threshold.kept)
     {
         return (Exit::Inconclusive, first_line(reason));
@@ -167,7 +166,7 @@ mod tests {
             missed: None,
             unavailable: None,
             doubt: None,
-            unread: None,
+            unmeasured: None,
             vacuous: Some("no leader changed"),
         };
         assert_eq!(exit(&checks, &[threshold(false, ThresholdMeaning::Coverage)], context), Exit::Differs);
@@ -214,8 +213,8 @@ mod tests {
         let slow =
             [threshold(false, ThresholdMeaning::Performance), threshold(true, ThresholdMeaning::Coverage)];
         assert_eq!(exit(&safe, &slow, RunContext::default()), Exit::Thresholds);
-        let unread = RunContext { unread: Some("the memory ran out"), ..RunContext::default() };
-        assert_eq!(exit(&safe, &slow, unread), Exit::Inconclusive);
-        assert_eq!(exit(&safe, &slow[1..], unread), Exit::AsExpected);
+        let unmeasured = RunContext { unmeasured: Some("the memory ran out"), ..RunContext::default() };
+        assert_eq!(exit(&safe, &slow, unmeasured), Exit::Inconclusive);
+        assert_eq!(exit(&safe, &slow[1..], unmeasured), Exit::AsExpected);
     }
 }

@@ -10,24 +10,30 @@ use rundir::Nanos;
 use crate::claims::seconds;
 use crate::evidence::RecordedRun;
 
-/// A run that was frozen for less than this gets no note.
-const NOTABLE_NS: Nanos = 1_000_000_000;
-
 impl RecordedRun {
-    /// The length of each freeze, as far as it lies within `span`.
-    pub(crate) fn freezes_within(&self, span: Range<Nanos>) -> impl Iterator<Item = Nanos> {
+    /// The parts of the freezes that lie within `span`.
+    pub(crate) fn freezes_within(&self, span: Range<Nanos>) -> impl Iterator<Item = Range<Nanos>> {
         let freezes = self.record.iter().flat_map(|record| &record.freezes);
-        freezes.map(move |freeze| freeze.end.min(span.end).saturating_sub(freeze.start.max(span.start)))
+        let parts = freezes.map(move |freeze| freeze.start.max(span.start)..freeze.end.min(span.end));
+        parts.filter(|part| !part.is_empty())
     }
 
-    /// Describes the freezes within `span`, if they are notable and could account for half of an outage of this length.
-    pub fn doubt_about_outage(&self, span: Range<Nanos>, outage_ns: Nanos) -> Option<String> {
-        let frozen_ns = self.freezes_within(span).sum();
-        (frozen_ns >= NOTABLE_NS.max(outage_ns / 2)).then(|| describe(frozen_ns))
+    /// How long the clients were frozen within `span`.
+    pub fn frozen_ns(&self, span: Range<Nanos>) -> Nanos {
+        self.freezes_within(span).map(|freeze| freeze.end - freeze.start).sum()
+    }
+
+    /// Fails with a description if the clients were frozen within `span`.
+    pub(crate) fn require_no_freeze(&self, span: Range<Nanos>) -> Result<(), String> {
+        match self.frozen_ns(span) {
+            0 => Ok(()),
+            frozen_ns => Err(describe_freeze(frozen_ns)),
+        }
     }
 }
 
-pub(crate) fn describe(frozen_ns: Nanos) -> String {
+/// Says that the clients were frozen for this long, and what to do about it.
+pub fn describe_freeze(frozen_ns: Nanos) -> String {
     format!(
         "raftcheck's own clients were frozen for {}, so it is unknown whether the store served in that time. Use a host \
          with less load, or lower the log level if a node floods one of its `logs.files`",

@@ -65,6 +65,7 @@ pub use exercised::{
 };
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
+pub use freezes::describe_freeze;
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
 pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
 pub use limits::{JudgeLimits, MemoryCeiling};
@@ -170,8 +171,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)
         .or_else(|| guests::vacuity(suite, &recorded))
         .or_else(|| unchecked::vacuity(&plan, dir, &recorded, &checks, &exercised));
-    add_remarks_on_limits(&plan, &mut recorded);
-    recorded.remarks.extend(recorded.faults.remark_on_refused_writes(&checks));
+    add_remarks_on_limits(&plan, &checks, &mut recorded);
     implied::mark(&mut checks, suite);
     // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix either.
     let missed_aim = exercised.missed_aim().filter(|_| plan.demands.is_kept_suite).map(Omission::to_string);
@@ -185,7 +185,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     let missed =
         recorded.record.as_ref().and_then(|record| Some(missed_in_words(&plan, record.missed.as_ref()?)));
-    let unread = add_remarks_on_budgets(&checks, limits, &mut recorded);
+    let unmeasured = add_remarks_on_budgets(&checks, limits, &mut recorded)
+        .or_else(|| measures::excuse(&thresholds, &recorded));
     let context = RunContext {
         harness: harness.as_deref(),
         is_setup_error,
@@ -193,7 +194,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         doubt: breakpoint_doubt.as_deref(),
         interrupted,
         missed: missed.as_deref(),
-        unread: unread.as_deref(),
+        unmeasured: unmeasured.as_deref(),
         vacuous: vacuous.as_deref(),
         do_calls_fail: vacuous.is_some() && exercised.call_success.failing().is_some(),
     };
@@ -279,7 +280,8 @@ fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun)
 }
 
 /// Remarks on what the run has not tested, and on what its verdict takes for granted.
-fn add_remarks_on_limits(plan: &Plan, recorded: &mut RecordedRun) {
+fn add_remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &mut RecordedRun) {
+    recorded.remarks.extend(recorded.faults.remark_on_refused_writes(checks));
     let suite = &plan.suite;
     let untested = recovery::remarks(plan, recorded)
         .into_iter()

@@ -33,6 +33,21 @@ fn compare(threshold: &suite::Threshold, recorded: &RecordedRun) -> JudgedThresh
     }
 }
 
+/// Fails if a freeze of the clients has distorted this measure.
+pub(super) fn require_undistorted(name: &str, recorded: &RecordedRun) -> Result<(), String> {
+    let is_timed_by_clients = matches!(name, "unavailability" | "latency" | "throughput" | "recovery");
+    match recorded.record.as_ref().and_then(|record| window(&record.phases, &recorded.history)) {
+        Some(window) if is_timed_by_clients => recorded.require_no_freeze(window.from..window.to),
+        _ => Ok(()),
+    }
+}
+
+/// Describes the freeze that may be why thresholds were missed, unless one of them cannot depend on it.
+pub(super) fn excuse(thresholds: &[JudgedThreshold], recorded: &RecordedRun) -> Option<String> {
+    let missed = thresholds.iter().filter(|threshold| !threshold.kept);
+    missed.map(|threshold| require_undistorted(&threshold.measure, recorded).err()).reduce(Option::and)?
+}
+
 /// Which way a measure is worse.
 pub(super) fn direction(name: &str) -> WorseDirection {
     let entry = suite::measures().into_iter().find(|entry| entry.name == name);

@@ -133,6 +133,12 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
     if !absent.is_empty() {
         return busy_host(suite, record).map_or_else(|| of_absent_nodes(&absent, healed), undecided);
     }
+    // A write that was first tried after a freeze does not show that the cluster was back in time.
+    let deadline = healed.saturating_add(suite.quiesce_ns);
+    let until_recovery = healed..healed.saturating_add(record.recovered_after.unwrap_or(0));
+    if let Some(freeze) = recorded.freezes_within(until_recovery).find(|freeze| freeze.contains(&deadline)) {
+        return undecided(crate::describe_freeze(freeze.end - freeze.start));
+    }
     match record.silent_nodes(Silence::Unconfirmed).next() {
         Some(silent) => {
             undecided(format!("the run ended while it was waiting for {} to come back", silent.node))

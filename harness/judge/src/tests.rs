@@ -158,6 +158,24 @@ fn a_host_that_starves_the_harness_leaves_an_outage_undecided() {
 }
 
 #[test]
+fn a_freeze_casts_doubt_on_a_late_recovery_and_on_measured_times() {
+    let suite = plan().suite;
+    let deadline = suite.quiesce_ns;
+    let recovering_after = |time| {
+        let phases = [(Phase::Faults, 0), (Phase::Recovery, 0), (Phase::Settling, time)];
+        let phases = phases.map(|(phase, at)| PhaseRecord { phase, at, events: 0 }).into();
+        let mut record = RunRecord { phases, recovered_after: Some(time), ..RunRecord::empty() };
+        record.freezes.push(deadline / 2..deadline * 2);
+        let recorded = crate::RecordedRun { record: Some(record), ..Default::default() };
+        let is_trusted = |name| crate::measures::require_undistorted(name, &recorded).is_ok();
+        let recovers = matches!(crate::recovery::always(&suite, &recorded)[0].verdict, Verdict::Holds(_));
+        [recovers, is_trusted("latency"), is_trusted("memory")]
+    };
+    assert_eq!(recovering_after(deadline / 4), [true, true, true]);
+    assert_eq!(recovering_after(deadline * 2), [false, false, true]);
+}
+
+#[test]
 fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
     let out = tempfile::tempdir().unwrap();
     let dir = run(out.path(), 5, true);

@@ -113,6 +113,19 @@ fn outage(seconds: u64, after_healing_ms: Option<u64>) -> Option<ObservedOutage>
 }
 
 #[test]
+fn a_freeze_of_the_clients_never_decides_a_stall() {
+    let frozen = |ms, writes| Case::new().with(|case| (case.seen.frozen_ms, case.seen.writes) = (ms, writes));
+    assert_eq!(frozen(600, outage(1, None)).verdict(), Verdict::Safe);
+    assert_eq!(frozen(600, outage(8, None)).verdict(), Verdict::Stalls);
+    assert!(frozen(600, outage(8, None)).answer().notes[0].en.contains("frozen for 600 ms"));
+    for (ms, writes) in
+        [(3500, outage(8, None)), (3500, outage(3, None)), (9000, None), (1000, outage(1, Some(0)))]
+    {
+        assert_eq!(frozen(ms, writes).verdict(), Verdict::NotTested, "{ms} ms, {writes:?}");
+    }
+}
+
+#[test]
 fn one_limit_decides_a_stall_whatever_the_failover_time_is() {
     let lasting = |seconds| Case::new().with(|case| case.seen.writes = outage(seconds, None));
     assert_eq!(lasting(3).verdict(), Verdict::Safe);

@@ -24,7 +24,7 @@ pub struct ControlRun {
     #[serde(serialize_with = "rundir::layout::path_as_text")]
     pub directory: PathBuf,
     /// Each measure that a claim names, such as `latency.p99` or `memory.max of n1`, with its value.
-    /// The value is `None` if it could not be measured on a whole run.
+    /// The value is `None` if it could not be measured on a whole run without a freeze.
     pub measured: Vec<(String, Option<f64>)>,
 }
 
@@ -40,7 +40,9 @@ impl ControlRun {
             let measure =
                 || measures::measure(&claim.measure, &claim.aggregate, claim.node.as_deref(), &recorded);
             // Of a run that failed or missed its scenario there is a part at most.
-            let value = if recorded.is_whole() { measure() } else { None };
+            let is_usable =
+                recorded.is_whole() && measures::require_undistorted(&claim.measure, &recorded).is_ok();
+            let value = if is_usable { measure() } else { None };
             (claim.measured(), value.map(|(value, _)| value))
         });
         Self { cell: cell.to_owned(), directory: dir.path().to_owned(), measured: measured.collect() }
@@ -57,6 +59,7 @@ pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -
     let theirs = theirs.and_then(|(_, value)| *value).ok_or_else(no_control)?;
     let ours = measures::measure(measure, aggregate, node.as_deref(), recorded);
     let (ours, unit) = ours.ok_or_else(|| format!("{name} was not measured"))?;
+    measures::require_undistorted(measure, recorded)?;
     let worse = match measures::direction(measure) {
         WorseDirection::MoreIsWorse => ratio(ours, theirs),
         WorseDirection::LessIsWorse => ratio(theirs, ours),

@@ -16,7 +16,6 @@ use suite::{Liveness, ProgressKind, duration_text};
 
 use super::{Window, holds, seconds, violated};
 use crate::evidence::RecordedRun;
-use crate::freezes;
 
 /// An outage of more than [`RARE_CALLS_NS`] needs this many calls. With fewer, it may be only the pause between two rare calls.
 const ATTEMPTS_MIN: u64 = 3;
@@ -55,8 +54,7 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
     let Some(longest) = longest(&stretches) else {
         return Err(format!("no client asked for {what} in the {} that count", seconds(window.length())));
     };
-    let frozen = |stretch: Stretch| recorded.freezes_within(stretch.from..stretch.to).sum();
-    let is_proof = |stretch: &Stretch| stretch.length().saturating_sub(frozen(*stretch)) > claim.bound_ns;
+    let is_proof = |stretch: &Stretch| observed_length(*stretch, recorded) > claim.bound_ns;
     if let Some(longest) = stretches.iter().copied().filter(is_proof).max_by_key(|stretch| stretch.length()) {
         let bound = duration_text(claim.bound_ns);
         let summary = format!(
@@ -66,7 +64,7 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
         return Ok(violated(summary, vec![shown(longest)]));
     }
     if longest.length() > claim.bound_ns {
-        return Err(freezes::describe(frozen(longest)));
+        recorded.require_no_freeze(longest.from..longest.to)?;
     }
     require_observed(claim, window, recorded)?;
     if answers == 0 {
@@ -95,8 +93,8 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
         return Err(format!("no client asked for {what} in the {} that count", seconds(window.length())));
     };
     if longest.length() >= claim.bound_ns {
-        if let Some(doubt) = recorded.doubt_about_outage(longest.from..longest.to, longest.length()) {
-            return Err(doubt);
+        if stretches.iter().all(|stretch| observed_length(*stretch, recorded) < claim.bound_ns) {
+            recorded.require_no_freeze(longest.from..longest.to)?;
         }
         let unit = format!(
             "attempts at {what} without an answer, for {} from {} on",
@@ -120,10 +118,30 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
     Ok(violated(summary, vec![shown(longest)]))
 }
 
-/// Fails if a freeze of the clients was long enough to hide an outage that exceeds the bound.
+/// The length of a stretch without the time in which the clients were frozen.
+fn observed_length(stretch: Stretch, recorded: &RecordedRun) -> u64 {
+    stretch.length().saturating_sub(recorded.frozen_ns(stretch.from..stretch.to))
+}
+
+/// Fails if a freeze of the clients may hide an outage that exceeds the bound. Frozen clients ask nothing,
+/// which would split that outage in two. So this looks at the time between the answers around each freeze.
 fn require_observed(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<(), String> {
-    let hiding = recorded.freezes_within(window.from..window.to).find(|length| *length > claim.bound_ns);
-    hiding.map_or(Ok(()), |length| Err(freezes::describe(length)))
+    let answers = || {
+        let calls = recorded.history.operations().filter(|call| is_of_kind(call, claim.of));
+        calls
+            .filter(|call| call.reply().is_some())
+            .filter_map(|call| Some((call.invoked.time, call.completed?.time)))
+    };
+    for freeze in recorded.freezes_within(window.from..window.to) {
+        let from =
+            answers().map(|(_, end)| end).filter(|end| *end <= freeze.start).fold(window.from, u64::max);
+        let to =
+            answers().filter(|(sent, _)| *sent >= freeze.end).map(|(_, end)| end).fold(window.to, u64::min);
+        if to - from > claim.bound_ns {
+            recorded.require_no_freeze(from..to)?;
+        }
+    }
+    Ok(())
 }
 
 /// The times without an acknowledged call of this kind, for clients that never stop asking. They may overlap. `None` if nobody asked.
@@ -439,6 +457,8 @@ mod tests {
         let quick = [(1100, 1110, '+'), (4500, 4510, '+')];
         assert_eq!(verdicts(&quick, 1200..4400), "??");
         assert_eq!(verdicts(&quick, 4600..9000), "+-", "most of the freeze is outside the window");
+        let split = [(1100, 2400, '-'), (3100, 4400, '-'), (4500, 4510, '+')];
+        assert_eq!(verdicts(&split, 2450..3050), "??", "the outage may have gone on during the freeze");
     }
 
     #[test]
