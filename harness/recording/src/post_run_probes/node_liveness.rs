@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
+use cluster::order::{MemberChange, Order};
 use nemesis::target::Target;
 use rundir::crash_message::Alarm;
 use rundir::{Nanos, NodeRestart, NodeReturn, RunRecord, Silence, SilentNode};
@@ -24,6 +25,8 @@ impl PostRunProbes<'_> {
     /// Notes in the record which nodes have come back, and which have not.
     pub(super) async fn examine_nodes(&mut self, healed: Nanos, record: &mut RunRecord) {
         let demands = self.plan.demands;
+        let removed = self.removed_by_orders().await;
+        self.removed.extend(removed);
         let mut nodes = self.cluster.nodes();
         nodes.retain(|&node| {
             let may_yet_crash = self.wait.exits.last_exit(node).is_some()
@@ -53,6 +56,27 @@ impl PostRunProbes<'_> {
                     || (demands.every_node && silent.silence == Silence::Confirmed))
         };
         self.restart_nodes(record.silent.iter_mut().filter(is_restarted).collect()).await;
+    }
+
+    /// The nodes that `change-members` has removed, or has brought back as witnesses, which serve no data.
+    /// That fault neither waits for its change nor undoes it, so only the leader knows what has come of it.
+    async fn removed_by_orders(&self) -> Vec<NodeId> {
+        let ledger = self.dir.ledger_entries().unwrap_or_default();
+        let mut nodes = self.cluster.nodes();
+        nodes.retain(|node| ledger.iter().any(|entry| asks_to_remove(&entry.target, *node)));
+        if nodes.is_empty() {
+            return nodes;
+        }
+        let mut views = Vec::new();
+        for node in self.cluster.nodes() {
+            views.extend(self.cluster.look(node, TIMEOUT_MIN).await.map(|view| (node, view)));
+        }
+        let leader = cluster::view::leader(views.iter().map(|(node, view)| (*node, view)));
+        let leaders_view = views.iter().find(|(node, _)| Some(*node) == leader);
+        if let Some(config) = leaders_view.and_then(|(_, view)| view.config.as_ref()) {
+            nodes.retain(|node| !config.voters.contains(node) || config.witnesses.contains(node));
+        }
+        nodes
     }
 
     /// Whether the store is to blame if this node does not serve, and no other check says so already.
@@ -208,5 +232,14 @@ impl PostRunProbes<'_> {
 fn excuse(node: &mut SilentNode) {
     if node.silence == Silence::Unconfirmed {
         node.silence = Silence::Excused;
+    }
+}
+
+fn asks_to_remove(target: &Target, member: NodeId) -> bool {
+    let Target::Ordered(ordered) = target else { return false };
+    match &ordered.order {
+        Order::Members(MemberChange::Remove { node }) => *node == member,
+        Order::Members(MemberChange::Replace { voters }) => !voters.contains(&member),
+        _ => false,
     }
 }
