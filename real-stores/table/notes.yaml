@@ -224,6 +224,7 @@
     link: &serializable-link "https://canonical.com/dqlite/docs/explanation/consistency-model",
     text: &serializable "The old leader answers reads after it was replaced. Transactions are serializable, but not linearizable." }
 - { column: dqlite, row: lease-read-clock, kind: documented, link: *serializable-link, text: *serializable }
+- { column: dqlite, row: read-local-deposed-leader, kind: documented, link: *serializable-link, text: *serializable }
 
 - { column: dqlite, row: asymmetric-link/incoming, verdict: safe, kind: suspected-bug,
     link: "https://github.com/canonical/go-dqlite/blob/master/driver/driver.go",
@@ -232,17 +233,23 @@
 - { column: dqlite, row: first-start-crash, verdict: needs-operator, kind: suspected-bug,
     text: "A kill between the creation of `info.yaml` and that of `cluster.yaml` leaves a directory that go-dqlite refuses." }
 
-- { column: dqlite, row: correlated-failure-3-of-5, verdict: needs-operator, kind: suspected-bug,
-    text: "The demo exits at its start with `database is locked` if another node is writing." }
+- { column: dqlite, row: correlated-failure-3-of-5/minority, verdict: needs-operator, kind: suspected-bug,
+    text: &exits-locked "The demo exits at its start with `database is locked` if another node is writing. That can happen at any restart." }
+- { column: dqlite, row: node-rejoin-catchup, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
+- { column: dqlite, row: fsync-eio/then-power-loss, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
+- { column: dqlite, row: wal-bitflip-middle, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
+
+- { column: dqlite, row: majority-down, verdict: needs-operator, kind: suspected-bug,
+    text: &stays-locked "After the fault, writes kept timing out or failing with `database is locked`, and a restarted node exited with that error. The cause is not known, and may lie in the demo." }
+- { column: dqlite, row: correlated-failure-3-of-5/one, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
+- { column: dqlite, row: correlated-failure-3-of-5/majority, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
+- { column: dqlite, row: voted-for-lost, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
 
 - { column: dqlite, row: correlated-failure-3-of-5/minority, verdict: needs-operator, kind: remark,
     text: "Only three of the five nodes vote, so two nodes can be a majority of the voters." }
 
 - { column: dqlite, row: amnesia-majority, kind: outside-fault-model,
     text: "A majority has lost its data. The first node of the demo founds a new cluster when its directory is empty." }
-
-- { column: dqlite, row: wal-bitflip-middle, kind: outside-fault-model,
-    text: "The node may start on its damaged log without the latest entries, and then helps to elect a leader that lacks them." }
 
 - { column: dqlite, row: omni-quorum-loss, verdict: safe, kind: remark,
     text: &voters "Only three of the nodes vote, so the leader and one other voter are a majority. The result depends on which nodes vote." }
