@@ -55,7 +55,7 @@ pub struct RecordedRun {
 pub struct FaultsRecord {
     pub counts: FaultCounts,
     /// The kind of each fault that was installed, and had an effect.
-    pub struck: Vec<String>,
+    pub injected: Vec<String>,
     pub spans: Vec<FaultSpan>,
     /// The faults that could not be undone, with the reasons: the cluster did not do its part.
     pub left: Vec<String>,
@@ -146,7 +146,7 @@ impl FaultsRecord {
                 FaultOutcome::Installed { .. } if span.had_no_effect() => faults.counts.idle += 1,
                 FaultOutcome::Installed { .. } => {
                     faults.counts.installed += 1;
-                    faults.struck.push(span.kind.clone());
+                    faults.injected.push(span.kind.clone());
                 }
                 FaultOutcome::Indeterminate { .. } => faults.counts.indeterminate += 1,
                 FaultOutcome::Skipped { .. } => faults.counts.skipped += 1,
@@ -180,8 +180,11 @@ impl FaultsRecord {
 
     /// Names the limit of the disk model that can make a failed call visible. See `Disk::forget_failed_writes`.
     pub(super) fn remark_on_refused_writes(&self, checks: &[Check]) -> Option<String> {
-        let may_have_refused = self.struck.iter().any(|kind| kind == "disk-error" || kind == "disk-full");
-        let shows_failed_call = |check: &Check| matches!(&check.verdict, Verdict::Violated(found) if found.summary.contains("reported as failed"));
+        let may_have_refused = self.injected.iter().any(|kind| kind == "disk-error" || kind == "disk-full");
+        let shows_failed_call = |check: &Check| match &check.verdict {
+            Verdict::Violated(found) => found.summary.contains("reported as failed"),
+            _ => false,
+        };
         (may_have_refused && checks.iter().any(shows_failed_call)).then(|| {
             "the data of a write that the disk has refused can stay in the page cache of FUSE. If your store overwrites a file \
              in place and reads it back or maps it, that may explain this violation. See \

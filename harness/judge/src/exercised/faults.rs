@@ -27,7 +27,7 @@ pub(super) fn without_effect(plan: &Plan, recorded: &RecordedRun) -> Vec<Omissio
         let why = visible(why.unwrap_or("the run never came to it"));
         Omission::no_effect(Item::Fault(kind.clone()), format!("no `{kind}` took effect ({why})"))
     };
-    kinds.into_iter().filter(|kind| !recorded.faults.struck.contains(kind)).map(omission).collect()
+    kinds.into_iter().filter(|kind| !recorded.faults.injected.contains(kind)).map(omission).collect()
 }
 
 /// When a fault of each class first took effect.

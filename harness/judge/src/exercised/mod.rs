@@ -109,7 +109,7 @@ pub struct Skipped {
 impl Exercised {
     pub(super) fn new(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Self {
         let mut struck = BTreeMap::new();
-        for fault in &recorded.faults.struck {
+        for fault in &recorded.faults.injected {
             *struck.entry(fault.clone()).or_default() += 1;
         }
         let deaths = recorded.record.iter().flat_map(|record| &record.deaths);

@@ -59,7 +59,8 @@ impl PostRunProbes<'_> {
     }
 
     /// The nodes that `change-members` has removed, or has brought back as witnesses, which serve no data.
-    /// That fault neither waits for its change nor undoes it, so only the leader knows what has come of it.
+    /// `change-members` neither waits for its change nor undoes it, so this asks the leader for the members.
+    /// If no leader answers, every node whose removal was requested counts as removed.
     async fn removed_by_orders(&self) -> Vec<NodeId> {
         let ledger = self.dir.ledger_entries().unwrap_or_default();
         let mut nodes = self.cluster.nodes();
