@@ -249,6 +249,11 @@ impl Raft {
     }
 
     pub(super) fn answer_read(&mut self, request: RequestId, mode: &'static str, index: u64) {
+        // The node may have become a witness while the read waited. Its state machine then no longer follows `applied`.
+        if self.retention() != EntryRetention::Everything {
+            self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
+            return;
+        }
         self.trace(EventKind::Read(mode, index));
         self.out.reads.push((request, index));
     }
