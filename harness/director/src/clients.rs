@@ -162,7 +162,10 @@ impl Clients {
                 self.idle.retain(|waiting| *waiting != Reverse((Nanos::MAX, neighbour)));
                 if self.idle.len() < idle {
                     self.idle.push(Reverse((next, neighbour)));
-                    next += FINAL_READ_RETRY;
+                    // A shared read first gets the time to go around. Otherwise, the clients of two bad nodes
+                    // could take it from each other for ever.
+                    let turns = if reads.own.is_empty() { self.processes.len() - 1 } else { 1 };
+                    next += turns as Nanos * FINAL_READ_RETRY;
                 }
             }
         }

@@ -250,6 +250,30 @@ fn final_reads_are_repeated_until_answered() {
 }
 
 #[test]
+fn a_final_read_reaches_the_only_client_whose_node_serves() {
+    for serving in 0..5 {
+        let mut clients = crate::clients::Clients::new(5, None, Box::new(Writes(0)), 0);
+        clients.begin_final_reads(0, Vec::new(), FinalReadMode::WithWrites);
+        let mut open = Vec::new();
+        for now in (0..20_000).map(|ms| ms * MS) {
+            let mut calls = Vec::new();
+            clients.due_calls(now, &mut calls);
+            for call in calls {
+                let DirectorCommand::Call { client, process, op } = call else { continue };
+                // The node before the serving one refuses at once, and the others time out.
+                let is_quick = [client, (client + 1) % 5].contains(&serving);
+                open.push((now + if is_quick { 5 * MS } else { 1000 * MS }, client, process, op));
+            }
+            for (_, client, process, op) in open.extract_if(.., |call| call.0 == now) {
+                let outcome = if client == serving { ok(&op) } else { Outcome::Failed("removed".to_owned()) };
+                clients.completed(now, client, process, &op, &outcome);
+            }
+        }
+        assert!(clients.final_reads_done(), "only the node of client {serving} serves");
+    }
+}
+
+#[test]
 fn a_leader_without_an_entry_of_its_term_gets_one_and_answers() {
     // It is elected when the final reads begin, and appends nothing by itself.
     let elected = std::cell::Cell::new(false);
