@@ -165,6 +165,7 @@ struct Tally<'h> {
     without_refusals: Counts,
     calm_by_client: BTreeMap<ProcessId, Share>,
     error: Option<&'h str>,
+    error_without_refusals: Option<&'h str>,
 }
 
 impl<'h> Tally<'h> {
@@ -180,20 +181,27 @@ impl<'h> Tally<'h> {
         self.calm_by_client.entry(call.process).or_default().add(calm);
         if is_calm && let Some(Outcome::Failed(why) | Outcome::Unknown(why)) = call.outcome {
             self.error = Some(why);
+            if !call.failed() {
+                self.error_without_refusals = Some(why);
+            }
         }
     }
 
     /// Leaves out the refusals of a conditional function that does work, and the clients of nodes that leave the calls to others.
     fn into_counts(self, function: &str) -> Counts {
         let may_refuse = CONDITIONAL.contains(&function) && self.counts.all.ok > 0;
-        let mut counts = if may_refuse { self.without_refusals } else { self.counts };
+        let (mut counts, error) = if may_refuse {
+            (self.without_refusals, self.error_without_refusals)
+        } else {
+            (self.counts, self.error)
+        };
         let is_served = |client: &Share| client.ok >= CLIENT_SUCCESSES_MIN && 2 * client.ok >= client.calls;
         let mut served = Share::default();
         self.calm_by_client.into_values().filter(is_served).for_each(|client| served.add(client));
         if 2 * served.ok > counts.calm.ok {
             counts.calm = served;
         }
-        Counts { error: self.error.map(excerpt), ..counts }
+        Counts { error: error.map(excerpt), ..counts }
     }
 }
 

@@ -80,3 +80,9 @@ fn short_runs_add_up() {
         "18 of 20 `read` calls (90 %) failed, and no fault explains that; the last error was: 429"
     );
 }
+
+#[test]
+fn the_last_error_is_not_a_conflict_that_was_left_out() {
+    let text = success("W C ?* c").failing().unwrap().text(Language::En);
+    assert!(text.ends_with("the last error was: 503"), "{text}");
+}
