@@ -33,7 +33,7 @@ pub(super) struct RunContext<'a> {
     pub(super) interrupted: Option<Interrupted>,
     /// Why the scenario could not be played to its end.
     pub(super) missed: Option<&'a str>,
-    /// Why a missed threshold proves nothing: a part of the run was not read, or the clients were frozen.
+    /// Why the thresholds decide nothing: a part of the run was not read, or the clients were frozen.
     pub(super) unmeasured: Option<&'a str>,
     /// The run has not exercised what it is meant to, for this reason.
     pub(super) vacuous: Option<&'a str>,
@@ -93,9 +93,7 @@ pub(super) fn result(
     if !open.is_empty() && !context.do_calls_fail {
         return (Exit::Inconclusive, format!("could not be decided: {}", open.join(", ")));
     }
-    if let Some(reason) = context.unmeasured
-        && thresholds.iter().any(|threshold| !threshold.kept)
-    {
+    if let Some(reason) = context.unmeasured {
         return (Exit::Inconclusive, first_line(reason));
     }
     let missed = |meaning| {
@@ -215,6 +213,5 @@ mod tests {
         assert_eq!(exit(&safe, &slow, RunContext::default()), Exit::Thresholds);
         let unmeasured = RunContext { unmeasured: Some("the memory ran out"), ..RunContext::default() };
         assert_eq!(exit(&safe, &slow, unmeasured), Exit::Inconclusive);
-        assert_eq!(exit(&safe, &slow[1..], unmeasured), Exit::AsExpected);
     }
 }

@@ -185,8 +185,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     let missed =
         recorded.record.as_ref().and_then(|record| Some(missed_in_words(&plan, record.missed.as_ref()?)));
-    let unmeasured = add_remarks_on_budgets(&checks, limits, &mut recorded)
-        .or_else(|| measures::excuse(&thresholds, &recorded));
+    let unread = add_remarks_on_budgets(&checks, limits, &mut recorded);
+    let unmeasured = measures::doubt(suite, &thresholds, unread, &recorded);
     let context = RunContext {
         harness: harness.as_deref(),
         is_setup_error,

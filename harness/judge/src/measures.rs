@@ -33,19 +33,55 @@ fn compare(threshold: &suite::Threshold, recorded: &RecordedRun) -> JudgedThresh
     }
 }
 
-/// Fails if a freeze of the clients has distorted this measure.
-pub(super) fn require_undistorted(name: &str, recorded: &RecordedRun) -> Result<(), String> {
+/// How long the clients were frozen while they timed this measure. Other measures do not depend on the clients.
+fn frozen_ns(name: &str, recorded: &RecordedRun) -> u64 {
     let is_timed_by_clients = matches!(name, "unavailability" | "latency" | "throughput" | "recovery");
     match recorded.record.as_ref().and_then(|record| window(&record.phases, &recorded.history)) {
-        Some(window) if is_timed_by_clients => recorded.require_no_freeze(window.from..window.to),
-        _ => Ok(()),
+        Some(window) if is_timed_by_clients => recorded.frozen_ns(window.from..window.to),
+        _ => 0,
     }
 }
 
-/// Describes the freeze that may be why thresholds were missed, unless one of them cannot depend on it.
-pub(super) fn excuse(thresholds: &[JudgedThreshold], recorded: &RecordedRun) -> Option<String> {
-    let missed = thresholds.iter().filter(|threshold| !threshold.kept);
-    missed.map(|threshold| require_undistorted(&threshold.measure, recorded).err()).reduce(Option::and)?
+/// Fails if a freeze of the clients has distorted this measure.
+pub(super) fn require_undistorted(name: &str, recorded: &RecordedRun) -> Result<(), String> {
+    match frozen_ns(name, recorded) {
+        0 => Ok(()),
+        frozen_ns => Err(crate::describe_freeze(frozen_ns)),
+    }
+}
+
+/// Describes the freeze of the clients that may have decided whether this threshold is met.
+fn deciding_freeze(threshold: &suite::Threshold, recorded: &RecordedRun) -> Option<String> {
+    let (name, aggregate) = (threshold.measure.as_str(), threshold.aggregate.as_str());
+    let freeze = require_undistorted(name, recorded).err()?;
+    let value = measure(name, aggregate, None, recorded).map(|(value, _)| value);
+    // The lowest and the highest value that the measure could have had without the freeze.
+    let extremes = match (name, aggregate, value) {
+        ("throughput", _, Some(value)) => [value, f64::INFINITY],
+        ("unavailability", "max" | "total", Some(value)) | ("recovery", _, Some(value)) => {
+            [0.0, value + frozen_ns(name, recorded) as f64]
+        }
+        _ => [0.0, f64::INFINITY],
+    };
+    let [at_lowest, at_highest] = extremes.map(|value| threshold.comparison.holds(value, threshold.value));
+    (at_lowest != at_highest).then_some(freeze)
+}
+
+/// Says why the `judged` thresholds of the suite decide nothing. `unread` is the reason why a part of the run was not read.
+pub(super) fn doubt(
+    suite: &Suite,
+    judged: &[JudgedThreshold],
+    unread: Option<String>,
+    recorded: &RecordedRun,
+) -> Option<String> {
+    if unread.is_some() && judged.iter().any(|threshold| !threshold.kept) {
+        return unread;
+    }
+    let freezes =
+        Vec::from_iter(suite.thresholds.iter().map(|threshold| deciding_freeze(threshold, recorded)));
+    let has_certain_miss =
+        judged.iter().zip(&freezes).any(|(threshold, freeze)| !threshold.kept && freeze.is_none());
+    freezes.into_iter().flatten().next().filter(|_| !has_certain_miss)
 }
 
 /// Which way a measure is worse.

@@ -176,6 +176,32 @@ fn a_freeze_casts_doubt_on_a_late_recovery_and_on_measured_times() {
 }
 
 #[test]
+fn a_threshold_is_undecided_if_a_freeze_could_put_it_on_either_side() {
+    const SECOND: u64 = 1_000_000_000;
+    // No call is acknowledged for 3 s, and the clients are frozen for one of them.
+    let phases = [(Phase::Faults, 0), (Phase::Settling, 3)];
+    let phases = phases.map(|(phase, at)| PhaseRecord { phase, at: at * SECOND, events: 0 }).into();
+    let mut record = RunRecord { phases, ..RunRecord::empty() };
+    record.freezes.push(SECOND..2 * SECOND);
+    let recorded = RecordedRun { record: Some(record), ..Default::default() };
+    let is_undecided = |thresholds: &str, unread: Option<&str>| {
+        let text = SUITE.replace("ops_ok: [count>=1]", thresholds);
+        let mut suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        // An empty history would miss the default thresholds.
+        suite.thresholds.retain(|threshold| thresholds.contains(&threshold.measure));
+        let judged = measures::thresholds(&suite, &recorded);
+        measures::doubt(&suite, &judged, unread.map(str::to_owned), &recorded).is_some()
+    };
+    for thresholds in ["unavailability: [max<2s]", "unavailability: [max>2s]", "latency: [p99<80ms]"] {
+        assert!(is_undecided(thresholds, None), "{thresholds}");
+    }
+    assert!(!is_undecided("unavailability: [max<8s]", None));
+    assert!(!is_undecided("unavailability: [max<2s], ops_ok: [count>=1]", None));
+    assert!(is_undecided("ops_ok: [count>=1]", Some("the memory ran out")));
+    assert!(!is_undecided("unavailability: [max<8s]", Some("the memory ran out")));
+}
+
+#[test]
 fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
     let out = tempfile::tempdir().unwrap();
     let dir = run(out.path(), 5, true);
@@ -187,4 +213,23 @@ fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
         (judged.exit, judged.headline.as_str(), judged.first_violation),
         (Exit::Unavailable, "n1 uses a timer", None)
     );
+}
+
+#[test]
+fn the_page_cache_is_named_only_if_a_failed_write_is_seen_after_a_disk_fault() {
+    let out = tempfile::tempdir().unwrap();
+    let dir = run(out.path(), 5, true);
+    let is_named_after = |fault: &str| {
+        let mut run = again(&dir, &limits(ENOUGH, None)).unwrap();
+        assert_eq!(run.judged.exit, Exit::Differs);
+        run.recorded.faults.injected.push(fault.to_owned());
+        run.recorded.faults.remark_on_refused_writes(&run.judged.checks).is_some()
+    };
+    assert!(!is_named_after("disk-error"), "the page cache does not explain a stale read");
+
+    // Now the first write fails, although the read sees its value.
+    let history = std::fs::read_to_string(dir.file("history.jsonl")).unwrap();
+    std::fs::write(dir.file("history.jsonl"), history.replacen("\"ok\"", r#""fail","error":"disk""#, 1))
+        .unwrap();
+    assert_eq!(["disk-error", "disk-full", "kill"].map(is_named_after), [true, true, false]);
 }

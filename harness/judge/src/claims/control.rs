@@ -56,7 +56,9 @@ pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -
     let no_control = || format!("there is no run of the cell `{control}` to compare {name} with");
     let other: ControlRun = dir.read_json(CONTROL).map_err(|_| no_control())?;
     let theirs = other.measured.iter().find(|(measured, _)| *measured == name);
-    let theirs = theirs.and_then(|(_, value)| *value).ok_or_else(no_control)?;
+    let theirs = theirs.ok_or_else(no_control)?.1.ok_or_else(|| {
+        format!("the run of the cell `{control}` gave no usable {name}, for example because it ended early or raftcheck was frozen")
+    })?;
     let ours = measures::measure(measure, aggregate, node.as_deref(), recorded);
     let (ours, unit) = ours.ok_or_else(|| format!("{name} was not measured"))?;
     measures::require_undistorted(measure, recorded)?;

@@ -118,9 +118,15 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
     Ok(violated(summary, vec![shown(longest)]))
 }
 
-/// The length of a stretch without the time in which the clients were frozen.
+/// The longest part of a stretch without a freeze of the clients. The parts do not add up, because the store
+/// may have been available during a freeze.
 fn observed_length(stretch: Stretch, recorded: &RecordedRun) -> u64 {
-    stretch.length().saturating_sub(recorded.frozen_ns(stretch.from..stretch.to))
+    let (mut longest, mut from) = (0, stretch.from);
+    for freeze in recorded.freezes_within(stretch.from..stretch.to) {
+        longest = longest.max(freeze.start.saturating_sub(from));
+        from = freeze.end;
+    }
+    longest.max(stretch.to - from)
 }
 
 /// Fails if a freeze of the clients may hide an outage that exceeds the bound. Frozen clients ask nothing,
@@ -454,6 +460,7 @@ mod tests {
         let slow = [(1100, 4500, '+')];
         assert_eq!(verdicts(&slow, 1200..4400), "??");
         assert_eq!(verdicts(&slow, 1200..2300), "-+", "the rest of the outage exceeds the bound");
+        assert_eq!(verdicts(&slow, 2500..3100), "??", "these may be two short outages");
         let quick = [(1100, 1110, '+'), (4500, 4510, '+')];
         assert_eq!(verdicts(&quick, 1200..4400), "??");
         assert_eq!(verdicts(&quick, 4600..9000), "+-", "most of the freeze is outside the window");

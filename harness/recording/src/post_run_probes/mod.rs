@@ -57,14 +57,14 @@ impl PostRunProbes<'_> {
     pub(super) async fn examine(&mut self, record: &mut RunRecord) {
         let Some(healed) = record.healed_at() else { return };
         self.examine_outage(healed, record).await;
-        if !record.has_recovered() {
-            return;
+        if record.has_recovered() {
+            let judges_commits = self.plan.suite.checks.iter().any(|used| used.check == "commit-advances");
+            if judges_commits && self.plan.permanent.is_none() {
+                self.examine_commits(record).await;
+            }
+            self.examine_nodes(healed, record).await;
         }
-        let judges_commits = self.plan.suite.checks.iter().any(|used| used.check == "commit-advances");
-        if judges_commits && self.plan.permanent.is_none() {
-            self.examine_commits(record).await;
-        }
-        self.examine_nodes(healed, record).await;
+        record.freezes = self.timer_delay.freezes(self.wait.clock);
     }
 
     /// Whether reads and single nodes have to come back too. A suite that expects other harm does not ask that.
