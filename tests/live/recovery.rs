@@ -172,3 +172,16 @@ expect: safe
 ";
     support::Place::new().run(suite, &["--seed", "3"]).exits(0).prints("told to remove n4");
 }
+
+#[test]
+fn a_member_that_was_removed_and_added_again_has_to_come_back() {
+    let store = store()
+        .nodes(3)
+        .by_name()
+        .action("add-member: { post: /raft/add, body: '{target}', within: 60s }")
+        .action("remove-member: { post: /raft/remove, body: '{target}', within: 60s }")
+        .bugs("serves-once");
+    let (remove, add) = ("remove-member: { at: n1, node: n3 }", "add-member: { at: n1, node: n3 }");
+    let run = store.steps(&[&writes(5), "get: { key: k, at: n3 }", remove, add, "kill: n3"]).run();
+    run.done.exits(1).prints("n3 did not come back");
+}

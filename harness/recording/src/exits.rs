@@ -3,7 +3,7 @@
 //! Invariant: the same rules apply before and after the history is closed. So the verdict on a node that crashes at its restart does
 //! not depend on whether it does so before the last call.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +15,7 @@ use tokio::time::Instant;
 
 use super::clock::RunClock;
 use super::output;
+use super::set_aside::SetAside;
 
 /// How long the report of an exit may take.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -40,7 +41,7 @@ pub(super) struct Exits {
     counts: BTreeMap<NodeId, u64>,
     last: BTreeMap<NodeId, Nanos>,
     /// The nodes that need not come back, because a step has given them another identity or has tried to take them out.
-    pub(super) set_aside: BTreeSet<NodeId>,
+    pub(super) set_aside: SetAside,
     unexpected: Vec<ExitRecord>,
     excused: Vec<ExitRecord>,
     after_damage: Vec<ExitRecord>,
@@ -57,7 +58,7 @@ impl Exits {
             expected: BTreeMap::new(),
             counts: BTreeMap::new(),
             last: BTreeMap::new(),
-            set_aside: BTreeSet::new(),
+            set_aside: SetAside::default(),
             unexpected: Vec::new(),
             excused: Vec::new(),
             after_damage: Vec::new(),

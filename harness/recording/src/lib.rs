@@ -32,6 +32,7 @@ pub mod reporter;
 mod rereads;
 mod scripted;
 mod served;
+mod set_aside;
 mod speed;
 mod timeline;
 mod timer_delay;

@@ -44,7 +44,7 @@ impl Timeline {
         let mut nodes = facts.serving(self.plan.suite.system.nodes);
         nodes.retain(|&node| {
             let may_stay_away = removed.contains(&node)
-                || self.exits.set_aside.contains(&node)
+                || self.exits.set_aside.contains(node)
                 || cluster.is_outside(node)
                 || cluster.is_damaged(node)
                 || cluster.has_met_disk_error(node);

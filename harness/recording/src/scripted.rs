@@ -106,7 +106,7 @@ impl Timeline {
                 for node in nodes {
                     self.exits.expect(node, excuse);
                 }
-                self.exits.set_aside.extend(set_aside(&action, &self.cluster));
+                self.exits.set_aside.begin(ticket, &action, &self.cluster.nodes());
                 let within = within_ns.map(|ns| Duration::from_nanos(ns) / self.clock.speed());
                 let executor = scripted.executor.for_step(within);
                 let sender = self.sender.clone();
@@ -206,6 +206,10 @@ impl Timeline {
         result: ActionResult,
     ) -> Result<Option<RunEnd>> {
         self.state.entries.under_way -= 1;
+        self.exits.set_aside.end(ticket, result.outcome, |node| {
+            let rejoin = self.facts.role_of(node).and_then(|role| role.rejoin);
+            self.cluster.system().capabilities().returns && rejoin.is_none_or(|rejoin| !rejoin.is_empty)
+        });
         if matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused) {
             self.exits.note_started(ticket, &result.refused);
         }
@@ -232,27 +236,6 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
         Action::Edit { nodes, .. } | Action::PowerLoss { nodes } => (ExpectedExit::Always, nodes.clone()),
         // A node that is killed, or kills itself because it was told to, needs none.
         _ => (ExpectedExit::Always, Vec::new()),
-    }
-}
-
-/// The nodes that need not serve after this action, even when all faults are healed.
-fn set_aside(action: &Action, cluster: &Cluster) -> Vec<NodeId> {
-    let of_order = |(_, order): &(NodeId, Order)| match order {
-        Order::Members(MemberChange::Replace { voters }) => {
-            cluster.nodes().into_iter().filter(|node| !voters.contains(node)).collect()
-        }
-        _ => Vec::from_iter(removed(order)),
-    };
-    match action {
-        Action::Order { orders } => orders.iter().flat_map(of_order).collect(),
-        Action::Start { nodes, how, .. } => {
-            let is_other = how.rules.is_some()
-                || how.cluster.is_some()
-                || how.members.is_some()
-                || how.program.is_some();
-            nodes.iter().copied().filter(|_| is_other).chain(how.twin.map(|twin| twin.of)).collect()
-        }
-        _ => Vec::new(),
     }
 }
 

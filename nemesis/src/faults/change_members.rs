@@ -5,7 +5,8 @@
 //! ```
 //!
 //! `remove-member` waits for each change before it asks for the next one. This fault does not wait, like two operators who do not know
-//! of each other. The store must refuse a change that is not safe. Each time, one possible `how` is drawn:
+//! of each other. The store must refuse a change that is not safe. A store file takes one change at a time, so it cannot use this fault.
+//! Each time, one possible `how` is drawn:
 //!
 //! * `remove`: one voter is removed. Two voters always stay.
 //! * `add`, `add-witness`: a node that was removed comes back, with the data that it has.

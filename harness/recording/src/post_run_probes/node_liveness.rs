@@ -89,7 +89,7 @@ impl PostRunProbes<'_> {
             || 2 * record.damaged.len() >= usize::from(system.nodes)
             || (system.facts().keeps == Keeps::Nothing && exits.last_exit(node).is_some());
         let is_taken_out =
-            self.cluster.is_outside(node) || exits.set_aside.contains(&node) || self.may_be_retired(node);
+            self.cluster.is_outside(node) || exits.set_aside.contains(node) || self.may_be_retired(node);
         let is_standing = record
             .catch_up
             .iter()
