@@ -39,7 +39,8 @@ fn a_finding_is_kept_and_the_language_changes_nothing_that_is_stored() {
 fn a_violation_is_found_kept_replayed_and_shrunk() {
     let place = Place::new();
     let run = |command: &str, exit| json(&place, command, exit);
-    let hunt = "hunt --set persist_log=false --jobs 2 --for 60s";
+    // With a second job, a new episode could end before the kept suite that was started first.
+    let hunt = "hunt --set persist_log=false --jobs 1 --for 60s";
     let finding = run(hunt, 1)["findings"][0].take();
     let directory = finding["directory"].as_str().unwrap();
     assert_eq!(run(hunt, 1)["findings"][0]["file"], finding["file"], "the kept suite comes first");
