@@ -39,10 +39,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         if let Some(index) = claimed.filter(|index| judged && *index > disk.durable) {
             let who = trace.name(event.node);
             let summary = format!(
-                "{who} vouches for its log up to index {index}, of which only {} is durable",
+                "{who} vouches for its log up to index {index}, of which {} is durable",
                 match disk.durable {
                     0 => "nothing".to_owned(),
-                    durable => format!("what stands up to index {durable}"),
+                    durable => format!("only what stands up to index {durable}"),
                 }
             );
             let mut items = vec![evidence::event(trace, position)];

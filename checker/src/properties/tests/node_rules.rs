@@ -81,7 +81,7 @@ fn acknowledged_is_durable() {
     let own = "n1 0 boot boot=1
                n1 1 append entries=1/1/a
                n1 1 commit index=1 entry_term=1 acks=n1,n2";
-    assert_violated(&on_trace("durable-before-ack", own), "only nothing is durable");
+    assert_violated(&on_trace("durable-before-ack", own), "nothing is durable");
     let removed = "n2 1 boot boot=1 last_index=3 last_term=1
                    n2 2 truncate from=3
                    n2 2 append entries=3/2/c
