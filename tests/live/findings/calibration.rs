@@ -30,7 +30,9 @@ fn the_calibration_keeps_to_the_time_of_the_hunt() {
     // No node ever replaces the leader. A calibration that waited its full 40 s for that would be complete, and print no remark.
     let store = Store { keys: "leader: { get: /leader, has: 'true' }", ..CORRECT };
     let project = Project::new(store, &suite(KILL)).with_nodes(3);
-    project.typed(&format!("{HUNT} --for 2s")).exits(4).prints("too short");
+    for time in ["2s", "1ms"] {
+        project.typed(&format!("{HUNT} --for {time}")).exits(4).prints("too short");
+    }
 }
 
 #[test]

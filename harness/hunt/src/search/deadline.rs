@@ -135,8 +135,11 @@ impl Hunt<'_> {
 
     /// The remark of a hunt that has had too few episodes, if the start of the store explains that.
     fn remark_on_time(&self) -> Option<String> {
+        // On a busy host, the time may be over before the first run of the calibration.
+        let has_searched =
+            self.workers.spent(Duration::ZERO).into_keys().any(|strategy| strategy != Strategy::Calibration);
         match self.subject().start_ns {
-            0 if self.workers.spent(Duration::ZERO).into_keys().eq([Strategy::Calibration]) => Some(
+            0 if !has_searched => Some(
                 "--for was too short for a cluster to start. `raftcheck try` shows how long a start takes"
                     .to_owned(),
             ),
