@@ -255,7 +255,10 @@ impl Timeline {
 
     /// The members that steps or faults have removed from the cluster for good.
     pub(super) fn removed_members(&self) -> Vec<NodeId> {
-        [self.director.removed_members(), self.faults.removed_for_good()].concat()
+        // The director does not follow an addition that was sent with `begin`.
+        let by_steps =
+            self.director.removed_members().into_iter().filter(|node| self.exits.set_aside.contains(*node));
+        by_steps.chain(self.faults.removed_for_good()).collect()
     }
 
     /// Closes the history, and keeps what later questions to the cluster need.

@@ -116,6 +116,7 @@ impl PostRunProbes<'_> {
             silent.silence == Silence::Unconfirmed
                 && (self.cluster.has_met_disk_error(silent.node)
                     || self.cluster.was_limited(silent.node)
+                    || self.wait.exits.set_aside.was_added_again(silent.node)
                     || self.is_down(silent.node))
         };
         self.restart_nodes(record.silent.iter_mut().filter(may_need_restart).collect()).await;
