@@ -56,7 +56,8 @@ fn log(directory: &Path) -> Vec<String> {
     text.lines().map(str::to_owned).collect()
 }
 
-/// Starts a node that runs [`SHELL`], and waits until it rests.
+/// Starts a node that runs [`SHELL`], and waits until it rests. The file `ready` does not show that: it exists before the
+/// shell has finished the redirection that creates it, and a limit on descriptors at that moment makes the shell exit.
 async fn start_shell(directory: &Path) -> (Arc<Cluster>, Exits) {
     let started = start(scripts(SHELL, 1, directory)).await;
     assert!(succeeds(directory, "true"));
@@ -200,7 +201,8 @@ fn starve(directory: &Path) {
 
 fn restart(directory: &Path) {
     block_on(async {
-        let (cluster, mut exits) = start(scripts(COUNTER, 1, directory)).await;
+        let (cluster, mut exits) = start_shell(directory).await;
+        let before = ask(directory, "ulimit -S -n");
         let limits =
             Limits { descriptors: Some(3), duty: Some(Duty { run_us: 5_000, stop_us: 5_000 }), ..NONE };
         set(&cluster, limits);
@@ -211,6 +213,7 @@ fn restart(directory: &Path) {
         assert!(matches!(down, Err(ControlError::WrongState(_))), "{down:?}");
         ClusterControl::start(&*cluster, N1).await.unwrap();
         assert_eq!((cluster.limits(N1), cluster.process(N1)), (LimitState::default(), ProcessState::Running));
+        assert_eq!(ask(directory, "ulimit -S -n"), before);
         // The orderly end of a run does not wait for a turn.
         set(&cluster, limits);
         cluster.stop_all(TIMEOUT).await;
