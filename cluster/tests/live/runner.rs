@@ -184,7 +184,7 @@ fn play_once(programs: &Programs, subject: &'static str, scene: &Scene, user: Op
     let stage = Stage { programs, subject, user, directory };
     match scene.play {
         Play::Outside(play) => play(&stage),
-        _ => run_to_success(stage.actor(scene.name)),
+        _ => run_to_success(&stage, scene.name),
     }
     if let Ok(why) = std::fs::read_to_string(stage.directory.join(SKIPPED)) {
         testkit::unsupported(why);
@@ -192,15 +192,30 @@ fn play_once(programs: &Programs, subject: &'static str, scene: &Scene, user: Op
 }
 
 /// Runs an actor. One that hangs is killed, and its sandbox dies with it.
-fn run_to_success(mut command: Command) {
-    let mut actor = command.spawn().expect("the actor starts");
+fn run_to_success(stage: &Stage, name: &str) {
+    let mut actor = stage.actor(name).spawn().expect("the actor starts");
     let deadline = Instant::now() + 5 * TIMEOUT;
     while actor.try_wait().expect("wait").is_none() && Instant::now() < deadline {
         std::thread::sleep(POLL_INTERVAL);
     }
     actor.kill().expect("kill");
     let status = actor.wait().expect("wait");
-    assert!(status.success(), "the scene failed or hung: {status}");
+    assert!(status.success(), "the scene failed or hung: {status}{}", node_errors(&stage.directory));
+}
+
+/// The last lines that each node wrote to its standard error. The directory is deleted after the test, so a rare failure
+/// in CI leaves no other trace of why a node exited.
+fn node_errors(directory: &Path) -> String {
+    const LINES: usize = 10;
+    let mut text = String::new();
+    for node in std::fs::read_dir(directory.join("run/nodes")).into_iter().flatten().flatten() {
+        let log = std::fs::read(node.path().join("stderr.log")).unwrap_or_default();
+        let log = String::from_utf8_lossy(&log);
+        for line in log.lines().skip(log.lines().count().saturating_sub(LINES)) {
+            text += &format!("\n{}: {line}", node.file_name().to_string_lossy());
+        }
+    }
+    text
 }
 
 /// Enters a sandbox and plays the scene of this full name there.
