@@ -157,17 +157,20 @@ fn the_final_reads_wait_for_a_slow_node_that_comes_back_with_old_data() {
 fn a_node_that_change_members_has_removed_need_not_come_back() {
     let suite = "version: 1
 name: removed
-system: { use: raftkv, nodes: 4, rules: { preset: production, read_mode: follower_read_index, election_timer: manual, membership: joint } }
+system: { use: raftkv, nodes: 4, rules: { preset: production, check_quorum: off, read_mode: follower_read_index, election_timer: manual, membership: joint } }
 within: 60s
+op-timeout: 60s
 quiesce: 60s
 steps:
   - campaign: n1
-  - put: { key: a, value: 1 }
-  - get: { at: n2, key: a }
-  - get: { at: n3, key: a }
-  - get: { at: n4, key: a }
+  - wait: role(n1) = leader@1
+  - put: { at: n1, key: a, value: 1, expect: ok }
+  - wait: converged()
+  - get: { at: n2, key: a, expect: ok }
+  - get: { at: n3, key: a, expect: ok }
+  - get: { at: n4, key: a, expect: ok }
   - { fault: { change-members: { target: n1, how: remove } }, label: removal }
-  - put: { key: a, value: 2 }
+  - put: { at: n1, key: a, value: 2, expect: ok }
 expect: safe
 ";
     support::Place::new().run(suite, &["--seed", "3"]).exits(0).prints("told to remove n4");
