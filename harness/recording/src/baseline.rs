@@ -71,5 +71,6 @@ impl Timeline {
     pub(super) fn close_baseline(&mut self) {
         self.state.baseline.is_closed = true;
         self.state.baseline.task.abort_all();
+        self.state.served.is_disturbed = true;
     }
 }

@@ -42,6 +42,7 @@ mod timer_delay;
 mod traffic;
 pub mod warm_up_failure;
 mod watch;
+mod writers;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

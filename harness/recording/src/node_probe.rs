@@ -240,8 +240,8 @@ impl<'a> NodeProbe<'a> {
         absent
     }
 
-    /// A call that this node has served before and now refuses, while at least two other nodes serve it. Reads are left to the
-    /// count from before the faults, if there is one.
+    /// A call that this node has served before and now refuses, while other nodes serve it. One other node may be the leader, so it
+    /// is enough only if both took writes side by side before the faults. Reads are left to the count from then, if there is one.
     async fn lone_refusal(&mut self, node: NodeId, callable: &[NodeId]) -> Option<Absent> {
         if callable.len() < 3 || self.state.leaders.contains(&node) {
             return None;
@@ -262,12 +262,24 @@ impl<'a> NodeProbe<'a> {
             };
             let answers = self.call(callable, op).await;
             let Err(answer) = &answers[&node] else { continue };
-            let do_others_serve = answers.values().filter(|answer| answer.is_ok()).count() >= 2;
+            let serving = Vec::from_iter(callable.iter().copied().filter(|other| answers[other].is_ok()));
+            let peer = match serving[..] {
+                [only] if kind == CallKind::Write && self.served.writers.are_side_by_side(node, only) => {
+                    Some(only)
+                }
+                _ => None,
+            };
+            let do_others_serve = serving.len() >= 2 || peer.is_some();
             let balance = self.state.balance.entry((node, kind)).or_default();
             *balance += if do_others_serve { 1 } else { -1 };
             if *balance > 0 {
                 let calls = if kind == CallKind::Read { "reads" } else { "writes" };
-                let why = format!("it fails {calls} that other nodes serve ({answer})");
+                let why = match peer {
+                    Some(peer) => format!(
+                        "it took writes beside {peer} before the faults, and now fails them ({answer})"
+                    ),
+                    None => format!("it fails {calls} that other nodes serve ({answer})"),
+                };
                 return Some(Absent { how: Absence::Refuses, why, call: Some(op.clone()) });
             }
         }

@@ -7,6 +7,8 @@ use rundir::{Nanos, Phase};
 use stores::client::Completion;
 use stores::system::NodeId;
 
+use crate::writers::Writers;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CallKind {
     Read,
@@ -36,6 +38,9 @@ pub(super) struct Served {
     pub(super) has_write_failed: bool,
     /// Why the last final read without an answer got none.
     final_read_error: Option<String>,
+    pub(super) writers: Writers,
+    /// Whether a fault or a step has changed the cluster.
+    pub(super) is_disturbed: bool,
 }
 
 impl Served {
@@ -46,14 +51,19 @@ impl Served {
             return;
         }
         let kind = CallKind::of(op);
+        let is_plain_write = matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. });
         if let Outcome::Failed(why) | Outcome::Unknown(why) = &completion.outcome {
             self.has_write_failed |= kind == CallKind::Write && phase >= Phase::Recovery;
-            if matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. }) {
+            if is_plain_write {
                 self.stuck = Some(op.clone());
             } else if kind == CallKind::Read && phase == Phase::FinalReads {
                 self.final_read_error = Some(why.clone());
             }
             return;
+        }
+        // A node that takes no writes may still answer that the condition of one is not met.
+        if let Some(node) = completion.node.filter(|_| is_plain_write && !self.is_disturbed) {
+            self.writers.note(op.key(), node);
         }
         for node in [None, completion.node] {
             let new = || Acknowledged { first: op.clone(), last_invoked: invoked };

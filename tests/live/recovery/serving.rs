@@ -75,6 +75,14 @@ fn a_follower_that_no_longer_passes_writes_on_has_not_come_back() {
 }
 
 #[test]
+fn followers_that_have_all_stopped_passing_writes_on_have_not_come_back() {
+    let store = store().nodes(3).habits("shares-log").bugs("forwards-once").suite("warm-up: 4s");
+    let kills = ["kill: { target: n2, for: 100ms }", "wait: healed", "kill: { target: n3, for: 100ms }"];
+    let run = store.faults(&[&kills[..], &["wait: healed"]].concat()).run();
+    run.done.exits(1).prints("it took writes beside n1 before the faults");
+}
+
+#[test]
 fn a_node_that_has_never_taken_a_write_gets_only_a_note_for_refusing_one() {
     let store = store().nodes(3).clients(1).bugs("forwards-once");
     let run = store.faults(&["wait: 1s", "kill: { target: n3, for: 100ms }", "wait: healed"]).run();

@@ -49,7 +49,7 @@ impl PostRunProbes<'_> {
             if serves(node, limit).await {
                 return None;
             }
-            // Two other nodes take writes, so a follower does. That this one would take them as the leader explains nothing.
+            // Two nodes take writes, or did before the faults, so a follower does. That this one would take them as the leader explains nothing.
             for &paused in others.iter().filter(|_| CallKind::of(call) == CallKind::Read) {
                 let running = Vec::from_iter(others.iter().copied().chain([node]).filter(|n| *n != paused));
                 let takes_over = async {
