@@ -213,7 +213,7 @@ fn one_file(data: &Path, storage: &Storage, pattern: &str) -> Result<(String, Pa
 }
 
 /// Whether a name matches a pattern in which `*` stands for any characters.
-fn matches(pattern: &[u8], name: &[u8]) -> bool {
+pub(crate) fn matches(pattern: &[u8], name: &[u8]) -> bool {
     match pattern.split_first() {
         None => name.is_empty(),
         Some((b'*', rest)) => (0..=name.len()).any(|skipped| matches(rest, &name[skipped..])),

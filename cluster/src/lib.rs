@@ -29,6 +29,7 @@ pub mod process;
 mod process_state;
 mod procfs;
 pub mod programs;
+pub mod running_clock;
 pub mod sandbox;
 mod seccomp;
 mod spawn;

@@ -128,7 +128,8 @@ class Benchmark:
                 return Tally(problems=[f"exit code {facts['code']}, {words}"])
             if part.kind == "hunt":
                 return tally.of_hunt(json.loads(text), facts["code"], bug_of)
-            return tally.of_suites(json.loads(text), bug_of)
+            counts = tally.of_suites(json.loads(text), bug_of)
+            return tally.of_control(counts) if self.stores[part.store].is_control else counts
         except (OSError, ValueError, KeyError, TypeError) as error:
             return Tally(problems=[f"its result cannot be read ({type(error).__name__}: {error})"])
 
@@ -156,7 +157,7 @@ def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("--raftcheck", default="raftcheck", metavar="PROGRAM", help="the program under test (default: %(default)s)")
-    add("--only", nargs="+", action="extend", metavar="NAME", help="`correct`, `real`, or names from stores.toml")
+    add("--only", nargs="+", action="extend", metavar="NAME", help="`correct`, `engines`, `real`, or names from stores.toml")
     add("--load", choices=parts.LOADS, help="only on a quiet host, or only beside two busy loops")
     add("--kind", choices=parts.KINDS, help="only the hunts, or only the suites")
     add("--for", dest="time", help="how long each hunt takes. stores.toml has the defaults")
@@ -180,7 +181,7 @@ def main(arguments: list[str]) -> int:
         usage.error(f"stores.toml or bugs.toml: {error}")
     for name in options.only or []:
         if not any(name in (store.group, store.name) for store in stores):
-            usage.error(f"{name} is no store. Choose from correct, real, {', '.join(store.name for store in stores)}")
+            usage.error(f"{name} is no store. Choose from correct, engines, real, {', '.join(store.name for store in stores)}")
     benchmark = Benchmark(options, stores, catalogue)
     wanted = []
     if not options.results_only:
@@ -195,6 +196,7 @@ def main(arguments: list[str]) -> int:
         chosen = [store for store in stores if not options.only or {store.group, store.name} & set(options.only)]
         loads, kinds = [options.load] if options.load else parts.LOADS, [options.kind] if options.kind else parts.KINDS
         wanted = [Part(store.name, load, kind, options.seed) for kind in kinds for load in loads for store in chosen]
+        wanted = [part for part in wanted if part.kind != "hunt" or not benchmark.stores[part.store].is_control]
         benchmark.complete(wanted)
     tallies = benchmark.tallies(wanted)
     print(scoreboard.markdown(tallies))

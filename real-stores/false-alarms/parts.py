@@ -24,6 +24,7 @@ class Store:
     set: dict[str, str] = field(default_factory=dict)
     nodes: int | None = None
     subject: str = ""
+    is_control: bool = False
 
 
 @dataclass(frozen=True, order=True)
@@ -61,13 +62,18 @@ def parse(text: str) -> list[Store]:
     return stores
 
 
+def located(name: str) -> str:
+    """The path of a file in this folder. A built-in store or suite keeps its name."""
+    return str(STORES.parent / name) if name.endswith(".yaml") else name
+
+
 def arguments(part: Part, store: Store, hunt_time: str | None, suite_time: str | None) -> list[str]:
     """The arguments of raftcheck for a part, apart from its folders."""
-    file = str(STORES.parent / store.file) if store.file.endswith(".yaml") else store.file
+    file = located(store.file)
     if part.kind == "hunt":
         words = ["hunt", file, "--keep-going", "--for", hunt_time or store.hunt]
     else:
-        words = ["run", *store.suites, "--store", file, "--for", suite_time or store.suite_time]
+        words = ["run", *map(located, store.suites), "--store", file, "--for", suite_time or store.suite_time]
         words += ["--jobs", str(store.suite_jobs)]
     for name, value in store.set.items():
         words += ["--set", f"{name}={value}"]

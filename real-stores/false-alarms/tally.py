@@ -118,3 +118,9 @@ def of_suites(result: Json, bug_of: Tracer) -> Tally:
     elif tally.undecided > UNDECIDED_SUITES * tally.suite_runs:
         tally.problems.append(f"{tally.undecided} of {tally.suite_runs} runs have no verdict")
     return tally
+
+
+def of_control(tally: Tally) -> Tally:
+    """The violations of a store that is broken on purpose are its traced bug. Without one, the suites prove nothing."""
+    problems = tally.problems if tally.alarms else ["the suites have not caught this broken store"]
+    return replace(tally, traced=len(tally.alarms), alarms=[], problems=problems)

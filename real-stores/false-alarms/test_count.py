@@ -110,6 +110,10 @@ class Suites(unittest.TestCase):
         self.assertEqual((counts.undecided, counts.exit_code()), (1, 0))
         self.assertEqual(suites(run(), run("vacuous"), run("inconclusive")).exit_code(), 2)
 
+    def test_a_control_has_to_be_caught(self) -> None:
+        self.assertEqual(tally.of_control(suites(run(), run("differs", "pause", lost_commits=""))).exit_code(), 0)
+        self.assertEqual(tally.of_control(suites(run(), run())).exit_code(), 2)
+
     def test_a_failure_of_the_harness_is_no_pass(self) -> None:
         self.assertEqual(suites(*[run()] * 9, run("harness")).problems, ["kill: it broke"])
         self.assertEqual(tally.of_suites({"runs": [run()], "problems": ["no FUSE"]}, bug_of).exit_code(), 2)
@@ -141,7 +145,8 @@ class Table(unittest.TestCase):
         subjects = [subject.name for subject in known_bugs.load().subjects]
         for store in parts.parse(parts.STORES.read_text()):
             self.assertIn(store.subject, ["", *subjects] if store.group == "real" else [""])
-            self.assertTrue(not store.file.endswith(".yaml") or (parts.STORES.parent / store.file).exists(), store.file)
+            for name in [store.file, *store.suites]:
+                self.assertTrue(not name.endswith(".yaml") or Path(parts.located(name)).exists(), name)
 
 
 class Command(unittest.TestCase):

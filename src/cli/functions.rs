@@ -23,5 +23,8 @@ pub(super) fn list(program: Option<&str>) -> Result<String, Failure> {
             visible(name)
         ));
     }
+    if let Some(lack) = program.missing_names() {
+        note(&format!("note: `{}` {lack}", visible(name)));
+    }
     Ok(program.own_functions().map(|function| visible(function.name()).into_owned() + "\n").collect())
 }

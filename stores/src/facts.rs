@@ -82,6 +82,11 @@ pub struct StoreFacts {
     pub starts_by_rules_only: bool,
     /// The files of the nodes that clients call.
     pub storage: Storage,
+    /// The patterns of the files that hold no data, such as backups. Each is an absolute path, or starts at `{data}`, `{shared}`,
+    /// `$HOME` or the working directory.
+    pub not_data: Vec<String>,
+    /// The size of the simulated disk of each node, if that is stated.
+    pub disk_bytes: Option<u64>,
     /// Whether a program of the store edits its files, as [`crate::system::Capabilities::edits`] says.
     pub has_editor: bool,
     pub addressing: Addressing,

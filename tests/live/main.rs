@@ -14,6 +14,7 @@ mod ask;
 mod checks;
 mod data_places;
 mod designs;
+mod disk_model;
 mod ending;
 mod events;
 mod evidence;

@@ -184,8 +184,11 @@ impl Twin {
         if !suite.contains("quiesce:") && !self.store_file.contains("recovery:") {
             return self.clone().suite("quiesce: 30s").suite_text();
         }
+        if !suite.contains("warm-up:") {
+            return self.clone().suite("warm-up: 0s").suite_text();
+        }
         format!(
-            "version: 1\nname: short\nsystem: {{ use: ./store.yaml, nodes: {nodes} }}\nwarm-up: 0s\n{suite}\
+            "version: 1\nname: short\nsystem: {{ use: ./store.yaml, nodes: {nodes} }}\n{suite}\
              workload: {{ kind: {workload}, clients: {clients}, rate: {rate}/s, op-timeout: {op_timeout} }}\n"
         )
     }

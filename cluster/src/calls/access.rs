@@ -1,4 +1,4 @@
-//! The system calls that show which files a program uses: opens, renames and syncs.
+//! The system calls that show which files a program uses: opens, renames, syncs and the dropping of cached pages.
 //!
 //! Deliberately not seen: io_uring.
 
@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use super::files::{FileCall, Operation, absolute, memory, read, read_path};
 use super::listener::Call;
 use super::view;
-use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
+use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, jump, op};
 
 #[derive(Clone, Copy)]
 enum Kind {
@@ -19,6 +19,9 @@ enum Kind {
     Create,
     Rename,
 }
+
+/// The crate `libc` lacks this number for aarch64.
+const SYS_FADVISE: libc::c_long = if cfg!(target_arch = "x86_64") { 221 } else { 223 };
 
 /// Each call, and whether a directory comes before each of its paths.
 const CALLS: &[(libc::c_long, Kind, bool)] = &[
@@ -35,20 +38,36 @@ const CALLS: &[(libc::c_long, Kind, bool)] = &[
     (libc::SYS_rename, Kind::Rename, false),
 ];
 
-/// A filter that hands the opens and renames over, and leaves all other calls to `rest`.
+/// A filter that hands the opens, the renames, `sync` and `POSIX_FADV_DONTNEED` over, and leaves all other calls to `rest`.
 pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
     let mut tests = vec![LOAD_CALL];
-    for (call, ..) in CALLS {
-        tests.extend([jump(EQUAL, *call as u32, 0, 1), op(RETURN, libc::SECCOMP_RET_USER_NOTIF)]);
+    let hand_over = op(RETURN, libc::SECCOMP_RET_USER_NOTIF);
+    for call in CALLS.iter().map(|(call, ..)| *call).chain([libc::SYS_sync]) {
+        tests.extend([jump(EQUAL, call as u32, 0, 1), hand_over]);
     }
+    tests.extend([jump(EQUAL, SYS_FADVISE as u32, 0, 3), argument(3)]);
+    tests.extend([jump(EQUAL, libc::POSIX_FADV_DONTNEED as u32, 0, 1), hand_over]);
     [&[LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 0, tests.len() as u8)], &tests[..], rest].concat()
 }
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Access {
-    Open { flags: i32 },
-    Rename { from: PathBuf },
+    Open {
+        flags: i32,
+    },
+    Rename {
+        from: PathBuf,
+    },
     Sync,
+    /// `syncfs`. The path is that of its descriptor in `/proc`.
+    SyncFileSystem,
+    /// `sync`. The path is that of the root directory in `/proc`.
+    SyncAll,
+    /// `POSIX_FADV_DONTNEED`, to the end of the file if the length is 0. The path is that of its descriptor in `/proc`.
+    Evict {
+        offset: u64,
+        length: u64,
+    },
 }
 
 impl Access {
@@ -72,6 +91,18 @@ impl AccessCall {
     /// `changes` are those of the same call.
     pub(super) fn new(call: &Call, changes: &[FileCall]) -> Option<Self> {
         let (thread, arguments) = (call.thread(), call.arguments());
+        let of_cache = match call.number() {
+            libc::SYS_sync => Some(("root".to_owned(), Access::SyncAll)),
+            libc::SYS_syncfs => Some((format!("fd/{}", arguments[0] as i32), Access::SyncFileSystem)),
+            SYS_FADVISE => {
+                let access = Access::Evict { offset: arguments[1], length: arguments[2] };
+                Some((format!("fd/{}", arguments[0] as i32), access))
+            }
+            _ => None,
+        };
+        if let Some((link, access)) = of_cache {
+            return Some(Self { thread, path: format!("/proc/{thread}/{link}").into(), access });
+        }
         if let Some(sync) = changes.iter().find(|change| change.operation == Operation::Sync) {
             return Some(Self { thread, path: sync.path.clone(), access: Access::Sync });
         }
@@ -99,7 +130,7 @@ impl AccessCall {
     /// The path without links.
     pub(crate) fn resolved(&self) -> PathBuf {
         let resolved = match self.access {
-            Access::Sync => None,
+            Access::Sync | Access::SyncFileSystem | Access::SyncAll | Access::Evict { .. } => None,
             Access::Rename { .. } => view::resolve_directories(self.thread, &self.path),
             Access::Open { .. } => view::resolve(self.thread, &self.path),
         };

@@ -39,7 +39,7 @@ pub(crate) trait CallHandler: Send {
     /// Sees such a call before it goes on.
     fn sees_load(&mut self, _: &LoadCall) {}
 
-    /// Whether the handler wants to see each open, rename and sync.
+    /// Whether the handler wants to see each [`Access`].
     fn wants_accesses(&self) -> bool {
         false
     }
@@ -98,6 +98,7 @@ fn filter_for(handlers: &[Box<dyn CallHandler>]) -> &'static [libc::sock_filter]
 
 fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
     let watches_changes = handlers.iter().any(|handler| !handler.wants_loads());
+    let watches_accesses = handlers.iter().any(|handler| handler.wants_accesses());
     loop {
         match listener.next_event(handlers.iter().filter_map(|handler| handler.answer_due()).min()) {
             ListenerEvent::Call(call) => {
@@ -107,10 +108,8 @@ fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
                     handler.sees_load(&load);
                 }
                 let files = if watches_changes { FileCall::all_of(&call) } else { Vec::new() };
-                if let Some(handler) = handlers.iter_mut().find(|handler| handler.wants_accesses())
-                    && let Some(access) = AccessCall::new(&call, &files)
-                {
-                    handler.sees_access(&access);
+                if watches_accesses && let Some(access) = AccessCall::new(&call, &files) {
+                    handlers.iter_mut().for_each(|handler| handler.sees_access(&access));
                 }
                 let is_taken = handlers
                     .iter_mut()

@@ -26,6 +26,11 @@ impl DiskBlame {
         self.over = None;
     }
 
+    /// Notes an error that a fault has caused, and that a process has only got at this time, through another open file.
+    pub(super) fn note_late_error(&mut self, at: Instant) {
+        self.over = self.over.map(|over| over.max(at));
+    }
+
     /// How many of all `errors` may explain the exit of a process that started when there were `first`.
     pub(super) fn errors(&self, now: Instant, errors: u64, first: u64) -> u64 {
         if self.has_expired(now) { 0 } else { errors.saturating_sub(first.max(self.before)) }
@@ -39,6 +44,15 @@ impl DiskBlame {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_error_that_is_reported_long_after_its_fault_explains_an_exit() {
+        let (start, mut blame) = (Instant::now(), DiskBlame::default());
+        blame.note(true, start, 0);
+        blame.note(false, start, 1);
+        blame.note_late_error(start + 3 * LATE_EXIT);
+        assert_eq!([4, 5].map(|times| blame.errors(start + times * LATE_EXIT, 2, 0)), [2, 0]);
+    }
 
     #[test]
     fn a_second_fault_neither_shortens_nor_revives_the_time_for_an_exit() {

@@ -113,5 +113,9 @@ pub(super) fn find(name: &str, nodes: &[Armed]) -> Result<(), String> {
         ));
     }
     let closest = code::closest(programs(), name).join("`, `");
-    Err(format!("the program has no function `{shown}`. The closest names are `{closest}`"))
+    let lack = programs()
+        .find_map(code::Program::missing_names)
+        .map(|lack| format!(". It {lack}"))
+        .unwrap_or_default();
+    Err(format!("the program has no function `{shown}`. The closest names are `{closest}`{lack}"))
 }

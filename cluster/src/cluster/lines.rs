@@ -12,7 +12,6 @@ use std::time::Instant;
 use super::Cluster;
 use super::log_files::{DataDirectory, LogFiles};
 use super::node::NodeHost;
-use crate::disk::FaultyStorage;
 use crate::output::{Arrived, Excuse, Line, LineBuffer, Origin};
 use crate::points::CrashPointRegistry;
 use crate::process::NodeProcess;
@@ -22,6 +21,8 @@ use crate::timed_log::{ExitCause, LineKind, TIMED_LOG, TimedLog};
 
 /// The number of a log file is this plus its inode number.
 const FIRST_FILE: u64 = 2;
+/// How many bytes of lines may wait for whoever follows the logs. Further lines are skipped.
+const UNREAD_BYTES_MAX: usize = 48 << 20;
 
 /// A period in which no process of a node was restarted: the number of its start, and how many of its processes had exited since. A
 /// node may restart its server by itself, and what the server had in memory is gone then.
@@ -56,7 +57,13 @@ pub(super) struct LogTail {
     is_end_marked: bool,
     streams: [StreamLines; 2],
     files: LogFiles,
+    /// The excuse at the last reading.
+    excuse: Excuse,
     unread: Vec<PrintedLine>,
+    /// The memory that those lines take.
+    unread_bytes: usize,
+    /// How many bytes of lines have come too fast.
+    skipped_bytes: u64,
 }
 
 /// The open lines of the standard output or error. See [`Arrived`].
@@ -71,7 +78,7 @@ impl StreamLines {
         let mut lines = self.piped.push(&arrived.piped, excuse);
         for growth in arrived.direct {
             let is_rewritten = growth.origin == Origin::Rewritten;
-            if is_rewritten {
+            if growth.origin != Origin::Appended {
                 lines.extend(self.direct.end());
             }
             for line in self.direct.push(&growth.bytes, excuse) {
@@ -93,10 +100,7 @@ impl NodeHost {
     }
 
     fn data_directory(&self) -> DataDirectory<'_> {
-        match &self.disk {
-            Some(FaultyStorage::Disk(disk)) => DataDirectory::Disk(disk),
-            _ => DataDirectory::Host(self.data_dir()),
-        }
+        self.own_disk().map_or(DataDirectory::Host(self.data_dir()), DataDirectory::Disk)
     }
 
     fn excuse(&self) -> Excuse {
@@ -116,12 +120,31 @@ impl NodeHost {
         if is_last {
             self.output.close();
         }
-        let Some(patterns) = tail.read_patterns() else { return };
-        if tail.is_closed {
-            return;
+        self.read_batch(&mut tail);
+        if is_last && !tail.is_closed && tail.read_patterns().is_some() {
+            self.read_backlog(&mut tail);
+            tail.deliver_open_lines(self.host(), LineBuffer::end);
+            tail.is_closed = true;
         }
+    }
+
+    /// Reads the lines that earlier batches have left. The node may never stop writing, so this ends in any case.
+    fn read_backlog(&self, tail: &mut LogTail) {
+        for _ in 0..LogFiles::READINGS_MAX {
+            if !tail.files.is_behind() {
+                return;
+            }
+            self.read_batch(tail);
+        }
+        tail.files.skip_backlog();
+        tail.skipped_bytes += tail.files.take_skipped();
+    }
+
+    fn read_batch(&self, tail: &mut LogTail) {
+        let Some(patterns) = tail.read_patterns().filter(|_| !tail.is_closed) else { return };
         let before = self.life(tail.starts);
         let arrived = self.output.take();
+        let was_behind = tail.files.is_behind();
         let growths = tail.files.read(self.data_directory(), &patterns);
         // The life must be the same before the oldest new byte and after the newest one.
         let life =
@@ -129,17 +152,17 @@ impl NodeHost {
         // This too is asked after the reading: a fault that has caused a line is known by then.
         let excuse = self.excuse();
         for (stream, arrived) in arrived.into_iter().enumerate() {
+            tail.skipped_bytes += arrived.skipped;
             let lines = tail.streams[stream].push(arrived, excuse);
             tail.deliver(self.host(), life, stream as u64, lines);
         }
+        // The lines of a backlog may be from an earlier life, or from the time of a fault.
+        tail.excuse = if was_behind { excuse.max(tail.excuse) } else { excuse };
         for (inode, growth) in growths {
-            let lines = tail.files.lines_of(inode, &growth, excuse);
-            tail.deliver(self.host(), life, inode.saturating_add(FIRST_FILE), lines);
+            let lines = tail.files.lines_of(inode, &growth, tail.excuse);
+            tail.deliver(self.host(), life.filter(|_| !was_behind), inode.saturating_add(FIRST_FILE), lines);
         }
-        if is_last {
-            tail.deliver_open_lines(self.host(), LineBuffer::end);
-        }
-        tail.is_closed = is_last;
+        tail.skipped_bytes += tail.files.take_skipped();
     }
 
     /// Writes lines of the harness into the timed log.
@@ -200,7 +223,11 @@ impl LogTail {
                 lines.iter().filter(|line| !line.is_preview).map(|line| &line.text).collect();
             timed.write(Instant::now(), kind, &texts);
         }
-        if self.patterns.is_some() {
+        let bytes: usize = lines.iter().map(|line| line.text.len()).sum();
+        if self.unread_bytes > UNREAD_BYTES_MAX {
+            self.skipped_bytes += bytes as u64;
+        } else if self.patterns.is_some() {
+            self.unread_bytes += bytes + lines.len() * size_of::<PrintedLine>();
             self.unread.extend(lines.into_iter().map(|line| PrintedLine {
                 node,
                 life,
@@ -257,15 +284,26 @@ impl Cluster {
     pub fn new_lines(&self) -> Vec<PrintedLine> {
         let lines = |host: &NodeHost| {
             host.read_logs(false);
-            std::mem::take(&mut host.tail().unread)
+            let mut tail = host.tail();
+            tail.unread_bytes = 0;
+            std::mem::take(&mut tail.unread)
         };
         self.nodes.iter().flat_map(lines).collect()
     }
 
-    /// Adds the lines that have no line feed yet to [`Self::new_lines`]. Call this before the last call of that.
+    /// How many bytes of lines came too fast for [`Self::new_lines`], if any did.
+    pub fn skipped_log_bytes(&self) -> Option<u64> {
+        let followed = |host: &NodeHost| {
+            Some(host.tail()).filter(|tail| tail.patterns.is_some()).map(|tail| tail.skipped_bytes)
+        };
+        Some(self.nodes.iter().filter_map(followed).sum()).filter(|bytes| *bytes > 0)
+    }
+
+    /// Adds the backlog of the files, and the lines that have no line feed yet, to [`Self::new_lines`]. Call this before the last call of that.
     pub fn include_open_lines(&self) {
         for host in self.nodes.iter() {
             host.read_logs(false);
+            host.read_backlog(&mut host.tail());
             host.tail().deliver_open_lines(host.host(), |buffer| buffer.preview());
         }
     }

@@ -12,10 +12,12 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::disk::Disk;
-use crate::output::{Cursor, Excuse, Growth, Line, LineBuffer, Origin, read_at};
+use crate::output::{Cursor, Excuse, Growth, Line, LineBuffer, Origin, ReadLimit, read_at};
 
 /// How long a file is followed after it has lost its name. The node writes to it until it has opened the next one.
 const UNLISTED_FOR: Duration = Duration::from_secs(2);
+/// A node does not wait for the reader of a file. A batch is judged in a few milliseconds, so the clients keep their pace.
+const READ_LIMIT: ReadLimit = ReadLimit { batch: 256 << 10, backlog: 16 << 20 };
 /// How many files of a node stay open between two readings.
 const OPEN_MAX: usize = 32;
 /// How many lines are remembered, to recognise them in a copy.
@@ -88,7 +90,8 @@ impl LogFiles {
             if listed.contains_key(inode) {
                 file.unlisted_since = None;
             } else {
-                file.is_gone = file.unlisted_since.get_or_insert_with(Instant::now).elapsed() > UNLISTED_FOR;
+                let unlisted_for = file.unlisted_since.get_or_insert_with(Instant::now).elapsed();
+                file.is_gone = unlisted_for > UNLISTED_FOR && !file.cursor.is_behind();
             }
         }
         found
@@ -97,9 +100,9 @@ impl LogFiles {
     pub(super) fn lines_of(&mut self, inode: u64, growth: &Growth, excuse: Excuse) -> Vec<Line> {
         let Some(file) = self.files.get_mut(&inode) else { return Vec::new() };
         let mut lines = Vec::new();
-        if growth.origin == Origin::Rewritten {
+        if growth.origin != Origin::Appended {
             lines.extend(file.lines.end());
-            file.is_past_first_line = false;
+            file.is_past_first_line = growth.origin == Origin::Skipped;
         }
         let mut new = file.lines.push(&growth.bytes, excuse);
         if let Some(first) = new.iter().find(|line| !line.is_preview)
@@ -119,6 +122,24 @@ impl LogFiles {
             lines.extend(file.lines.end());
         }
         lines
+    }
+
+    /// How many more readings it takes at most to read what the files have now.
+    pub(super) const READINGS_MAX: u64 = READ_LIMIT.backlog / READ_LIMIT.batch;
+
+    /// Whether the last reading has left lines for the next one.
+    pub(super) fn is_behind(&self) -> bool {
+        self.files.values().any(|file| file.cursor.is_behind())
+    }
+
+    /// Gives up the lines that earlier readings have left.
+    pub(super) fn skip_backlog(&mut self) {
+        self.files.values_mut().for_each(|file| file.cursor.skip_backlog());
+    }
+
+    /// The number of bytes that were skipped since the last call.
+    pub(super) fn take_skipped(&mut self) -> u64 {
+        self.files.values_mut().map(|file| file.cursor.take_skipped()).sum()
     }
 
     /// The line of each file that is not complete yet.
@@ -146,10 +167,13 @@ impl LogFile {
     fn read(&mut self, directory: DataDirectory<'_>, inode: u64) -> Growth {
         self.open(directory, inode);
         match self.size(directory, inode) {
-            Some(size) => self
-                .cursor
-                .advance(size, |at, length| read(directory, inode, self.handle.as_ref(), at, length)),
-            None => Growth { origin: Origin::Appended, bytes: Vec::new() },
+            Some(size) => self.cursor.advance(size, READ_LIMIT, |at, length| {
+                read(directory, inode, self.handle.as_ref(), at, length)
+            }),
+            None => {
+                self.cursor.skip_backlog();
+                Growth { origin: Origin::Appended, bytes: Vec::new() }
+            }
         }
     }
 }

@@ -67,7 +67,7 @@ pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
 pub use pace::Pace;
-pub use reach::UnreachedData;
+pub use reach::{FilledDisk, UnreachedData};
 pub use ready::StartWatcher;
 use uncovered::Uncovered;
 

@@ -17,7 +17,7 @@ use stores::node_directory::{self, DataLocation};
 
 use crate::calls::DataView;
 use crate::disk::watched::WatchedDirectory;
-use crate::disk::{Disk, DiskFault, FaultyStorage};
+use crate::disk::{Disk, DiskFault, DiskFormat, FaultyStorage};
 use crate::limits::HostLimits;
 use crate::logs;
 use crate::machine::{Machine, Site};
@@ -28,7 +28,7 @@ use crate::programs::OWN;
 use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
-use crate::written::WrittenFiles;
+use crate::written::{DataPaths, WrittenFiles};
 
 use super::deaths::Deaths;
 use super::disk_blame::DiskBlame;
@@ -43,6 +43,7 @@ pub(super) struct NodeHost {
     pub(super) records: std::path::PathBuf,
     pub(super) location: DataLocation,
     pub(super) written: WrittenFiles,
+    pub(super) data_paths: DataPaths,
     /// Where the copies of the node's data lie.
     pub(super) copies: std::path::PathBuf,
     pub(super) mounted: bool,
@@ -128,7 +129,9 @@ impl NodeHost {
             let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
             mount(Some("tmpfs"), &data_dir, Some("tmpfs"), flags, Some("mode=0700"))?;
         }
-        let disk = faulty_storage(id, &directory, options)?;
+        let facts = options.system.facts();
+        let data_paths = DataPaths::new(&directory, &facts.not_data, facts.storage_of(id));
+        let disk = faulty_storage(id, &directory, &data_paths, options)?;
         let spare = !all.members.iter().any(|(member, _)| *member == id);
         let entry = if spare { JoinMode::Joins } else { JoinMode::Initial };
         let spec = NodeSpec {
@@ -159,6 +162,7 @@ impl NodeHost {
             records,
             location,
             written: WrittenFiles::default(),
+            data_paths,
             copies,
             mounted,
             disk,
@@ -244,6 +248,7 @@ impl NodeHost {
         if is_down {
             self.read_logs(true);
             self.written.note_down();
+            self.own_disk().into_iter().for_each(Disk::note_down);
         }
         is_down
     }
@@ -251,8 +256,14 @@ impl NodeHost {
     /// Notes that a start of the node is complete. What it writes from now on may be data.
     pub(super) fn note_serving(&self) {
         self.written.note_serving();
-        if let Some(FaultyStorage::Disk(disk)) = &self.disk {
-            disk.note_serving();
+        self.own_disk().into_iter().for_each(Disk::note_serving);
+    }
+
+    /// Its disk, if that lies in memory.
+    pub(super) fn own_disk(&self) -> Option<&Disk> {
+        match &self.disk {
+            Some(FaultyStorage::Disk(disk)) => Some(disk),
+            _ => None,
         }
     }
 
@@ -269,7 +280,8 @@ impl NodeHost {
 
     /// How many of its disk's errors, beyond those that it started with, may explain an exit of the process now.
     pub(super) fn disk_errors_to_blame(&self, first: u64) -> u64 {
-        let blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
+        self.own_disk().and_then(Disk::last_late_error).into_iter().for_each(|at| blame.note_late_error(at));
         blame.errors(Instant::now(), self.disk_errors(), first)
     }
 
@@ -326,16 +338,21 @@ impl NodeHost {
 fn faulty_storage(
     id: NodeId,
     directory: &Path,
+    paths: &DataPaths,
     options: &ClusterOptions,
 ) -> io::Result<Option<FaultyStorage>> {
+    let bytes = options.system.facts().disk_bytes.unwrap_or(crate::disk::USUAL_SIZE);
+    let format = |metadata| DiskFormat { metadata, bytes, paths: paths.clone() };
     let data = directory.join(node_directory::DATA);
     let seed = node_seed(options.seed ^ DISK_SEED, id);
     Ok(Some(match (options.medium, options.system.data_location(id)) {
         (Medium::Failing(how), DataLocation::Host) => {
             let uncovered = node_directory::uncovered(directory);
-            FaultyStorage::Disk(Disk::mount(directory, Some(&uncovered), how.metadata, seed)?)
+            FaultyStorage::Disk(Disk::mount(directory, Some(&uncovered), format(how.metadata), seed)?)
         }
-        (Medium::Failing(how), _) => FaultyStorage::Disk(Disk::mount(&data, None, how.metadata, seed)?),
+        (Medium::Failing(how), _) => {
+            FaultyStorage::Disk(Disk::mount(&data, None, format(how.metadata), seed)?)
+        }
         (Medium::Watched, location) => {
             FaultyStorage::Watched(WatchedDirectory::of(DataView::new(data, location), seed))
         }

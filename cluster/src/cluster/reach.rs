@@ -1,4 +1,4 @@
-//! The data of the nodes that disk faults do not reach.
+//! The data of the nodes that disk faults do not reach, and the disks that hold none or too much.
 //!
 //! Invariant: a node counts only if a fault was aimed at its files.
 
@@ -11,6 +11,7 @@ use stores::node_directory::{DataLocation, HOME, SHARED};
 
 use super::Cluster;
 use super::node::NodeHost;
+use crate::disk::Disk;
 use crate::system::NodeId;
 use crate::written::Reach;
 use crate::{path_alias, tracer};
@@ -38,14 +39,34 @@ impl std::fmt::Display for UnreachedData {
     }
 }
 
+/// A disk that its node has filled, although no fault made it full.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FilledDisk {
+    pub node: NodeId,
+    /// The size of the disk.
+    pub bytes: u64,
+}
+
+impl std::fmt::Display for FilledDisk {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (node, size) = (self.node, units::bytes_text(self.bytes));
+        write!(
+            f,
+            "{node} has filled its simulated disk of {size}, so raise `disk-size` in the store file, or let it write less"
+        )
+    }
+}
+
 impl NodeHost {
     pub(super) fn data_beyond(&self, reach: Reach) -> Option<UnreachedData> {
         let paths = self.shown(self.written.beyond(reach));
         (!paths.is_empty()).then_some(UnreachedData { node: self.host(), paths })
     }
 
-    /// The first few paths, in a form that is the same in each run.
+    /// The first few paths that may hold data, in a form that is the same in each run.
     fn shown(&self, mut paths: Vec<PathBuf>) -> Vec<String> {
+        paths.retain(|path| !self.data_paths.excludes(path));
         if paths.len() > PATHS_MAX {
             paths.iter_mut().for_each(|path| path.set_file_name("*"));
         }
@@ -89,6 +110,26 @@ impl Cluster {
             node.location != DataLocation::DataDirectory && node.written.faulted().is_some()
         };
         !self.watches_writes.load(Ordering::Relaxed) && self.nodes.iter().any(is_in_doubt)
+    }
+
+    /// Whether a fault has hit a simulated disk, and no node has changed any data on its own.
+    pub fn are_disks_unused(&self) -> bool {
+        let was_hit = |node: &NodeHost| node.own_disk().is_some() && node.written.faulted().is_some();
+        self.nodes.iter().any(was_hit)
+            && !self.nodes.iter().filter_map(NodeHost::own_disk).any(Disk::has_stored_data)
+    }
+
+    /// The first disk that was too small for its node. Such a run proves nothing about the store.
+    pub fn filled_disk(&self) -> Option<FilledDisk> {
+        let filled = |node: &NodeHost| {
+            Some(FilledDisk { node: node.host(), bytes: node.own_disk()?.exceeded_size()? })
+        };
+        self.nodes.iter().find_map(filled)
+    }
+
+    /// Promises that no fault will refuse a write, which lets the kernel cache more. Call this before the nodes start.
+    pub fn take_all_writes(&self) {
+        self.nodes.iter().filter_map(NodeHost::own_disk).for_each(Disk::take_all_writes);
     }
 
     /// The data that the disk faults so far have left untouched.

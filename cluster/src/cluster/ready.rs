@@ -14,6 +14,7 @@ use super::node::NodeHost;
 use super::starting::{READY_INTERVAL, first_answer};
 use super::{Cluster, StartError};
 use crate::process_state::Answered;
+use crate::running_clock;
 use crate::system::{NodeId, NodeSpec, Obstacle, Outlook};
 
 /// How long a start may take before a watcher is told why.
@@ -159,9 +160,11 @@ impl Cluster {
         }
     }
 
-    /// The start timeout begins again with each injected crash.
+    /// The start timeout begins again with each injected crash, and leaves freezes out.
     fn extended_by_hits(&self, deadline: Instant, timeout: Duration) -> Instant {
-        self.crash_point_hits().last().map_or(deadline, |last| deadline.max(last.at + timeout))
+        let deadline =
+            self.crash_point_hits().last().map_or(deadline, |last| deadline.max(last.at + timeout));
+        deadline + running_clock::frozen(deadline.checked_sub(timeout).unwrap_or(deadline)..Instant::now())
     }
 
     /// How a node exited, with its crash message and what to do. `None` while it runs.

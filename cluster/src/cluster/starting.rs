@@ -11,11 +11,12 @@ use stores::described::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE};
 use stores::error::ControlError;
 
 use crate::calls::DataView;
-use crate::disk::FaultyStorage;
+use crate::disk::{Disk, FaultyStorage};
 use crate::order::FailpointAction;
 use crate::points::{CrashPointRegistry, LifeWatch};
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
+use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{Bootstrap, JoinMode, NodeCommand, NodeId, NodeSpec, StartOptions, System};
@@ -58,7 +59,10 @@ impl Cluster {
             of_files.map(|registry| LifeWatch::new(registry, host, view.clone(), node.written.clone()));
         let writes =
             self.watches_writes.load(Ordering::Relaxed).then(|| WriteWatch::new(node.written.clone(), view));
+        let cache_calls =
+            data_host.and_then(NodeHost::own_disk).filter(|_| writes.is_some()).map(Disk::cache_calls);
         let interposers = Interposers {
+            cache_calls: cache_calls.as_ref(),
             points: points.as_ref(),
             writes: writes.as_ref(),
             exits: (!self.system.is_one_process()).then_some(&ends),
@@ -139,12 +143,12 @@ impl Cluster {
     /// Writes the files that the store needs before a start. A fault of the node's disk does not slow that down.
     fn lay_out(&self, node: &NodeHost, spec: &NodeSpec) -> Result<(), StartError> {
         let lay_out = || self.system.lay_out(spec);
-        let written = match &node.disk {
-            Some(FaultyStorage::Disk(disk)) => {
-                disk.forget_failed_writes();
+        let written = match node.own_disk() {
+            Some(disk) => {
+                disk.note_down();
                 disk.without_waits(lay_out)
             }
-            _ => lay_out(),
+            None => lay_out(),
         };
         written.map_err(|error| StartError::Prepare(format!("the files of {}", node.host()), error))
     }
@@ -162,7 +166,7 @@ impl Cluster {
         how: StartAs,
         timeout: Duration,
     ) -> Result<StartOutcome, ControlError> {
-        let deadline = Instant::now() + timeout;
+        let deadline = RunningInstant::now() + timeout;
         let node = self.node(id)?;
         let printed = {
             let _changing = node.changing.lock().await;
@@ -185,7 +189,7 @@ impl Cluster {
                 self.note_answer(node, &process);
                 Ok(StartOutcome::Answers)
             }
-            () = tokio::time::sleep_until(deadline.into()) => Ok(StartOutcome::Silent),
+            _ = running_clock::timeout(deadline.time_left(), std::future::pending::<()>()) => Ok(StartOutcome::Silent),
         }
     }
 

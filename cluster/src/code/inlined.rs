@@ -20,6 +20,27 @@ type Reader<'a> = EndianSlice<'a, LittleEndian>;
 /// The name that the debug information gives an inlined lambda of C++.
 const LAMBDA: &str = "operator()";
 
+/// Whether a frame is of a lambda, or of a closure or async block of Rust whose debug information has only line tables.
+fn is_lambda(frame: &Frame<'_>) -> bool {
+    frame.function == LAMBDA || frame.function.starts_with('{')
+}
+
+/// What the debug information of a program lacks for the full names of its inlined functions. Each text follows the program's name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum MissingNames {
+    #[error(
+        "has only line tables, so its inlined functions lack their modules and types, and those with the same name count as one. \
+         Build it with `debug = \"limited\"` or more"
+    )]
+    OnlyLineTables,
+    #[error(
+        "has its debug information in other files, so its inlined functions are missing. Build it with \
+         `split-debuginfo = \"off\"`, or without `-gsplit-dwarf`"
+    )]
+    Split,
+}
+
 /// The debug information of a program. It is empty if the program has none, or only a compressed one.
 #[derive(Default)]
 pub(super) struct DebugInfo<'a> {
@@ -28,6 +49,8 @@ pub(super) struct DebugInfo<'a> {
     units: Vec<String>,
     /// The code of the units in the order of its addresses, each piece with the position of its unit.
     ranges: Vec<(Range<u64>, usize)>,
+    /// Whether the details of a unit lie in another file.
+    pub(super) is_split: bool,
 }
 
 /// A function that a site lies in, and the position in that function.
@@ -58,6 +81,7 @@ impl<'a> DebugInfo<'a> {
         let section = |name| EndianSlice::new(plain(name).unwrap_or_default(), LittleEndian);
         let Ok(dwarf) = Dwarf::load(|id| Ok::<_, ()>(section(id.name()))) else { return Self::default() };
         let (mut units, mut ranges, mut headers) = (Vec::new(), Vec::new(), dwarf.units());
+        let mut is_split = false;
         while let Ok(Some(header)) = headers.next() {
             let Ok(unit) = dwarf.unit(header) else { continue };
             let Ok(mut own) = dwarf.unit_ranges(&unit) else { continue };
@@ -67,11 +91,12 @@ impl<'a> DebugInfo<'a> {
             let [folder, name] = [unit.comp_dir, unit.name]
                 .map(|text| text.map(|text| text.to_string_lossy()).unwrap_or_default());
             units.push(Path::new(&*folder).join(&*name).to_string_lossy().into_owned());
+            is_split |= unit.dwo_id.is_some();
         }
         // The linker gives the address 0 to code that it has dropped.
         ranges.retain(|(range, _)| range.start > 0);
         ranges.sort_by_key(|(range, _)| range.start);
-        Self { dwarf: Some(dwarf), units, ranges }
+        Self { dwarf: Some(dwarf), units, ranges, is_split }
     }
 
     /// The source file of the compilation unit that has this address.
@@ -135,10 +160,10 @@ impl<'a> DebugInfo<'a> {
 
 /// Names each inlined lambda after the function in which it is written: the last one that begins before it in its file.
 fn name_lambdas(stacks: &mut [Stack<'_>]) {
-    let named = stacks.iter().flat_map(|(_, frames)| frames).filter(|frame| frame.function != LAMBDA);
+    let named = stacks.iter().flat_map(|(_, frames)| frames).filter(|frame| !is_lambda(frame));
     let functions =
         BTreeMap::from_iter(named.filter_map(|frame| Some((frame.line?, frame.function.clone()))));
-    for frame in stacks.iter_mut().flat_map(|(_, frames)| frames).filter(|frame| frame.function == LAMBDA) {
+    for frame in stacks.iter_mut().flat_map(|(_, frames)| frames).filter(|frame| is_lambda(frame)) {
         let before =
             frame.line.and_then(|(file, line)| functions.range((file, 0)..=(file, line)).next_back());
         if let Some((_, function)) = before {

@@ -27,6 +27,7 @@ use object::read::elf::ElfFile64;
 use object::{Architecture, Endianness, Object, ObjectSection, SectionKind};
 
 use decode::Text;
+pub use inlined::MissingNames;
 use inlined::{DebugInfo, Resolved};
 pub(crate) use libraries::{FileRole, role_of};
 pub(crate) use loader::LoaderHook;
@@ -49,6 +50,7 @@ pub struct Program {
     operations: Operations,
     /// Whether it is stripped, so that only the functions that it exports are known.
     is_stripped: bool,
+    has_split_debug_info: bool,
     /// Sorted by name.
     functions: Vec<Function>,
 }
@@ -145,16 +147,18 @@ impl Program {
             symbols = symbols::exported(&file);
         }
         let operations = Operations::new(&file, &symbols);
-        let mut program = Self { base: base_of(&file), text, operations, is_stripped, functions: Vec::new() };
-        program.functions = program.functions_of(&file, &symbols);
+        let (base, debug) = (base_of(&file), DebugInfo::new(&file));
+        let has_split_debug_info = debug.is_split;
+        let mut program =
+            Self { base, text, operations, is_stripped, has_split_debug_info, functions: Vec::new() };
+        program.functions = program.functions_of(&file, &symbols, debug);
         if program.functions.iter().all(|function| function.origin == Origin::Runtime) {
             return Err(NoFunctions::Stripped);
         }
         Ok(program)
     }
 
-    fn functions_of(&self, file: &Elf<'_>, symbols: &[Symbol<'_>]) -> Vec<Function> {
-        let debug = DebugInfo::new(file);
+    fn functions_of(&self, file: &Elf<'_>, symbols: &[Symbol<'_>], debug: DebugInfo<'_>) -> Vec<Function> {
         let origins = Origins::new(file, symbols, &debug);
         let mut functions: BTreeMap<String, Function> = BTreeMap::new();
         // These have debug information: the store's own code, and the code of libraries that was compiled together with it.
@@ -199,6 +203,20 @@ impl Program {
     /// Whether only the functions that it exports are known. They may be a small part of its code.
     pub fn is_stripped(&self) -> bool {
         self.is_stripped
+    }
+
+    /// Why its inlined functions do not have the names that the manual gives them, although it has debug information.
+    pub fn missing_names(&self) -> Option<MissingNames> {
+        let lacks_path = |function: &Function| {
+            let mut sites = function.resolved.iter().flatten().chain(&function.shared_sites);
+            let is_of_rust = sites.any(|site| site.line.as_deref().is_some_and(|line| line.contains(".rs:")));
+            is_of_rust && function.bodies.is_empty() && !function.name.contains("::")
+        };
+        if self.has_split_debug_info {
+            Some(MissingNames::Split)
+        } else {
+            self.own_functions().any(lacks_path).then_some(MissingNames::OnlyLineTables)
+        }
     }
 
     /// The functions of the store itself, without those of its runtime and its dependencies.

@@ -1,12 +1,16 @@
-//! The content of one file: the bytes that a reader sees, and the bytes that a power failure leaves.
+//! The content of one file: the bytes in the page cache, those on the device, and those that a power failure leaves.
 //!
-//! Invariant: right after [`File::sync`] both are equal; until then they differ at most in the pages of `dirty`, after the
-//! shortest of `lengths`, and in length. Pages that no write changed are shared, so a snapshot costs no copy of the data.
+//! A write makes a page *dirty*. A write-back hands it to the device, where it is *unflushed* until a sync. If the write-back fails,
+//! the page is *stale*: the cache keeps it, but takes it for clean.
+//!
+//! Invariant: `now` and `durable` differ at most in the pages of these three kinds, after the shortest of `lengths`, and in length.
+//! Pages that no write changed are shared, so a snapshot costs no copy of the data.
 //! Pure: no clock, no IO, and random numbers are handed in.
 //! Reference: the failure model of "All File Systems Are Not Created Equal" (Pillai et al., OSDI 2014), section 3.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::ops::Range;
+use std::sync::{Arc, LazyLock};
 
 use rand::{Rng, RngExt};
 
@@ -16,6 +20,16 @@ pub(crate) const PAGE: u64 = 4096;
 pub(crate) const SECTOR: usize = 512;
 
 type Page = Arc<[u8; PAGE as usize]>;
+
+static ZEROS: LazyLock<Page> = LazyLock::new(|| Arc::new([0; PAGE as usize]));
+
+/// The numbers of all pages.
+pub(crate) const ALL_PAGES: Range<u64> = 0..u64::MAX;
+
+/// The numbers of the pages that these bytes touch.
+pub(crate) fn pages_of(offset: u64, length: u64) -> Range<u64> {
+    offset / PAGE..offset.saturating_add(length).div_ceil(PAGE)
+}
 
 /// The fate of data that was written and not synced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -89,7 +103,7 @@ impl FileContent {
     }
 
     /// From the first to the last byte before `end` in which the two differ.
-    pub(crate) fn differing(&self, other: &Self, end: u64) -> Option<std::ops::Range<u64>> {
+    pub(crate) fn differing(&self, other: &Self, end: u64) -> Option<Range<u64>> {
         let is_shared = |number: &u64| match (self.pages.get(number), other.pages.get(number)) {
             (Some(one), Some(other)) => Arc::ptr_eq(one, other),
             _ => false,
@@ -120,7 +134,7 @@ impl FileContent {
 }
 
 /// The pages that `length` bytes at `offset` lie in: (where in the bytes, which page, where in the page).
-fn pieces(offset: u64, length: usize) -> impl Iterator<Item = (usize, u64, std::ops::Range<usize>)> {
+fn pieces(offset: u64, length: usize) -> impl Iterator<Item = (usize, u64, Range<usize>)> {
     let mut at = 0;
     std::iter::from_fn(move || {
         (at < length).then(|| {
@@ -155,6 +169,9 @@ pub(crate) struct File {
     now: FileContent,
     durable: FileContent,
     dirty: BTreeSet<u64>,
+    /// What the device has in place of each dirty or stale page.
+    on_device: BTreeMap<u64, Page>,
+    unflushed: BTreeSet<u64>,
     /// The lengths that its durable part was not given yet.
     lengths: Option<Lengths>,
     /// How many pages from the beginning are promised to exist (fallocate), whether written or not.
@@ -175,7 +192,7 @@ impl File {
     /// How many more pages it would occupy after a write.
     pub(crate) fn growth(&self, offset: u64, length: u64) -> u64 {
         let new = |page: &u64| *page >= self.reserved && !self.now.pages.contains_key(page);
-        (offset / PAGE..offset.saturating_add(length).div_ceil(PAGE)).filter(new).count() as u64
+        pages_of(offset, length).filter(new).count() as u64
     }
 
     /// How many more pages it would occupy if it had room up to `end`.
@@ -185,19 +202,41 @@ impl File {
     }
 
     pub(crate) fn write(&mut self, offset: u64, data: &[u8]) {
+        self.prepare_growth(offset);
         for (at, page, inside) in pieces(offset, data.len()) {
-            let slot = self.now.pages.entry(page).or_insert_with(|| Arc::new([0; PAGE as usize]));
             let count = inside.len();
-            Arc::make_mut(slot)[inside].copy_from_slice(&data[at..at + count]);
-            self.dirty.insert(page);
+            self.make_dirty(page)[inside].copy_from_slice(&data[at..at + count]);
         }
         self.now.size = self.now.size.max(offset + data.len() as u64);
     }
 
+    /// Before a file grows to this size, ext4 zeroes the rest of its last page in the cache. So it writes even a stale one again.
+    fn prepare_growth(&mut self, size: u64) {
+        let last = self.now.size / PAGE;
+        if size > self.now.size && self.on_device.contains_key(&last) {
+            self.dirty.insert(last);
+        }
+    }
+
+    fn make_dirty(&mut self, page: u64) -> &mut [u8; PAGE as usize] {
+        let slot = self.now.pages.entry(page).or_insert_with(|| Arc::clone(&ZEROS));
+        self.on_device.entry(page).or_insert_with(|| Arc::clone(slot));
+        self.dirty.insert(page);
+        Arc::make_mut(slot)
+    }
+
     pub(crate) fn truncate(&mut self, size: u64) {
+        self.prepare_growth(size);
+        let pages = size.div_ceil(PAGE);
+        drop((self.dirty.split_off(&pages), self.unflushed.split_off(&pages)));
+        drop(self.on_device.split_off(&pages));
+        // ext4 zeroes the rest of the new last page too.
+        if let Some(last) = self.on_device.get_mut(&(size / PAGE)) {
+            Arc::make_mut(last)[(size % PAGE) as usize..].fill(0);
+            self.dirty.insert(size / PAGE);
+        }
         if size < self.now.size {
-            self.dirty.retain(|page| *page < size.div_ceil(PAGE));
-            self.reserved = self.reserved.min(size.div_ceil(PAGE));
+            self.reserved = self.reserved.min(pages);
         }
         if size != self.now.size {
             let shortest = self.lengths.map_or(size, |lengths| lengths.shortest.min(size));
@@ -208,6 +247,7 @@ impl File {
 
     /// Makes room without writing (fallocate); the file is at least `size` long afterwards.
     pub(crate) fn reserve(&mut self, end: u64, size: u64) {
+        self.prepare_growth(size);
         self.reserved = self.reserved.max(end.div_ceil(PAGE));
         if size > self.lengths.map_or(self.durable.size, |lengths| lengths.last) {
             let shortest = self.lengths.map_or(size, |lengths| lengths.shortest);
@@ -218,21 +258,31 @@ impl File {
 
     /// Makes a range read as zeros; the length stays.
     pub(crate) fn clear(&mut self, offset: u64, length: u64) {
-        let length = length.min(self.now.size.saturating_sub(offset));
+        if offset >= self.now.size {
+            return;
+        }
+        let length = length.min(self.now.size.next_multiple_of(PAGE) - offset);
         for (_, page, inside) in pieces(offset, length as usize) {
+            if !self.now.pages.contains_key(&page) {
+                continue;
+            }
             if inside.len() == PAGE as usize {
-                if self.now.pages.remove(&page).is_some() {
-                    self.dirty.insert(page);
-                }
-            } else if let Some(data) = self.now.pages.get_mut(&page) {
-                Arc::make_mut(data)[inside].fill(0);
-                self.dirty.insert(page);
+                self.now.pages.remove(&page);
+                self.write_back(page..page + 1);
+                self.on_device.remove(&page);
+                self.unflushed.insert(page);
+            } else {
+                self.make_dirty(page)[inside].fill(0);
             }
         }
     }
 
     pub(crate) fn has_unsynced_pages(&self) -> bool {
-        !self.dirty.is_empty()
+        !self.dirty.is_empty() || !self.unflushed.is_empty()
+    }
+
+    pub(crate) fn is_dirty(&self, page: u64) -> bool {
+        self.dirty.contains(&page)
     }
 
     /// Whether the length differs from the durable one.
@@ -247,22 +297,52 @@ impl File {
         }
     }
 
-    /// Makes everything durable.
+    /// Makes everything durable, except the stale pages.
     pub(crate) fn sync(&mut self) {
         self.sync_lengths();
-        for page in std::mem::take(&mut self.dirty) {
-            match self.now.pages.get(&page) {
-                Some(data) => self.durable.pages.insert(page, Arc::clone(data)),
+        self.write_back(ALL_PAGES);
+        for page in std::mem::take(&mut self.unflushed) {
+            match self.device_page(page).cloned() {
+                Some(data) => self.durable.pages.insert(page, data),
                 None => self.durable.pages.remove(&page),
             };
         }
         self.durable.size = self.now.size;
     }
 
-    /// Models a failed sync: the dirty pages are marked clean without becoming durable. ext4 and XFS do the
-    /// same, so the next sync succeeds without writing them ("fsyncgate", 2018).
-    pub(crate) fn sync_failed(&mut self) {
-        self.dirty.clear();
+    /// Hands the dirty ones of these pages to the device. That does not make them durable.
+    pub(crate) fn write_back(&mut self, pages: Range<u64>) {
+        for page in self.dirty.extract_if(pages, |_| true) {
+            self.on_device.remove(&page);
+            self.unflushed.insert(page);
+        }
+    }
+
+    /// Makes the dirty ones of these pages stale, and returns whether there were any. ext4 and XFS do the same, so the next sync
+    /// succeeds without writing them ("fsyncgate", 2018).
+    pub(crate) fn fail_write_back(&mut self, pages: Range<u64>) -> bool {
+        self.dirty.extract_if(pages, |_| true).count() > 0
+    }
+
+    /// Drops the stale ones of these pages from the cache, so that a reader sees what the device has.
+    pub(crate) fn evict(&mut self, pages: Range<u64>) {
+        self.now.pages.extend(self.on_device.extract_if(pages, |page, _| !self.dirty.contains(page)));
+    }
+
+    /// The bytes that the device has.
+    pub(crate) fn read_device(&self, offset: u64, length: u64) -> Vec<u8> {
+        let mut bytes = self.now.read(offset, length);
+        for (at, page, inside) in pieces(offset, bytes.len()) {
+            if let Some(data) = self.on_device.get(&page) {
+                bytes[at..at + inside.len()].copy_from_slice(&data[inside]);
+            }
+        }
+        bytes
+    }
+
+    /// `None` for a hole.
+    fn device_page(&self, page: u64) -> Option<&Page> {
+        self.on_device.get(&page).or(self.now.pages.get(&page))
     }
 
     /// Changes one bit, durable or not. The offset lies in the file.
@@ -277,11 +357,13 @@ impl File {
 
     /// Reverts the file to its durable content, plus the unsynced changes that `survival` keeps.
     pub(crate) fn power_failure(&mut self, survival: Survival, rng: &mut dyn Rng, lost: &mut Lost) {
-        let dirty = std::mem::take(&mut self.dirty);
+        self.evict(ALL_PAGES);
+        self.write_back(ALL_PAGES);
+        let unsynced = std::mem::take(&mut self.unflushed);
         let lengths = self.lengths.take();
         let mut left = std::mem::take(&mut self.durable);
         match survival {
-            Survival::Nothing => lost.pages += dirty.len() as u64,
+            Survival::Nothing => lost.pages += unsynced.len() as u64,
             Survival::Some { keep_ppm, torn_ppm } => {
                 // Data that was written after a truncation can survive only if the truncation survives.
                 let lengths_are_kept = chance(keep_ppm, rng);
@@ -293,7 +375,7 @@ impl File {
                     Some(lengths) if lengths.shortest < left.size => lengths.shortest / PAGE,
                     _ => u64::MAX,
                 };
-                for page in &dirty {
+                for page in &unsynced {
                     if *page >= behind || !chance(keep_ppm, rng) {
                         lost.pages += 1;
                         continue;

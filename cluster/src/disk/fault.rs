@@ -50,7 +50,17 @@ impl DiskFault {
     /// Whether a program can notice it by an error.
     #[must_use]
     pub fn gives_errors(&self) -> bool {
-        self.sync_error_ppm + self.write_error_ppm + self.read_error_ppm > 0 || self.full || self.read_only
+        self.sync_error_ppm + self.read_error_ppm > 0 || self.refuses_writes()
+    }
+
+    /// Whether it can make a write fail.
+    #[must_use]
+    pub fn refuses_writes(&self) -> bool {
+        self.write_error_ppm > 0 || self.full || self.read_only
+    }
+
+    pub(super) fn affects_reads(&self) -> bool {
+        self.read_error_ppm > 0 || self.read_wait != Wait::None
     }
 
     /// Whether it touches nothing but syncs.
@@ -91,7 +101,7 @@ pub struct DiskStats {
     pub write_errors: u64,
     /// Reads that were answered with EIO.
     pub read_errors: u64,
-    /// Requests that were answered with ENOSPC.
+    /// Requests that a fault has answered with ENOSPC.
     pub no_space: u64,
     /// Requests that were answered with EROFS.
     pub read_only: u64,

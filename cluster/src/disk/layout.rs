@@ -42,14 +42,11 @@ pub(super) fn spare(store: &mut DiskStore, set_up: Option<SystemTime>) {
         Purpose::Cache => has_data,
         Purpose::Log | Purpose::Unknown => false,
     };
-    store.write_back(|path| is_beside(path) && (set_up.is_none() || is_spared(path)));
+    store.make_durable(|path| is_beside(path) && (set_up.is_none() || is_spared(path)));
 }
 
 /// The files that may hold data, and that were modified after this time.
-pub(super) fn changed(
-    store: &DiskStore,
-    since: Option<SystemTime>,
-) -> impl Iterator<Item = std::path::PathBuf> {
+fn changed(store: &DiskStore, since: Option<SystemTime>) -> impl Iterator<Item = std::path::PathBuf> {
     let is_changed = move |number| store.inode(number).is_ok_and(|inode| Some(inode.modified) > since);
     let files = store.paths().into_iter().filter(move |(_, number)| is_changed(*number));
     files.map(|(path, _)| path).filter(|path| Purpose::of(path) != Purpose::Runtime)

@@ -25,10 +25,17 @@
 //! * [`watched`]: the fallback, which intercepts the syncs of a node's processes.
 //! * [`storage`]: the common interface of the in-memory disk and the fallback.
 //! * [`wire`], [`serve`], [`server`]: the FUSE protocol, one request, and the mount with its thread.
+//! * [`file_io`], [`write_errors`]: the requests on open files, and who hears of a failed write-back.
+//! * [`cache_calls`]: the calls that FUSE does not pass on, such as `syncfs`.
+//! * [`usage`]: whether a node has stored any data.
 //! * [`killed`]: fails delayed requests, so that a killed process can exit.
 
+mod cache_calls;
 mod content;
+#[cfg(test)]
+mod ext4;
 mod fault;
+mod file_io;
 mod killed;
 mod layout;
 mod losses;
@@ -40,8 +47,10 @@ mod storage;
 mod store;
 #[cfg(test)]
 mod tests;
+mod usage;
 pub mod watched;
 mod wire;
+mod write_errors;
 
 use std::collections::VecDeque;
 use std::fs;
@@ -56,19 +65,20 @@ use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
 use stores::node_directory::{DATA, OUTPUTS};
 
+pub use cache_calls::CacheCalls;
 pub use content::{Lost, Survival};
 pub use fault::{DiskFault, DiskState, DiskStats, Wait};
 pub(crate) use killed::FailPendingIo;
 pub use names::Metadata;
 pub(crate) use storage::FaultyStorage;
 
-use crate::written::Reach;
+use crate::written::{DataPaths, Reach};
 use serve::{Core, ReleaseMode};
 use server::{Server, Shared, lock};
 use store::{DiskStore, FileCreator, InodeKind, ROOT};
 
-/// How much a disk holds.
-const CAPACITY: u64 = 1 << 30;
+/// How much a disk holds, unless the store states another size.
+pub const USUAL_SIZE: u64 = 1 << 30;
 /// How often a disk that may be rolled back is remembered, and for how long.
 const REMEMBER_EVERY: Duration = Duration::from_millis(250);
 const REMEMBER_FOR: Duration = Duration::from_secs(30);
@@ -128,7 +138,7 @@ pub struct DiskTrial {
 pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     available()?;
     let text = |error: io::Error| error.to_string();
-    let disk = Disk::mount(directory, None, Metadata::Journal, 1).map_err(text)?;
+    let disk = Disk::mount(directory, None, DiskFormat::default(), 1).map_err(text)?;
     let path = directory.join("file");
     let mut file = fs::File::create(&path).map_err(text)?;
     let mut syncs = Vec::with_capacity(rounds);
@@ -157,6 +167,19 @@ pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     }
 }
 
+/// How an empty disk is made.
+pub(crate) struct DiskFormat {
+    pub(crate) metadata: Metadata,
+    pub(crate) bytes: u64,
+    pub(crate) paths: DataPaths,
+}
+
+impl Default for DiskFormat {
+    fn default() -> Self {
+        Self { metadata: Metadata::Journal, bytes: USUAL_SIZE, paths: DataPaths::default() }
+    }
+}
+
 /// The disk of one node.
 pub(crate) struct Disk {
     directory: PathBuf,
@@ -172,16 +195,17 @@ impl Disk {
     pub(crate) fn mount(
         directory: &Path,
         uncovered: Option<&Path>,
-        model: Metadata,
+        format: DiskFormat,
         seed: u64,
     ) -> io::Result<Self> {
         let owner = (nix::unistd::geteuid().as_raw(), nix::unistd::getegid().as_raw());
         let creator = FileCreator { owner, now: SystemTime::now() };
-        let mut store = DiskStore::new(model, CAPACITY, creator);
+        let mut store = DiskStore::new(format.metadata, format.bytes, creator);
         if let Some(uncovered) = uncovered {
             layout::format(&mut store, uncovered, creator)?;
         }
         let core = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(seed))));
+        lock(&core).usage.paths = format.paths;
         let server = Mutex::new(Some(Server::start(&core, directory)?));
         Ok(Self {
             directory: directory.to_owned(),
@@ -192,8 +216,41 @@ impl Disk {
         })
     }
 
-    /// Ends the setup of the node, and makes durable what that has written outside `{data}`.
+    /// Promises that no fault will refuse a write. Call it before the node starts.
+    pub(crate) fn take_all_writes(&self) {
+        lock(&self.core).io.takes_all_writes = true;
+    }
+
+    pub(crate) fn cache_calls(&self) -> CacheCalls {
+        CacheCalls { core: Arc::clone(&self.core), directory: self.directory.clone() }
+    }
+
+    /// Whether the node has changed a file with data while it served.
+    pub(crate) fn has_stored_data(&self) -> bool {
+        let core = &mut *lock(&self.core);
+        core.usage.has_stored_data(&core.store)
+    }
+
+    /// The size of the disk, if the node has run out of space although no fault had filled it.
+    pub(crate) fn exceeded_size(&self) -> Option<u64> {
+        let core = lock(&self.core);
+        core.has_overflowed.then(|| core.store.space().0)
+    }
+
+    /// When a sync has last reported an error of an earlier moment.
+    pub(crate) fn last_late_error(&self) -> Option<Instant> {
+        lock(&self.core).io.last_late_error
+    }
+
+    /// Notes that the node has exited, so that what changes until it serves again is no sign of data.
+    pub(crate) fn note_down(&self) {
+        self.has_stored_data();
+        lock(&self.core).usage.is_serving = false;
+    }
+
+    /// Notes that a start is complete. The first one ends the setup, and makes durable what that has written outside `{data}`.
     pub(crate) fn note_serving(&self) {
+        lock(&self.core).usage.is_serving = true;
         if self.set_up().is_none() {
             layout::spare(&mut lock(&self.core).store, None);
             *self.set_up() = Some(SystemTime::now());
@@ -242,8 +299,7 @@ impl Disk {
             } else {
                 Vec::new()
             };
-            let reads_matter = fault.read_error_ppm > 0 || fault.read_wait != Wait::None;
-            (answers, if reads_matter { core.store.files() } else { Vec::new() })
+            (answers, if fault.affects_reads() { core.store.files() } else { Vec::new() })
         };
         let effective = Instant::now();
         if let Some(server) = server.as_ref() {
@@ -251,21 +307,7 @@ impl Disk {
             // Otherwise the kernel would serve reads from its cache and never ask the disk.
             server.send(&files.into_iter().map(wire::forget_cache_of).collect::<Vec<_>>());
         }
-        drop(server);
-        self.forget_failed_writes();
         effective
-    }
-
-    /// Drops the cached pages of each file with a refused write.
-    ///
-    /// FUSE copies a write into the page cache before it asks the disk, and Linux 7.3 leaves it there if the disk refuses. A node
-    /// would recover that record, and no sync would ever save it, which cannot happen on a local file system. The thread of the disk
-    /// cannot drop the pages when it refuses the write, because the kernel may need its answers for that.
-    pub(crate) fn forget_failed_writes(&self) {
-        let files = std::mem::take(&mut lock(&self.core).failed_writes);
-        if let Some(server) = self.server().as_ref() {
-            server.send(&files.into_iter().map(wire::forget_cache_of).collect::<Vec<_>>());
-        }
     }
 
     /// Fails the delayed requests, so that a killed process can exit. Requests that would be delayed later
@@ -315,7 +357,7 @@ impl Disk {
         let proof = {
             let mut core = lock(&self.core);
             core.unplugged();
-            self.change(&mut core.store, edit, reach, &mut ChaCha12Rng::seed_from_u64(seed), losses)
+            self.change(&mut core, edit, reach, &mut ChaCha12Rng::seed_from_u64(seed), losses)
         };
         *server = Some(Server::start(&self.core, &self.directory).map_err(DiskEditError::Mount)?);
         proof
@@ -323,12 +365,13 @@ impl Disk {
 
     fn change(
         &self,
-        store: &mut DiskStore,
+        Core { store, usage, .. }: &mut Core,
         edit: &DiskEdit,
         reach: Reach,
         rng: &mut dyn Rng,
         losses: &mut Vec<String>,
     ) -> Result<String, DiskEditError> {
+        let is_used = usage.has_stored_data(store);
         if !matches!(edit, DiskEdit::PowerFailure { .. }) {
             // A program that was merely killed loses nothing that it wrote.
             store.unmounted();
@@ -337,11 +380,10 @@ impl Disk {
         match edit {
             DiskEdit::PowerFailure { survival } => {
                 let set_up = *self.set_up();
-                let is_used = layout::changed(store, set_up).next().is_some();
                 layout::spare(store, set_up);
                 let (lost, words) = store.power_failure(*survival, rng);
                 *losses = words;
-                Ok(if is_used || !losses.is_empty() {
+                Ok(if is_used || set_up.is_none() || !losses.is_empty() {
                     losses::proof(lost, losses)
                 } else {
                     UNUSED.to_owned()

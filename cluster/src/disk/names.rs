@@ -96,7 +96,7 @@ impl NameTable {
         if let Survival::Some { keep_ppm, .. } = survival {
             match model {
                 Metadata::Journal => {
-                    let kept = rng.random_range(0..=all);
+                    let kept = prefix_length(all, keep_ppm, rng);
                     self.settle((0..all).map(|position| position < kept).collect());
                 }
                 Metadata::Strict => {
@@ -157,6 +157,14 @@ impl NameTable {
             }
         }
     }
+}
+
+/// How many of `all` transactions a journal has committed. On average that is the share `keep_ppm`, and at one half, each number is
+/// as likely as any other.
+fn prefix_length(all: usize, keep_ppm: u32, rng: &mut dyn Rng) -> usize {
+    let keep = f64::from(keep_ppm) / 1e6;
+    let share = rng.random::<f64>().powf((1.0 - keep) / keep);
+    (((all + 1) as f64 * share) as usize).min(all)
 }
 
 fn apply(change: &NameChange, names: &mut HashMap<u64, Directory>) {

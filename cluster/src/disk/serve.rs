@@ -4,25 +4,22 @@
 //! request is counted when its answer is made. A sync that waits has its effect when it is answered, so that a power
 //! failure meanwhile loses what it was asked to save.
 //! Deliberately not served: extended attributes (ENOTSUP to programs), locks and `copy_file_range`, which the kernel then
-//! does by itself. The kernel tells a FUSE server nothing of `sync(2)` and `syncfs(2)`: they make nothing durable here.
+//! does by itself. Opening, reading, writing and syncing are in [`super::file_io`].
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::ffi::{OsStr, OsString};
-use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
 use std::time::{Duration, Instant, SystemTime};
 
 use nix::errno::Errno;
-use rand::{Rng, RngExt};
 use rand_chacha::ChaCha12Rng;
 
-use super::content::{PAGE, chance};
+use super::content::PAGE;
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use super::store::{DiskStore, Existing, FileCreator, InodeKind, SyncKind};
-use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, SetAttributes, entries, op};
-
-/// FUSE_WRITE_CACHE: the kernel writes a page back that a program has changed through a mapping.
-const WRITE_CACHE: u32 = 1;
+use super::file_io::{FileIo, FileSync};
+use super::store::{DiskStore, Existing, FileCreator, InodeKind};
+use super::usage::Usage;
+use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, Offer, SetAttributes, entries, op};
 
 /// A disk in use.
 pub(super) struct Core {
@@ -35,13 +32,12 @@ pub(super) struct Core {
     pub(super) killed: u32,
     /// Whether the harness is writing files for a node that is down.
     pub(super) serves_harness: bool,
-    /// The files with a refused write that the kernel may still have in its cache. See `Disk::forget_failed_writes`.
-    pub(super) failed_writes: BTreeSet<u64>,
-    errors: Errors,
-    /// The files and ranges of the failed reads that the kernel has not tried again. It hides the error of a readahead, and asks once
-    /// more for the page that a program needs. So a program sees an error only if that read fails too.
-    failed_reads: Vec<(u64, Range<u64>)>,
-    rng: ChaCha12Rng,
+    /// Whether a request has found the disk full, although no fault made it so.
+    pub(super) has_overflowed: bool,
+    pub(super) usage: Usage,
+    pub(super) io: FileIo,
+    pub(super) errors: Errors,
+    pub(super) rng: ChaCha12Rng,
     /// Directories that are being read: the entries that they had when they were opened.
     open: HashMap<u64, Vec<DirEntry>>,
     next_handle: u64,
@@ -55,13 +51,16 @@ pub(super) struct HeldRequest {
     then: Then,
 }
 
-enum Then {
-    Sync { number: u64, kind: SyncKind },
-    SyncDirectory { number: u64 },
+pub(super) enum Then {
+    /// A sync, and the reply if it succeeds.
+    Sync(FileSync, FuseReply),
+    SyncDirectory {
+        number: u64,
+    },
     Answer(FuseReply),
 }
 
-enum Outcome {
+pub(super) enum Outcome {
     Reply(FuseReply),
     Wait(Wait, Then),
     /// The kernel wants no answer.
@@ -88,9 +87,10 @@ impl Core {
             held: Vec::new(),
             killed: 0,
             serves_harness: false,
-            failed_writes: BTreeSet::new(),
+            has_overflowed: false,
+            usage: Usage::default(),
+            io: FileIo::default(),
             errors: Errors::default(),
-            failed_reads: Vec::new(),
             rng,
             open: HashMap::new(),
             next_handle: 1,
@@ -104,7 +104,7 @@ impl Core {
     pub(super) fn set_fault(&mut self, fault: DiskFault) {
         self.fault = fault;
         self.errors = Errors::default();
-        self.failed_reads.clear();
+        self.io.note_new_fault();
         self.store.set_full(fault.full);
     }
 
@@ -112,7 +112,7 @@ impl Core {
     pub(super) fn unplugged(&mut self) {
         self.held.clear();
         self.open.clear();
-        self.failed_writes.clear();
+        self.io.unplugged();
     }
 
     /// The answer to a request; `None` if it has to wait, or wants none.
@@ -133,7 +133,7 @@ impl Core {
                 };
                 let counter = match then {
                     Then::Answer(_) => &mut self.stats.reads_waited,
-                    Then::Sync { .. } | Then::SyncDirectory { .. } => &mut self.stats.syncs_waited,
+                    Then::Sync(..) | Then::SyncDirectory { .. } => &mut self.stats.syncs_waited,
                 };
                 *counter += 1;
                 self.held.push(HeldRequest { unique, since, due, then });
@@ -175,7 +175,7 @@ impl Core {
 
     fn carry_out(&mut self, then: Then) -> Result<FuseReply> {
         match then {
-            Then::Sync { number, kind } => self.store.sync(number, kind).map(|()| FuseReply::default()),
+            Then::Sync(sync, reply) => self.finish_sync(sync).map(|()| reply),
             Then::SyncDirectory { number } => {
                 self.store.sync_directory(number);
                 Ok(FuseReply::default())
@@ -192,6 +192,7 @@ impl Core {
         match request.opcode {
             op::FORGET | op::BATCH_FORGET => self.forget(request).map(|()| Outcome::Nothing),
             op::READ => self.read(request),
+            op::WRITE => self.write(request),
             op::FSYNC | op::FSYNCDIR => self.sync(request),
             _ => self.serve_at_once(request).map(Outcome::Reply),
         }
@@ -224,12 +225,12 @@ impl Core {
                 self.store.link(number, node, body.name()?, now)?;
                 self.entry(number)
             }
-            op::WRITE => self.write(request, now),
             op::STATFS => Ok(self.space()),
             op::INIT => {
-                body.skip(8)?;
-                Ok(FuseReply::init(body.u32()?, body.u32()?))
+                self.io.offer = Offer::parse(body)?;
+                Ok(FuseReply::init(self.io.offer))
             }
+            op::OPEN => Ok(self.open_file(node, body.u32()? as i32, FuseReply::default())),
             op::OPENDIR => self.open_directory(node),
             op::READDIR => {
                 let handle = body.u64()?;
@@ -242,7 +243,11 @@ impl Core {
                 self.open.remove(&body.u64()?);
                 Ok(FuseReply::default())
             }
-            op::RELEASE | op::DESTROY => Ok(FuseReply::default()),
+            op::RELEASE => {
+                self.io.write_errors.close(body.u64()?);
+                Ok(FuseReply::default())
+            }
+            op::DESTROY => Ok(FuseReply::default()),
             op::FALLOCATE => {
                 body.skip(8)?;
                 let range = (body.u64()?, body.u64()?);
@@ -284,17 +289,16 @@ impl Core {
                 self.make(node, body.name()?, InodeKind::Directory, mode, creator)
             }
             op::CREATE => {
-                body.skip(4)?;
-                let mode = body.u32()?;
+                let (flags, mode) = (body.u32()? as i32, body.u32()?);
                 body.skip(8)?;
                 let kind = InodeKind::File(super::content::File::default());
-                // The reply to an open follows the entry. It has no handle and no flags.
-                self.make(node, body.name()?, kind, mode, creator).map(|entry| entry.zeros(16))
+                let number = self.store.make(node, body.name()?, kind, mode, creator)?;
+                self.new_entry(number).map(|entry| self.open_file(number, flags, entry))
             }
             op::TMPFILE => {
-                body.skip(4)?;
+                let flags = body.u32()? as i32;
                 let number = self.store.make_unnamed(body.u32()?, creator);
-                self.entry(number).map(|entry| entry.zeros(16))
+                self.new_entry(number).map(|entry| self.open_file(number, flags, entry))
             }
             _ => Err(Errno::ENOSYS),
         }
@@ -308,6 +312,11 @@ impl Core {
         Ok(reply)
     }
 
+    fn new_entry(&mut self, number: u64) -> Result<FuseReply> {
+        self.usage.note_change(&mut self.store, number);
+        self.entry(number)
+    }
+
     fn make(
         &mut self,
         node: u64,
@@ -317,7 +326,7 @@ impl Core {
         creator: FileCreator,
     ) -> Result<FuseReply> {
         let number = self.store.make(node, name, kind, mode, creator)?;
-        self.entry(number)
+        self.new_entry(number)
     }
 
     fn rename(
@@ -413,114 +422,15 @@ impl Core {
             .zeros(28)
     }
 
-    // ---- content ---------------------------------------------------------------------------------------------------
-
-    fn write(&mut self, mut request: FuseRequest<'_>, now: SystemTime) -> Result<FuseReply> {
-        let body = &mut request.body;
-        body.skip(8)?;
-        let offset = body.u64()?;
-        let size = body.u32()?;
-        // A real disk refuses a mapped page when the program first touches it. Refused now, it would be lost without a word.
-        let is_of_mapping = body.u32()? & WRITE_CACHE != 0;
-        body.skip(16)?;
-        let data = body.take(size as usize)?;
-        let written = self.write_under_fault(request.node, offset, data, is_of_mapping, now);
-        if written.is_err() && !is_of_mapping {
-            self.failed_writes.insert(request.node);
-        }
-        written.map(|()| FuseReply::default().u32(size).zeros(4))
-    }
-
-    fn write_under_fault(
-        &mut self,
-        file: u64,
-        offset: u64,
-        data: &[u8],
-        is_of_mapping: bool,
-        now: SystemTime,
-    ) -> Result<()> {
-        if self.fault.read_only && !is_of_mapping {
-            self.stats.read_only += 1;
-            return Err(Errno::EROFS);
-        }
-        self.stats.writes += 1;
-        if self.fails(self.fault.write_error_ppm) {
-            self.stats.write_errors += 1;
-            return Err(Errno::EIO);
-        }
-        self.store.set_full(self.fault.full && !is_of_mapping);
-        let done = if !data.is_empty() && chance_if(self.fault.flip_ppm, &mut self.rng) {
-            let mut wrong = data.to_vec();
-            let at = self.rng.random_range(0..wrong.len());
-            wrong[at] ^= 1 << self.rng.random_range(0..8);
-            self.stats.flipped += 1;
-            self.store.write(file, offset, &wrong, now)
-        } else {
-            self.store.write(file, offset, data, now)
-        };
-        self.store.set_full(self.fault.full);
-        self.with_space(done)
-    }
-
-    /// Counts a lack of space.
-    fn with_space(&mut self, done: Result<()>) -> Result<()> {
-        if done == Err(Errno::ENOSPC) {
-            self.stats.no_space += 1;
+    /// Notes a lack of space. Only that of a fault counts as an injected error.
+    pub(super) fn with_space(&mut self, done: Result<()>) -> Result<()> {
+        match done {
+            Err(Errno::ENOSPC) if self.store.is_full() => self.stats.no_space += 1,
+            Err(Errno::ENOSPC) => self.has_overflowed = true,
+            _ => {}
         }
         done
     }
-
-    fn read(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
-        request.body.skip(8)?;
-        let offset = request.body.u64()?;
-        let size = request.body.u32()?;
-        // The flags of the read and the owner of its locks come before the flags of the open file.
-        request.body.skip(12)?;
-        let is_direct = request.body.u32()? & libc::O_DIRECT as u32 != 0;
-        self.stats.reads += 1;
-        let is_retry = |(file, bytes): &(u64, Range<u64>)| *file == request.node && bytes.contains(&offset);
-        if let Some(at) = self.failed_reads.iter().position(is_retry) {
-            self.failed_reads.swap_remove(at);
-            self.stats.read_errors += 1;
-            return Err(Errno::EIO);
-        }
-        if self.fails(self.fault.read_error_ppm) {
-            self.stats.read_errors += 1;
-            if !is_direct {
-                self.failed_reads.push((request.node, offset..offset.saturating_add(size.into())));
-            }
-            return Err(Errno::EIO);
-        }
-        let data = self.store.read(request.node, offset, size.into())?;
-        Ok(Outcome::Wait(self.fault.read_wait, Then::Answer(FuseReply::bytes(data))))
-    }
-
-    fn sync(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
-        request.body.skip(8)?;
-        let data_only = request.body.u32()? & 1 != 0;
-        self.stats.syncs += 1;
-        if self.fails(self.fault.sync_error_ppm) {
-            self.stats.sync_errors += 1;
-            self.store.sync_failed(request.node);
-            return Err(Errno::EIO);
-        }
-        let number = request.node;
-        let then = match request.opcode {
-            op::FSYNCDIR => Then::SyncDirectory { number },
-            _ => Then::Sync { number, kind: if data_only { SyncKind::Data } else { SyncKind::Full } },
-        };
-        Ok(Outcome::Wait(self.fault.sync_wait, then))
-    }
-
-    /// Whether this request is one of those that fail.
-    fn fails(&mut self, ppm: u32) -> bool {
-        self.errors.draw(ppm, &self.fault, &mut self.rng)
-    }
-}
-
-/// Returns true with a probability of `ppm` millionths. It consumes no random number if `ppm` is 0.
-fn chance_if(ppm: u32, rng: &mut dyn Rng) -> bool {
-    ppm > 0 && chance(ppm, rng)
 }
 
 fn kind_of(mode: u32, device: u32) -> InodeKind {
@@ -536,41 +446,5 @@ fn type_bits(kind: &InodeKind) -> u32 {
         InodeKind::Directory => libc::S_IFDIR,
         InodeKind::Link(_) => libc::S_IFLNK,
         InodeKind::Special(bits, _) => *bits,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use rand::SeedableRng;
-
-    use super::super::Metadata;
-    use super::super::content::File;
-    use super::super::store::ROOT;
-    use super::*;
-
-    #[test]
-    fn a_full_or_read_only_disk_takes_the_pages_of_a_mapping() {
-        let full = DiskFault { full: true, ..DiskFault::default() };
-        for (fault, refusal) in [(full, libc::ENOSPC), (DiskFault { read_only: true, ..full }, libc::EROFS)] {
-            let creator = FileCreator { owner: (0, 0), now: SystemTime::UNIX_EPOCH };
-            let mut store = DiskStore::new(Metadata::Journal, 1 << 20, creator);
-            let file =
-                store.make(ROOT, "a".as_ref(), InodeKind::File(File::default()), 0o600, creator).unwrap();
-            let mut core = Core::new(store, ChaCha12Rng::seed_from_u64(1));
-            core.set_fault(fault);
-            let mut error_of = |page: u64, flags: u32| {
-                let head = [
-                    [81, op::WRITE].map(u32::to_ne_bytes).concat(),
-                    [1, file].map(u64::to_ne_bytes).concat(),
-                ];
-                let body = [
-                    [0, page * PAGE].map(u64::to_ne_bytes).concat(),
-                    [1, flags].map(u32::to_ne_bytes).concat(),
-                ];
-                let request = [head.concat(), vec![0; 16], body.concat(), vec![0; 17]].concat();
-                -i32::from_ne_bytes(core.answer(&request).unwrap()[4..8].try_into().unwrap())
-            };
-            assert_eq!([error_of(0, WRITE_CACHE), error_of(1, 0)], [0, refusal]);
-        }
     }
 }

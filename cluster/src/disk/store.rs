@@ -8,15 +8,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use nix::errno::Errno;
 use rand::Rng;
 
-use super::content::{File, FileContent, Lost, PAGE, Survival};
+use super::content::{ALL_PAGES, File, FileContent, Lost, PAGE, Survival};
 use super::losses;
 use super::names::{Metadata, NameChange, NameTable};
+use super::usage::FileUse;
 
 /// The number of the root directory, as FUSE wants it.
 pub(crate) const ROOT: u64 = 1;
@@ -40,8 +42,15 @@ pub(crate) struct Inode {
     pub(crate) names: u32,
     pub(crate) modified: SystemTime,
     pub(crate) changed: SystemTime,
+    pub(super) used: FileUse,
     /// How many references the kernel holds.
     references: u64,
+}
+
+impl Inode {
+    pub(crate) fn is_directory(&self) -> bool {
+        matches!(self.kind, InodeKind::Directory)
+    }
 }
 
 /// The owner of a new file, and its creation time.
@@ -189,7 +198,7 @@ impl DiskStore {
             return Err(Errno::EEXIST);
         }
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
-        if matches!(inode.kind, InodeKind::Directory) {
+        if inode.is_directory() {
             return Err(Errno::EPERM);
         }
         inode.names += 1;
@@ -205,7 +214,7 @@ impl DiskStore {
 
     pub(crate) fn unlink(&mut self, directory: u64, name: &OsStr, now: SystemTime) -> Result<()> {
         let number = self.lookup(directory, name)?;
-        if matches!(self.inode(number)?.kind, InodeKind::Directory) {
+        if self.inode(number)?.is_directory() {
             return Err(Errno::EISDIR);
         }
         self.names.change(vec![change(directory, name, None)]);
@@ -259,7 +268,7 @@ impl DiskStore {
     }
 
     fn replaceable(&self, moved: u64, other: u64) -> Result<()> {
-        let is_directory = |number| Ok(matches!(self.inode(number)?.kind, InodeKind::Directory));
+        let is_directory = |number| Ok(self.inode(number)?.is_directory());
         match (is_directory(moved)?, is_directory(other)?) {
             (true, true) => self.empty_directory(other),
             (true, false) => Err(Errno::ENOTDIR),
@@ -269,7 +278,7 @@ impl DiskStore {
     }
 
     fn empty_directory(&self, number: u64) -> Result<()> {
-        if !matches!(self.inode(number)?.kind, InodeKind::Directory) {
+        if !self.inode(number)?.is_directory() {
             return Err(Errno::ENOTDIR);
         }
         if self.names.entries(number).next().is_some() { Err(Errno::ENOTEMPTY) } else { Ok(()) }
@@ -305,12 +314,24 @@ impl DiskStore {
 
     // ---- content ---------------------------------------------------------------------------------------------------
 
-    fn file(&self, number: u64) -> Result<&File> {
+    pub(crate) fn file(&self, number: u64) -> Result<&File> {
         match &self.inode(number)?.kind {
             InodeKind::File(file) => Ok(file),
             InodeKind::Directory => Err(Errno::EISDIR),
             _ => Err(Errno::EINVAL),
         }
+    }
+
+    /// A file, for a change of the state of its pages. That changes neither its times nor the space that it takes.
+    fn cached_file(&mut self, number: u64) -> Option<&mut File> {
+        match &mut self.inodes.get_mut(&number)?.kind {
+            InodeKind::File(file) => Some(file),
+            _ => None,
+        }
+    }
+
+    pub(super) fn used_mut(&mut self, number: u64) -> Option<&mut FileUse> {
+        self.inodes.get_mut(&number).map(|inode| &mut inode.used)
     }
 
     /// Changes a file and keeps count of the pages.
@@ -375,12 +396,15 @@ impl DiskStore {
         self.change_file(number, now, |file| file.reserve(end, if keep_size { 0 } else { end }))
     }
 
-    fn room(&self, pages: u64) -> Result<()> {
-        if pages > 0 && (self.full || self.used + pages > self.capacity) {
-            Err(Errno::ENOSPC)
-        } else {
-            Ok(())
+    fn room(&mut self, pages: u64) -> Result<()> {
+        if pages == 0 {
+            return Ok(());
         }
+        if !self.full && self.used + pages > self.capacity {
+            // As ext4 does before it gives up: a commit frees the pages of removed files.
+            self.commit();
+        }
+        if self.full || self.used + pages > self.capacity { Err(Errno::ENOSPC) } else { Ok(()) }
     }
 
     pub(crate) fn change_inode(&mut self, number: u64, act: impl FnOnce(&mut Inode)) -> Result<()> {
@@ -410,10 +434,24 @@ impl DiskStore {
     }
 
     /// A sync that failed. Names stay pending: a journal that cannot be written stops the disk permanently, and this does not.
-    pub(crate) fn sync_failed(&mut self, number: u64) {
-        if let Some(Inode { kind: InodeKind::File(file), .. }) = self.inodes.get_mut(&number) {
-            file.sync_failed();
-        }
+    /// Returns whether the write-back of a page has failed.
+    pub(crate) fn sync_failed(&mut self, number: u64) -> bool {
+        self.fail_write_back(number, ALL_PAGES)
+    }
+
+    /// See [`File::fail_write_back`].
+    pub(crate) fn fail_write_back(&mut self, number: u64, pages: Range<u64>) -> bool {
+        self.cached_file(number).is_some_and(|file| file.fail_write_back(pages))
+    }
+
+    /// See [`File::write_back`].
+    pub(crate) fn write_back(&mut self, number: u64, pages: Range<u64>) {
+        self.cached_file(number).into_iter().for_each(|file| file.write_back(pages.clone()));
+    }
+
+    /// See [`File::evict`].
+    pub(crate) fn evict(&mut self, number: u64, pages: Range<u64>) {
+        self.cached_file(number).into_iter().for_each(|file| file.evict(pages.clone()));
     }
 
     /// All regular files.
@@ -431,7 +469,7 @@ impl DiskStore {
     }
 
     /// Every name, by its path from the base. A directory comes before its entries.
-    fn walk(&self) -> Vec<(PathBuf, u64)> {
+    pub(super) fn walk(&self) -> Vec<(PathBuf, u64)> {
         let mut found = Vec::new();
         let mut listed = BTreeSet::new();
         let mut left = vec![(PathBuf::from(if self.base.is_some() { ".." } else { "" }), ROOT)];
@@ -448,7 +486,7 @@ impl DiskStore {
     }
 
     /// Makes the contents of the chosen files and directories durable, without a commit of the journal.
-    pub(crate) fn write_back(&mut self, is_chosen: impl Fn(&Path) -> bool) {
+    pub(crate) fn make_durable(&mut self, is_chosen: impl Fn(&Path) -> bool) {
         for (_, number) in self.walk().into_iter().filter(|(path, _)| is_chosen(path)) {
             match self.inodes.get_mut(&number).map(|inode| &mut inode.kind) {
                 Some(InodeKind::File(file)) => file.sync(),
@@ -639,6 +677,7 @@ fn inode(kind: InodeKind, mode: u32, creator: FileCreator) -> Inode {
         names: 1,
         modified: creator.now,
         changed: creator.now,
+        used: FileUse::default(),
         references: 0,
     }
 }

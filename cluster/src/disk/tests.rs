@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
-use super::content::{File, PAGE, SECTOR};
+use super::content::{ALL_PAGES, File, PAGE, SECTOR};
 use super::names::Metadata;
 use super::store::{DiskStore, Existing, FileCreator, InodeKind, ROOT, SyncKind};
 use super::*;
@@ -348,6 +348,45 @@ proptest! {
     }
 
     #[test]
+    fn a_power_failure_that_keeps_everything_loses_nothing(
+        steps in prop::collection::vec(step(), 0..40), seed in any::<u64>(),
+    ) {
+        let mut reference = Reference::new();
+        steps.iter().for_each(|step| reference.play(step));
+        let all = Survival::Some { keep_ppm: 1_000_000, torn_ppm: 0 };
+        let (_, losses) = reference.store.power_failure(all, &mut ChaCha12Rng::seed_from_u64(seed));
+        prop_assert_eq!(losses, [""; 0]);
+        reference.same_as_now();
+    }
+
+    #[test]
+    fn after_failed_write_backs_a_sync_saves_what_the_device_has(
+        steps in prop::collection::vec((0..7_u8, 0..SIZE_MAX as u64 - 6000, 1..6000_u64), 0..30), seed in any::<u64>(),
+    ) {
+        let (mut file, mut rng) = (File::default(), ChaCha12Rng::seed_from_u64(seed));
+        let mut states = vec![Vec::new()];
+        for (number, (kind, offset, length)) in (1..).zip(steps) {
+            let pages = content::pages_of(offset, length);
+            match kind {
+                0 | 1 => file.write(offset, &vec![number; length as usize]),
+                2 => file.truncate(offset),
+                3 => file.clear(offset, length),
+                4 => drop(file.fail_write_back(ALL_PAGES)),
+                5 => file.write_back(pages),
+                _ => file.evict(pages),
+            }
+            states.extend([file.now().read(0, u64::MAX), file.read_device(0, u64::MAX)]);
+        }
+        let mut unsynced = file.clone();
+        unsynced.power_failure(Survival::Some { keep_ppm: 500_000, torn_ppm: 500_000 }, &mut rng, &mut Lost::default());
+        allowed(&unsynced.now().read(0, u64::MAX), &states);
+        file.sync();
+        let on_device = file.read_device(0, u64::MAX);
+        file.power_failure(Survival::Nothing, &mut rng, &mut Lost::default());
+        prop_assert!(file.now().read(0, u64::MAX) == on_device);
+    }
+
+    #[test]
     fn an_orderly_end_loses_nothing(steps in prop::collection::vec(step(), 0..40), seed in any::<u64>()) {
         let mut reference = Reference::new();
         steps.iter().for_each(|step| reference.play(step));
@@ -535,6 +574,17 @@ fn room_is_counted_and_comes_back() {
     store.sync_directory(ROOT);
     assert_eq!(store.space(), (4 * PAGE, PAGE));
     store.write(other, PAGE, b"x", UNIX_EPOCH).unwrap();
+}
+
+#[test]
+fn a_removed_file_gives_its_room_before_a_write_is_refused() {
+    let mut store = DiskStore::new(Metadata::Journal, PAGE, MAKER);
+    for _ in 0..2 {
+        let file = make(&mut store, ROOT, "scratch");
+        store.write(file, 0, b"x", UNIX_EPOCH).unwrap();
+        store.unlink(ROOT, OsStr::new("scratch"), UNIX_EPOCH).unwrap();
+    }
+    assert_eq!(store.space(), (PAGE, PAGE));
 }
 
 #[test]

@@ -24,6 +24,44 @@ const VALID_SECONDS: u64 = 3600;
 const BIG_WRITES: u32 = 1 << 5;
 const PARALLEL_DIRECTORY_OPERATIONS: u32 = 1 << 18;
 const MAX_PAGES: u32 = 1 << 22;
+/// A second word of flags follows.
+const MORE_FLAGS: u32 = 1 << 30;
+/// In that word: a file that is opened for direct I/O can be mapped. Linux has this since 6.6.
+const DIRECT_IO_ALLOW_MMAP: u32 = 1 << 4;
+
+const OPEN_DIRECT_IO: u32 = 1;
+const OPEN_KEEP_CACHE: u32 = 1 << 1;
+
+/// How the kernel serves the reads and writes of an open file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IoMode {
+    /// It reads from its page cache, and copies a write there before it asks the disk. So a refused write can be seen.
+    Cached,
+    /// It passes each call on, and uses its cache only for mappings.
+    Direct,
+}
+
+/// What the kernel offers in FUSE_INIT.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Offer {
+    readahead: u32,
+    flags: u32,
+    more_flags: u32,
+}
+
+impl Offer {
+    pub(crate) fn parse(body: &mut Body<'_>) -> Result<Self> {
+        body.skip(8)?;
+        let (readahead, flags) = (body.u32()?, body.u32()?);
+        let more_flags = if flags & MORE_FLAGS == 0 { 0 } else { body.u32()? };
+        Ok(Self { readahead, flags, more_flags })
+    }
+
+    /// Whether programs can still map a file in [`IoMode::Direct`].
+    pub(crate) fn can_map_direct_files(self) -> bool {
+        self.more_flags & DIRECT_IO_ALLOW_MMAP != 0
+    }
+}
 
 /// The numbers of the requests that are served.
 pub(crate) mod op {
@@ -39,6 +77,7 @@ pub(crate) mod op {
     pub(crate) const RMDIR: u32 = 11;
     pub(crate) const RENAME: u32 = 12;
     pub(crate) const LINK: u32 = 13;
+    pub(crate) const OPEN: u32 = 14;
     pub(crate) const READ: u32 = 15;
     pub(crate) const WRITE: u32 = 16;
     pub(crate) const STATFS: u32 = 17;
@@ -167,6 +206,41 @@ impl SetAttributes {
     }
 }
 
+/// The head of FUSE_READ and FUSE_WRITE.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Transfer {
+    pub(crate) handle: u64,
+    pub(crate) offset: u64,
+    pub(crate) size: u32,
+    flags: u32,
+    /// The flags of open(2), with those of this call alone, such as `RWF_DSYNC`.
+    open_flags: i32,
+}
+
+impl Transfer {
+    pub(crate) fn parse(body: &mut Body<'_>) -> Result<Self> {
+        let (handle, offset, size, flags) = (body.u64()?, body.u64()?, body.u32()?, body.u32()?);
+        body.skip(8)?;
+        let open_flags = body.u32()? as i32;
+        body.skip(4)?;
+        Ok(Self { handle, offset, size, flags, open_flags })
+    }
+
+    /// FUSE_WRITE_CACHE: the kernel writes back a page that a program has changed through a mapping.
+    pub(crate) fn writes_mapping(self) -> bool {
+        self.flags & 1 != 0
+    }
+
+    /// Whether a read fills the kernel's page cache. Only the others have FUSE_READ_LOCKOWNER.
+    pub(crate) fn fills_cache(self) -> bool {
+        self.flags & 2 == 0
+    }
+
+    pub(crate) fn has(self, open_flags: i32) -> bool {
+        self.open_flags & open_flags == open_flags
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attributes {
     pub(crate) number: u64,
@@ -210,13 +284,13 @@ impl FuseReply {
         self
     }
 
-    /// The reply to FUSE_INIT, to a kernel that offers these flags.
-    pub(crate) fn init(readahead: u32, offered: u32) -> Self {
-        let flags = (BIG_WRITES | PARALLEL_DIRECTORY_OPERATIONS | MAX_PAGES) & offered;
+    /// The reply to FUSE_INIT.
+    pub(crate) fn init(offer: Offer) -> Self {
+        let flags = (BIG_WRITES | PARALLEL_DIRECTORY_OPERATIONS | MAX_PAGES | MORE_FLAGS) & offer.flags;
         Self::default()
             .u32(MAJOR)
             .u32(MINOR)
-            .u32(readahead)
+            .u32(offer.readahead)
             .u32(flags)
             .u16(64)
             .u16(48)
@@ -224,7 +298,14 @@ impl FuseReply {
             .u32(1)
             .u16(PAGES_MAX)
             .u16(0)
-            .zeros(32)
+            .u32(DIRECT_IO_ALLOW_MMAP & offer.more_flags)
+            .zeros(28)
+    }
+
+    /// Appends the reply to an open. Cached pages outlive it, as on a local file system.
+    pub(crate) fn opened(self, handle: u64, mode: IoMode) -> Self {
+        let direct = if mode == IoMode::Direct { OPEN_DIRECT_IO } else { 0 };
+        self.u64(handle).u32(OPEN_KEEP_CACHE | direct).zeros(4)
     }
 
     fn attributes_alone(self, of: &Attributes) -> Self {
@@ -318,7 +399,8 @@ mod tests {
             changed: UNIX_EPOCH,
         };
         let length = |reply: FuseReply| FuseReply::message(1, Ok(reply)).len();
-        assert_eq!(length(FuseReply::init(0, u32::MAX)), 16 + 64);
+        assert_eq!(length(FuseReply::init(Offer::default())), 16 + 64);
+        assert_eq!(length(FuseReply::default().opened(1, IoMode::Direct)), 16 + 16);
         assert_eq!(length(FuseReply::attributes(&attributes)), 16 + 104);
         assert_eq!(length(FuseReply::entry(&attributes)), 16 + 128);
         assert_eq!(forget_cache_of(1).len(), 40);

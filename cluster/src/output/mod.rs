@@ -20,7 +20,7 @@ use nix::sys::stat::{Mode, fchmod};
 
 use crate::log_limit::LimitedLog;
 use crate::spawn;
-pub(crate) use cursor::{Cursor, Growth, Origin, read_at};
+pub(crate) use cursor::{Cursor, Growth, Origin, ReadLimit, read_at};
 pub(crate) use lines::{Excuse, Line, LineBuffer};
 
 /// How much may wait for the reader of the lines. Beyond that the node waits. If nobody reads the lines, only the file gets the rest.
@@ -28,6 +28,8 @@ const UNREAD_BYTES_MAX: usize = 16 << 20;
 /// How much may wait for a reader on the event loop of a run. The clients stand still while it works through
 /// these lines, and a long pause would look like an outage of the store.
 const BACKLOG_BYTES_MAX: usize = 128 << 10;
+/// What a node writes to the file itself is read at once, because piped bytes are appended behind it.
+const DIRECT_LIMIT: ReadLimit = ReadLimit { batch: 4 << 20, backlog: 4 << 20 };
 /// After copying less than this, the copier pauses, so that a node does not wake it for each line.
 const BATCH_BYTES: usize = 4 << 10;
 const BATCH_PAUSE: Duration = Duration::from_micros(500);
@@ -42,6 +44,8 @@ pub(crate) struct Arrived {
     pub(crate) piped: Vec<u8>,
     /// What the node has written to the file itself, which lies in its working directory.
     pub(crate) direct: Vec<Growth>,
+    /// How many bytes of that kind came too fast.
+    pub(crate) skipped: u64,
 }
 
 #[derive(Debug)]
@@ -221,7 +225,8 @@ impl Stream {
 
     fn read_up_to(&mut self, size: u64) {
         let Some(file) = &self.file else { return };
-        let growth = self.cursor.advance(size, |at, length| read_at(file, at, length));
+        let growth = self.cursor.advance(size, DIRECT_LIMIT, |at, length| read_at(file, at, length));
+        self.unread.skipped += self.cursor.take_skipped();
         if !growth.is_nothing() && self.keeps_unread() {
             self.unread.direct.push(growth);
         }
@@ -362,7 +367,7 @@ mod tests {
         let output = output_in(directory.path());
         start(&output, directory.path(), "echo piped");
         start(&output, directory.path(), "echo longer than before >stdout.log");
-        let [Arrived { piped, direct }, _] = output.take();
+        let [Arrived { piped, direct, .. }, _] = output.take();
         let direct: Vec<u8> = direct.into_iter().flat_map(|growth| growth.bytes).collect();
         assert_eq!((&piped[..], &direct[..]), (&b"piped\n"[..], &b"longer than before\n"[..]));
     }
@@ -375,7 +380,7 @@ mod tests {
         start(&output, directory.path(), "seq 100000 199999");
         output.shorten();
         assert!(fs::metadata(directory.path().join("stdout.log")).unwrap().len() <= 40_000);
-        let [Arrived { piped, direct }, _] = output.take();
+        let [Arrived { piped, direct, .. }, _] = output.take();
         assert_eq!((piped.len(), direct.len()), (700_000, 0));
     }
 }

@@ -21,6 +21,7 @@ use tokio::sync::{mpsc, watch};
 
 use crate::calls::{self, CallHandler, CallListening};
 use crate::clock::NodeClock;
+use crate::disk::CacheCalls;
 use crate::disk::watched::WatchedDirectory;
 use crate::hosts::Netns;
 use crate::limits::values::Limits;
@@ -65,6 +66,8 @@ pub struct Interposers<'a> {
     pub points: Option<&'a LifeWatch>,
     /// The follower of the files that it opens, if there is one.
     pub writes: Option<&'a WriteWatch>,
+    /// The receiver of the calls that FUSE does not pass on to its disk.
+    pub cache_calls: Option<&'a CacheCalls>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub exits: Option<&'a mpsc::UnboundedSender<ProcessExit>>,
     /// The stalls of its threads.
@@ -165,8 +168,9 @@ impl NodeProcess {
         let watched =
             interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
         let writes = interposers.writes.map(|writes| Box::new(writes.clone()) as Box<dyn CallHandler>);
+        let cache = interposers.cache_calls.map(|calls| Box::new(calls.clone()) as Box<dyn CallHandler>);
         let listening = calls::listen(
-            [points, watched, writes, crate::loads::handler()].into_iter().flatten().collect(),
+            [points, watched, writes, cache, crate::loads::handler()].into_iter().flatten().collect(),
         )?;
         let hooks = PreExecHooks {
             mark,
@@ -395,7 +399,7 @@ impl NodeProcess {
         if let Some(until) = &mut self.lock().grace_until {
             *until = Instant::now().checked_add(limit).unwrap_or(*until);
         }
-        if tokio::time::timeout(limit, self.exited()).await.is_ok() {
+        if crate::running_clock::timeout(limit, self.exited()).await.is_some() {
             return true;
         }
         let is_over = self.is_over(&self.lock());

@@ -3,6 +3,7 @@
 //! Invariants: watching never changes the result of a call; a disk that a fault may hold is looked at only while its node is down.
 
 mod file;
+mod paths;
 mod purpose;
 mod watch;
 
@@ -16,6 +17,7 @@ use std::time::SystemTime;
 use nix::sys::statvfs::{FsFlags, statvfs};
 
 use file::{FileUse, NodeUse};
+pub(crate) use paths::DataPaths;
 pub(crate) use purpose::Purpose;
 pub use watch::WriteWatch;
 

@@ -89,7 +89,7 @@ impl WriteWatch {
             access if access.has(libc::O_RDWR) && file.is_inherited => {
                 file.reopened.get_or_insert(SystemTime::now() - TIME_LAG);
             }
-            Access::Open { .. } => {}
+            _ => {}
         }
         file.used.is_changed |= is_serving;
         Some(())

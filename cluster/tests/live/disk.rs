@@ -2,6 +2,7 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{Read, Write};
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -24,6 +25,8 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("a_mapped_file_is_saved_by_msync", mapped_file).needs_fuse(),
     Scene::inside("programs_see_the_errors", programs_see_the_errors).needs_fuse(),
     Scene::inside("a_refused_write_is_not_read_back", refused_write).needs_fuse(),
+    Scene::inside("a_synchronous_write_is_durable", synchronous_write).needs_fuse(),
+    Scene::inside("each_open_file_hears_of_a_failed_sync", failed_sync).needs_fuse(),
     Scene::inside("a_node_whose_sync_is_held_can_be_killed", held_and_killed).needs_fuse(),
     Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused).needs_fuse(),
     Scene::inside("the_data_is_there_after_the_run", data_after_the_run).needs_fuse(),
@@ -139,7 +142,7 @@ fn use_files(at: &Path) -> Vec<String> {
     left.sort();
     note("left", Ok(format!("{left:?}")));
     // SAFETY: the descriptor is open for the call.
-    let allocated = unsafe { libc::fallocate(std::os::fd::AsRawFd::as_raw_fd(&file), 0, 0, 100_000) };
+    let allocated = unsafe { libc::fallocate(file.as_raw_fd(), 0, 0, 100_000) };
     note("allocated", file.metadata().map(|meta| format!("{allocated} {}", meta.len())));
     seen
 }
@@ -191,7 +194,7 @@ fn mapped_file(directory: &Path) {
         file.sync_all().unwrap();
         // SAFETY: the mapping is as long as the file, is used within its bounds, and is removed before the end.
         unsafe {
-            let descriptor = std::os::fd::AsRawFd::as_raw_fd(&file);
+            let descriptor = file.as_raw_fd();
             let protection = libc::PROT_READ | libc::PROT_WRITE;
             let map = libc::mmap(std::ptr::null_mut(), 8192, protection, libc::MAP_SHARED, descriptor, 0);
             assert_ne!(map, libc::MAP_FAILED);
@@ -259,20 +262,60 @@ fn refused_write(directory: &Path) {
         let (path, sound) = (data(&cluster).join("log"), DiskFault::default());
         fs::write(&path, "old").unwrap();
         let content = || fs::read_to_string(&path).unwrap();
-        let refuse_write = |fault: DiskFault| {
-            assert_eq!(content(), "old");
-            cluster.set_disk(N1, fault).unwrap();
-            OpenOptions::new().write(true).open(&path).unwrap().write_all(b"new").unwrap_err();
+        let file = OpenOptions::new().read(true).write(true).open(&path).unwrap();
+        // SAFETY: the mapping lies within the file, and stays until the process exits.
+        let map = unsafe {
+            libc::mmap(std::ptr::null_mut(), 3, libc::PROT_READ, libc::MAP_SHARED, file.as_raw_fd(), 0)
         };
+        assert_ne!(map, libc::MAP_FAILED);
+        // SAFETY: the mapping has these three bytes.
+        let mapped = || unsafe { map.cast::<[u8; 3]>().read_volatile() };
+        for fault in
+            [DiskFault { read_only: true, ..sound }, DiskFault { write_error_ppm: 1_000_000, ..sound }]
+        {
+            assert_eq!((content().as_str(), &mapped()), ("old", b"old"));
+            cluster.set_disk(N1, fault).unwrap();
+            file.write_all_at(b"new", 0).unwrap_err();
+        }
+        assert_eq!((content().as_str(), &mapped()), ("old", b"old"));
+    });
+}
 
-        refuse_write(DiskFault { read_only: true, ..sound });
-        cluster.set_disk(N1, sound).unwrap();
-        assert_eq!(content(), "old", "after the fault");
+fn synchronous_write(directory: &Path) {
+    if !possible() {
+        return;
+    }
+    block_on(async {
+        let (cluster, _exits) = start(failing(SLEEPER, 1, directory)).await;
+        let path = data(&cluster).join("log");
+        let mut file =
+            OpenOptions::new().create(true).append(true).custom_flags(libc::O_DSYNC).open(&path).unwrap();
+        file.write_all(b"durable").unwrap();
+        drop(file);
+        power_failure(&cluster, Survival::Nothing).await;
+        assert_eq!(fs::read_to_string(&path).unwrap(), "durable");
+    });
+}
 
-        refuse_write(DiskFault { write_error_ppm: 1_000_000, ..sound });
-        cluster.signal(N1, NodeSignal::Kill).await.unwrap();
-        ClusterControl::start(&*cluster, N1).await.unwrap();
-        assert_eq!(content(), "old", "after a restart during the fault");
+fn failed_sync(directory: &Path) {
+    if !possible() {
+        return;
+    }
+    block_on(async {
+        let (cluster, _exits) = start(failing(SLEEPER, 1, directory)).await;
+        let path = data(&cluster).join("log");
+        let [first, second] = [(); 2].map(|()| File::create(&path).unwrap());
+        first.write_all_at(b"old", 0).and_then(|()| first.sync_all()).unwrap();
+        second.write_all_at(b"new", 0).unwrap();
+        let fault = DiskFault { sync_error_ppm: 1_000_000, errors_max: 1, ..DiskFault::default() };
+        cluster.set_disk(N1, fault).unwrap();
+        let succeeds = [&first, &first, &second, &second].map(|file| file.sync_data().is_ok());
+        assert_eq!(succeeds, [false, true, false, true]);
+
+        let mut input = std::ffi::OsString::from("if=");
+        input.push(&path);
+        let direct = std::process::Command::new("dd").arg(input).args(["iflag=direct", "bs=4096"]).output();
+        assert_eq!((&direct.unwrap().stdout[..], &fs::read(&path).unwrap()[..]), (&b"old"[..], &b"new"[..]));
     });
 }
 

@@ -196,6 +196,12 @@ impl Clients {
         self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((now, client))).collect();
     }
 
+    /// Gives the calls that wait for their time what a freeze has taken from it.
+    pub(super) fn postpone_calls(&mut self, freeze: &std::ops::Range<Nanos>) {
+        let postponed = |Reverse((at, client))| Reverse((super::freezes::postponed(at, freeze), client));
+        self.idle = self.idle.drain().map(postponed).collect();
+    }
+
     /// Schedules another final read at each node, at the time `at`, of the keys in which the nodes differ. Returns whether there
     /// is any such key.
     pub(super) fn read_differences_again(&mut self, at: Nanos) -> bool {

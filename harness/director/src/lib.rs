@@ -23,6 +23,7 @@
 //! Invariants:
 //!
 //! * Each client has at most one call open.
+//! * A freeze of the recording process shortens no phase, no fault and no wait of a step.
 //! * The director never looks into a planned fault. The timeline and `nemesis` decide whether and where it is
 //!   installed. Its duration counts from [`DirectorEvent::Installed`], so a slow installation does not
 //!   shorten it.
@@ -31,6 +32,7 @@
 
 mod clients;
 mod cues;
+mod freezes;
 mod phases;
 pub mod player;
 mod replicas;
@@ -334,6 +336,15 @@ impl Director {
         self.player.as_ref()?.0.missed()
     }
 
+    /// Takes note of a time in which the recording process did not run. Call it before the first event after that time.
+    pub fn note_freeze(&mut self, freeze: std::ops::Range<Nanos>) {
+        if self.phases.phase() == Phase::FinalReads {
+            self.clients.postpone_calls(&freeze);
+        }
+        self.player.iter_mut().for_each(|(player, _)| player.freezes.add(freeze.clone()));
+        self.phases.note_freeze(freeze);
+    }
+
     /// Takes note of an event and says what to do, in order.
     pub fn handle(&mut self, now: Nanos, event: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
         match event {
@@ -414,12 +425,7 @@ impl Director {
         let playing = if has_faults { self.player.as_ref() } else { None };
         let step = playing.and_then(|(player, _)| player.next_due(now));
         let cue = if has_faults { self.cues.next_due() } else { None };
-        phase
-            .into_iter()
-            .chain(call)
-            .chain(step)
-            .chain(cue.map(|at| at.saturating_add(self.phases.since())))
-            .min()
+        phase.into_iter().chain(call).chain(step).chain(cue.map(|at| self.phases.time_after(at))).min()
     }
 
     /// Replicas get their full time to agree after the last answer to a client.

@@ -1,10 +1,12 @@
 //! The order of a run's phases, and which faults are due in the fault phase.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use events::moment::Moment;
 use rundir::{Nanos, Phase};
 
+use super::freezes::{Freezes, postponed};
 use super::{DirectorCommand, DirectorSettings, FaultTime};
 
 /// The meaning of an interruption in the current phase.
@@ -20,6 +22,7 @@ pub(super) enum Interruption {
 pub(super) struct Phases {
     phase: Phase,
     since: Nanos,
+    freezes: Freezes,
     interrupted: bool,
     /// Acknowledged calls, and among them writes, since the phase began.
     acknowledged: u64,
@@ -42,6 +45,7 @@ impl Phases {
         Self {
             phase: Phase::Starting,
             since: 0,
+            freezes: Freezes::default(),
             interrupted: false,
             acknowledged: 0,
             acknowledged_writes: 0,
@@ -73,9 +77,20 @@ impl Phases {
         self.since = at;
     }
 
-    /// How long the current phase has lasted.
+    /// How long the current phase has lasted, without freezes.
     pub(super) fn lasted(&self, now: Nanos) -> Nanos {
-        now.saturating_sub(self.since)
+        self.freezes.running_time(self.since..now)
+    }
+
+    /// When the current phase will have lasted this long.
+    pub(super) fn time_after(&self, length: Nanos) -> Nanos {
+        self.since.saturating_add(length).saturating_add(self.freezes.within(self.since..Nanos::MAX))
+    }
+
+    pub(super) fn note_freeze(&mut self, freeze: Range<Nanos>) {
+        self.since = postponed(self.since, &freeze);
+        self.ends.values_mut().for_each(|end| *end = postponed(*end, &freeze));
+        self.freezes.add(freeze);
     }
 
     pub(super) fn acknowledged(&mut self, read: bool) {
@@ -180,7 +195,7 @@ impl Phases {
             end > now
         });
         while let Some(fault) = self.pending.last().copied() {
-            if self.since + fault.at > now {
+            if self.time_after(fault.at) > now {
                 break;
             }
             self.pending.pop();
@@ -192,7 +207,7 @@ impl Phases {
     /// In the fault phase: when the next planned fault starts, or else when the phase ends.
     pub(super) fn next_fault_or_end(&self, settings: &DirectorSettings) -> Nanos {
         let next = self.pending.last().map_or(Nanos::MAX, |fault| fault.at);
-        self.since.saturating_add(next.min(settings.duration))
+        self.time_after(next.min(settings.duration))
     }
 
     /// When the phase or a fault needs attention if nothing happens before.
@@ -206,11 +221,11 @@ impl Phases {
             Phase::FinalReads => Some(settings.final_reads_limit),
             Phase::Starting | Phase::Healing | Phase::Stopping => None,
         };
-        let limit = limit.map(|limit| self.since.saturating_add(limit));
+        let limit = limit.map(|limit| self.time_after(limit));
         if self.phase != Phase::Faults {
             return limit;
         }
-        let start = self.pending.last().map(|fault| self.since + fault.at);
+        let start = self.pending.last().map(|fault| self.time_after(fault.at));
         let end = self.ends.values().min().copied();
         limit.into_iter().chain(start).chain(end).min()
     }

@@ -396,3 +396,28 @@ fn final_reads_that_differ_are_repeated_in_more_rounds() {
     assert_eq!(calls(&log).iter().filter(|call| call.3 == of_a).count(), 1 + 2 * 10);
     assert_eq!(log.iter().filter(|entry| entry.action == DirectorCommand::ChooseReaders).count(), 1);
 }
+
+#[test]
+fn a_freeze_shortens_neither_a_fault_nor_the_time_in_which_replicas_may_agree() {
+    let final_reads = FinalReadMode::AtEachNode(2);
+    let settings = DirectorSettings { background: super::Background::Nobody, final_reads, ..settings() };
+    let mut director = Director::new(settings, Box::new(Writes(0)));
+    let mut commands_at = |ms, freeze: Option<std::ops::Range<Nanos>>, event| {
+        let mut commands = Vec::new();
+        freeze.into_iter().for_each(|ms| director.note_freeze(ms.start * MS..ms.end * MS));
+        director.handle(ms * MS, event, &mut commands);
+        commands
+    };
+    commands_at(0, None, DirectorEvent::Ready);
+    assert_eq!(commands_at(100, None, DirectorEvent::Due), [DirectorCommand::Inject { id: 1, actor: None }]);
+    commands_at(100, None, DirectorEvent::Installed { id: 1 });
+    assert_eq!(commands_at(1120, Some(120..1120), DirectorEvent::Due), []);
+    assert_eq!(commands_at(1150, None, DirectorEvent::Due), [DirectorCommand::Undo { id: 1 }]);
+    assert_eq!(commands_at(1500, None, DirectorEvent::Due)[0], DirectorCommand::Enter(Phase::Healing));
+    commands_at(1500, None, DirectorEvent::Healed);
+    commands_at(1800, None, DirectorEvent::Due);
+    let settling = commands_at(1800, None, DirectorEvent::Intervened { has_acted: false });
+    assert_eq!(settling, [DirectorCommand::Enter(Phase::Settling)]);
+    assert_eq!(commands_at(2899, Some(1810..2810), DirectorEvent::Due), []);
+    assert_eq!(commands_at(2900, None, DirectorEvent::Due)[0], DirectorCommand::Enter(Phase::FinalReads));
+}

@@ -12,14 +12,14 @@ use std::path::PathBuf;
 
 use checker::history::{Recording, visible};
 use checker::trace::{PackedTrace, Trace};
-use checker::verdict::{Budget, Cause, Verdict};
+use checker::verdict::{Budget, Cause};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
 use rundir::layout::RunDir;
 use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
 use super::reported::assertions::Assertions;
-use super::{Check, FaultCounts, JudgeLimits, LeakCheck};
+use super::{FaultCounts, JudgeLimits, LeakCheck};
 
 /// Everything that is judged.
 #[derive(Default)]
@@ -176,21 +176,6 @@ impl FaultsRecord {
             }
         }
         remarks
-    }
-
-    /// Names the limit of the disk model that can make a failed call visible. See `Disk::forget_failed_writes`.
-    pub(super) fn remark_on_refused_writes(&self, checks: &[Check]) -> Option<String> {
-        let may_have_refused = self.injected.iter().any(|kind| kind == "disk-error" || kind == "disk-full");
-        let shows_failed_call = |check: &Check| match &check.verdict {
-            Verdict::Violated(found) => found.summary.contains("reported as failed"),
-            _ => false,
-        };
-        (may_have_refused && checks.iter().any(shows_failed_call)).then(|| {
-            "the data of a write that the disk has refused can stay in the page cache of FUSE. If your store overwrites a file \
-             in place and reads it back or maps it, that may explain this violation. See \
-             docs/reference/disks.md#limits-of-the-model"
-                .to_owned()
-        })
     }
 }
 

@@ -45,6 +45,7 @@ fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Disturbances {
         disturbances.periods.push(0..u64::MAX);
         return disturbances;
     };
+    disturbances.periods.extend(record.freezes.iter().cloned());
     disturbances.periods.extend(record.leaders.iter().flatten().map(|leader| leader.at..leader.at));
     disturbances
         .leaders

@@ -60,6 +60,7 @@ pub use checks::shows_loss;
 pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
+pub use exercised::vacuity::UNUSED_DISKS;
 pub use exercised::{
     CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
     Skipped, clause,
@@ -158,9 +159,11 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let suite = &plan.suite;
     let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
     let (mut checks, audit) = all_checks(&plan, dir, &mut recorded, limits);
-    let breakpoint_doubt = recorded.record.as_ref().and_then(|record| record.breakpoint_doubt.clone());
-    if unscaled.is_some() || breakpoint_doubt.is_some() {
-        // The harness has set the clocks of a node against its timers, or has changed its code. No real machine does that.
+    let doubt = recorded.record.as_ref().and_then(|record| {
+        record.filled_disk.map(|disk| disk.to_string()).or_else(|| record.breakpoint_doubt.clone())
+    });
+    if unscaled.is_some() || doubt.is_some() {
+        // The harness has set the clocks of a node against its timers, has changed its code, or has given it too small a disk.
         checks.clear();
     }
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
@@ -193,7 +196,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         harness: harness.as_deref(),
         is_setup_error,
         unavailable: unavailable.as_deref(),
-        doubt: breakpoint_doubt.as_deref(),
+        doubt: doubt.as_deref(),
         interrupted,
         missed: missed.as_deref(),
         unmeasured: unmeasured.as_deref(),
@@ -283,13 +286,13 @@ fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun)
 
 /// Remarks on what the run has not tested, and on what its verdict takes for granted.
 fn add_remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &mut RecordedRun) {
-    recorded.remarks.extend(recorded.faults.remark_on_refused_writes(checks));
     let suite = &plan.suite;
     recorded.remarks.extend(promise::remarks(suite, checks, recorded));
     let untested = recovery::remarks(plan, recorded)
         .into_iter()
         .chain(vacuity::untested_faults(plan, recorded))
         .chain(vacuity::unknown_reach(recorded))
+        .chain(reported::skipped_lines(recorded))
         .chain(exercised::faults::idle_steps(plan, recorded))
         .chain(exercised::faults::unreached_places(plan, recorded));
     recorded.remarks.extend(untested);

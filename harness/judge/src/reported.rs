@@ -69,8 +69,19 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
         Some(first) => {
             violated(format!("{} printed a line that its store file lists under `never`", first.who), found)
         }
-        None => holds(recorded.record.as_ref().map_or(0, |record| record.log_lines), "lines of the logs"),
+        None => match skipped_lines(recorded) {
+            Some(why) => undecided(why),
+            None => holds(recorded.record.as_ref().map_or(0, |record| record.log_lines), "lines of the logs"),
+        },
     }
+}
+
+/// Says how much of the logs nobody has judged.
+pub(super) fn skipped_lines(recorded: &RecordedRun) -> Option<String> {
+    let megabytes = recorded.record.as_ref()?.skipped_log_bytes?.div_ceil(1_000_000);
+    Some(format!(
+        "the nodes wrote their logs faster than raftcheck can read them, so it skipped {megabytes} MB. Lower their log level"
+    ))
 }
 
 fn commit_advances(record: Option<&RunRecord>) -> Verdict {

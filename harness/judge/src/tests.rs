@@ -216,20 +216,13 @@ fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
 }
 
 #[test]
-fn the_page_cache_is_named_only_if_a_failed_write_is_seen_after_a_disk_fault() {
+fn a_run_that_has_filled_its_disk_has_no_verdict() {
     let out = tempfile::tempdir().unwrap();
     let dir = run(out.path(), 5, true);
-    let is_named_after = |fault: &str| {
-        let mut run = again(&dir, &limits(ENOUGH, None)).unwrap();
-        assert_eq!(run.judged.exit, Exit::Differs);
-        run.recorded.faults.injected.push(fault.to_owned());
-        run.recorded.faults.remark_on_refused_writes(&run.judged.checks).is_some()
-    };
-    assert!(!is_named_after("disk-error"), "the page cache does not explain a stale read");
-
-    // Now the first write fails, although the read sees its value.
-    let history = std::fs::read_to_string(dir.file("history.jsonl")).unwrap();
-    std::fs::write(dir.file("history.jsonl"), history.replacen("\"ok\"", r#""fail","error":"disk""#, 1))
-        .unwrap();
-    assert_eq!(["disk-error", "disk-full", "kill"].map(is_named_after), [true, true, false]);
+    let record: RunRecord = dir.read_json("run.json").unwrap();
+    let filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 1073741824}"#).unwrap();
+    dir.write_json("run.json", &RunRecord { filled_disk, ..record }).unwrap();
+    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
+    assert_eq!((judged.exit, judged.first_violation), (Exit::Inconclusive, None));
+    assert!(judged.headline.contains("n1 has filled its simulated disk of 1GiB"), "{}", judged.headline);
 }

@@ -222,6 +222,7 @@ impl Exits {
     /// Puts all exits so far into the record, with the roster and the deaths of the nodes' other processes.
     pub(super) fn update(&self, record: &mut RunRecord) {
         record.breakpoint_doubt = self.cluster.breakpoint_doubt();
+        record.filled_disk = self.cluster.filled_disk();
         let death = |death: ProcessDeath| DeathRecord {
             node: death.node,
             at: self.clock.at(death.at),

@@ -58,6 +58,7 @@ use cluster::cluster::{
 };
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
+use cluster::running_clock;
 use cluster::sandbox::{self, Entered};
 use cluster::stalls::StallMeans;
 use director::player::LastClient;
@@ -164,6 +165,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let plan = dir.plan()?;
     let (sender, mut incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
+    running_clock::watch_for_freezes();
     let clock = RunClock::start(plan.suite.system.speed);
     dir.write_started(&clock.started())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
@@ -202,7 +204,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let mut written = dir.write_record(&record);
     let mut probes = timeline.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
-    if is_complete && !args.keep_running {
+    if is_complete && !args.keep_running && record.filled_disk.is_none() {
         probes.examine(&mut record).await;
         written = dir.write_record(&record);
     }
@@ -293,7 +295,7 @@ async fn start(
         // Any later step may ask for a line.
         follow_logs(cluster);
     }
-    points::watch_writes(plan, args.guests.live, cluster);
+    points::prepare_files(plan, args.guests.live, cluster);
     first_start::begin(plan, cluster, faults).await?;
     prepare_logs(plan, cluster, clock)?;
     let end =
@@ -313,6 +315,9 @@ async fn start(
         return Ok(Start::Ended);
     }
     if let Err(error) = launched {
+        if let Some(disk) = cluster.filled_disk() {
+            return Err(RecordingError::Setup(format!("{disk}\n{error}")));
+        }
         match first_start::after_failure(error, plan, cluster, clock)? {
             AfterFailedStart::End(mut record) => {
                 record.note_timer_delay(timer_delay.mean_ns());
@@ -342,6 +347,9 @@ fn explain_failed_warm_up(
     unprepared: Option<String>,
     record: &mut RunRecord,
 ) -> Option<RecordingError> {
+    if let Some(disk) = record.filled_disk {
+        return Some(RecordingError::Setup(disk.to_string()));
+    }
     let errors = timeline.warm_up_errors();
     if record.strikes.is_empty() {
         // The nodes must still run for this.

@@ -5,11 +5,12 @@
 //! serve than did before the faults. Without that count, it is only a reason for the experiment in `post_run_probes::role_changes`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use checker::history::Op;
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ProcessState};
+use cluster::running_clock::RunningInstant;
 use rundir::roster::{MemberState, Roster};
 use rundir::{Absence, Nanos};
 use stores::facts::StoreFacts;
@@ -65,7 +66,7 @@ pub(super) struct ProbeState {
     /// For each refusal: the rounds in which the other nodes served the call, less those in which they did not. So neither one timeout
     /// nor one change of the leader decides.
     balance: BTreeMap<(NodeId, CallKind), i64>,
-    members_asked: Option<Instant>,
+    members_asked: Option<RunningInstant>,
 }
 
 /// The restarted nodes for which the final reads have waited.
@@ -83,7 +84,7 @@ impl<'a> NodeProbe<'a> {
         let startup = self.cluster.system().startup().unwrap_or(crate::READY_TIMEOUT);
         let timeout_of_start =
             started.map_or(timeout, |started| self.clock.time_left(started, startup).max(timeout));
-        let begun = Instant::now();
+        let begun = RunningInstant::now();
         loop {
             let asked_at = self.clock.now();
             self.state.absent = self.round(nodes).await;
@@ -112,7 +113,7 @@ impl<'a> NodeProbe<'a> {
         let is_due = self.state.members_asked.is_none_or(|asked| asked.elapsed() >= MEMBERS_INTERVAL);
         if is_due && !self.state.absent.is_empty() {
             self.members.ask_store().await;
-            self.state.members_asked = Some(Instant::now());
+            self.state.members_asked = Some(RunningInstant::now());
         }
         self.members.roster()
     }

@@ -19,9 +19,12 @@ pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
 }
 
 /// In a live session, any later step may touch the files.
-pub(super) fn watch_writes(plan: &Plan, is_live: bool, cluster: &Cluster) {
+pub(super) fn prepare_files(plan: &Plan, is_live: bool, cluster: &Cluster) {
     if is_live || plan.touches_data() {
         cluster.watch_writes();
+    }
+    if !is_live && !plan.refuses_writes() {
+        cluster.take_all_writes();
     }
 }
 
@@ -46,6 +49,8 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         points: points.collect(),
         strikes: hits.collect(),
         unreached_data: cluster.unreached_data(),
+        are_disks_unused: cluster.are_disks_unused(),
+        filled_disk: cluster.filled_disk(),
         is_reach_unknown: cluster.is_reach_unknown(),
         stalled_places: stalled.collect(),
         has_stalls_in_stripped_file: cluster.has_stalls_in_stripped_file(),

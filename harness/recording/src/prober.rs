@@ -87,7 +87,7 @@ impl Prober {
             let (mut caller, op) = (self.through(node), op.clone());
             callers.spawn(async move { caller.repeat(&op, Nanos::MAX).await });
         }
-        matches!(tokio::time::timeout(limit, callers.join_next()).await, Ok(Some(Ok(Some(_)))))
+        matches!(cluster::running_clock::timeout(limit, callers.join_next()).await, Some(Some(Ok(Some(_)))))
     }
 
     fn caller(&self, client: Arc<dyn Client>, only: Option<NodeId>) -> Caller {

@@ -202,6 +202,8 @@ pub(super) struct TimelineState {
     pub(super) entries: Entries,
     next_progress: Nanos,
     warm_up_errors: CallErrors,
+    /// The numbers of the freezes that the director has heard of. Earlier ones came before the clients began.
+    freezes: std::ops::Range<usize>,
 }
 
 impl Timeline {
@@ -247,7 +249,8 @@ impl Timeline {
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
             serving_before_faults: state.baseline.result.as_ref().map(|baseline| baseline.count.clone()),
             restarts: Some(self.exits.restarts()),
-            freezes: self.timer_delay.freezes(self.clock),
+            freezes: self.clock.freezes(self.state.freezes.start),
+            skipped_log_bytes: self.cluster.skipped_log_bytes(),
             unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             guests: self.guests.as_ref().map(Guests::record),
@@ -265,6 +268,7 @@ impl Timeline {
 
     /// Closes the history, and keeps what later questions to the cluster need.
     pub(super) fn into_probes(self, plan: &Plan) -> PostRunProbes<'_> {
+        self.clock.close_history();
         let mut incoming = self.incoming;
         let events = Box::new(move |context: &mut Context<'_>| {
             while let Some(event) = ready!(incoming.poll_recv(context)) {
@@ -291,6 +295,7 @@ impl Timeline {
             served: self.state.served,
             baseline: self.state.baseline.result,
             timer_delay: self.timer_delay,
+            first_freeze: self.state.freezes.start,
             members: self.members,
             dir: self.dir,
             absent_until: self.state.readers.absent_until,
@@ -306,6 +311,8 @@ impl Timeline {
             .watch(&moments, &self.cluster, &self.sender)
             .map_err(crate::error::RecordingError::Setup)?;
         self.members.follow_store();
+        let earlier_freezes = self.clock.freezes(0).len();
+        self.state.freezes = earlier_freezes..earlier_freezes;
         // The first steps need the first views of the nodes.
         self.poll_nodes()?;
         if let Some(end) = self.handle(DirectorEvent::Ready)? {
@@ -484,6 +491,10 @@ impl Timeline {
     }
 
     pub(super) fn handle_at(&mut self, now: Nanos, event: DirectorEvent) -> Result<Option<RunEnd>> {
+        for freeze in self.clock.freezes(self.state.freezes.end) {
+            self.state.freezes.end += 1;
+            self.director.note_freeze(freeze);
+        }
         let mut actions = Vec::new();
         self.director.handle(now, event, &mut actions);
         let mut end = None;
@@ -606,7 +617,7 @@ impl Timeline {
         }
         if now >= self.state.next_progress {
             self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
-            if self.cluster.unscaled_time().is_some() {
+            if self.cluster.unscaled_time().is_some() || self.cluster.filled_disk().is_some() {
                 // The run will have no verdict, so it ends as at Ctrl-C.
                 let _ = self.sender.send(Incoming::Interrupted);
             }

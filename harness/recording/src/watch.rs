@@ -202,6 +202,10 @@ impl NodeWatch {
         Ok(lines)
     }
 
+    pub(super) fn skipped_log_bytes(&self) -> Option<u64> {
+        self.cluster.skipped_log_bytes()
+    }
+
     /// Lets the next reading include the lines that have no line feed yet.
     pub(super) fn include_open_lines(&self) {
         self.cluster.include_open_lines();

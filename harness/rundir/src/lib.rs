@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
-pub use cluster::cluster::UnreachedData;
+pub use cluster::cluster::{FilledDisk, UnreachedData};
 use cluster::crash_message::Alarm;
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
 pub use cluster::usage::ResourceUsage;
@@ -163,6 +163,12 @@ pub struct RunRecord {
     /// The data that the disk faults of the run have not reached. Such a run cannot pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached_data: Vec<UnreachedData>,
+    /// Whether there were disk faults, and no node has changed any data on its disk.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub are_disks_unused: bool,
+    /// The disk that was too small for its node. Such a run has no verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub filled_disk: Option<FilledDisk>,
     /// Whether there were disk faults, and the host did not allow a search for such data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_reach_unknown: bool,
@@ -178,6 +184,9 @@ pub struct RunRecord {
     /// How many lines of the nodes' logs were compared with patterns.
     #[serde(default)]
     pub log_lines: u64,
+    /// How many bytes of those logs came too fast to be compared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skipped_log_bytes: Option<u64>,
     /// Whether the commit indexes moved after the healing, if that was examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub catch_up: Option<CatchUp>,
@@ -295,6 +304,9 @@ impl RunRecord {
             stalled_lines: BTreeMap::new(),
             has_stalls_in_stripped_file: false,
             log_lines: 0,
+            skipped_log_bytes: None,
+            are_disks_unused: false,
+            filled_disk: None,
             catch_up: None,
             points: Vec::new(),
             strikes: Vec::new(),

@@ -278,6 +278,11 @@ impl Plan {
         needed.chain(lost).reduce(FailingDisk::and)
     }
 
+    /// Whether a fault can make a disk refuse a write.
+    pub fn refuses_writes(&self) -> bool {
+        self.fault_uses().any(|used| nemesis::faults::refuses_writes(&used.fault, &used.settings))
+    }
+
     /// Whether a command line names this plan. If none does, as in a hunt or a replay, only its run directory can reproduce it.
     pub fn has_command(&self) -> bool {
         !self.command.is_empty()

@@ -106,6 +106,7 @@ fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnos
         ..Description::default()
     };
     promises(&mut fields, &mut store, out);
+    storage::read_disks(&mut fields, &mut store, out);
     [store.version, store.build] =
         ["version", "build"].map(|key| command(&mut fields, key, &chosen.and(["folder"]), out));
     let (client, shared) = match store.maelstrom {

@@ -68,7 +68,7 @@ fn phrase(params: &Params) -> String {
     }
 }
 
-fn disk_fault(params: &Params) -> Result<DiskFault, String> {
+pub(super) fn disk_fault(params: &Params) -> Result<DiskFault, String> {
     let ppm = settings::ppm(params, "share")?;
     let on = settings::words(params, "on")?;
     if on.is_empty() || ppm == 0 {

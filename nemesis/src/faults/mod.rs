@@ -123,3 +123,9 @@ pub fn edits_files(kind: &str, params: &vocabulary::params::Params) -> bool {
         [data_damage::KIND, lose_term::KIND, lose_vote::KIND, remove_member::KIND, truncate_log::KIND];
     needs.edits || needs.returns || needs.spare.is_some() || editors.iter().any(|editor| editor.name == kind)
 }
+
+/// Whether a fault can make a disk refuse a write.
+pub fn refuses_writes(kind: &str, params: &vocabulary::params::Params) -> bool {
+    let fails_writes = || disk_error::disk_fault(params).is_ok_and(|fault| fault.refuses_writes());
+    kind == disk_full::KIND.name || (kind == disk_error::KIND.name && fails_writes())
+}

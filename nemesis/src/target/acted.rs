@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use cluster::control::ClusterControl;
 use cluster::ids::list;
+use cluster::running_clock::RunningInstant;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 use stores::action::ActionCall;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 use super::family::{Before, Family, Undoing};
 use super::members::leader_among;
@@ -54,14 +55,14 @@ impl Family for Acted {
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async move {
-            let deadline = Instant::now() + RETRY_LIMIT;
+            let deadline = RunningInstant::now() + RETRY_LIMIT;
             let mut answers = Vec::new();
             let targets = if self.has_undo { self.targets.as_slice() } else { &[] };
             for target in targets {
                 answers.push(loop {
                     match self.undo_once(*target, control).await {
                         Ok(answer) => break answer,
-                        Err(why) if Instant::now() >= deadline => return Err(NotUndone::Cluster(why)),
+                        Err(why) if RunningInstant::now() >= deadline => return Err(NotUndone::Cluster(why)),
                         Err(_) => sleep(INTERVAL).await,
                     }
                 });

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use cluster::clock::{ClockFamily, ClockSetting};
 use cluster::control::ClusterControl;
 use cluster::ids::list;
+use cluster::running_clock::RunningInstant;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -75,8 +76,8 @@ async fn install(moved: &Moved, control: &dyn ClusterControl) -> Injection {
     if !wrong.is_empty() {
         return Injection::Indeterminate(wrong.join(", "));
     }
-    let deadline = Instant::now() + READING_LIMIT;
-    while !unread(moved, control).is_empty() && Instant::now() < deadline {
+    let deadline = RunningInstant::now() + READING_LIMIT;
+    while !unread(moved, control).is_empty() && RunningInstant::now() < deadline {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Injection::Installed(Installed { proof: readings(moved, control), effective })

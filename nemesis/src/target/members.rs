@@ -8,11 +8,12 @@ use std::time::Duration;
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
 use cluster::order::{MemberChange, MemberRole, Order};
+use cluster::running_clock::RunningInstant;
 use cluster::start::{StartAs, StartOutcome};
 use cluster::system::{BoxFuture, NodeId};
 use cluster::view::{Membership, View};
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::together;
@@ -101,7 +102,7 @@ async fn remove(removed: &Removed, control: &dyn ClusterControl) -> Injection {
         }
         Err(error) => return Injection::Indeterminate(format!("{}: {error}", removed.leader)),
     };
-    let deadline = Instant::now() + COMMIT_LIMIT;
+    let deadline = RunningInstant::now() + COMMIT_LIMIT;
     loop {
         match leader(control).await {
             Some((node, config)) if !config.voters.contains(&removed.node) => {
@@ -110,7 +111,7 @@ async fn remove(removed: &Removed, control: &dyn ClusterControl) -> Injection {
             }
             _ => {}
         }
-        if Instant::now() >= deadline {
+        if RunningInstant::now() >= deadline {
             let why = format!("{answer}, but no leader has it committed within {COMMIT_LIMIT:?}");
             return Injection::Indeterminate(format!("{}: {why}", removed.leader));
         }
@@ -183,7 +184,7 @@ async fn change_until(
     next: impl Fn(&Membership) -> Option<MemberChange>,
     control: &dyn ClusterControl,
 ) -> Result<String, String> {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = RunningInstant::now() + TIMEOUT;
     let mut begun = String::new();
     let mut refused = "no node leads".to_owned();
     loop {
@@ -194,7 +195,7 @@ async fn change_until(
                 Err(error) => refused = format!("{leader}: {error}"),
             }
         }
-        if Instant::now() >= deadline {
+        if RunningInstant::now() >= deadline {
             return Err(format!("{refused}{begun}"));
         }
         sleep(INTERVAL).await;

@@ -10,11 +10,12 @@ use std::time::Duration;
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::edit::DataEdit;
 use cluster::order::{MemberChange, MemberRole, Order};
+use cluster::running_clock::RunningInstant;
 use cluster::system::{BoxFuture, NodeId};
 use cluster::view::Membership;
 use serde::{Deserialize, Serialize};
 use stores::action::Rejoin;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 use super::Target;
 use super::family::{Before, Family, Undoing};
@@ -78,7 +79,7 @@ impl Family for Rejoined {
 
     fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
         Box::pin(async move {
-            let deadline = Instant::now() + Duration::from_millis(self.patience_ms);
+            let deadline = RunningInstant::now() + Duration::from_millis(self.patience_ms);
             let done = match self.newcomer {
                 Some(part) => self.join(part, control, deadline).await,
                 None => match self.ask_to_remove(control).await {
@@ -105,7 +106,7 @@ impl Family for Rejoined {
             if self.stays_out && control.process(self.node) == ProcessState::Down {
                 return Ok(Undone::new(format!("{} stays removed", self.node)));
             }
-            let deadline = Instant::now() + Duration::from_millis(self.patience_ms);
+            let deadline = RunningInstant::now() + Duration::from_millis(self.patience_ms);
             let left = self.leave(control, deadline).await.map_err(NotUndone::Cluster)?;
             match self.newcomer {
                 Some(_) => Ok(Undone::new(left)),
@@ -152,11 +153,11 @@ impl Rejoined {
 
     /// The first order of a removal. If the store refuses it, nothing has happened.
     async fn ask_to_remove(&self, control: &dyn ClusterControl) -> Result<String, ControlError> {
-        let deadline = Instant::now() + LEADER_LIMIT;
+        let deadline = RunningInstant::now() + LEADER_LIMIT;
         let leader = loop {
             match self.leader(control).await {
                 Some((leader, _)) => break leader,
-                None if Instant::now() < deadline => sleep(INTERVAL).await,
+                None if RunningInstant::now() < deadline => sleep(INTERVAL).await,
                 None => return Err(ControlError::WrongState("no leader lists the members".to_owned())),
             }
         };
@@ -164,7 +165,7 @@ impl Rejoined {
         control.order(leader, Order::Members(MemberChange::Remove { node: self.node })).await
     }
 
-    async fn leave(&self, control: &dyn ClusterControl, deadline: Instant) -> Result<String, String> {
+    async fn leave(&self, control: &dyn ClusterControl, deadline: RunningInstant) -> Result<String, String> {
         let node = self.node;
         let mut last = "no leader lists the members".to_owned();
         control.set_outside(node, true);
@@ -181,7 +182,7 @@ impl Rejoined {
                 }
                 None => {}
             }
-            if Instant::now() >= deadline {
+            if RunningInstant::now() >= deadline {
                 return Err(format!("{node} is still a member; {last}"));
             }
             sleep(INTERVAL).await;
@@ -206,7 +207,7 @@ impl Rejoined {
         &self,
         part: MemberRole,
         control: &dyn ClusterControl,
-        deadline: Instant,
+        deadline: RunningInstant,
     ) -> Result<String, String> {
         let node = self.node;
         let mut last = "no leader lists the members".to_owned();
@@ -244,7 +245,7 @@ impl Rejoined {
                 was_started_as_member = is_added;
                 control.start(node).await.map_err(|error| format!("{node}: {error}"))?;
             }
-            if Instant::now() >= deadline {
+            if RunningInstant::now() >= deadline {
                 return Err(with_exits(format!("{node} has not become a member; {last}"), node, exits));
             }
             sleep(INTERVAL).await;

@@ -1,6 +1,6 @@
 # The Raft store, with every key that shows its state.
 name: full
-install: apt-get install -y golang-go golang-github-coreos-bbolt-dev golang-github-mattn-go-sqlite3-dev
+install: apt-get install -y golang-go golang-github-coreos-bbolt-dev golang-github-mattn-go-sqlite3-dev liblmdb-dev
 version: go version
 build: env GO111MODULE=off GOPATH=/usr/share/gocode go build -o node
 settings:

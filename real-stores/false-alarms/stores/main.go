@@ -125,7 +125,7 @@ func main() {
 	address := flag.String("address", "", "its IP address")
 	members := flag.String("members", "", "the founders, as NAME=ADDRESS,... A node that joins later has none")
 	data := flag.String("data", "", "the data directory")
-	engine := flag.String("storage", "journal", "journal, sqlite or bbolt")
+	engine := flag.String("storage", "journal", "journal, sqlite, bbolt or lmdb")
 	habit := flag.String("habit", forwarding, "forwarding, leader-only, redirects or leader-refuses for Raft, or quorum")
 	cleanup := flag.Bool("cleanup", false, "the Raft leader removes dead members")
 	flag.Parse()

@@ -1,6 +1,6 @@
 # Registers on majorities, without a leader. A replica that has missed a write gets it only from a later read.
 name: quorum
-install: apt-get install -y golang-go golang-github-coreos-bbolt-dev golang-github-mattn-go-sqlite3-dev
+install: apt-get install -y golang-go golang-github-coreos-bbolt-dev golang-github-mattn-go-sqlite3-dev liblmdb-dev
 version: go version
 build: env GO111MODULE=off GOPATH=/usr/share/gocode go build -o node
 members: "{name}={address}"

@@ -1,4 +1,4 @@
-// A durable map with atomic commits, in a journal, in SQLite or in bbolt.
+// A durable map with atomic commits, in a journal, in SQLite, in bbolt or in LMDB.
 //
 // Invariant: all that a node reads is durable. After a failed sync, Linux keeps pages readable that it will never write.
 // So such an error ends the node, and each start replaces the files by synced copies.
@@ -10,6 +10,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"hash/crc32"
 	"log"
@@ -30,6 +31,9 @@ type storage interface {
 	commit(changes) error
 	Close() error
 }
+
+// Without syncs, the store loses writes. The benchmark uses that as its control.
+var syncs = flag.Bool("syncs", true, "SQLite, bbolt and LMDB sync each commit")
 
 var errRolledBack = errors.New("the disk refused a write, so the transaction was rolled back")
 
@@ -67,7 +71,7 @@ func replaceFile(path string, content []byte) {
 }
 
 func openStorage(engine, folder string) storage {
-	open := map[string]func(string) storage{"journal": openJournal, "sqlite": openSQLite, "bbolt": openBolt}[engine]
+	open := map[string]func(string) storage{"journal": openJournal, "sqlite": openSQLite, "bbolt": openBolt, "lmdb": openLMDB}[engine]
 	if open == nil {
 		log.Fatalf("there is no storage %q", engine)
 	}
@@ -75,8 +79,8 @@ func openStorage(engine, folder string) storage {
 	if engine == "journal" {
 		return open(path) // It rewrites its file by itself.
 	}
-	if _, err := os.Stat(path); engine == "bbolt" && errors.Is(err, os.ErrNotExist) {
-		// bbolt cannot open a file whose creation was interrupted, so the database gets its name when it is complete.
+	if _, err := os.Stat(path); engine != "sqlite" && errors.Is(err, os.ErrNotExist) {
+		// bbolt and LMDB cannot open a file whose creation was interrupted, so the database gets its name when it is complete.
 		// That would be wrong for SQLite: if the checkpoint at Close fails, it reports no error, and the file still needs its WAL.
 		check(os.RemoveAll(path + ".new"))
 		check(os.Mkdir(path+".new", 0o700))
@@ -147,7 +151,11 @@ func (j *journal) commit(commit changes) error {
 type sqlite struct{ *sql.DB }
 
 func openSQLite(path string) storage {
-	db, err := sql.Open("sqlite3", path+"?_locking_mode=EXCLUSIVE&_synchronous=EXTRA")
+	level := "EXTRA"
+	if !*syncs {
+		level = "OFF"
+	}
+	db, err := sql.Open("sqlite3", path+"?_locking_mode=EXCLUSIVE&_synchronous="+level)
 	check(err)
 	db.SetMaxOpenConns(1)
 	_, err = db.Exec("PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS kv (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID")
@@ -187,6 +195,7 @@ var bucketName = []byte("kv")
 func openBolt(path string) storage {
 	db, err := bbolt.Open(path, 0o600, nil)
 	check(err)
+	db.NoSync = !*syncs
 	return bolt{db}
 }
 

@@ -185,6 +185,12 @@ impl Description {
             starts_by_rules_only: true,
             addressing: self.addressing(),
             storage: self.front().storage.clone(),
+            not_data: Vec::from_iter(
+                self.not_data
+                    .iter()
+                    .map(|pattern| pattern.replace("{folder}", &self.folder.to_string_lossy())),
+            ),
+            disk_bytes: self.disk_bytes,
             has_prepare: self.front().prepare.is_some(),
             prepare_is_one_request: self.parts().filter_map(|part| part.prepare.as_ref()).all(|probe| {
                 matches!(probe.request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))

@@ -177,6 +177,12 @@ pub struct Description {
     /// The files of the log, the vote and the snapshots.
     #[serde(skip_serializing_if = "Storage::is_empty")]
     pub storage: Storage,
+    /// The patterns of the files that hold no data.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub not_data: Vec<String>,
+    /// The size of the simulated disk of each node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disk_bytes: Option<u64>,
 }
 
 impl Description {

@@ -197,7 +197,7 @@ impl Player {
             (Some(outcome), Some(seen)) => (class_of(outcome), seen),
             _ if operation.unanswered => (OpExpect::Unknown, "no definite answer".to_owned()),
             _ => {
-                let open = now.saturating_sub(self.threads[index].began);
+                let open = self.freezes.running_time(self.threads[index].began..now);
                 if expect.contains(&OpExpect::Pending) && open >= pending_ns {
                     return InstructionResult::Go(next, Some((StepStatus::Done, "still open".to_owned())));
                 }

@@ -140,6 +140,7 @@ pub struct Player {
     first_process: u64,
     missed: Option<StepFailure>,
     supply: Supply,
+    pub(crate) freezes: crate::freezes::Freezes,
 }
 
 /// A client that several operations belong to.
@@ -195,6 +196,7 @@ impl Player {
             first_process: first_process.max(PROCESSES_FROM),
             missed: None,
             supply: Supply::Closed,
+            freezes: Default::default(),
         }
     }
 

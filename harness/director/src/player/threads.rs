@@ -254,7 +254,7 @@ impl Player {
 
     pub(super) fn is_late(&self, index: usize, step: usize, now: Nanos) -> bool {
         let limit = self.title(step).within_ns.unwrap_or(self.within_ns);
-        now.saturating_sub(self.threads[index].began) >= limit
+        self.freezes.running_time(self.threads[index].began..now) >= limit
     }
 
     pub(super) fn within(&self, step: usize) -> String {
@@ -443,7 +443,7 @@ impl Player {
         let thread = &mut self.threads[index];
         thread.holds_since = if holds { thread.holds_since.or(Some(now)) } else { None };
         let since = thread.holds_since;
-        if since.is_some_and(|since| now - since >= hold_ns) {
+        if since.is_some_and(|since| self.freezes.running_time(since..now) >= hold_ns) {
             return InstructionResult::Go(then, Some((StepStatus::Done, self.observed(index, until, now))));
         }
         // If the condition began to hold in time, its holding period may go past the deadline.

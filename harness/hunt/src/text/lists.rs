@@ -119,7 +119,8 @@ impl Summary {
     /// The first reason stands for all, because the others differ only in the node and the files.
     fn unreached_data(&self) -> Vec<String> {
         let mut reasons = self.exercised.iter().flat_map(|totals| totals.vacuous.keys());
-        let reason = reasons.find(|why| why.contains(rundir::UnreachedData::PHRASE));
+        let reason = reasons
+            .find(|why| why.contains(rundir::UnreachedData::PHRASE) || why.contains(judge::UNUSED_DISKS));
         Vec::from_iter(
             reason.map(|why| visible(why.split_once(": ").map_or(why, |(_, data)| data)).into_owned()),
         )

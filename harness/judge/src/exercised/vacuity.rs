@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use checker::history::visible;
+use checker::history::{Operation, visible};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos};
 
@@ -17,13 +17,21 @@ const SKIPS_MIN: u64 = 3;
 /// The cluster may still be recovering for this long after a fault.
 const RECOVERY_NS: Nanos = 1_000_000_000;
 
+/// Why disk faults prove nothing about a store that keeps its data in memory, or where the watch of files does not see it.
+pub const UNUSED_DISKS: &str = "the store acknowledged writes, but changed no data in `{data}`, so the disk faults had nothing to lose. \
+                                If it keeps its data elsewhere, move that to `{data}`";
+
 /// Why a run without a violation says too little for a pass, if it does.
 pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
     let record = recorded.record.as_ref()?;
     if let Some(data) = record.unreached_data.first() {
         return Some(format!(
-            "{data}. The disk faults did not reach those files, so move them to `{{data}}`"
+            "{data}. The disk faults did not reach those files, so move them to `{{data}}`. If they hold no data, list them under `not-data`"
         ));
+    }
+    let is_acknowledged_write = |call: Operation<'_>| call.reply().is_some() && workloads::is_write(call.op);
+    if record.are_disks_unused && recorded.history.operations().any(is_acknowledged_write) {
+        return Some(UNUSED_DISKS.to_owned());
     }
     let declares_leader = plan.suite.system.facts().leader_question.is_some();
     if declares_leader && record.leaders.as_ref().is_some_and(Vec::is_empty) {

@@ -7,10 +7,11 @@ mod processes;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ControlError, Link, LinkRule, ProcessState};
+use cluster::running_clock::RunningInstant;
 use director::player::{Action, ActionResult, ActionStatus, StorageEdit};
 use nemesis::claims::FaultId;
 use nemesis::fault::Injection;
@@ -380,12 +381,12 @@ impl StepExecutor {
 
     /// Arms the election timers of all nodes that run, as soon as each answers: a manual one would stay without a leader.
     async fn arm(&self, nodes: &[NodeId]) {
-        let deadline = Instant::now() + self.start_timeout();
+        let deadline = RunningInstant::now() + self.start_timeout();
         let mut arming = JoinSet::new();
         for node in nodes.iter().copied() {
             let cluster = Arc::clone(&self.cluster);
             arming.spawn(async move {
-                while Instant::now() < deadline && cluster.process(node) == ProcessState::Running {
+                while RunningInstant::now() < deadline && cluster.process(node) == ProcessState::Running {
                     if cluster.observe(node, ANSWER_LIMIT).await.is_some()
                         && cluster.order(node, Order::Elections(Elections::Armed)).await.is_ok()
                     {

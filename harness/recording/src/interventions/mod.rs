@@ -7,10 +7,11 @@ mod repair;
 mod repair_need;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
+use cluster::running_clock::RunningInstant;
 use director::{DirectorEvent, RunEnd};
 use rundir::{Intervention, Nanos, RunEvent};
 use stores::described::Keeps;
@@ -117,13 +118,13 @@ pub(super) async fn restart(
 }
 
 async fn stop(cluster: &Cluster, nodes: &[NodeId], grace: Duration) -> std::result::Result<(), ControlError> {
-    let deadline = Instant::now() + grace;
+    let deadline = RunningInstant::now() + grace;
     for &node in nodes.iter().filter(|_| !grace.is_zero()) {
         // The node may be down already.
         let _ = cluster.signal(node, NodeSignal::Terminate).await;
     }
     for &node in nodes {
-        if !cluster.wait_down(node, deadline.saturating_duration_since(Instant::now())).await
+        if !cluster.wait_down(node, deadline.time_left()).await
             && let Err(error @ ControlError::Failed(_)) = cluster.signal(node, NodeSignal::Kill).await
         {
             return Err(error);

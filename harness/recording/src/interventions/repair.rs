@@ -3,10 +3,11 @@
 //! Invariant: a repair that cannot be done as written is an error, and never a reason to guess. Bootstrapping from the wrong node
 //! loses data, which would then be blamed on the store.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
+use cluster::running_clock::RunningInstant;
 use cluster::start::{StartAs, StartOutcome};
 use stores::error::ControlError;
 use stores::system::{Bootstrap, NodeId, NodeSpec};
@@ -26,7 +27,7 @@ pub(super) async fn run(
     if facts.repair.stops_all {
         stop(cluster, members, STOP_GRACE).await?;
     }
-    let deadline = Instant::now() + timeout;
+    let deadline = RunningInstant::now() + timeout;
     let mut candidates = Vec::from_iter(members.iter().filter(|node| facts.serves(**node)).copied());
     if facts.repair.has_rank && !candidates.iter().all(|node| cluster.is_damaged(*node)) {
         candidates.retain(|node| !cluster.is_damaged(*node));
@@ -50,7 +51,7 @@ pub(super) async fn run(
 async fn highest<'s>(
     cluster: &Cluster,
     nodes: &'s [NodeSpec],
-    deadline: Instant,
+    deadline: RunningInstant,
 ) -> Result<Option<&'s NodeSpec>, ControlError> {
     let mut best: Option<(i64, &NodeSpec)> = None;
     for node in nodes {
@@ -74,13 +75,13 @@ async fn bootstrap(cluster: &Cluster, node: NodeId) -> Result<(), ControlError> 
     Err(ControlError::Failed(format!("{node} exited ({status}) under the `start` of the repair{message}")))
 }
 
-async fn repeated<T, F>(deadline: Instant, request: impl Fn() -> F) -> Result<T, ControlError>
+async fn repeated<T, F>(deadline: RunningInstant, request: impl Fn() -> F) -> Result<T, ControlError>
 where
     F: Future<Output = Result<T, ControlError>>,
 {
     loop {
         match request().await {
-            Err(error) if error.did_nothing() && Instant::now() < deadline => {
+            Err(error) if error.did_nothing() && RunningInstant::now() < deadline => {
                 tokio::time::sleep(INTERVAL).await
             }
             result => return result,

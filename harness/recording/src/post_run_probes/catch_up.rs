@@ -4,10 +4,11 @@
 //! group on. A slow node is never named, because any step counts. Some stores pass a commit on only with the next write.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::cluster::Life;
 use cluster::control::{ClusterControl, ProcessState};
+use cluster::running_clock::RunningInstant;
 use rundir::{CatchUp, Intervention, RunRecord, StandingNode};
 use stores::system::{NodeId, StoreFacts};
 
@@ -49,7 +50,7 @@ impl PostRunProbes<'_> {
     /// `None` if the user ends the run first.
     async fn catch_up(&mut self) -> Option<CatchUp> {
         let facts = self.cluster.system().facts();
-        let begun = (Instant::now(), self.wait.clock.now());
+        let begun = (RunningInstant::now(), self.wait.clock.now());
         let timeout = TIMEOUT_MIN.max(self.plan.suite.quiesce() / self.wait.clock.speed());
         let mut behind = self
             .wait

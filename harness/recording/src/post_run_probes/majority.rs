@@ -4,9 +4,10 @@
 //! its operator believes. So other nodes are paused until the majority needs this one, and a write is sent.
 //! Invariant: a failed write counts only if the same experiment succeeds with another node in its place, and then fails again.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
+use cluster::running_clock::RunningInstant;
 use rundir::{Absence, RunRecord, Silence, SilentNode};
 use stores::system::{NodeId, StoreFacts};
 
@@ -132,7 +133,7 @@ impl PostRunProbes<'_> {
         let (control, paused_in_control) = (paused[0], [&paused[1..], &[node]].concat());
         // How long a write took, if one succeeded. The outer `None` is an experiment that could not be made.
         let time_of_write = async |member: NodeId, paused: &[NodeId], limit: Duration| {
-            let begun = Instant::now();
+            let begun = RunningInstant::now();
             let is_served = is_served_without(tools, &with(member), paused, write, limit).await?;
             Some(is_served.then(|| begun.elapsed()))
         };

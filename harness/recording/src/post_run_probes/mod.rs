@@ -48,6 +48,8 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) dir: RunDir,
     pub(super) baseline: Option<Baseline>,
     pub(super) timer_delay: TimerDelay,
+    /// The number of the first freeze since the clients began.
+    pub(super) first_freeze: usize,
     pub(super) members: Arc<MemberLog>,
     /// When each node has last failed to serve a call of the probes.
     pub(super) absent_until: BTreeMap<NodeId, Nanos>,
@@ -70,7 +72,7 @@ impl PostRunProbes<'_> {
             self.examine_nodes(healed, record).await;
         }
         record.roster = Some(self.members.roster());
-        record.freezes = self.timer_delay.freezes(self.wait.clock);
+        record.freezes = self.wait.clock.freezes(self.first_freeze);
     }
 
     /// Whether reads and single nodes have to come back too. A suite that expects other harm does not ask that.
@@ -161,7 +163,7 @@ impl InterruptibleWait {
         self.logs.iter().flatten().for_each(NodeWatch::include_open_lines);
         self.read_logs();
         if let Some(watch) = self.logs? {
-            record.log_lines = watch.log_lines;
+            (record.log_lines, record.skipped_log_bytes) = (watch.log_lines, watch.skipped_log_bytes());
         }
         Ok(())
     }

@@ -2,9 +2,10 @@
 //!
 //! A new run may never come into the same state again, so only this cluster can tell a slow recovery from a dead store.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cluster::control::ClusterControl;
+use cluster::running_clock::RunningInstant;
 use rundir::{Nanos, Outage, OutageEnd, RunRecord};
 use stores::described::Keeps;
 use suite::Expect;
@@ -32,7 +33,7 @@ impl PostRunProbes<'_> {
         let calls = if record.read_outage.is_some() { "read" } else { "write" };
         self.save(record);
 
-        let (begun, limit) = (Instant::now(), self.confirmation_time());
+        let (begun, limit) = (RunningInstant::now(), self.confirmation_time());
         let nodes = self.cluster.nodes();
         let waiting = self.prober.is_served(&nodes, &op, limit);
         let Some(has_helped) = self.wait.with(&format!("no {calls} succeeds: waiting longer"), waiting).await

@@ -3,10 +3,11 @@
 //! A pause of the node takes its role away, such as that of a leader which takes no clients. A pause of another node offers it that
 //! node's role, such as that of the only standby which answers reads. Invariant: a node that serves after either is not accused.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use checker::history::Op;
 use cluster::control::{ClusterControl, ProcessState};
+use cluster::running_clock::RunningInstant;
 use rundir::Absence;
 use stores::system::NodeId;
 
@@ -30,7 +31,7 @@ impl PostRunProbes<'_> {
         });
         let write = self.served.example(None, CallKind::Write).unwrap_or(call);
         let serves = async |node: NodeId, limit: Duration| {
-            let (mut census, begun) = (Census::new(prober.clone()), Instant::now());
+            let (mut census, begun) = (Census::new(prober.clone()), RunningInstant::now());
             while census.take(&[node], call).await[&node].is_err() {
                 if begun.elapsed() >= limit {
                     return false;
