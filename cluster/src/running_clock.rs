@@ -65,6 +65,11 @@ pub fn frozen(span: Range<Instant>) -> Duration {
     ticks().0.frozen(span)
 }
 
+/// The time from `start` to `end` without freezes.
+pub fn between(start: Instant, end: Instant) -> Duration {
+    end.duration_since(start).saturating_sub(frozen(start..end))
+}
+
 /// An instant of this clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RunningInstant(Instant);
@@ -77,6 +82,10 @@ impl RunningInstant {
 
     pub fn elapsed(self) -> Duration {
         Self::now().0.duration_since(self.0)
+    }
+
+    pub fn checked_add(self, duration: Duration) -> Option<Self> {
+        self.0.checked_add(duration).map(Self)
     }
 
     /// The time until this instant, or zero if it has passed.

@@ -56,8 +56,18 @@ pub(super) fn accepted(subject: &OfSubject) -> Result<Accepted, Failure> {
 pub(super) fn load(suites: &[&Selected], tally: &mut KeptTally) -> Result<Vec<LoadedSuite>, Failure> {
     let mut all = Vec::new();
     let mut exit = None;
-    for Selected { file, is_exact } in suites {
-        match sources::load(&[Source::File(file.clone())], &[], None, Replaced::default()) {
+    for Selected { file, is_exact, store_file } in suites {
+        let source = match store_file {
+            Some(store) => {
+                let (suite, shown) = (shell::path(file), shell::path(store));
+                note(&format!(
+                    "note: {suite} names the store file of another checkout, and runs on {shown} instead"
+                ));
+                Source::WithStore { file: file.clone(), store: store.clone() }
+            }
+            None => Source::File(file.clone()),
+        };
+        match sources::load(&[source], &[], None, Replaced::default()) {
             Ok(loaded) => all.extend(loaded),
             Err(failure) if *is_exact => exit = Some(failure::print(failure)),
             Err(_) => tally.leave_out(&file.display().to_string(), "it has mistakes"),

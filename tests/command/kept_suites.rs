@@ -62,6 +62,20 @@ fn kept_suites_are_found_beside_and_above_the_store_file() {
 }
 
 #[test]
+fn the_kept_suites_of_another_checkout_run_on_this_one() {
+    let place = project(&["raftcheck-found/cache"]);
+    place.write("branch/cache.yaml", STORE.replace("[small, large]", "[tiny, small]"));
+    let suite = std::fs::read_to_string(place.path().join("raftcheck-found/cache/lost.yaml")).unwrap();
+    // Only the store file of the branch has this value.
+    place.write(
+        "raftcheck-found/cache/lost.yaml",
+        suite.replace("nodes: 1", "nodes: 1, rules: { size: tiny }"),
+    );
+    let gate = place.typed("run kill --store branch/cache.yaml --found raftcheck-found --dry-run");
+    gate.exits(0).prints("lost.yaml: lost").complains("branch/cache.yaml instead");
+}
+
+#[test]
 fn a_renamed_store_keeps_its_suites_and_a_moved_one_has_them_named() {
     let place = project(&["raftcheck-found/cache"]);
     place.write("db/cache.yaml", STORE.replace("name: cache", "name: vault"));

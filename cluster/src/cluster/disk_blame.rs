@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use crate::process::LATE_EXIT;
+use crate::running_clock;
 
 /// The last fault in which a disk gave errors. Faults that follow each other closely count as one.
 #[derive(Clone, Copy, Debug, Default)]
@@ -37,7 +38,7 @@ impl DiskBlame {
     }
 
     fn has_expired(&self, now: Instant) -> bool {
-        self.over.is_some_and(|over| now.saturating_duration_since(over) > LATE_EXIT)
+        self.over.is_some_and(|over| running_clock::between(over, now) > LATE_EXIT)
     }
 }
 

@@ -10,7 +10,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use super::Cluster;
-use super::log_files::{DataDirectory, LogFiles};
+use super::log_files::{DataDirectory, LogFiles, NodeState};
 use super::node::NodeHost;
 use crate::output::{Arrived, Excuse, Line, LineBuffer, Origin};
 use crate::points::CrashPointRegistry;
@@ -57,8 +57,6 @@ pub(super) struct LogTail {
     is_end_marked: bool,
     streams: [StreamLines; 2],
     files: LogFiles,
-    /// The excuse at the last reading.
-    excuse: Excuse,
     unread: Vec<PrintedLine>,
     /// The memory that those lines take.
     unread_bytes: usize,
@@ -144,7 +142,6 @@ impl NodeHost {
         let Some(patterns) = tail.read_patterns().filter(|_| !tail.is_closed) else { return };
         let before = self.life(tail.starts);
         let arrived = self.output.take();
-        let was_behind = tail.files.is_behind();
         let growths = tail.files.read(self.data_directory(), &patterns);
         // The life must be the same before the oldest new byte and after the newest one.
         let life =
@@ -156,11 +153,9 @@ impl NodeHost {
             let lines = tail.streams[stream].push(arrived, excuse);
             tail.deliver(self.host(), life, stream as u64, lines);
         }
-        // The lines of a backlog may be from an earlier life, or from the time of a fault.
-        tail.excuse = if was_behind { excuse.max(tail.excuse) } else { excuse };
         for (inode, growth) in growths {
-            let lines = tail.files.lines_of(inode, &growth, tail.excuse);
-            tail.deliver(self.host(), life.filter(|_| !was_behind), inode.saturating_add(FIRST_FILE), lines);
+            let (lines, life) = tail.files.lines_of(inode, &growth, NodeState { life, excuse });
+            tail.deliver(self.host(), life, inode.saturating_add(FIRST_FILE), lines);
         }
         tail.skipped_bytes += tail.files.take_skipped();
     }

@@ -3,7 +3,7 @@
 //! Invariants: a file that loses its name is still read to its end; a copy of a file repeats no line. Reading never touches a disk
 //! that can fail, so it neither waits for that disk nor uses up its errors.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -11,6 +11,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use super::lines::Life;
 use crate::disk::Disk;
 use crate::output::{Cursor, Excuse, Growth, Line, LineBuffer, Origin, ReadLimit, read_at};
 
@@ -43,12 +44,23 @@ struct LogFile {
     path: PathBuf,
     handle: Option<File>,
     cursor: Cursor,
+    /// The size of the file at the last reading.
+    size: u64,
+    /// The end of each part of the backlog, with the state of the node when that part was first seen. The oldest comes first.
+    parts: VecDeque<(u64, NodeState)>,
     lines: LineBuffer,
     /// Whether its first line has been read, or was there before this start of the node.
     is_past_first_line: bool,
     unlisted_since: Option<Instant>,
     /// Whether it has been read for the last time.
     is_gone: bool,
+}
+
+/// What a line means depends on the state of its node when it was written, however late it is read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct NodeState {
+    pub(super) life: Option<Life>,
+    pub(super) excuse: Excuse,
 }
 
 /// The hashes of the lines of all log files so far.
@@ -97,8 +109,15 @@ impl LogFiles {
         found
     }
 
-    pub(super) fn lines_of(&mut self, inode: u64, growth: &Growth, excuse: Excuse) -> Vec<Line> {
-        let Some(file) = self.files.get_mut(&inode) else { return Vec::new() };
+    /// The lines of a reading with their life. `now` is the state of the node since the reading before.
+    pub(super) fn lines_of(
+        &mut self,
+        inode: u64,
+        growth: &Growth,
+        now: NodeState,
+    ) -> (Vec<Line>, Option<Life>) {
+        let Some(file) = self.files.get_mut(&inode) else { return (Vec::new(), None) };
+        let NodeState { life, excuse } = file.state_of(growth, now);
         let mut lines = Vec::new();
         if growth.origin != Origin::Appended {
             lines.extend(file.lines.end());
@@ -121,11 +140,11 @@ impl LogFiles {
         if file.is_gone {
             lines.extend(file.lines.end());
         }
-        lines
+        (lines, life)
     }
 
-    /// How many more readings it takes at most to read what the files have now.
-    pub(super) const READINGS_MAX: u64 = READ_LIMIT.backlog / READ_LIMIT.batch;
+    /// How many more readings a backlog gets at the end. Some of them are short, because each lies within one of its parts.
+    pub(super) const READINGS_MAX: u64 = 2 * READ_LIMIT.backlog / READ_LIMIT.batch;
 
     /// Whether the last reading has left lines for the next one.
     pub(super) fn is_behind(&self) -> bool {
@@ -149,6 +168,21 @@ impl LogFiles {
 }
 
 impl LogFile {
+    /// The state in which the bytes of the last reading were written.
+    fn state_of(&mut self, growth: &Growth, now: NodeState) -> NodeState {
+        if growth.origin != Origin::Appended {
+            self.parts.clear();
+        }
+        match self.parts.back_mut() {
+            Some((end, state)) if *state == now => *end = self.size.max(*end),
+            Some((end, _)) if *end >= self.size => {}
+            _ => self.parts.push_back((self.size, now)),
+        }
+        let state = self.parts.front().map_or(now, |(_, state)| *state);
+        self.parts.retain(|(end, _)| *end > self.cursor.offset());
+        state
+    }
+
     fn open(&mut self, directory: DataDirectory<'_>, inode: u64) {
         if matches!(directory, DataDirectory::Host(_)) && self.handle.is_none() {
             // Another file may have taken the name since the listing.
@@ -167,9 +201,14 @@ impl LogFile {
     fn read(&mut self, directory: DataDirectory<'_>, inode: u64) -> Growth {
         self.open(directory, inode);
         match self.size(directory, inode) {
-            Some(size) => self.cursor.advance(size, READ_LIMIT, |at, length| {
-                read(directory, inode, self.handle.as_ref(), at, length)
-            }),
+            Some(size) => {
+                let in_part = self.parts.front().map_or(u64::MAX, |(end, _)| end - self.cursor.offset());
+                let limit = ReadLimit { batch: READ_LIMIT.batch.min(in_part), ..READ_LIMIT };
+                self.size = size;
+                self.cursor.advance(size, limit, |at, length| {
+                    read(directory, inode, self.handle.as_ref(), at, length)
+                })
+            }
             None => {
                 self.cursor.skip_backlog();
                 Growth { origin: Origin::Appended, bytes: Vec::new() }
@@ -259,7 +298,7 @@ mod tests {
             |line: Line| String::from_utf8(line.text).unwrap() + if line.is_uncertain { "?" } else { "" };
         found
             .into_iter()
-            .flat_map(|(inode, growth)| files.lines_of(inode, &growth, Excuse::None))
+            .flat_map(|(inode, growth)| files.lines_of(inode, &growth, NodeState::default()).0)
             .map(text)
             .collect()
     }
@@ -292,6 +331,23 @@ mod tests {
         fs::write(&log, "banner\nlonger than before\nlast\n").unwrap();
         fs::remove_file(&log).unwrap();
         assert_eq!(take(&mut files, directory.path()), ["last"]);
+    }
+
+    #[test]
+    fn a_fault_excuses_no_line_that_was_written_before_it_however_late_that_is_read() {
+        let directory = tempfile::tempdir().unwrap();
+        let (mut files, log) = (LogFiles::default(), directory.path().join("a.log"));
+        let mut excuses = |now| {
+            let mut found = files.read(DataDirectory::Host(directory.path()), &["a.log".to_owned()]);
+            let (inode, growth) = found.remove(0);
+            let (lines, _) = files.lines_of(inode, &growth, NodeState { life: None, excuse: now });
+            Vec::from_iter(lines.iter().filter(|line| line.text == b"PANIC").map(|line| line.excuse))
+        };
+        let before = "filler\n".repeat(READ_LIMIT.batch as usize / 4) + "PANIC\n";
+        fs::write(&log, &before).unwrap();
+        assert_eq!(excuses(Excuse::None), []);
+        fs::write(&log, before + "PANIC\n").unwrap();
+        assert_eq!([excuses(Excuse::Fault), excuses(Excuse::None)], [[Excuse::None], [Excuse::Fault]]);
     }
 
     #[test]

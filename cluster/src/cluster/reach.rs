@@ -121,10 +121,18 @@ impl Cluster {
 
     /// The first disk that was too small for its node. Such a run proves nothing about the store.
     pub fn filled_disk(&self) -> Option<FilledDisk> {
-        let filled = |node: &NodeHost| {
-            Some(FilledDisk { node: node.host(), bytes: node.own_disk()?.exceeded_size()? })
-        };
-        self.nodes.iter().find_map(filled)
+        self.first_disk(Disk::exceeded_size)
+    }
+
+    /// The first disk that its node has found nearly full. The node may refuse to serve for that reason.
+    pub fn nearly_filled_disk(&self) -> Option<FilledDisk> {
+        self.first_disk(Disk::approached_size)
+    }
+
+    fn first_disk(&self, size_of: fn(&Disk) -> Option<u64>) -> Option<FilledDisk> {
+        self.nodes
+            .iter()
+            .find_map(|node| Some(FilledDisk { node: node.host(), bytes: size_of(node.own_disk()?)? }))
     }
 
     /// Promises that no fault will refuse a write, which lets the kernel cache more. Call this before the nodes start.

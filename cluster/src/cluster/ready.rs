@@ -60,7 +60,7 @@ impl<'a> Delay<'a> {
         let before = before.filter(|(before, _)| before.cure == found.cure);
         let (obstacle, since) =
             self.present.insert((found, before.map_or_else(Instant::now, |(_, since)| since)));
-        (since.elapsed() >= obstacle.outlook.patience()?).then_some(obstacle)
+        (running_clock::between(*since, Instant::now()) >= obstacle.outlook.patience()?).then_some(obstacle)
     }
 }
 

@@ -32,6 +32,14 @@ impl CacheCalls {
         (file.dev() == fs::metadata(&self.directory).ok()?.dev()).then_some(file.ino())
     }
 
+    fn sync_all(&self) {
+        let core = &mut *lock(&self.core);
+        for file in core.store.files() {
+            core.usage.note_reliance(&mut core.store, file);
+        }
+        core.store.sync_all();
+    }
+
     /// As `POSIX_FADV_DONTNEED`: dirty pages are written back, and clean ones are dropped if the range covers all of their bytes.
     pub(super) fn evict(&self, file: u64, offset: u64, length: u64) {
         let store = &mut lock(&self.core).store;
@@ -51,8 +59,8 @@ impl CallHandler for CacheCalls {
 
     fn sees_access(&mut self, call: &AccessCall) {
         match call.access {
-            Access::SyncAll => lock(&self.core).store.sync_all(),
-            Access::SyncFileSystem if self.inode_of(call).is_some() => lock(&self.core).store.sync_all(),
+            Access::SyncAll => self.sync_all(),
+            Access::SyncFileSystem if self.inode_of(call).is_some() => self.sync_all(),
             Access::Evict { offset, length } => {
                 self.inode_of(call).into_iter().for_each(|file| self.evict(file, offset, length));
             }

@@ -70,7 +70,7 @@ impl Core {
     /// Opens a file with the flags of open(2), and appends that to the reply.
     pub(super) fn open_file(&mut self, file: u64, flags: i32, reply: FuseReply) -> FuseReply {
         if flags & libc::O_ACCMODE == libc::O_RDONLY {
-            self.usage.note_read(&mut self.store, file);
+            self.usage.note_reliance(&mut self.store, file);
         }
         reply.opened(self.io.write_errors.open(file), self.io.mode())
     }
@@ -148,7 +148,7 @@ impl Core {
     pub(super) fn read(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
         let (file, read) = (request.node, Transfer::parse(&mut request.body)?);
         let (offset, size) = (read.offset, u64::from(read.size));
-        self.usage.note_read(&mut self.store, file);
+        self.usage.note_reliance(&mut self.store, file);
         if read.has(libc::O_DIRECT) && !read.fills_cache() {
             self.read_under_fault(file, read)?;
             self.store.write_back(file, pages_of(offset, size));
@@ -202,7 +202,7 @@ impl Core {
     }
 
     fn begin_sync(&mut self, sync: FileSync, reply: FuseReply) -> Result<Outcome> {
-        self.usage.note_sync(&mut self.store, sync.file);
+        self.usage.note_reliance(&mut self.store, sync.file);
         if !self.sync_fails() {
             return Ok(Outcome::Wait(self.fault.sync_wait, Then::Sync(sync, reply)));
         }

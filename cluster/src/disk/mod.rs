@@ -237,6 +237,12 @@ impl Disk {
         core.has_overflowed.then(|| core.store.space().0)
     }
 
+    /// The size of the disk, if the node has seen that it has nearly filled it.
+    pub(crate) fn approached_size(&self) -> Option<u64> {
+        let core = lock(&self.core);
+        core.has_looked_full.then(|| core.store.space().0)
+    }
+
     /// When a sync has last reported an error of an earlier moment.
     pub(crate) fn last_late_error(&self) -> Option<Instant> {
         lock(&self.core).io.last_late_error

@@ -21,6 +21,9 @@ use super::store::{DiskStore, Existing, FileCreator, InodeKind};
 use super::usage::Usage;
 use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, Offer, SetAttributes, entries, op};
 
+/// Stores begin to refuse writes when their disk is about this full.
+const WATERMARK_PERCENT: u64 = 80;
+
 /// A disk in use.
 pub(super) struct Core {
     pub(super) store: DiskStore,
@@ -34,6 +37,8 @@ pub(super) struct Core {
     pub(super) serves_harness: bool,
     /// Whether a request has found the disk full, although no fault made it so.
     pub(super) has_overflowed: bool,
+    /// Whether the node has asked for the free space, and found little of it.
+    pub(super) has_looked_full: bool,
     pub(super) usage: Usage,
     pub(super) io: FileIo,
     pub(super) errors: Errors,
@@ -88,6 +93,7 @@ impl Core {
             killed: 0,
             serves_harness: false,
             has_overflowed: false,
+            has_looked_full: false,
             usage: Usage::default(),
             io: FileIo::default(),
             errors: Errors::default(),
@@ -405,8 +411,9 @@ impl Core {
         self.attributes(node).map(|of| FuseReply::attributes(&of))
     }
 
-    fn space(&self) -> FuseReply {
+    fn space(&mut self) -> FuseReply {
         let (capacity, used) = self.store.space();
+        self.has_looked_full |= used >= capacity / 100 * WATERMARK_PERCENT;
         let all = capacity / PAGE;
         let free = capacity.saturating_sub(used) / PAGE;
         let free = if self.fault.full { 0 } else { free };

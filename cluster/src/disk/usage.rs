@@ -9,8 +9,8 @@ use crate::written::{DataPaths, Purpose};
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct FileUse {
     is_changed: bool,
-    is_synced: bool,
-    is_read: bool,
+    /// Whether the node has synced or read the changed file.
+    is_relied_on: bool,
 }
 
 #[derive(Default)]
@@ -25,13 +25,10 @@ impl Usage {
         store.used_mut(file).into_iter().for_each(|used| used.is_changed |= self.is_serving);
     }
 
-    pub(super) fn note_read(&self, store: &mut DiskStore, file: u64) {
-        store.used_mut(file).into_iter().for_each(|used| used.is_read |= used.is_changed);
-    }
-
-    pub(super) fn note_sync(&mut self, store: &mut DiskStore, file: u64) {
-        if let Some(used) = store.used_mut(file).filter(|used| used.is_changed && !used.is_synced) {
-            used.is_synced = true;
+    /// Notes a sync or a read of the file.
+    pub(super) fn note_reliance(&mut self, store: &mut DiskStore, file: u64) {
+        if let Some(used) = store.used_mut(file).filter(|used| used.is_changed && !used.is_relied_on) {
+            used.is_relied_on = true;
             // The file may be gone when somebody asks.
             self.has_stored_data(store);
         }
@@ -49,7 +46,7 @@ impl Usage {
                 _ if self.paths.is_named_as_storage(path) => true,
                 Purpose::Runtime => false,
                 // Only the use tells a write-ahead log from output for people.
-                Purpose::Log | Purpose::Cache => used.is_synced || used.is_read,
+                Purpose::Log | Purpose::Cache => used.is_relied_on,
                 Purpose::Unknown => true,
             }
         };
@@ -77,7 +74,7 @@ mod tests {
             ("server.log", "serve change", false),
             ("server.log", "serve read change", false),
             ("kv.log", "serve change sync", true),
-            ("kv.log", "serve change read", true),
+            ("kv.log", "serve change read remove", true),
             ("kv.pid", "serve change sync", false),
         ] {
             let creator = FileCreator { owner: (0, 0), now: UNIX_EPOCH };
@@ -89,8 +86,7 @@ mod tests {
                 match step {
                     "serve" => usage.is_serving = true,
                     "change" => usage.note_change(&mut store, file),
-                    "read" => usage.note_read(&mut store, file),
-                    "sync" => usage.note_sync(&mut store, file),
+                    "read" | "sync" => usage.note_reliance(&mut store, file),
                     _ => store.unlink(ROOT, name.as_ref(), UNIX_EPOCH).unwrap(),
                 }
             }

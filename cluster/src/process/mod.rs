@@ -30,6 +30,7 @@ use crate::output::NodeOutput;
 use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
+use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::stalls::{NodeStalls, StallMeans};
 use crate::system::NodeCommand;
@@ -120,7 +121,7 @@ struct Inner {
     exits: Option<mpsc::UnboundedSender<ProcessExit>>,
     victims: Victims,
     /// Until when the other processes may outlive the leader.
-    grace_until: Option<Instant>,
+    grace_until: Option<RunningInstant>,
     /// Whether the leader has exited, and the rest is being killed.
     swept: bool,
     /// Whether the last of `Pause` and `Resume` was a `Pause`.
@@ -130,13 +131,13 @@ struct Inner {
     /// The limits that it is under. After its exit, those that may have caused it.
     limits: Limits,
     /// The limits that were lifted last, and when.
-    lifted: Option<(Limits, Instant)>,
+    lifted: Option<(Limits, RunningInstant)>,
     /// How many failpoints it was told to crash at.
     crashes: u32,
     /// Whether it is being removed from its cluster or added to it, and may exit for that reason.
     may_exit: bool,
     /// How many of its calls failed at crash points, and since when no more will.
-    errors: (u64, Option<Instant>),
+    errors: (u64, Option<RunningInstant>),
     /// Whether it ever answered.
     answered: bool,
     /// When it was last asked in vain, before its first answer.
@@ -291,7 +292,7 @@ impl NodeProcess {
     }
 
     pub(crate) fn note_errors_over(&self) {
-        self.lock().errors.1 = Some(Instant::now());
+        self.lock().errors.1 = Some(RunningInstant::now());
     }
 
     /// How many errors at crash points may explain an exit at this moment.
@@ -327,7 +328,7 @@ impl NodeProcess {
     pub(crate) fn note_lifted(&self) {
         let mut inner = self.lock();
         if !self.is_over(&inner) {
-            inner.lifted = Some((std::mem::take(&mut inner.limits), Instant::now()));
+            inner.lifted = Some((std::mem::take(&mut inner.limits), RunningInstant::now()));
         }
     }
 
@@ -378,7 +379,7 @@ impl NodeProcess {
                 self.members.kill()?;
             }
             NodeSignal::Terminate => {
-                (inner.asked, inner.grace_until) = (Some(signal), Some(Instant::now() + GRACE));
+                (inner.asked, inner.grace_until) = (Some(signal), Some(RunningInstant::now() + GRACE));
                 self.members.terminate()?;
             }
             NodeSignal::Pause => {
@@ -397,9 +398,9 @@ impl NodeProcess {
     /// that the other processes get.
     pub(crate) async fn ends_within(&self, limit: Duration, sweep_limit: Duration) -> bool {
         if let Some(until) = &mut self.lock().grace_until {
-            *until = Instant::now().checked_add(limit).unwrap_or(*until);
+            *until = RunningInstant::now().checked_add(limit).unwrap_or(*until);
         }
-        if crate::running_clock::timeout(limit, self.exited()).await.is_some() {
+        if running_clock::timeout(limit, self.exited()).await.is_some() {
             return true;
         }
         let is_over = self.is_over(&self.lock());
@@ -581,7 +582,7 @@ impl NodeProcess {
 
 impl Inner {
     fn is_in_grace(&self) -> bool {
-        self.grace_until.is_some_and(|until| Instant::now() < until)
+        self.grace_until.is_some_and(|until| RunningInstant::now() < until)
     }
 
     /// The limits that may explain an exit at this moment.

@@ -36,7 +36,7 @@ impl RecordedRun {
 pub fn describe_freeze(frozen_ns: Nanos) -> String {
     format!(
         "raftcheck's own clients were frozen for {}, so it is unknown whether the store served in that time. Use a host \
-         with less load, or lower the log level if a node floods one of its `logs.files`",
+         with less load",
         seconds(frozen_ns)
     )
 }

@@ -30,6 +30,7 @@
 mod audit;
 mod checks;
 mod claims;
+mod doubt;
 mod evidence;
 mod exercised;
 mod expectation;
@@ -159,9 +160,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let suite = &plan.suite;
     let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
     let (mut checks, audit) = all_checks(&plan, dir, &mut recorded, limits);
-    let doubt = recorded.record.as_ref().and_then(|record| {
-        record.filled_disk.map(|disk| disk.to_string()).or_else(|| record.breakpoint_doubt.clone())
-    });
+    let doubt = recorded.record.as_ref().and_then(|record| doubt::of_run(record, &checks));
     if unscaled.is_some() || doubt.is_some() {
         // The harness has set the clocks of a node against its timers, has changed its code, or has given it too small a disk.
         checks.clear();

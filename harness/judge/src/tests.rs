@@ -225,4 +225,10 @@ fn a_run_that_has_filled_its_disk_has_no_verdict() {
     let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
     assert_eq!((judged.exit, judged.first_violation), (Exit::Inconclusive, None));
     assert!(judged.headline.contains("n1 has filled its simulated disk of 1GiB"), "{}", judged.headline);
+
+    let record: RunRecord = dir.read_json("run.json").unwrap();
+    dir.write_json("run.json", &RunRecord { filled_disk: None, nearly_filled_disk: filled_disk, ..record })
+        .unwrap();
+    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
+    assert_eq!(judged.exit, Exit::Differs, "little room explains no stale read");
 }

@@ -64,6 +64,7 @@ impl RunClock {
         let (Some(since), Some(now)) = (self.instant(since), self.instant(self.now())) else {
             return timeout;
         };
+        // The times after the history lack their freezes already.
         let frozen = running_clock::frozen(since..self.closed.get().copied().unwrap_or(now));
         timeout.saturating_sub(now.duration_since(since).saturating_sub(frozen))
     }

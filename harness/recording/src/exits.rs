@@ -223,6 +223,7 @@ impl Exits {
     pub(super) fn update(&self, record: &mut RunRecord) {
         record.breakpoint_doubt = self.cluster.breakpoint_doubt();
         record.filled_disk = self.cluster.filled_disk();
+        record.nearly_filled_disk = self.cluster.nearly_filled_disk();
         let death = |death: ProcessDeath| DeathRecord {
             node: death.node,
             at: self.clock.at(death.at),

@@ -315,7 +315,7 @@ async fn start(
         return Ok(Start::Ended);
     }
     if let Err(error) = launched {
-        if let Some(disk) = cluster.filled_disk() {
+        if let Some(disk) = cluster.filled_disk().or(cluster.nearly_filled_disk()) {
             return Err(RecordingError::Setup(format!("{disk}\n{error}")));
         }
         match first_start::after_failure(error, plan, cluster, clock)? {
@@ -347,7 +347,7 @@ fn explain_failed_warm_up(
     unprepared: Option<String>,
     record: &mut RunRecord,
 ) -> Option<RecordingError> {
-    if let Some(disk) = record.filled_disk {
+    if let Some(disk) = record.filled_disk.or(record.nearly_filled_disk) {
         return Some(RecordingError::Setup(disk.to_string()));
     }
     let errors = timeline.warm_up_errors();

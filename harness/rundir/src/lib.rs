@@ -169,6 +169,9 @@ pub struct RunRecord {
     /// The disk that was too small for its node. Such a run has no verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filled_disk: Option<FilledDisk>,
+    /// The disk that its node has found nearly full. That may explain an outage or an exit, but no wrong answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nearly_filled_disk: Option<FilledDisk>,
     /// Whether there were disk faults, and the host did not allow a search for such data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_reach_unknown: bool,
@@ -307,6 +310,7 @@ impl RunRecord {
             skipped_log_bytes: None,
             are_disks_unused: false,
             filled_disk: None,
+            nearly_filled_disk: None,
             catch_up: None,
             points: Vec::new(),
             strikes: Vec::new(),

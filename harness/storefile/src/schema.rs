@@ -93,16 +93,6 @@ pub(crate) fn of_store() -> Vec<Key> {
             "Say `nothing` if a killed node forgets its data. `--store` then leaves out faults that kill nodes.",
         ),
         key(
-            "disk-size",
-            text(),
-            "The size of each node's simulated disk, which lies in memory. The default is 1GiB.",
-        ),
-        key(
-            "not-data",
-            some(text()),
-            "Files and folders that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*` stands for any part of a path.",
-        ),
-        key(
             "trace",
             some(words(&kinds)),
             "The kinds of events that the nodes write to {trace}, without ever leaving one out.",
@@ -114,6 +104,24 @@ pub(crate) fn of_store() -> Vec<Key> {
         ),
         key("first-node", words(&["n0", "n1"]), "The name of the first node for a Maelstrom program."),
         key("client", object([of_client(), rows(), functions()].concat()), "How clients speak to the store."),
+    ]
+    .into_iter()
+    .chain(of_disks())
+    .collect()
+}
+
+fn of_disks() -> Vec<Key> {
+    vec![
+        key(
+            "disk-size",
+            text(),
+            "The size of each node's simulated disk, which lies in memory. The default is 1GiB.",
+        ),
+        key(
+            "not-data",
+            some(text()),
+            "Files and folders that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*` stands for any part of a path.",
+        ),
     ]
 }
 

@@ -21,6 +21,11 @@ use crate::cli::{failure, stores};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::cli) enum Source {
     File(PathBuf),
+    /// A file whose `use:` stands for this store file.
+    WithStore {
+        file: PathBuf,
+        store: PathBuf,
+    },
     BuiltinSuite(BuiltinSuite),
 }
 
@@ -91,14 +96,14 @@ impl Source {
     /// The name in messages.
     fn name(&self) -> String {
         match self {
-            Source::File(path) => path.display().to_string(),
+            Source::File(path) | Source::WithStore { file: path, .. } => path.display().to_string(),
             Source::BuiltinSuite(suite) => suite.name().to_owned(),
         }
     }
 
     fn word(&self) -> String {
         match self {
-            Source::File(path) => shell::path(path),
+            Source::File(path) | Source::WithStore { file: path, .. } => shell::path(path),
             Source::BuiltinSuite(suite) => suite.name().to_owned(),
         }
     }
@@ -106,10 +111,12 @@ impl Source {
     fn read(&self) -> Result<Vec<u8>, Failure> {
         match self {
             Source::BuiltinSuite(suite) => Ok(suite.text.as_bytes().to_owned()),
-            Source::File(path) => std::fs::read(path).map_err(|error| match error.kind() {
-                ErrorKind::NotFound => Failure::usage(format!("{}: {}", path.display(), not_found(path))),
-                _ => Failure::usage(format!("{}: {error}", path.display())),
-            }),
+            Source::File(path) | Source::WithStore { file: path, .. } => {
+                std::fs::read(path).map_err(|error| match error.kind() {
+                    ErrorKind::NotFound => Failure::usage(format!("{}: {}", path.display(), not_found(path))),
+                    _ => Failure::usage(format!("{}: {error}", path.display())),
+                })
+            }
         }
     }
 }
@@ -135,8 +142,12 @@ fn not_found(path: &Path) -> String {
 
 /// The vocabulary with the store file that the suite names, whose path begins at the suite.
 fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Result<Vocabulary, Failure> {
-    let (Source::File(path), Some(written)) = (source, suite::store_file_of(bytes)) else {
-        return Ok(vocabulary);
+    let (path, written) = match (source, suite::store_file_of(bytes)) {
+        (Source::File(path), Some(written)) => (path, written),
+        (Source::WithStore { store, .. }, Some(written)) => {
+            return stores::with_file(vocabulary, store, &written);
+        }
+        _ => return Ok(vocabulary),
     };
     let folder = path.parent().unwrap_or(Path::new(""));
     let named = folder.join(&written);

@@ -111,7 +111,7 @@ fn a_member_that_the_store_has_removed_may_exit() {
 fn a_removal_after_the_healing_does_not_excuse_a_node_that_hangs() {
     let store = store().nodes(3).habits("removes-dead:40").bugs("hangs-at-restart").store(MEMBERSHIP);
     let run = store.replace("startup: 60s", "startup: 15s").steps(&[&writes(5), "kill: n3"]).run();
-    run.done.exits(2).prints("n3 was still a member when everything was healed");
+    run.done.exits(2).prints("n3 was in the last list of members before the healing");
 }
 
 #[test]

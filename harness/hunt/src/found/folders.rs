@@ -41,6 +41,7 @@ pub(super) enum NamedStore {
     File {
         name: String,
         folder: PathBuf,
+        file_name: PathBuf,
     },
     /// A store file that is missing or has mistakes, as the suite spells it.
     Unreadable(String),
@@ -113,7 +114,7 @@ fn named_store(folder: &Path, suite: &[u8]) -> NamedStore {
         let file = folder.join(&written);
         let folder = file.parent()?.canonicalize().ok()?;
         let store = suite::read_store(&written, &fs::read(&file).ok()?, &folder).ok()?;
-        Some(NamedStore::File { name: store.name, folder })
+        Some(NamedStore::File { name: store.name, folder, file_name: file.file_name()?.into() })
     };
     read().unwrap_or(NamedStore::Unreadable(written))
 }

@@ -1,7 +1,8 @@
 //! Sorts all kept suites within reach into those that a command runs, and those that it leaves out for a reason.
 //!
 //! Invariant: the folder that has exactly the name of a subject always runs, unless all of its suites test a store of another name.
-//! Any other suite runs only if it names the same store, and the name of its folder fits the settings.
+//! Any other suite runs only if it names the same store, and the name of its folder fits the settings. A suite from another checkout of
+//! the store tests the command's own checkout.
 
 use std::path::{Path, PathBuf};
 
@@ -39,6 +40,8 @@ pub struct Selected {
     pub file: PathBuf,
     /// Whether it lies in a home that is exact.
     pub is_exact: bool,
+    /// The store file of the command, if the suite names that of another checkout.
+    pub store_file: Option<PathBuf>,
 }
 
 /// `named` is the folder of `--found`, which is then the only one whose suites run. `suite_folders` hold the suites of the command.
@@ -52,7 +55,7 @@ pub fn select(wanted: &[Wanted], named: Option<&Path>, suite_folders: &[PathBuf]
         |folder: &&Folder| folder.depth == 1 && (named.is_none() || folder.origin == Origin::Chosen);
     let candidates: Vec<&Folder> = folders.iter().filter(may_run).collect();
     let subjects: Vec<OfSubject> =
-        wanted.iter().map(|subject| of_subject(subject, &candidates, chosen)).collect();
+        wanted.iter().map(|subject| of_subject(subject, wanted, &candidates, chosen)).collect();
     let mut left_out = KeptTally::default();
     for folder in &folders {
         for (file, store) in &folder.suites {
@@ -66,7 +69,7 @@ pub fn select(wanted: &[Wanted], named: Option<&Path>, suite_folders: &[PathBuf]
     Selection { subjects, left_out }
 }
 
-fn of_subject(wanted: &Wanted, candidates: &[&Folder], chosen: &Path) -> OfSubject {
+fn of_subject(wanted: &Wanted, all: &[Wanted], candidates: &[&Folder], chosen: &Path) -> OfSubject {
     let is_exact = |folder: &Folder| {
         // Ids such as `wrong-value+network` fit any store, so the accepted.txt of another one must not apply.
         let is_foreign = |(_, store): &(PathBuf, NamedStore)| matches!(store, NamedStore::File { name, .. } if *name != wanted.store);
@@ -87,13 +90,22 @@ fn of_subject(wanted: &Wanted, candidates: &[&Folder], chosen: &Path) -> OfSubje
     for folder in &own {
         for (file, store) in &folder.suites {
             if is_exact(folder) || is_same_store(folder, store, wanted) {
-                suites.push(Selected { file: file.clone(), is_exact: is_exact(folder) });
+                let names_a_subject = all.iter().any(|subject| is_same_store(folder, store, subject));
+                let store_file = if names_a_subject { None } else { own_copy(store, wanted) };
+                suites.push(Selected { file: file.clone(), is_exact: is_exact(folder), store_file });
             }
         }
     }
     let folders: Vec<PathBuf> = own.iter().map(|folder| folder.path.clone()).collect();
     let home = folders.first().cloned().unwrap_or_else(|| chosen.join(&wanted.key));
     OfSubject { home, has_exact_home: own.first().is_none_or(|folder| is_exact(folder)), folders, suites }
+}
+
+/// The subject's own copy of a store file that lies in another folder.
+fn own_copy(store: &NamedStore, wanted: &Wanted) -> Option<PathBuf> {
+    let NamedStore::File { name, file_name, .. } = store else { return None };
+    let copy = wanted.store_folder.as_ref()?.join(file_name);
+    (*name == wanted.store && copy.is_file()).then_some(copy)
 }
 
 /// A name alone says too little far from the store file.
@@ -104,7 +116,7 @@ fn has_name_of(folder: &Folder, wanted: &Wanted) -> bool {
 fn is_same_store(folder: &Folder, store: &NamedStore, wanted: &Wanted) -> bool {
     match store {
         NamedStore::BuiltIn => has_name_of(folder, wanted),
-        NamedStore::File { name, folder } => {
+        NamedStore::File { name, folder, .. } => {
             *name == wanted.store && wanted.store_folder.as_ref() == Some(folder)
         }
         NamedStore::Unreadable(_) => false,
@@ -128,7 +140,7 @@ fn why_left_out(folder: &Folder, store: &NamedStore, wanted: &[Wanted]) -> Optio
     if of_store.is_empty() {
         return Some(match store {
             NamedStore::Unreadable(file) => format!("its store file `{file}` is missing or has mistakes"),
-            NamedStore::File { name, folder } => {
+            NamedStore::File { name, folder, .. } => {
                 format!("it tests another store, `{name}` in {}", folder.display())
             }
             NamedStore::BuiltIn if folder.origin == Origin::Above => {

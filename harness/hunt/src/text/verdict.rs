@@ -63,8 +63,8 @@ impl Summary {
             ),
             Exit::Inconclusive => (
                 "INCONCLUSIVE",
-                "没有结论的轮次太多；请减少 --jobs，或使用 --speed 1x",
-                "too many episodes have no verdict; try fewer --jobs or --speed 1x",
+                "没有结论的轮次太多；如果主机繁忙，请减少 --jobs，或使用 --speed 1x",
+                "too many episodes have no verdict; if the host is busy, try fewer --jobs or --speed 1x",
             ),
             Exit::Vacuous => (
                 "VACUOUS",

@@ -66,10 +66,15 @@ pub(crate) fn of_verdicts(judged: &Judged, recorded: &RecordedRun) -> Vec<Omissi
 fn of_run(judged: &Judged, recorded: &RecordedRun) -> Option<Omission> {
     let first_line = |text: &String| text.lines().next().unwrap_or_default().to_owned();
     let undecided_start = recorded.record.as_ref().and_then(|record| record.undecided_start.clone());
+    // Such a run has no checks left.
+    let without_checks = recorded.record.as_ref().filter(|_| judged.checks.is_empty());
+    let too_small_disk = without_checks.and_then(|record| record.filled_disk.or(record.nearly_filled_disk));
     let reason = if let Some(why) = &judged.unavailable {
         NotTested::Host { lack: judged.lack, why: why.clone() }
     } else if let Some(why) = undecided_start.or(judged.harness_failure.as_ref().map(first_line)) {
         NotTested::NoStart { why }
+    } else if let Some(disk) = too_small_disk {
+        NotTested::Undecided { why: disk.to_string() }
     } else if let Some(missed) = &judged.missed {
         NotTested::NoEffect { why: first_line(missed) }
     } else if !recorded.is_whole() {

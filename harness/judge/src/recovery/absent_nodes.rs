@@ -73,8 +73,8 @@ pub(super) fn late_removal(record: &RunRecord) -> Option<String> {
             && !record.damaged.contains(&silent.node)
     })?;
     Some(format!(
-        "{} was still a member when everything was healed, but never got ready, and the store has then removed it. If it was \
-         only slow to start, let the store wait longer for its members",
+        "{} was in the last list of members before the healing, but never got ready, and the store has removed it since that \
+         list. If it was only slow to start, let the store wait longer for its members",
         silent.node
     ))
 }

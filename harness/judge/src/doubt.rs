@@ -1,0 +1,18 @@
+//! The runs in which raftcheck itself may have made a node fail. They have no verdict.
+
+use rundir::RunRecord;
+
+use crate::Check;
+
+/// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full.
+const OF_SERVICE: [&str; 6] =
+    [crate::RECOVERS, crate::NODES_STAY_UP, "commit-advances", "never", "live", "audit"];
+
+/// Why this run says nothing about the store, if so: its disk was too small, or a breakpoint has changed its code.
+pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
+    let mut violated = checks.iter().filter(|check| check.is_violated()).peekable();
+    let has_only_lost_service =
+        violated.peek().is_some() && violated.all(|check| OF_SERVICE.contains(&check.name.as_str()));
+    let disk = record.filled_disk.or(record.nearly_filled_disk.filter(|_| has_only_lost_service));
+    disk.map(|disk| disk.to_string()).or_else(|| record.breakpoint_doubt.clone())
+}
