@@ -16,3 +16,27 @@ pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
     let disk = record.filled_disk.or(record.nearly_filled_disk.filter(|_| has_only_lost_service));
     disk.map(|disk| disk.to_string()).or_else(|| record.breakpoint_doubt.clone())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_nearly_full_disk_explains_only_a_loss_of_service() {
+        let nearly_filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 4096}"#).unwrap();
+        let record = RunRecord { nearly_filled_disk, ..RunRecord::empty() };
+        let has_doubt = |violated: &[&str]| {
+            let check = |name: &&str| Check {
+                name: (*name).to_owned(),
+                expected: crate::Expected::Holds,
+                took_ms: 0,
+                verdict: crate::violated(String::new(), Vec::new()),
+            };
+            of_run(&record, &Vec::from_iter(violated.iter().map(check))).is_some()
+        };
+        assert_eq!(
+            [&[][..], &["recovers"], &["recovers", "lost-commits"]].map(has_doubt),
+            [false, true, false]
+        );
+    }
+}
