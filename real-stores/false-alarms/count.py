@@ -196,7 +196,7 @@ def main(arguments: list[str]) -> int:
         chosen = [store for store in stores if not options.only or {store.group, store.name} & set(options.only)]
         loads, kinds = [options.load] if options.load else parts.LOADS, [options.kind] if options.kind else parts.KINDS
         wanted = [Part(store.name, load, kind, options.seed) for kind in kinds for load in loads for store in chosen]
-        wanted = [part for part in wanted if part.kind != "hunt" or not benchmark.stores[part.store].is_control]
+        wanted = [part for part in wanted if part.kind != "hunt" or part.load in benchmark.stores[part.store].hunt_loads]
         benchmark.complete(wanted)
     tallies = benchmark.tallies(wanted)
     print(scoreboard.markdown(tallies))

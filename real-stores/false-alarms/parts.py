@@ -25,6 +25,7 @@ class Store:
     nodes: int | None = None
     subject: str = ""
     is_control: bool = False
+    hunt_loads: list[str] = field(default_factory=lambda: list(LOADS))
 
 
 @dataclass(frozen=True, order=True)
