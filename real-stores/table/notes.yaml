@@ -44,6 +44,7 @@
     text: &local-reads "A server answers reads from its own state, so any lag makes them stale. No write was lost." }
 - { column: "ZooKeeper, basic", row: zombie-leader-resume, kind: documented, link: *local-reads-link, text: *local-reads }
 - { column: "ZooKeeper, basic", row: read-lagging-follower, kind: documented, link: *local-reads-link, text: *local-reads }
+- { column: "ZooKeeper, basic", row: correlated-failure-3-of-5/majority, kind: documented, link: *local-reads-link, text: *local-reads }
 - { column: "ZooKeeper, basic", row: lease-read-clock, kind: documented, link: *local-reads-link, text: *local-reads }
 
 - { column: "ZooKeeper, basic", row: amnesia-majority, kind: documented, brief: diverged replicas,
@@ -57,6 +58,8 @@
 - { column: ZooKeeper, row: wal-torn-tail, verdict: needs-operator, kind: suspected-bug,
     text: &unsynced "The node finds no valid snapshot, because it syncs none of those that it takes itself. The power failed seconds after its first start, before the kernel had written its only one." }
 - { column: ZooKeeper, row: correlated-failure-3-of-5/minority, verdict: needs-operator, kind: suspected-bug, text: *unsynced }
+- { column: "ZooKeeper, basic", row: wal-torn-tail, verdict: needs-operator, kind: remark,
+    text: "In one run of this cell, the node stopped with `CRC check failed` instead." }
 
 - { column: ZooKeeper, row: first-start-crash, verdict: needs-operator, kind: suspected-bug,
     link: "https://issues.apache.org/jira/browse/ZOOKEEPER-2354",
@@ -196,7 +199,9 @@
     link: &not-a-quorum-link "https://github.com/valkey-io/valkey-doc/blob/main/commands/wait.md",
     text: &not-a-quorum "`WAIT` confirms a write at a majority of the nodes, but Sentinel may promote a replica outside of it. `WAIT` does not make Valkey strongly consistent." }
 - { column: "Valkey, safest", row: crash-loop, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
-- { column: "Valkey, safest", row: wal-torn-tail, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
+- { column: "Valkey, safest", row: wal-torn-tail, verdict: needs-operator, kind: documented,
+    link: "https://github.com/valkey-io/valkey-doc/blob/main/topics/persistence.md",
+    text: "The node refuses to start with a torn append-only file. An operator repairs that with `valkey-check-aof --fix`." }
 - { column: "Valkey, safest", row: snapshot-corrupt, kind: documented, link: *not-a-quorum-link, text: *not-a-quorum }
 
 - { column: Valkey, row: ttl-lease-clock/jump, kind: documented,
@@ -236,13 +241,12 @@
 - { column: dqlite, row: correlated-failure-3-of-5/minority, verdict: needs-operator, kind: suspected-bug,
     text: &exits-locked "The demo exits at its start with `database is locked` if another node is writing. That can happen at any restart." }
 - { column: dqlite, row: node-rejoin-catchup, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
-- { column: dqlite, row: fsync-eio/then-power-loss, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
+- { column: dqlite, row: correlated-failure-3-of-5/one, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
+- { column: dqlite, row: correlated-failure-3-of-5/majority, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
 - { column: dqlite, row: wal-bitflip-middle, verdict: needs-operator, kind: suspected-bug, text: *exits-locked }
 
 - { column: dqlite, row: majority-down, verdict: needs-operator, kind: suspected-bug,
     text: &stays-locked "After the fault, writes kept timing out or failing with `database is locked`, and a restarted node exited with that error. The cause is not known, and may lie in the demo." }
-- { column: dqlite, row: correlated-failure-3-of-5/one, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
-- { column: dqlite, row: correlated-failure-3-of-5/majority, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
 - { column: dqlite, row: voted-for-lost, verdict: needs-operator, kind: suspected-bug, text: *stays-locked }
 
 - { column: dqlite, row: correlated-failure-3-of-5/minority, verdict: needs-operator, kind: remark,
