@@ -28,6 +28,10 @@ pub fn store_schema() -> Value {
 }
 
 pub(crate) fn of_store() -> Vec<Key> {
+    [of_cluster(), of_disks()].concat()
+}
+
+fn of_cluster() -> Vec<Key> {
     let kinds = [&["all"], &EventKinds::TRACED.names()[..]].concat();
     vec![
         key("name", text(), "The name of the store in reports."),
@@ -105,9 +109,6 @@ pub(crate) fn of_store() -> Vec<Key> {
         key("first-node", words(&["n0", "n1"]), "The name of the first node for a Maelstrom program."),
         key("client", object([of_client(), rows(), functions()].concat()), "How clients speak to the store."),
     ]
-    .into_iter()
-    .chain(of_disks())
-    .collect()
 }
 
 fn of_disks() -> Vec<Key> {
