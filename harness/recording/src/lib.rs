@@ -160,15 +160,21 @@ pub fn die_with_parent(parent: i32) {
     }
 }
 
+/// Starts the clocks of a run, and announces it.
+fn begin(plan: &Plan, dir: &RunDir) -> Result<RunClock> {
+    running_clock::watch_for_freezes();
+    let clock = RunClock::start(plan.suite.system.speed);
+    dir.write_started(&clock.started())?;
+    output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
+    Ok(clock)
+}
+
 async fn run(args: &Args, outside: u32) -> Result {
     let dir = RunDir::open(&args.directory)?;
     let plan = dir.plan()?;
     let (sender, mut incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
-    running_clock::watch_for_freezes();
-    let clock = RunClock::start(plan.suite.system.speed);
-    dir.write_started(&clock.started())?;
-    output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
+    let clock = begin(&plan, &dir)?;
 
     let inherited = audit::inherit(&plan.suite, &dir)?;
     let options = cluster_options(&plan, &dir, &args.guests)?;
