@@ -21,7 +21,7 @@ use crate::timed_log::{ExitCause, LineKind, TIMED_LOG, TimedLog};
 
 /// The number of a log file is this plus its inode number.
 const FIRST_FILE: u64 = 2;
-/// How many bytes of lines may wait for whoever follows the logs. Further lines are skipped.
+/// The size limit of the buffer behind [`Cluster::new_lines`], in bytes. Further lines are skipped.
 const UNREAD_BYTES_MAX: usize = 48 << 20;
 
 /// A period in which no process of a node was restarted: the number of its start, and how many of its processes had exited since. A

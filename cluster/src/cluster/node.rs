@@ -259,7 +259,7 @@ impl NodeHost {
         self.own_disk().into_iter().for_each(Disk::note_serving);
     }
 
-    /// Its disk, if that lies in memory.
+    /// The simulated disk of this node. `None` if its data lies in a plain directory.
     pub(super) fn own_disk(&self) -> Option<&Disk> {
         match &self.disk {
             Some(FaultyStorage::Disk(disk)) => Some(disk),

@@ -35,9 +35,9 @@ const OPEN_KEEP_CACHE: u32 = 1 << 1;
 /// How the kernel serves the reads and writes of an open file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum IoMode {
-    /// It reads from its page cache, and copies a write there before it asks the disk. So a refused write can be seen.
+    /// The kernel reads from its page cache, and copies a write there before it asks the disk. So a refused write can be seen.
     Cached,
-    /// It passes each call on, and uses its cache only for mappings.
+    /// The kernel passes each read and write on to the disk, and uses its cache only for mappings.
     Direct,
 }
 

@@ -48,7 +48,7 @@ impl DataPaths {
             && path.ancestors().chain(path_alias::of_user(path).ancestors()).any(is_named)
     }
 
-    /// The same for a path that starts at the data directory.
+    /// Whether `not-data` names this path, which starts at the data directory, or a folder above it.
     pub(crate) fn excludes_below_data(&self, path: &Path) -> bool {
         self.excludes(&plain(&self.data_directory.join(path)))
     }

@@ -277,7 +277,7 @@ impl Descriptor {
         }
     }
 
-    /// Those of the bytes that the mapping and the file have.
+    /// The part of `bytes` that lies within both the mapping and the file. It is empty without a mapping.
     fn mapped(&mut self, bytes: Bytes) -> io::Result<&mut [u8]> {
         let Some(address) = self.mapping else { return Ok(&mut []) };
         let end = (bytes.offset + bytes.length).min(self.file.metadata()?.len()).min(SPAN) as usize;
