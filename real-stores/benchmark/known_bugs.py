@@ -1,4 +1,4 @@
-"""Reads bugs.toml, and tells which bug a group of findings shows."""
+"""Reads bugs.toml and bugs/, and tells which bug a group of findings shows."""
 
 import re
 import tomllib
@@ -10,6 +10,8 @@ BUGS = Path(__file__).with_name("bugs.toml")
 PATTERNS = ("weight", "symptom", "point", "workload", "anomaly")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 STALL = "stall-thread"
+# The weight of an exception that a node has logged and survived. It fails no hunt.
+WARNING = "warning"
 
 
 @dataclass(frozen=True)
@@ -98,6 +100,15 @@ class Bug:
     report: str = ""
     draft: str = ""
     by_design: bool = False
+    untuned: bool = False
+    suite: str = ""
+    shown_on: str = ""
+    left_out: str = ""
+
+    @property
+    def counts(self) -> bool:
+        """Whether a hunt that finds it gets a point."""
+        return not (self.by_design or self.left_out)
 
 
 @dataclass(frozen=True)
@@ -113,6 +124,13 @@ class Catalogue:
             if concerned and any(matcher.matches(group) for matcher in bug.matchers):
                 return bug
         return None
+
+    def subject_of_suite(self, bug: Bug) -> Subject:
+        """The subject on which the suite of the bug shows it."""
+        versions = [bug.shown_on] if bug.shown_on else bug.versions
+        by_name = {subject.name: subject for subject in self.subjects}
+        subjects = [by_name[f"{bug.store}-{version}"] for version in versions]
+        return next((subject for subject in subjects if subject.scored), subjects[0])
 
 
 def parse_matcher(table: dict[str, Any]) -> Matcher:
@@ -145,6 +163,8 @@ def parse(text: str) -> Catalogue:
     for bug in bugs:
         if bug.mended in bug.versions:
             raise ValueError(f"{bug.store} {bug.mended} both has and fixes a bug: {bug.what}")
+        if bug.shown_on and bug.shown_on not in bug.versions:
+            raise ValueError(f"`shown_on` is not among the versions of a bug: {bug.what}")
         for version in filter(None, (*bug.versions, bug.mended)):
             if f"{bug.store}-{version}" not in names:
                 raise ValueError(f"{bug.store} {version} is no subject, but a bug names it: {bug.what}")
@@ -152,4 +172,11 @@ def parse(text: str) -> Catalogue:
 
 
 def load(file: Path = BUGS) -> Catalogue:
-    return parse(file.read_text())
+    """Reads the file, and then the files in the folder of the same name."""
+    files = [file, *sorted(file.with_suffix("").glob("*.toml"))]
+    for one in files:
+        try:
+            tomllib.loads(one.read_text())
+        except tomllib.TOMLDecodeError as error:
+            raise ValueError(f"{error}, in {one}") from error
+    return parse("\n".join(one.read_text() for one in files))

@@ -3,7 +3,7 @@
 
 Each hunt is blind: it gets the shipped store file and the program to test, and nothing about a bug.
 The exit code is 1 if the score is below the floor, or if a fixed version shows its bug.
-With --install-only, it is 1 if a subject cannot be installed.
+With --install-only, it is 1 if a subject cannot be installed. With --suites, it is 1 if a suite does not show its bug.
 """
 
 import argparse
@@ -17,8 +17,10 @@ from pathlib import Path
 
 import debian_sid
 import known_bugs
-from known_bugs import Group, Subject
+from known_bugs import Bug, Catalogue, Group, Subject
 from table import Result, Score
+
+SUITES = Path(__file__).resolve().parents[1] / "runs"
 
 
 class Failed(Exception):
@@ -82,7 +84,12 @@ def settings(subject: Subject, prefix: Path) -> list[str]:
     return ["--set", f"program={subject.program.replace('{prefix}', str(prefix))}"] if subject.program else []
 
 
-def hunt(options: argparse.Namespace, subject: Subject, prefix: Path, folder: Path, warning: str) -> None:
+def prefix_of(options: argparse.Namespace, subject: Subject) -> Path:
+    work: Path = options.work
+    return work.resolve() / "programs" / subject.name
+
+
+def hunt(options: argparse.Namespace, subject: Subject, what: list[str], folder: Path, warning: str = "") -> None:
     """Replaces the folder with a new hunt. notes.json says what the result of raftcheck cannot."""
 
     def note(problem: str) -> None:
@@ -92,7 +99,8 @@ def hunt(options: argparse.Namespace, subject: Subject, prefix: Path, folder: Pa
         shutil.rmtree(folder)
     folder.mkdir(parents=True)
     note("no verdict: the hunt has not ended")
-    command = [options.raftcheck, "hunt", subject.store, "--keep-going", "--for", options.time, "--format", "json"]
+    prefix = prefix_of(options, subject)
+    command = [options.raftcheck, "hunt", *what, "--format", "json"]
     if options.jobs:
         command += ["--jobs", str(options.jobs)]
     command += ["--out", str(folder / "out"), "--found", str(folder / "found"), *settings(subject, prefix)]
@@ -121,6 +129,32 @@ def read(folder: Path) -> Result:
         return Result(problem=f"the result in {folder} cannot be read ({type(error).__name__}: {error})")
 
 
+def check_suite(options: argparse.Namespace, known: Catalogue, bug: Bug) -> str:
+    """Runs the suite of a bug with new seeds until it fails. Returns what is wrong, or nothing if a finding fits the bug."""
+    subject, folder = known.subject_of_suite(bug), options.work.resolve() / "suites" / bug.suite
+    try:
+        install(subject, prefix_of(options, subject))
+    except (Failed, OSError) as error:
+        return f"{subject.name} cannot be installed: {error}"
+    hunt(options, subject, [str(SUITES / f"{bug.suite}.yaml"), "--for", options.time], folder)
+    result = read(folder)
+    if any(known.bug_of(subject, group) is bug for group in result.groups):
+        return ""
+    others = "; ".join(f"{group} fits another bug or none" for group in result.groups)
+    return result.problem or others or f"no violation in {result.episodes} runs"
+
+
+def check_suites(options: argparse.Namespace, known: Catalogue) -> int:
+    chosen = set(options.only or ["scored"])
+    bugs = [bug for bug in known.bugs if bug.suite and chosen & {bug.suite, *known.subject_of_suite(bug).selectors}]
+    problems = 0
+    for bug in bugs:
+        problem = check_suite(options, known, bug)
+        problems += bool(problem)
+        print(f"* {bug.suite} on {known.subject_of_suite(bug).name}: {problem or 'shows its bug'}", flush=True)
+    return 1 if problems or not bugs else 0
+
+
 def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
@@ -135,6 +169,7 @@ def parser() -> argparse.ArgumentParser:
     add("--work", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=work)
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--install-only", action="store_true", help="install the subjects, and hunt nothing")
+    mode.add_argument("--suites", action="store_true", help="check that each bug's suite shows it. --only takes their names too")
     mode.add_argument("--results-only", action="store_true", help="print the table of the results in the work folder")
     return parser
 
@@ -146,11 +181,14 @@ def main(arguments: list[str]) -> int:
         known = known_bugs.load(options.catalogue)
     except (OSError, ValueError) as error:
         usage.error(f"{options.catalogue.name}: {error}")
+    suites = {bug.suite for bug in known.bugs if options.suites}
     for name in options.only or []:
-        if not any(name in subject.selectors for subject in known.subjects):
+        if name not in suites and not any(name in subject.selectors for subject in known.subjects):
             usage.error(f"{name} is no subject. Choose from {', '.join(subject.name for subject in known.subjects)}")
     if not (options.install_only or options.results_only or shutil.which(options.raftcheck)):
         usage.error(f"{options.raftcheck} is no program. Name one with --raftcheck")
+    if options.suites:
+        return check_suites(options, known)
 
     floor = options.floor if options.floor is not None else 0 if options.only else known.floor
     if not options.only and any(subject.scored for subject in known.subjects):
@@ -161,7 +199,7 @@ def main(arguments: list[str]) -> int:
     for subject in known.subjects:
         if options.only and not subject.selectors & set(options.only):
             continue
-        prefix, folder = work / "programs" / subject.name, work / "hunts" / subject.name
+        prefix, folder = prefix_of(options, subject), work / "hunts" / subject.name
         if not options.results_only:
             try:
                 warning = install(subject, prefix)
@@ -173,7 +211,7 @@ def main(arguments: list[str]) -> int:
             if options.install_only:
                 continue
             print(f"{subject.name}: hunting for {options.time}", file=sys.stderr)
-            hunt(options, subject, prefix, folder, warning)
+            hunt(options, subject, [subject.store, "--keep-going", "--for", options.time], folder, warning)
         results[subject.name] = read(folder)
     if options.install_only:
         return 1 if results else 0
