@@ -8,6 +8,6 @@ duration: 9s
 quiesce: 10s
 faults:
   steps:
-    - crash-at: { target: n1, point: write db.tmp, how: error, for: 500ms }
+    - crash-at: { target: n1, point: [write db.tmp, "write db.tmp.#"], how: error, for: 500ms }
     - defragment: { target: n1 }
     - wait: 8s
