@@ -2,7 +2,7 @@
 
 import re
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -10,6 +10,8 @@ BUGS = Path(__file__).with_name("bugs.toml")
 PATTERNS = ("weight", "symptom", "point", "workload", "anomaly")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 STALL = "stall-thread"
+# A kept suite is handy if it has at most this many steps, and fails at least half of its runs.
+HANDY_STEPS = 10
 # The weight of an exception that a node has logged and survived. It fails no hunt.
 WARNING = "warning"
 
@@ -33,10 +35,12 @@ class Group:
     reported_as: str
     # The strategy whose episode showed it first. Older releases do not say.
     strategy: str
+    # Whether its kept suite is short and fails often. Older releases do not say.
+    is_handy: bool = False
 
     @staticmethod
     def of(finding: dict[str, Any], merged_into: dict[str, Any] | None = None) -> "Group":
-        cause = finding["cause"]
+        cause, rate = finding["cause"], finding.get("rate", {"failed": 0, "runs": 1})
         return Group(
             id=cause["id"],
             weight=cause["weight"],
@@ -50,7 +54,14 @@ class Group:
             directory=finding["directory"],
             reported_as=(merged_into or finding)["cause"]["id"],
             strategy=cause.get("found_by", "unknown"),
+            is_handy=finding.get("steps", HANDY_STEPS + 1) <= HANDY_STEPS and 2 * rate["failed"] >= rate["runs"],
         )
+
+    @staticmethod
+    def of_exception(exception: dict[str, Any]) -> "Group":
+        name = f"{exception['type']} at {exception['frame']}"
+        cause = {**exception, "id": name, "weight": WARNING, "symptom": name, "needs": [], "workloads": []}
+        return Group.of({"cause": cause, "directory": exception["directory"]})
 
 
 @dataclass(frozen=True)
@@ -60,6 +71,9 @@ class Matcher:
     may_need: frozenset[str]
 
     def matches(self, group: Group) -> bool:
+        # An exception that a node has survived must not count for the crash with the same message.
+        if group.weight == WARNING and "weight" not in self.patterns:
+            return False
         # A hunt stalls threads beside its other faults, so a stall can precede any bug by chance.
         incidental = {STALL} - set(group.proven_needs)
         if not self.needs <= set(group.needs) <= self.needs | self.may_need | incidental:
@@ -124,6 +138,15 @@ class Catalogue:
             if concerned and any(matcher.matches(group) for matcher in bug.matchers):
                 return bug
         return None
+
+    def bugs_with_fewer_faults(self, subject: Subject, group: Group) -> list[Bug]:
+        """The bugs that a group would fit if it turned out to need only the faults of one of their matchers."""
+        bugs = [bug for bug in self.bugs if bug.store == subject.store and subject.version in bug.versions]
+        return [
+            bug
+            for bug in bugs
+            if any(one.needs <= set(group.needs) and one.matches(replace(group, needs=tuple(one.needs))) for one in bug.matchers)
+        ]
 
     def subject_of_suite(self, bug: Bug) -> Subject:
         """The subject on which the suite of the bug shows it."""

@@ -2,6 +2,7 @@
 """Scores `raftcheck hunt` on the real bugs of bugs.toml, and prints a table in Markdown.
 
 Each hunt is blind: it gets the shipped store file and the program to test, and nothing about a bug.
+A finding that fits a missing bug apart from some of its faults is then shrunk, and counts if the shrunk suite fits.
 The exit code is 1 if the score is below the floor, or if a fixed version shows its bug.
 With --install-only, it is 1 if a subject cannot be installed. With --suites, it is 1 if a suite does not show its bug.
 """
@@ -13,6 +14,7 @@ import re
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import debian_sid
@@ -89,29 +91,55 @@ def prefix_of(options: argparse.Namespace, subject: Subject) -> Path:
     return work.resolve() / "programs" / subject.name
 
 
-def hunt(options: argparse.Namespace, subject: Subject, what: list[str], folder: Path, warning: str = "") -> None:
-    """Replaces the folder with a new hunt. notes.json says what the result of raftcheck cannot."""
-
-    def note(problem: str) -> None:
-        (folder / "notes.json").write_text(json.dumps({"problem": problem, "warning": warning}))
-
-    if folder.exists():
-        shutil.rmtree(folder)
-    folder.mkdir(parents=True)
-    note("no verdict: the hunt has not ended")
+def call(options: argparse.Namespace, subject: Subject, arguments: list[str], folder: Path) -> str:
+    """Runs a command of raftcheck on a subject, with its files in the folder. Returns why it has no verdict, or nothing."""
     prefix = prefix_of(options, subject)
-    command = [options.raftcheck, "hunt", *what, "--format", "json"]
+    command = [options.raftcheck, *arguments, "--format", "json", "--out", str(folder / "out"), *settings(subject, prefix)]
     if options.jobs:
         command += ["--jobs", str(options.jobs)]
-    command += ["--out", str(folder / "out"), "--found", str(folder / "found"), *settings(subject, prefix)]
     environment = dict(os.environ)
     if subject.source in ("conda-forge", "debian-sid"):
         # A store file takes the store's tools from PATH, such as valkey-cli.
         environment["PATH"] = os.pathsep.join([str(prefix / "bin"), *os.get_exec_path()])
-    with (folder / "hunt.log").open("w") as log:
+    log_file = folder / f"{arguments[0]}.log"
+    with log_file.open("w") as log:
         code = subprocess.call(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log, env=environment)
-    words = last_line((folder / "hunt.log").read_text(errors="replace"))
-    note("" if code in (0, 1) else f"no verdict: exit code {code}, {words}")
+    return "" if code in (0, 1) else f"no verdict: exit code {code}, {last_line(log_file.read_text(errors='replace'))}"
+
+
+def renew(folder: Path) -> Path:
+    if folder.exists():
+        shutil.rmtree(folder)
+    folder.mkdir(parents=True)
+    return folder
+
+
+def hunt(options: argparse.Namespace, subject: Subject, what: list[str], folder: Path, warning: str = "") -> None:
+    """Replaces the folder with a new hunt. notes.json says what the result of raftcheck cannot."""
+    notes = renew(folder) / "notes.json"
+    notes.write_text(json.dumps({"problem": "no verdict: the hunt has not ended", "warning": warning}))
+    problem = call(options, subject, ["hunt", *what, "--found", str(folder / "found")], folder)
+    notes.write_text(json.dumps({"problem": problem, "warning": warning}))
+
+
+def reduce_unmatched(options: argparse.Namespace, known: Catalogue, subject: Subject, folder: Path) -> None:
+    """Shrinks each finding of a hunt that may be a missing bug, and hunts the shrunk suite for the cause that it has now."""
+    groups = read(folder).groups
+    found = [known.bug_of(subject, group) for group in groups]
+    for group, bug in zip(groups, found, strict=True):
+        candidates = known.bugs_with_fewer_faults(subject, group)
+        if bug is None and any(candidate.counts and candidate not in found for candidate in candidates):
+            print(f"{subject.name}: shrinking {group.id}", file=sys.stderr)
+            suite = renew(folder / "shrunk" / group.id) / "suite.yaml"
+            call(options, subject, ["shrink", group.directory, "--for", options.shrink_for, "--to", str(suite)], suite.parent)
+            if suite.exists():
+                hunt(options, subject, [str(suite), "--for", options.shrink_for], suite.with_name("hunt"))
+
+
+def after_shrinking(group: Group, folder: Path) -> Group:
+    """The group with the faults that its shrunk suite has needed, if that has shown the same symptom."""
+    shrunk = (one for one in read(folder / "shrunk" / group.id / "hunt").groups if one.symptom == group.symptom)
+    return next((replace(group, needs=one.needs, proven_needs=one.needs, point=one.point) for one in shrunk), group)
 
 
 def read(folder: Path) -> Result:
@@ -123,6 +151,8 @@ def read(folder: Path) -> Result:
             return Result(problem=notes.get("problem") or "no result", warning=warning)
         result = json.loads(result_file.read_text())
         groups = [Group.of(one, merged) for merged in result["findings"] for one in [merged, *merged.get("also", [])]]
+        groups = [after_shrinking(group, folder) for group in groups]
+        groups += map(Group.of_exception, result.get("exceptions", []))
         faults, times = sum(result.get("faults", {}).values()), result.get("worker_seconds", {})
         return Result(groups, result["episodes"], result["seconds"], warning=warning, faults=faults, worker_seconds=times)
     except (OSError, ValueError, KeyError, TypeError) as error:
@@ -160,6 +190,7 @@ def parser() -> argparse.ArgumentParser:
     add = parser.add_argument
     add("--raftcheck", default="raftcheck", metavar="PATH", help="the program that hunts (default: %(default)s)")
     add("--for", dest="time", default="10m", help="how long to hunt each subject (default: %(default)s)")
+    add("--shrink-for", default="2m", metavar="TIME", help="how long to shrink an unmatched finding (default: %(default)s)")
     add("--jobs", type=int, help="how many episodes run in parallel (default: that of raftcheck)")
     only = "`current`, `old`, stores or subjects, such as nats or nats-2.9.10 (default: `scored`)"
     add("--only", nargs="+", action="extend", metavar="NAME", help=only)
@@ -212,6 +243,7 @@ def main(arguments: list[str]) -> int:
                 continue
             print(f"{subject.name}: hunting for {options.time}", file=sys.stderr)
             hunt(options, subject, [subject.store, "--keep-going", "--for", options.time], folder, warning)
+            reduce_unmatched(options, known, subject, folder)
         results[subject.name] = read(folder)
     if options.install_only:
         return 1 if results else 0

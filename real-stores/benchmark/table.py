@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from dataclasses import dataclass, field
 
-from known_bugs import Bug, Catalogue, Group
+from known_bugs import HANDY_STEPS, WARNING, Bug, Catalogue, Group
 
 HEAD = """| store | bug | its example came after | first found after, and by | fixed version | report |
 |---|---|---|---|---|---|"""
@@ -34,10 +34,12 @@ def counted(number: int, noun: str) -> str:
 
 def findings(groups: list[Group]) -> int:
     """How many findings the user of the hunt sees."""
-    return len({group.reported_as for group in groups})
+    return len({group.reported_as for group in groups if group.weight != WARNING})
 
 
 def needs(group: Group) -> str:
+    if group.weight == WARNING:
+        return "a logged exception"
     return (", ".join(group.needs) or "no fault") + (f" at `{group.point}`" if group.point else "")
 
 
@@ -130,7 +132,7 @@ class Score:
 
     def found(self) -> list[Bug]:
         """The bugs that count for the score."""
-        return [bug for bug in self.bugs if not bug.by_design and self.groups(bug, *bug.versions)]
+        return [bug for bug in self.bugs if bug.counts and self.groups(bug, *bug.versions)]
 
     def strategies(self) -> list[str]:
         """For each strategy, its mean share of the hunts' time, and the bugs that it was the first to show."""
@@ -142,15 +144,23 @@ class Score:
         return [f"* {name}: {counted(bugs[name], 'bug')} in {100 * shares[name]:.0f} % of the time" for name in names]
 
     def totals(self) -> list[str]:
-        sought = [bug for bug in self.bugs if not bug.by_design and self.sought(bug)]
+        sought = [bug for bug in self.bugs if bug.counts and self.sought(bug)]
         found = self.found()
         wrong = [bug for bug in found if any(g.weight == "wrong-answer" for g in self.groups(bug, *bug.versions))]
         stores = counted(len({bug.store for bug in found}), "store")
         most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
+        shown = [group for _, group, _ in self.traced if group.id == group.reported_as and group.weight != WARNING]
+        origins = {
+            "Reported by others": [bug for bug in sought if bug.report and not bug.untuned],
+            "Reported by others, and never used to tune the search": [bug for bug in sought if bug.untuned],
+            "Known only from our own runs": [bug for bug in sought if not bug.report],
+        }
         return [
             f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
+            *(f"  * {name}: {sum(bug in found for bug in bugs)} of {len(bugs)}" for name, bugs in origins.items() if bugs),
             f"* Wrong answers or lost writes among them: {len(wrong)}",
-            f"* With an upstream report: {sum(1 for bug in found if bug.report)}",
+            f"* Findings whose suite has at most {HANDY_STEPS} steps, and fails at least half of its runs: "
+            f"{sum(group.is_handy for group in shown)} of {len(shown)}",
             f"* The most findings for one bug in one hunt: {most}",
         ]
 
@@ -160,7 +170,8 @@ class Score:
         sought = [bug for bug in self.bugs if any(f"{bug.store}-{version}" in self.results for version in bug.versions)]
         parts = ["\n".join([HEAD, *map(self.row, shown)])] if shown else []
         for title, lines in [
-            ("Not found", [self.missed(bug) for bug in sought if bug not in shown]),
+            ("Not found", [self.missed(bug) for bug in sought if bug not in shown and not bug.left_out]),
+            ("Left out of the score", [f"{self.missed(bug)} {bug.left_out}" for bug in sought if bug.left_out]),
             ("Not traced", self.untraced()),
             ("Hunts", self.hunts()),
             ("Strategies", self.strategies()),

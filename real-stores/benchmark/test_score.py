@@ -83,6 +83,19 @@ class Matching(unittest.TestCase):
         self.assertTrue(matcher.matches(group()))
         self.assertFalse(matcher.matches(group(workloads=["set"])))
 
+    def test_a_logged_exception_counts_only_for_a_matcher_that_asks_for_one(self):
+        logged = Group.of_exception({"type": "Oops", "frame": "sync", "first_after_seconds": 3, "directory": "runs/2"})
+        matcher = {"symptom": "Oops at sync", "needs": []}
+        self.assertFalse(known_bugs.parse_matcher(matcher).matches(logged))
+        self.assertTrue(known_bugs.parse_matcher({**matcher, "weight": "warning"}).matches(logged))
+
+    def test_each_scored_bug_has_a_suite_and_a_matcher_or_a_reason(self):
+        known = known_bugs.load()
+        for bug in known.bugs:
+            if bug.counts and known.subject_of_suite(bug).scored:
+                with self.subTest(bug.what):
+                    self.assertTrue(bug.matchers and (score.SUITES / f"{bug.suite}.yaml").exists())
+
     def test_mistakes_in_the_catalogue_are_refused(self) -> None:
         for right, wrong in [("point =", "piont ="), ('mended = "2"', 'mended = "3"'), ("'log'", "'('"), ("what", "x")]:
             with self.subTest(wrong), self.assertRaises(ValueError):
@@ -116,10 +129,21 @@ class Table(unittest.TestCase):
             "* leaks: 0 bugs in 25 % of the time",
             "* Bugs found that are not by design: 1 of 2, in 1 store",
             "* Wrong answers or lost writes among them: 1",
-            "* With an upstream report: 1",
+            "  * Reported by others: 1 of 1",
+            "  * Known only from our own runs: 0 of 1",
+            "* Findings whose suite has at most 10 steps, and fails at least half of its runs: 0 of 4",
             "* The most findings for one bug in one hunt: 2",
         ]:
             self.assertIn(line, scored.markdown().splitlines())
+
+    def test_untuned_bugs_have_their_own_score_and_a_bug_that_is_left_out_has_none(self):
+        text = TEXT.replace('what = "Lost."', 'what = "Lost."\nuntuned = true') + 'left_out = "No check sees it."'
+        handy = Group.of({**finding(), "steps": 10, "rate": {"failed": 5, "runs": 10}})
+        lines = Score(known_bugs.parse(text), {"kv-1": Result([handy])}).markdown().splitlines()
+        self.assertIn("* Bugs found that are not by design: 1 of 1, in 1 store", lines)
+        self.assertIn("  * Reported by others, and never used to tune the search: 1 of 1", lines)
+        self.assertIn("* Findings whose suite has at most 10 steps, and fails at least half of its runs: 1 of 1", lines)
+        self.assertTrue(lines[lines.index("### Left out of the score") + 2].endswith("No check sees it."))
 
     def test_a_bug_is_gone_only_if_it_was_found_and_the_mended_version_has_a_verdict(self) -> None:
         for old, new, words in [
@@ -136,14 +160,18 @@ class Command(unittest.TestCase):
         self.enterContext(mock.patch("known_bugs.load", return_value=KNOWN))
         self.install = self.enterContext(mock.patch("score.install", return_value=""))
 
-    def run_score(self, *arguments: str, code: int = 1) -> tuple[int, str]:
+    def run_score(self, *arguments: str, code: int = 1, needs=("kill",), shrunk_needs=("kill",)) -> tuple[int, str]:
         """Runs the command with a raftcheck that saves one finding and ends with `code`."""
         raftcheck = self.work / "raftcheck"
-        result = json.dumps({"episodes": 2, "seconds": 5, "findings": [finding()]})
+        of_store, of_suite = (
+            json.dumps({"episodes": 2, "seconds": 5, "findings": [finding(needs=faults)]}) for faults in (needs, shrunk_needs)
+        )
         raftcheck.write_text(
             f"#!{sys.executable}\nimport pathlib, sys\n"
-            "out = pathlib.Path(sys.argv[sys.argv.index('--out') + 1])\nout.mkdir()\n"
-            f"(out / 'hunt-1-of-1.json').write_text({result!r})\nsys.exit({code})\n"
+            "after = lambda flag: pathlib.Path(sys.argv[sys.argv.index(flag) + 1])\n"
+            "if sys.argv[1] == 'shrink':\n    sys.exit(after('--to').touch())\n"
+            f"result = {of_suite!r} if sys.argv[2].endswith('.yaml') else {of_store!r}\n"
+            f"after('--out').mkdir()\n(after('--out') / 'hunt-1-of-1.json').write_text(result)\nsys.exit({code})\n"
         )
         raftcheck.chmod(0o755)
         with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()):
@@ -163,6 +191,18 @@ class Command(unittest.TestCase):
                 code, text = self.run_score(*arguments)
             self.assertEqual(code, expected, (floor, arguments))
             self.assertNotIn("kv-2", text)
+
+    def test_a_finding_with_too_many_faults_counts_if_its_shrunk_suite_fits(self):
+        for shrunk_needs, found in [(["kill"], 1), (["kill", "clock"], 0)]:
+            _, text = self.run_score("--only", "kv-1", needs=["kill", "clock", "network"], shrunk_needs=shrunk_needs)
+            self.assertIn(f"  * Reported by others: {found} of 1", text)
+
+    def test_a_suite_must_show_its_own_bug(self):
+        with mock.patch("known_bugs.load", return_value=known_bugs.parse(TEXT.replace('mended = "2"', 'suite = "lost"'))):
+            self.assertEqual(self.run_score("--suites", "--only", "lost"), (0, "* lost on kv-1: shows its bug\n"))
+            code, text = self.run_score("--suites", "--only", "lost", shrunk_needs=["clock"])
+        self.assertEqual(code, 1)
+        self.assertIn("fits another bug or none", text)
 
     def test_current_and_old_versions_are_scored_apart(self) -> None:
         for selector, hunted, left_out in [("current", "kv-2", "kv-1"), ("old", "kv-1", "kv-2")]:
