@@ -6,17 +6,21 @@ use std::time::{Duration, Instant};
 use super::halves::Half;
 use crate::cli::{amount, stores};
 use crate::episodes::options::SearchOptions;
-use crate::episodes::run_pool::RunPool;
+use crate::episodes::run_pool::{self, RunPool};
 use crate::episodes::subject::Subject;
 use crate::episodes::workers::{Capacity, Processes};
 use crate::exit::{Exit, Failure};
+use crate::hunt::finding::Finding;
 use crate::hunt::search::Search;
 use crate::interrupt::runner;
 use crate::runs::part::Part;
-use crate::{interrupt, runs, stdout, suite};
+use crate::suite::Suite;
+use crate::{interrupt, report, runs, stdout, suite};
 
 /// The last lines count the values that were found within each of these times, in seconds.
 const SUMMARY_BOUNDS: [f64; 2] = [10.0, 60.0];
+/// How often the suite of a finding runs on the correct node.
+const CONTROL_RUNS: u64 = 4;
 /// With --seed, the first seeds of two searches lie this far apart, so that they share no episode.
 const SEED_DISTANCE: u64 = 1_000_003;
 /// The bundled node as a user would describe it. Its settings `rule-1` and so on take the rules of a bug.
@@ -137,6 +141,8 @@ struct Searched {
     episodes: u64,
     /// The check that proved the bug, and the strategy whose episode it was.
     check: Option<String>,
+    /// Whether the suite of its finding fails on the correct node too. Such a finding does not count.
+    fails_control: bool,
 }
 
 impl Searched {
@@ -215,7 +221,10 @@ fn cells_of(args: &Args, searched: &[Searched]) -> Vec<String> {
         _ if args.episodes.is_some() => "not found".to_owned(),
         _ => format!("> {}", args.limit.as_secs_f64()),
     };
-    let proof = searched.first().and_then(|search| search.check.clone()).unwrap_or_default();
+    let mut proof = searched.first().and_then(|search| search.check.clone()).unwrap_or_default();
+    if searched.iter().any(|search| search.fails_control) {
+        proof += " (a finding does not count, because the correct node has it too)";
+    }
     let mut cells = vec![time(args.searches / 2), time(args.searches - 1), proof];
     if args.episodes.is_some() {
         cells.push(searched.iter().map(Searched::episodes_text).collect::<Vec<_>>().join(", "));
@@ -287,9 +296,13 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             return Err(Failure::new(Exit::Interrupted, ""));
         }
         let finding = summary.findings.first();
+        let fails_control =
+            finding.map_or(Ok(false), |finding| fails_on_correct_node(finding, &subject, value, &pool))?;
+        let finding = finding.filter(|_| !fails_control);
         searched.push(Searched {
             seconds: finding.map_or(f64::INFINITY, |finding| finding.after_seconds),
             episodes: summary.episodes,
+            fails_control,
             check: finding.map(|finding| {
                 let strategy = finding.cause.as_ref().and_then(|cause| cause.found_by.as_deref());
                 format!("{} ({})", finding.violated[0].0, strategy.unwrap_or_default())
@@ -300,6 +313,45 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
     Ok(searched)
 }
 
+/// The suite of a finding without the rules of its planted bug. The rules that its episode has drawn stay.
+fn without_bug(text: &str, subject: &Subject, value: &str) -> Result<Suite, Failure> {
+    let mut suite = subject.store.read(text).map_err(Failure::harness)?;
+    let planted = Vec::from_iter(value.split_whitespace());
+    for rules in suite.system.rules.iter_mut() {
+        // A store file has the rules as the values of its own settings.
+        rules.set.retain(|name, set| {
+            !planted.contains(&set.as_str()) && !planted.contains(&&*format!("{name}={set}"))
+        });
+    }
+    Ok(suite)
+}
+
+/// Whether the correct node violates any check in the suite of a finding.
+fn fails_on_correct_node(
+    finding: &Finding,
+    subject: &Subject,
+    value: &str,
+    pool: &RunPool,
+) -> Result<bool, Failure> {
+    let mut suite = without_bug(&finding.suite, subject, value)?;
+    // The saved files are those of the node with the bug.
+    suite.audit.iter_mut().for_each(|audit| audit.from = None);
+    let text = suite::write::suite(&suite, &subject.store.word);
+    let fails = |seed| {
+        let supervision = runs::Supervision { control: &|| runs::Control::Continue, is_sought: &|_| true };
+        let judged = pool.run(&run_pool::plan(suite.clone(), seed)?, &text, supervision, &report::Silent)?;
+        Ok(!run_pool::violations(&judged).is_empty())
+    };
+    std::thread::scope(|scope| {
+        let runs = Vec::from_iter((1..=CONTROL_RUNS).map(|seed| scope.spawn(move || fails(seed))));
+        runs.into_iter().try_fold(false, |has_failed, run| {
+            let result: Result<bool, Failure> =
+                run.join().map_err(|_| Failure::harness("a control run panicked"))?;
+            Ok(has_failed | result?)
+        })
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -308,6 +360,20 @@ mod tests {
     fn each_value_of_the_sample_is_a_planted_bug() {
         let sampled = raftkv::raft::rules::UNSAFE_RULES.iter().filter(|value| SAMPLE.contains(value));
         assert_eq!(sampled.count(), SAMPLE.len());
+    }
+
+    #[test]
+    fn the_control_has_none_of_the_rules_of_the_bug() {
+        let (value, folder) = ("read_mode=lease fsync=never", tempfile::tempdir().unwrap());
+        for checks in [Checks::StoreFile, Checks::All] {
+            let subject = subject(value, checks, folder.path(), Path::new("raftcheck")).unwrap();
+            let text = suite::write::suite(subject.suite(), &subject.store.word);
+            let control = suite::write::suite(&without_bug(&text, &subject, value).unwrap(), "store");
+            assert!(
+                text.contains("never") && !control.contains("never") && !control.contains("lease"),
+                "{control}"
+            );
+        }
     }
 
     #[test]
