@@ -29,6 +29,8 @@ pub(super) struct Clients {
     called: Vec<Nanos>,
     /// Idle clients by the time of their next call.
     idle: BinaryHeap<Reverse<(Nanos, usize)>>,
+    /// The clients whose open call is a write of the workload.
+    writing: BTreeSet<usize>,
     final_reads: Option<FinalReads>,
 }
 
@@ -104,6 +106,7 @@ impl Clients {
             idle: starts.iter().enumerate().map(|(client, &at)| Reverse((at, client))).collect(),
             last_due: starts,
             called: vec![0; count],
+            writing: BTreeSet::new(),
             final_reads: None,
         }
     }
@@ -133,6 +136,7 @@ impl Clients {
         outcome: &Outcome,
     ) {
         self.workload.completed(process, op, outcome);
+        self.writing.remove(&client);
         if matches!(outcome, Outcome::Unknown(_)) {
             // The old process may still be at it: its client goes on as a new one.
             self.processes[client] += self.processes.len() as u64;
@@ -264,6 +268,10 @@ impl Clients {
         self.idle.extend((known..count).map(|client| Reverse((0, client))));
     }
 
+    pub(super) fn has_open_writes(&self) -> bool {
+        !self.writing.is_empty()
+    }
+
     /// When the last call of a client began.
     pub(super) fn called_at(&self, client: usize) -> Nanos {
         self.called[client]
@@ -287,6 +295,9 @@ impl Clients {
         match self.workload.next(&Context { client, process, now_ns: now }) {
             Step::Call(op) => {
                 self.called[client] = now;
+                if workloads::is_write(&op) {
+                    self.writing.insert(client);
+                }
                 // A timer rings a little late. That must not slow the pace, but a call that hung is not made up for.
                 let due = self.last_due[client] + self.interval;
                 self.last_due[client] = if now <= due + self.interval / 2 { due } else { now };

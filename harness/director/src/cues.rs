@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use events::moment::Moment;
 use rundir::Nanos;
 use stores::system::NodeId;
+use suite::WritesStep;
 
 use super::FaultTime;
 
@@ -22,6 +23,8 @@ pub enum Cue {
     Fault(FaultTime),
     /// Ends the fault of this number.
     Heal(u64),
+    /// Waits until the timeline has carried the step out. The step has its own timeout.
+    Writes(WritesStep),
 }
 
 impl Cue {
@@ -110,6 +113,23 @@ impl Cues {
         }
     }
 
+    /// The step of writes whose turn it is, with the actor.
+    pub(super) fn writes(&self) -> Option<(WritesStep, Option<NodeId>)> {
+        self.open.iter().find_map(|chain| match chain.cues.front()? {
+            Cue::Writes(step) => Some((*step, chain.actor)),
+            _ => None,
+        })
+    }
+
+    /// Goes on after that step.
+    pub(super) fn writes_have_ended(&mut self, now: Nanos) {
+        for chain in &mut self.open {
+            if chain.cues.pop_front_if(|cue| matches!(cue, Cue::Writes(_))).is_some() {
+                chain.since = now;
+            }
+        }
+    }
+
     pub(super) fn due(&mut self, now: Nanos) -> Due {
         let begun = self.later.partition_point(|chain| chain.since <= now);
         self.open.extend(self.later.drain(..begun));
@@ -152,6 +172,7 @@ impl Chain {
             Cue::Delay(ns) => *ns,
             Cue::Wait(_) | Cue::After(_) => within,
             Cue::Fault(_) | Cue::Heal(_) => 0,
+            Cue::Writes(_) => return None,
         }))
     }
 }

@@ -38,6 +38,7 @@ pub mod player;
 mod replicas;
 mod rereads;
 mod settings;
+mod writes;
 
 use checker::history::{Op, Outcome, ProcessId};
 use clients::Clients;
@@ -49,7 +50,9 @@ pub use rereads::Readers;
 use rundir::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
 use script::model::{Finish, Script};
 use stores::system::{NodeId, System};
+use suite::WritesStep;
 use workloads::Workload;
+use writes::WriteControl;
 
 /// The first process of the client that comes after the steps, far from those of the steps.
 const LAST_CLIENT_FROM: u64 = 1_000_000;
@@ -142,6 +145,8 @@ pub enum DirectorEvent {
     Skipped { id: u64 },
     /// A moment has happened at a node, at this time.
     Moment { moment: Moment, actor: NodeId, at: Nanos },
+    /// The answer to [`DirectorCommand::Write`].
+    Written,
     /// Every fault has been undone.
     Healed,
     /// The answer to [`DirectorCommand::Intervene`]. A cluster that has got help gets its time for recovery once more.
@@ -186,6 +191,11 @@ pub enum DirectorCommand {
     Undo {
         id: u64,
     },
+    /// Carry out a step that adds writes or pauses them, and say [`DirectorEvent::Written`] when the next step may follow.
+    Write {
+        step: WritesStep,
+        actor: Option<NodeId>,
+    },
     /// Undo everything that is in force, newest first, then say [`DirectorEvent::Healed`].
     Heal,
     /// A command from a step of a scenario.
@@ -224,6 +234,7 @@ pub struct Director {
     clients: Clients,
     calls: CallCounts,
     cues: Cues,
+    writes: WriteControl,
     player: Option<(Player, Finish)>,
     /// Whether the final reads wait for [`DirectorEvent::Released`].
     is_held: bool,
@@ -251,6 +262,7 @@ impl Director {
             preparations: 0,
             awaits_timeline: false,
             cues: Cues::default(),
+            writes: WriteControl::default(),
         }
     }
 
@@ -347,6 +359,9 @@ impl Director {
 
     /// Takes note of an event and says what to do, in order.
     pub fn handle(&mut self, now: Nanos, event: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
+        if let DirectorEvent::Installed { id } | DirectorEvent::Skipped { id } = event {
+            self.writes.fault_was_answered(id);
+        }
         match event {
             // Without clients nobody warms anything up.
             DirectorEvent::Ready if self.settings.background == Background::Nobody => {
@@ -356,17 +371,11 @@ impl Director {
             DirectorEvent::Prepared => self.preparations = self.preparations.saturating_sub(1),
             DirectorEvent::Script(event) => self.hear(now, event, actions),
             DirectorEvent::Completed { client, process, op, outcome } => {
-                self.count(&outcome);
-                let acknowledged = matches!(outcome, Outcome::Ok(_));
-                self.clients.completed(now, client, process, &op, &outcome);
-                // A write from before a permanent fault says nothing about the cluster under that fault.
-                let is_old = self.cues.permanent.is_some()
-                    && self.phases.phase() == Phase::Recovery
-                    && self.clients.called_at(client) < self.phases.since();
-                if acknowledged && !is_old {
-                    self.phases.acknowledged(!workloads::is_write(&op));
-                    self.restart_convergence(now);
-                }
+                self.completed(now, client, process, &op, &outcome);
+            }
+            DirectorEvent::Written => {
+                self.writes.step_has_ended(self.phases.lasted(now));
+                self.cues.writes_have_ended(self.phases.lasted(now));
             }
             DirectorEvent::Moment { moment, actor, at } => {
                 if self.phases.phase() == Phase::Faults && at >= self.phases.since() {
@@ -416,11 +425,28 @@ impl Director {
         self.advance(now, actions);
     }
 
+    fn completed(&mut self, now: Nanos, client: usize, process: ProcessId, op: &Op, outcome: &Outcome) {
+        self.count(outcome);
+        self.clients.completed(now, client, process, op, outcome);
+        // A write from before a permanent fault says nothing about the cluster under that fault.
+        let is_old = self.cues.permanent.is_some()
+            && self.phases.phase() == Phase::Recovery
+            && self.clients.called_at(client) < self.phases.since();
+        if matches!(outcome, Outcome::Ok(_)) && !is_old {
+            self.phases.acknowledged(!workloads::is_write(op));
+            self.restart_convergence(now);
+        }
+    }
+
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
         let is_waiting = self.is_holding() || self.is_preparing(now) || self.awaits_timeline;
         let phase = if is_waiting { None } else { self.phases.next_due(&self.settings) };
-        let call = if self.clients_work() { self.clients.next_due() } else { None };
+        let call = match self.pause_end(now) {
+            Some(end) => Some(self.phases.time_after(end)),
+            None if self.clients_work() => self.clients.next_due(),
+            None => None,
+        };
         let has_faults = self.phases.phase() == Phase::Faults;
         let playing = if has_faults { self.player.as_ref() } else { None };
         let step = playing.and_then(|(player, _)| player.next_due(now));
@@ -484,6 +510,7 @@ impl Director {
             if fault.lasts < self.settings.duration {
                 self.phases.ask(fault);
             }
+            self.writes.fault_was_asked_for(fault.id);
             actions.push(DirectorCommand::Inject { id: fault.id, actor });
         }
         // One partition can then replace another without an instant in which all links work.
@@ -491,9 +518,19 @@ impl Director {
             self.phases.forget(id);
             actions.push(DirectorCommand::Undo { id });
         }
-        if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
+        if let Some((step, actor)) = self.cues.writes()
+            && self.writes.begins(step, self.clients.has_open_writes())
+        {
+            actions.push(DirectorCommand::Write { step, actor });
+        }
+        if self.cues.steps_are_done() && !self.phases.has_timed_faults() && self.pause_end(now).is_none() {
             self.heal(now, actions)
         }
+    }
+
+    /// When the clients go on, in the time of the fault phase. `None` unless a step pauses them.
+    fn pause_end(&self, now: Nanos) -> Option<Nanos> {
+        self.writes.pause_end(self.phases.lasted(now)).filter(|_| self.phases.phase() == Phase::Faults)
     }
 
     fn clients_work(&self) -> bool {
@@ -628,7 +665,7 @@ impl Director {
         if self.phases.phase() == Phase::Faults {
             self.follow_cues(now, actions);
         }
-        if self.clients_work() {
+        if self.clients_work() && self.pause_end(now).is_none() {
             self.clients.due_calls(now, actions);
         }
     }

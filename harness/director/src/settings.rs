@@ -117,6 +117,7 @@ fn cues_of_steps(faults: &FaultPlan, plan: &Plan) -> VecDeque<Cue> {
             FaultStep::Delay(ns) => cues.push_back(Cue::Delay(*ns)),
             FaultStep::Wait(moment) => cues.push_back(Cue::Wait(*moment)),
             FaultStep::After(moment) => cues.push_back(Cue::After(*moment)),
+            FaultStep::Writes(step) => cues.push_back(Cue::Writes(*step)),
             FaultStep::Heal(_) => {
                 let healed = Vec::from_iter(begun.extract_if(.., |fault| step.heals(&fault.kind)));
                 frees_nodes = healed.iter().any(|fault| is_of_nodes(&fault.kind));

@@ -2,6 +2,7 @@
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use rundir::{Nanos, Phase};
+use suite::WritesStep;
 use workloads::{Context, Step, Workload};
 
 use super::{
@@ -62,7 +63,15 @@ fn drive(
     interrupt_at: Option<Nanos>,
     answer: impl Fn(Nanos, &Op) -> Outcome,
 ) -> Vec<Entry> {
-    let mut director = Director::new(settings, Box::new(Writes(0)));
+    drive_director(Director::new(settings, Box::new(Writes(0))), interrupt_at, answer)
+}
+
+/// Likewise for a director with cues. A step of writes takes 20 ms.
+fn drive_director(
+    mut director: Director,
+    interrupt_at: Option<Nanos>,
+    answer: impl Fn(Nanos, &Op) -> Outcome,
+) -> Vec<Entry> {
     let mut log = Vec::new();
     let mut open: Vec<(Nanos, DirectorEvent)> = vec![(0, DirectorEvent::Ready)];
     open.extend(interrupt_at.map(|at| (at, DirectorEvent::Interrupted)));
@@ -85,6 +94,7 @@ fn drive(
                     open.push((now + MS, DirectorEvent::Completed { client, process, op, outcome }));
                 }
                 DirectorCommand::Inject { id, .. } => open.push((now, DirectorEvent::Installed { id })),
+                DirectorCommand::Write { .. } => open.push((now + 20 * MS, DirectorEvent::Written)),
                 DirectorCommand::Heal => open.push((now + 5 * MS, DirectorEvent::Healed)),
                 DirectorCommand::Enter(Phase::Settling) => {
                     open.push((now + 7 * MS, DirectorEvent::Converged))
@@ -420,4 +430,53 @@ fn a_freeze_shortens_neither_a_fault_nor_the_time_in_which_replicas_may_agree() 
     assert_eq!(settling, [DirectorCommand::Enter(Phase::Settling)]);
     assert_eq!(commands_at(2899, Some(1810..2810), DirectorEvent::Due), []);
     assert_eq!(commands_at(2900, None, DirectorEvent::Due)[0], DirectorCommand::Enter(Phase::FinalReads));
+}
+
+fn with_steps(steps: &[Cue]) -> Director {
+    let mut cues = Cues::new(100 * MS, None);
+    cues.set_steps(steps.iter().copied().collect());
+    let settings = DirectorSettings { faults: Vec::new(), rate: None, ..settings() };
+    Director::new(settings, Box::new(Writes(0))).with_cues(cues)
+}
+
+fn time_of(log: &[Entry], is_it: impl Fn(&DirectorCommand) -> bool) -> Nanos {
+    log.iter().find(|entry| is_it(&entry.action)).unwrap().at
+}
+
+#[test]
+fn a_pause_begins_after_the_open_writes_and_the_next_step_comes_within_it() {
+    let pause = WritesStep::PauseWrites { for_ns: 100 * MS, ends_with_delete: true };
+    let fault = FaultTime { id: 1, at: 0, lasts: 5 * MS };
+    let steps = [Cue::Delay(10 * MS + MS / 2), Cue::Writes(pause), Cue::Fault(fault)];
+    let log = drive_director(with_steps(&steps), None, |_, op| ok(op));
+    let began = time_of(&log, |action| matches!(action, DirectorCommand::Write { .. }));
+    let times = Vec::from_iter(calls(&log).into_iter().map(|(at, ..)| at));
+    let after = times.partition_point(|at| *at < began);
+    assert_eq!((times[after - 1] + MS, times[after]), (began, began + 120 * MS));
+    assert_eq!(time_of(&log, |action| matches!(action, DirectorCommand::Inject { .. })), began + 20 * MS);
+    assert_eq!(time_of(&log, |action| *action == DirectorCommand::Heal), began + 120 * MS);
+}
+
+#[test]
+fn a_burst_waits_until_the_fault_before_it_is_in_force() {
+    let burst = WritesStep::Burst { writes: 9 };
+    let mut director =
+        with_steps(&[Cue::Fault(FaultTime { id: 1, at: 0, lasts: 900 * MS }), Cue::Writes(burst)]);
+    director.settings.warm_up_calls = 0;
+    let mut bursts_after = |event| {
+        let mut actions = Vec::new();
+        director.handle(0, event, &mut actions);
+        actions.iter().filter(|action| matches!(action, DirectorCommand::Write { .. })).count()
+    };
+    let events =
+        [DirectorEvent::Ready, DirectorEvent::Due, DirectorEvent::Installed { id: 1 }, DirectorEvent::Due];
+    assert_eq!(events.map(&mut bursts_after), [0, 0, 1, 0]);
+}
+
+#[test]
+fn the_healing_ends_a_pause() {
+    let pause = WritesStep::PauseWrites { for_ns: 9000 * MS, ends_with_delete: false };
+    let log = drive_director(with_steps(&[Cue::Writes(pause)]), None, |_, op| ok(op));
+    let healing = time_of(&log, |action| *action == DirectorCommand::Heal);
+    assert!(healing < 600 * MS && calls(&log).iter().any(|(at, ..)| *at == healing));
 }

@@ -85,7 +85,7 @@ fn pairs_in(plan: &FaultPlan) -> Vec<Pair> {
                 }
                 fault_id += 1;
             }
-            FaultStep::Delay(_) | FaultStep::Heal(_) => {}
+            FaultStep::Delay(_) | FaultStep::Heal(_) | FaultStep::Writes(_) => {}
         }
     }
     pairs

@@ -538,6 +538,8 @@ fn timeline(
         homes,
         op_timeout,
         audit_writers: Default::default(),
+        auditor: None,
+        step_writers: Default::default(),
         earlier_runs: 0,
         view_timeout: observation::timeout(suite),
         awaited_nodes: observation::AwaitedNodes::new(suite),

@@ -49,6 +49,7 @@ use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 
+use super::audit::Auditor;
 use super::census::{Baseline, BaselineState};
 use super::clock::RunClock;
 use super::entries::{Entered, Entries};
@@ -110,6 +111,8 @@ pub(super) enum Incoming {
     },
     /// The audit has written its first keys.
     Preloaded,
+    /// A step that adds writes or pauses them lets the next step follow.
+    Written,
     /// The nodes that serve were counted before the first fault. `None` if fewer than two do.
     Counted(Option<Baseline>),
     Intervened(Intervention),
@@ -153,6 +156,10 @@ pub(super) struct Timeline {
     /// The tasks that write for the audit. They stop with the clients, when the settling phase begins. The
     /// set is empty without an audit.
     pub(super) audit_writers: JoinSet<()>,
+    /// `None` without an audit.
+    pub(super) auditor: Option<Arc<Auditor>>,
+    /// The tasks of the steps that add writes or pause them. They stop with the faults.
+    pub(super) step_writers: JoinSet<()>,
     /// How long a node may take to report its status.
     pub(super) view_timeout: Duration,
     pub(super) awaited_nodes: observation::AwaitedNodes,
@@ -235,6 +242,7 @@ impl Timeline {
             damaged: self.cluster.nodes().into_iter().filter(|node| self.cluster.is_damaged(*node)).collect(),
             recovered_after: state.recovered_after,
             interventions: state.interventions.clone(),
+            writes: self.auditor.as_deref().map(Auditor::steps).unwrap_or_default(),
             are_final_reads_cut_short: end == EndRecord::Interrupted
                 && state.phases.iter().any(|begun| begun.phase == Phase::FinalReads),
             missed: self.director.missed().cloned(),
@@ -422,6 +430,7 @@ impl Timeline {
                 self.notify_scenario(now, ScriptEvent::Process { node: exited.node, process })
             }
             Incoming::Preloaded => self.handle_at(now, DirectorEvent::Prepared),
+            Incoming::Written => self.handle_at(now, DirectorEvent::Written),
             Incoming::Counted(baseline) => match self.note_baseline(baseline) {
                 true => self.handle_at(now, DirectorEvent::Prepared),
                 false => Ok(None),
@@ -523,6 +532,7 @@ impl Timeline {
             }
             DirectorCommand::Inject { id, actor } => return self.inject(now, id, actor),
             DirectorCommand::Undo { id } => self.undo(id),
+            DirectorCommand::Write { step, actor } => self.begin_writes(step, actor),
             DirectorCommand::Heal => self.heal(),
             DirectorCommand::Script(command) => self.step_command(command)?,
             DirectorCommand::Enter(phase) => {
@@ -532,6 +542,7 @@ impl Timeline {
                 }
                 if phase > Phase::Faults {
                     self.state.entries.end();
+                    self.step_writers.abort_all();
                 }
                 if phase == Phase::Recovery {
                     self.timer_delay.reset();

@@ -15,6 +15,7 @@ mod recovery;
 pub mod roster;
 mod run_event;
 pub mod saved_cluster;
+mod writes;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -35,6 +36,7 @@ pub use run_event::{CallCounts, Lack, Phase, RunEvent};
 use serde::{Deserialize, Serialize};
 pub use stores::repair::RepairCause;
 use stores::system::NodeId;
+pub use writes::WritesRecord;
 
 /// The file of [`MemorySample`]s.
 pub const MEMORY: &str = "memory.jsonl";
@@ -96,6 +98,9 @@ pub struct RunRecord {
     pub read_outage: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interventions: Vec<Intervention>,
+    /// The steps `fill`, `burst` and `pause-writes` that have begun.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub writes: Vec<WritesRecord>,
     /// Whether an interruption has cut the final reads short. A node that was not asked may have the writes that they lack.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub are_final_reads_cut_short: bool,
@@ -280,6 +285,7 @@ impl RunRecord {
             recovered_after: None,
             read_outage: None,
             interventions: Vec::new(),
+            writes: Vec::new(),
             are_final_reads_cut_short: false,
             missed: None,
             moments: BTreeMap::new(),

@@ -7,7 +7,7 @@ use episodes::fault_patterns::round;
 use events::moment::{Moment, aim};
 use nemesis::settings;
 use rundir::CrashEffect;
-use suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
+use suite::{FaultPlan, FaultStep, FaultUse, Suite, WritesStep, write};
 
 use super::stalls;
 use crate::replay::failover_ns;
@@ -159,7 +159,9 @@ pub(super) fn time_ns(step: &FaultStep, moment_ns: u64) -> u64 {
         FaultStep::Fault(used) => length_ns(used),
         FaultStep::Delay(ns) => *ns,
         FaultStep::Wait(_) | FaultStep::After(_) => moment_ns,
-        FaultStep::Heal(_) => 0,
+        FaultStep::Writes(WritesStep::Fill { within_ns, .. }) => *within_ns,
+        FaultStep::Writes(WritesStep::PauseWrites { for_ns, .. }) => *for_ns,
+        FaultStep::Heal(_) | FaultStep::Writes(WritesStep::Burst { .. }) => 0,
     }
 }
 
@@ -196,7 +198,9 @@ pub(super) fn tidy(steps: Vec<FaultStep>, steady: Moment) -> Vec<FaultStep> {
         _ => false,
     });
     let mut before_moments = steps.iter().take_while(|step| !matches!(step, FaultStep::Wait(_)));
-    let aimed = before_moments.position(|step| step.fault().is_some_and(needs_actor));
+    let aimed = before_moments.position(|step| {
+        step.fault().is_some_and(needs_actor) || matches!(step, FaultStep::Writes(WritesStep::Burst { .. }))
+    });
     if let Some(at) = aimed.or(steps.is_empty().then_some(0)) {
         steps.insert(at, FaultStep::Wait(steady));
     }

@@ -76,7 +76,8 @@ fn smaller_audit(suite: &Suite) -> Vec<Change> {
     others(
         suite,
         [
-            ("no audit", with(None)),
+            // The steps that add writes need the audit.
+            ("no audit", with(suite.writes_steps().next().map(|_| audit.clone()))),
             ("a new cluster", with(Some(AuditUse { from: None, ..audit.clone() }))),
             (
                 "few keys at the start",

@@ -23,6 +23,7 @@ pub mod scenario;
 mod schema;
 mod settings;
 pub mod write;
+mod writes;
 
 #[cfg(test)]
 mod tests;
@@ -53,6 +54,7 @@ pub use storefile::{
     NODES_MAX, read_store, read_store_file, reference as store_reference, shipped, store_schema,
 };
 pub use units::duration_text;
+pub use writes::WritesStep;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
 /// Whether a YAML file that was found in a folder of suites is one. What lies beside the suites of `suites/questions` is data

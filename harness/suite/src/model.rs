@@ -28,6 +28,7 @@ use super::claim::Claim;
 use super::diagnostics::Problems;
 use super::programs::ProgramUse;
 use super::question::Question;
+use super::writes::WritesStep;
 
 /// The kind of workload of a scenario without clients. Its only operations are those of its steps.
 pub const SCRIPTED: &str = "scripted";
@@ -186,6 +187,8 @@ pub enum FaultStep {
     After(Moment),
     /// Ends the faults of these kinds that earlier steps have begun.
     Heal(Vec<String>),
+    /// Adds writes, or pauses them. The suite must have an audit.
+    Writes(WritesStep),
 }
 
 impl FaultStep {
@@ -230,6 +233,13 @@ impl FaultPlan {
     /// The faults of the mix or of the steps, and then the permanent one.
     pub fn uses(&self) -> impl Iterator<Item = &FaultUse> {
         self.mix.iter().chain(self.steps.iter().filter_map(FaultStep::fault)).chain(&self.permanent)
+    }
+
+    /// The steps of one turn that add writes or pause them.
+    pub fn writes(&self) -> impl Iterator<Item = WritesStep> {
+        self.steps
+            .iter()
+            .filter_map(|step| if let FaultStep::Writes(step) = step { Some(*step) } else { None })
     }
 
     /// The steps of all turns. A fault that lasts until the final healing begins in the first turn only.
@@ -359,6 +369,11 @@ impl Suite {
             Claim::Degrades(degrades) => Some(degrades.control.as_str()),
             _ => None,
         })
+    }
+
+    /// Its steps that add writes or pause them.
+    pub fn writes_steps(&self) -> impl Iterator<Item = WritesStep> {
+        self.faults.iter().flat_map(FaultPlan::writes)
     }
 
     pub fn duration(&self) -> Duration {

@@ -88,6 +88,12 @@ fn steps(description: &str) -> Value {
     })
 }
 
+fn writes_step(kind: &crate::writes::WritesKind) -> Value {
+    let (properties, required) = settings_of(kind.settings);
+    let settings = object(kind.summary, properties, &required);
+    object(kind.summary, Map::from_iter([(kind.name.to_owned(), settings)]), &[kind.name])
+}
+
 fn audit() -> Value {
     let (properties, _) = settings_of(crate::audit::SETTINGS);
     let mut audit = object(
@@ -366,7 +372,8 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     let after = object("A wait that keeps the actor.", after, &["after"]);
     let kinds = one_or_more("Kinds of faults.", words(entries.iter().map(|entry| entry.name)));
     let heal = object("Ends earlier faults.", Map::from_iter([("heal".to_owned(), kinds)]), &["heal"]);
-    let step = any_of("A fault, a wait or the end of faults.", single().chain([wait, after, heal]));
+    let steps = single().chain([wait, after, heal]).chain(crate::writes::KINDS.map(writes_step));
+    let step = any_of("A fault, a wait, the end of faults, or a change of the writes.", steps);
     let properties = [
         ("every", every),
         ("mix", mix),

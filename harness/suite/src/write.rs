@@ -84,9 +84,9 @@ pub(crate) fn system(system: &SystemUse, store: &str) -> Vec<String> {
     lines
 }
 
-/// The section `faults:` of a plan of steps. It is empty if no fault is left.
+/// The section `faults:` of a plan of steps. It is empty if only waits are left.
 fn faults(plan: &FaultPlan) -> String {
-    if plan.uses().next().is_none() {
+    if plan.uses().next().is_none() && plan.writes().next().is_none() {
         return String::new();
     }
     let mut lines = vec!["faults:".to_owned(), "steps:".to_owned()];
@@ -117,6 +117,9 @@ pub fn step(step: &FaultStep) -> String {
             [only] => format!("heal: {only}"),
             _ => format!("heal: [{}]", kinds.join(", ")),
         },
+        FaultStep::Writes(step) => {
+            format!("{}: {}", step.name(), map(changed(step.kind().settings, &step.params())))
+        }
     }
 }
 

@@ -11,6 +11,7 @@ mod real;
 mod reports;
 mod saved_clusters;
 mod storage;
+mod writes;
 
 use std::path::Path;
 

@@ -41,6 +41,12 @@ pub(super) fn classes(plan: &Plan, recorded: &RecordedRun) -> BTreeMap<String, N
     classes
 }
 
+/// The names of the steps that have added writes or paused them in full.
+pub(super) fn complete_writes(recorded: &RecordedRun) -> BTreeSet<String> {
+    let steps = recorded.record.iter().flat_map(|record| &record.writes);
+    steps.filter(|done| done.is_complete()).map(|done| done.step.name().to_owned()).collect()
+}
+
 fn why_without_effect(span: &FaultSpan) -> Option<&str> {
     match (&span.outcome, span.undone.as_ref().map(|undone| &undone.effect)) {
         (FaultOutcome::Skipped { why } | FaultOutcome::Indeterminate { why }, _)
@@ -109,7 +115,11 @@ pub(crate) fn idle_steps(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     let of_heals = idle
         .into_iter()
         .map(|kind| format!("`heal: {kind}` ended nothing, because no step injects that fault"));
-    of_waits.into_iter().chain(of_heals).collect()
+    let writes = recorded.record.iter().flat_map(|record| &record.writes);
+    let of_writes = writes
+        .filter(|done| !done.is_complete())
+        .map(|done| format!("the step `{}` was not carried out in full: {}", done.step.name(), done.text()));
+    of_waits.into_iter().chain(of_heals).chain(BTreeSet::from_iter(of_writes)).collect()
 }
 
 /// The remark on the named places at which no thread was stalled, in a run that has stalled at others.

@@ -49,6 +49,9 @@ pub struct Exercised {
     /// When a fault of each class first took effect. That tells the actions of a store apart, which are all of one kind.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub classes: BTreeMap<String, Nanos>,
+    /// The names of the steps that have added writes or paused them, and have done so in full at least once.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub writes: BTreeSet<String>,
     /// The faults that were skipped, the most frequent reason first.
     pub skipped: Vec<Skipped>,
     /// How many processes crashed while their nodes went on, without a fault to explain it.
@@ -125,6 +128,7 @@ impl Exercised {
             leader_changes: measures::leader_changes(recorded),
             restarts: recorded.record.as_ref().and_then(|record| record.restarts),
             struck,
+            writes: faults::complete_writes(recorded),
             skipped: skipped(&recorded.faults.spans),
             assertions: recorded.assertions.reached.clone(),
             leaks: recorded.leaks.clone(),

@@ -39,6 +39,9 @@ pub struct Required {
     /// A fault of each of these classes must have taken effect. Each action of a store is a class.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     classes: BTreeSet<String>,
+    /// Each of these steps, such as `fill`, must have been carried out in full.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    writes: BTreeSet<String>,
     #[serde(skip_serializing_if = "is_default")]
     any_fault: bool,
     #[serde(skip_serializing_if = "is_default")]
@@ -160,6 +163,7 @@ impl Required {
                 .map(|(class, _)| class.clone())
                 .collect(),
             moments: moments.clone(),
+            writes: judged.exercised.writes.clone(),
             symbol_level: judged.exercised.symbol_level,
             read_across_crash: clients.reads_across_crashes > 0
                 && checks.iter().any(|check| is_of_history(&check.name)),
@@ -192,6 +196,7 @@ impl Required {
             faults: steps(suite).filter_map(FaultStep::fault).map(|used| used.fault.clone()).collect(),
             any_fault: suite.faults.as_ref().is_some_and(|plan| plan.uses().next().is_some()),
             classes: steps(suite).filter_map(FaultStep::fault).map(class_of).collect(),
+            writes: suite.writes_steps().map(|step| step.name().to_owned()).collect(),
             update: is_about_calls && !is_before_clients,
             read_across_crash: is_about_calls
                 && !is_before_clients
@@ -237,6 +242,7 @@ impl Required {
             moments.any(|moment| moment.name() == name && faults::can_be_removed(moment))
         };
         self.moments.retain(awaited);
+        self.writes.retain(|name| suite.writes_steps().any(|step| step.name() == name));
         self.symbol_level.take_if(|_| !stalls::names_a_function(suite));
         if !suite.workload.settings.0.contains_key("value-size") {
             self.value_bytes = 0;
@@ -304,6 +310,10 @@ impl Exercised {
                 Item::Fault(class.clone()),
                 format!("no `{}` took effect", visible(class)),
             ));
+        }
+        if let Some(step) = required.writes.difference(&self.writes).next() {
+            let why = format!("the step `{}` was not carried out in full", visible(step));
+            return Some(Omission::no_effect(Item::Calls(None), why));
         }
         if let Some(level) =
             required.symbol_level.filter(|level| self.symbol_level.is_some_and(|own| own < *level))

@@ -8,6 +8,7 @@ mod reading;
 mod replicas;
 mod sample;
 mod start_files;
+mod steps;
 mod unknown_outcomes;
 mod writing;
 
@@ -49,6 +50,8 @@ pub(super) struct Auditor {
     settings: AuditUse,
     facts: StoreFacts,
     keys: Mutex<Keys>,
+    /// Each steady writer holds it for reading during a call, and the step `pause-writes` holds it for writing.
+    pause: tokio::sync::RwLock<()>,
     prober: Prober,
 }
 
@@ -73,6 +76,7 @@ impl Auditor {
             settings,
             facts,
             keys: Mutex::new(Keys::new(record)),
+            pause: Default::default(),
             prober: prober.with_timeout_min(OP_TIMEOUT_MIN),
         }))
     }
@@ -83,6 +87,7 @@ impl Auditor {
         for client in &mut timeline.clients {
             *client = crate::key_suffix::with_fresh_keys(Arc::clone(client), timeline.earlier_runs);
         }
+        timeline.auditor = Some(Arc::clone(self));
         timeline.director.await_preparation();
         timeline.audit_writers = self.start_writers(&timeline.sender);
     }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use checker::history::{Key, Op, Outcome};
-use rundir::Nanos;
 use rundir::audit::{AuditRecord, Change, KnownKey, key_name, value_of};
+use rundir::{Nanos, WritesRecord};
 use stores::client::Completion;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
@@ -30,6 +30,8 @@ pub(super) struct Keys {
     pub(super) failures: Vec<Nanos>,
     /// The calls that were neither acknowledged nor refused. Their `end` is their `start`.
     pub(super) unknown: BTreeMap<u64, KnownKey>,
+    /// The steps `fill`, `burst` and `pause-writes` that have begun.
+    pub(super) steps: Vec<WritesRecord>,
     /// The written keys that are to be deleted, the oldest first. A replica may then get the write and miss the delete.
     doomed: VecDeque<u64>,
     calls: u64,
@@ -48,6 +50,7 @@ impl Keys {
             record,
             failures: Vec::new(),
             unknown: BTreeMap::new(),
+            steps: Vec::new(),
             calls: 0,
             written: 0,
             first_written_at: None,
@@ -70,6 +73,12 @@ impl Keys {
         let key = self.doomed.pop_front()?;
         self.record.keys.remove(&key);
         Some(key)
+    }
+
+    /// Makes the state of a key unknown, before a step deletes it.
+    fn forget(&mut self, key: u64) {
+        self.record.keys.remove(&key);
+        self.doomed.retain(|doomed| *doomed != key);
     }
 
     fn acknowledged(&mut self, key: u64, known: KnownKey) {
@@ -141,24 +150,43 @@ impl Auditor {
     }
 
     async fn change_next(&self, writer: &mut Caller) {
-        // An eventually consistent store may order a delete before a write that another node has taken.
-        let deletes = self.can_call("delete") && self.facts.converges_ns.is_none();
-        let doomed = if deletes { self.keys().next_delete() } else { None };
+        let _not_paused = self.pause.read().await;
+        let doomed = if self.judges_deletes() { self.keys().next_delete() } else { None };
         match doomed {
             Some(key) => self.change(writer, key, Change::Delete).await,
             None => self.write_new_key(writer).await,
+        };
+    }
+
+    /// An eventually consistent store may order a delete before a write that another node has taken.
+    fn judges_deletes(&self) -> bool {
+        self.can_call("delete") && self.facts.converges_ns.is_none()
+    }
+
+    /// Returns whether the write was acknowledged.
+    pub(super) async fn write_new_key(&self, writer: &mut Caller) -> bool {
+        let key = self.keys().new_key();
+        self.change(writer, key, Change::Write).await
+    }
+
+    /// Writes a new key and deletes it. Returns whether both were acknowledged.
+    pub(super) async fn write_and_delete(&self, writer: &mut Caller) -> bool {
+        let key = self.keys().new_key();
+        if !self.change(writer, key, Change::Write).await {
+            return false;
+        }
+        self.keys().forget(key);
+        if self.judges_deletes() {
+            self.change(writer, key, Change::Delete).await
+        } else {
+            writer.attempt(&delete_of(key)).await.is_some()
         }
     }
 
-    pub(super) async fn write_new_key(&self, writer: &mut Caller) {
-        let key = self.keys().new_key();
-        self.change(writer, key, Change::Write).await;
-    }
-
-    async fn change(&self, writer: &mut Caller, key: u64, change: Change) {
+    async fn change(&self, writer: &mut Caller, key: u64, change: Change) -> bool {
         let op = match change {
             Change::Write => write_of(key_name(key), value_of(key)),
-            Change::Delete => Op::Delete { key: Key::new(key_name(key)) },
+            Change::Delete => delete_of(key),
         };
         let start = self.clock.now();
         let call = KnownKey { change, start, end: start, node: None };
@@ -167,13 +195,19 @@ impl Auditor {
         if !matches!(outcome, Outcome::Unknown(_)) {
             self.keys().unknown.remove(&key);
         }
-        if let Outcome::Ok(_) = outcome {
+        let is_acknowledged = matches!(outcome, Outcome::Ok(_));
+        if is_acknowledged {
             self.keys().acknowledged(key, KnownKey { end: self.clock.now(), node, ..call });
         } else {
             self.keys().unacknowledged(start);
             tokio::time::sleep(RETRY_AFTER).await;
         }
+        is_acknowledged
     }
+}
+
+fn delete_of(key: u64) -> Op {
+    Op::Delete { key: Key::new(key_name(key)) }
 }
 
 #[cfg(test)]

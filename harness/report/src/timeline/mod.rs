@@ -153,6 +153,10 @@ impl RunTimeline {
         facts.extend(interventions().map(|intervention| {
             Row::new(intervention.at(), RowKind::Fact, intervention.text(), Relevance::Essential)
         }));
+        facts.extend(recorded.record.iter().flat_map(|record| &record.writes).map(|done| Row {
+            nodes: Vec::from_iter(done.node.map(|node| node.to_string())),
+            ..Row::new(done.at, RowKind::Step, done.text(), Relevance::Clue)
+        }));
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
         let calm_until = faults.first().map_or(0, |first| first.start);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);

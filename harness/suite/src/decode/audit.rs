@@ -1,22 +1,29 @@
 //! `audit:` whether every replica is read at the end.
 
+use super::faults::FaultsSection;
 use super::steps::HasSteps;
 use super::system::SystemSection;
 use crate::audit::{AUDIT, AuditUse, SETTINGS, WORKLOADS_WITH_PLAIN_KEYS};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::entries::WorkloadEntry;
 use crate::fields::Fields;
+use crate::model::FaultPlan;
 use crate::settings;
-use crate::tree::YamlValue;
+use crate::tree::{YamlNode, YamlValue};
 
 /// `None` if the suite has no such section, or if a problem was reported.
 pub(super) fn read(
+    root: &YamlNode,
     suite: &mut Fields<'_>,
     scripted: HasSteps,
     system: &SystemSection<'_>,
     workload: Option<&WorkloadEntry>,
+    faults: &FaultsSection,
     out: &mut Diagnostics,
 ) -> Option<AuditUse> {
+    if let Some(step) = faults.value.iter().flatten().flat_map(FaultPlan::writes).next() {
+        super::writes::demand_audit(root, step, out);
+    }
     let entry = suite.take(AUDIT)?;
     let place = &entry.key_place;
     let mut fields = match entry.value.value {

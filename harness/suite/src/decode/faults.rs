@@ -11,7 +11,7 @@ use nemesis::traits::ACTION;
 use stores::system::NodeId;
 
 use super::system::SystemSection;
-use super::{Named, misfit, moments, named, unknown};
+use super::{Named, misfit, moments, named, unknown, writes};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::entries::{FaultEntry, Vocabulary};
 use crate::fields::{Fields, scalar};
@@ -146,9 +146,13 @@ fn steps(
                 }
                 Some(("after", value)) => moments::moment(value, system, out).map(FaultStep::After),
                 Some(("heal", value)) => healed_kinds(value, vocabulary, out).map(FaultStep::Heal),
-                _ => {
-                    fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault)
-                }
+                _ => match only_entry.and_then(|entry| Some((writes::kind(&entry.key)?, entry))) {
+                    Some((kind, entry)) if !is_action(kind.name) => {
+                        writes::read(kind, entry, has_actor, system, out).map(FaultStep::Writes)
+                    }
+                    _ => fault_in(Place::Steps { has_actor }, item, system, vocabulary, out)
+                        .map(FaultStep::Fault),
+                },
             }
         })
         .collect();

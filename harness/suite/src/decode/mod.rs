@@ -21,6 +21,7 @@ mod system;
 mod template;
 mod thresholds;
 mod workload;
+mod writes;
 
 pub(super) use called::drop_uncalled;
 pub(super) use checks::TIMEOUT;
@@ -138,7 +139,7 @@ fn suite(
     script
         .into_iter()
         .for_each(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
-    let audit = audit::read(&mut fields, scripted, &system, workload.entry, out);
+    let audit = audit::read(root, &mut fields, scripted, &system, workload.entry, &faults, out);
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let context = expect::ExpectContext {
         checks: checks.as_deref(),
