@@ -61,6 +61,7 @@ storage:
   # These are the snapshots of Raft, with its members. The keys are in snap/db, which is a live database.
   snapshot: etcd/member/snap/*.snap
 recovery: 30s
+hunt: { nodes: [1, 5] }
 
 client:
   port: 2379

@@ -32,6 +32,7 @@ actions:
   remove-member: { post: "/admin/remove?id={target}", returns: with-data }
 # Before version 1.7 there is no pre-vote, so each node that comes back can cost another election.
 recovery: 30s
+hunt: { nodes: [1, 5] }
 
 client:
   port: 8000

@@ -71,6 +71,7 @@ storage:
   snapshot: version-2/snapshot.*
 recovery: 20s
 startup: 60s
+hunt: { nodes: [1, 5] }
 
 client:
   port: 2181

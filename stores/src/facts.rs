@@ -13,7 +13,7 @@ use crate::ids::NodeId;
 use crate::obstacle::{self, Outlook};
 use crate::repair::RepairFacts;
 use crate::roles::RoleFacts;
-use crate::search::SearchProfile;
+use crate::search::{HuntVariations, SearchProfile};
 use crate::storage::{FileKind, MissingFiles, Storage};
 
 /// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
@@ -62,6 +62,7 @@ pub struct StoreFacts {
     /// Whether clients can read and write single values.
     pub has_registers: bool,
     pub search: SearchProfile,
+    pub hunt: HuntVariations,
     /// The numbers of nodes that make sense, if they are stated. The first is the default.
     pub sizes: Vec<u16>,
     /// The roles of the nodes. Empty if the store declares nothing about their logs and actions.

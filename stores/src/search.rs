@@ -2,7 +2,28 @@
 //!
 //! Invariant: a correct store stays correct under every value named here. Deliberately absent: randomness. The search draws.
 
+use serde::{Deserialize, Serialize};
+
 use crate::rules::RuleUse;
+
+/// The key `hunt` of a store file: the clusters beside the usual ones in which the store keeps its promises.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct HuntVariations {
+    /// Whether the file has the key.
+    pub is_stated: bool,
+    /// The further numbers of nodes.
+    pub nodes: Vec<u16>,
+    /// Whether a power failure may lose each name whose directory was not synced.
+    pub has_strict_directories: bool,
+}
+
+impl HuntVariations {
+    pub fn is_absent(&self) -> bool {
+        !self.is_stated
+    }
+}
 
 /// How `hunt` sets up the episodes of a store.
 #[derive(Clone, Copy, Debug)]

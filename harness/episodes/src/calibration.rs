@@ -2,6 +2,7 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+use events::moment::Moment;
 use judge::{JudgeLimits, Judged};
 use rundir::layout::RunDir;
 use runs::LateCode;
@@ -50,6 +51,9 @@ pub struct Calibration {
     /// `None` if the store was not probed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub values: Option<ValueRange>,
+    /// How many writes a node must miss until it needs a snapshot. `None` if that was not seen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot_writes: Option<u64>,
 }
 
 impl Subject {
@@ -73,6 +77,13 @@ impl Subject {
     /// Whether a start takes long, and also longer than a step of an episode waits for it.
     pub fn starts_slowly(&self) -> bool {
         self.start_ns > SLOW_START_NS.max(WITHIN_FAILOVERS * self.failover_ns)
+    }
+
+    /// Whether a run can show after how many writes a node needs a snapshot.
+    pub fn can_measure_snapshot_writes(&self) -> bool {
+        super::grown::is_audited(self)
+            && self.fails_over
+            && self.moments().any(|moment| moment == Moment::Install)
     }
 
     /// Whether it is worth trying to start episodes from the files of a prepared cluster.

@@ -3,6 +3,7 @@
 pub mod plain;
 mod rounds;
 mod topic;
+mod writes;
 
 use std::collections::BTreeSet;
 
@@ -29,6 +30,8 @@ use super::subject::{FaultSource, Subject, can_spare_a_node};
 use super::topic::EpisodeTopic;
 use super::{coverage, profile, value_sizes};
 
+pub use writes::snapshot_probe;
+
 /// How often a text of the grammar is drawn until the store can take it.
 const TRIES: usize = 60;
 /// Linux waits at least this long before it sends a lost TCP packet again, so only a shorter time needs to be set.
@@ -53,9 +56,13 @@ pub struct Guide {
     pub topic: Option<EpisodeTopic>,
     /// If there are any, the episode has one round for each of these pairs.
     pub rounds: Vec<Pair>,
-    /// The workload whose first episode this is. The store's actions come before its rounds, and all nodes restart after them,
-    /// because a store has separate code to compact and to recover each kind of data.
-    pub introduced_workload: Option<String>,
+    /// The kind of workload that it must have. With `rounds`, this is its first episode: the store's actions come before the rounds,
+    /// and all nodes restart after them, because a store has separate code to compact and to recover each kind of data.
+    pub workload: Option<String>,
+    /// For a topic that crashes a node at any file operation: the known points, if some of them have led to a finding.
+    pub points_without_findings: Option<Vec<String>>,
+    /// Whether its cluster has one node.
+    pub has_single_node: bool,
     /// Whether it must have a workload with values from empty to large, if there is one.
     pub has_sized_values: bool,
     /// Whether many clients work on few keys at the full rate, at first without any fault. At the usual rate, two updates of
@@ -120,9 +127,7 @@ fn candidate(
     random.set_stream(stream);
     let is_wanted = |base: &&Suite| {
         let fits_topic = match guide.topic {
-            _ if guide.introduced_workload.is_some() => {
-                return guide.introduced_workload.as_ref() == Some(&base.workload.kind);
-            }
+            _ if guide.workload.is_some() => return guide.workload.as_ref() == Some(&base.workload.kind),
             _ if guide.has_sized_values => value_sizes::takes_sizes(base),
             Some(EpisodeTopic::StuckLeader) => leases::has_leases(base),
             Some(EpisodeTopic::DeposedLeader) => base.workload.kind == "register",
@@ -139,9 +144,6 @@ fn candidate(
     let mut draft = Draft::new(subject, suite, &options.episode, &guide.banned, random);
     draft.draw_cluster_and_clients(guide);
     let mut plan = draft.faults(guide, seed, options)?;
-    if matches!(guide.start, Start::ManyKeys) {
-        plan.steps.splice(..0, draft.expand("$long-absence").unwrap_or_default());
-    }
     if guide.has_racing_clients && subject.faults == FaultSource::Patterns {
         draft.let_clients_race();
         plan.steps.splice(..0, draft.expand("$plain-calm").unwrap_or_default());
@@ -156,6 +158,8 @@ fn candidate(
     if subject.starts_slowly() {
         draft.fit_to_slow_start(&mut plan);
     }
+    draft.add_time_of_fills(&plan);
+    draft.vary_file_system(&mut plan);
     let Draft { suite, failover_ns, mut random, banned, .. } = draft;
     let mut suite = Suite { faults: Some(plan), ..suite };
     AuditDraw { subject, options: &options.audit, start: &guide.start, failover_ns, banned: &banned }
@@ -246,7 +250,8 @@ impl<'a> Draft<'a> {
             self.of_mix()?
         } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
             return Some(plan);
-        } else if let Some(plan) = guide.topic.and_then(|topic| self.of_topic(topic, &options.topics)) {
+        } else if let Some(plan) = guide.topic.and_then(|topic| self.of_topic(topic, guide, &options.topics))
+        {
             return Some(plan);
         } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| self.of_crash_points(choice))
         {
@@ -273,6 +278,20 @@ impl<'a> Draft<'a> {
         if plan.repeat > 1 {
             plan.repeat *= factor;
             self.await_slow_restart(&mut plan.steps);
+        }
+    }
+
+    /// Lets some episodes lose the names that no sync of their directory has made durable, if the store file allows that.
+    fn vary_file_system(&mut self, plan: &mut FaultPlan) {
+        if !self.facts.hunt.has_strict_directories || !self.chance(self.options.strict_directories_share) {
+            return;
+        }
+        for step in &mut plan.steps {
+            if let FaultStep::Fault(used) = step
+                && let Some(directories) = used.settings.0.get_mut("directories")
+            {
+                *directories = Param::Text("strict".to_owned());
+            }
         }
     }
 
@@ -318,6 +337,7 @@ impl<'a> Draft<'a> {
         sizes.retain(|size| Some(*size) >= nodes_min);
         let nodes = match &guide.start {
             Start::Saved(saved) => saved.nodes,
+            _ if guide.has_single_node => 1,
             _ if sizes.is_empty() => self.subject.sizes[0],
             _ => self.pick(&sizes),
         };
@@ -354,12 +374,12 @@ impl<'a> Draft<'a> {
                     &mut self.random,
                 );
             }
-            self.draw_clients();
+            self.draw_clients(guide);
         }
     }
 
     /// The clients, their rate and timeout, and the harmless settings that depend on that timeout.
-    fn draw_clients(&mut self) {
+    fn draw_clients(&mut self, guide: &Guide) {
         let limits = self.facts.limits;
         let speed = self.suite.system.speed;
         let clients =
@@ -373,7 +393,11 @@ impl<'a> Draft<'a> {
         let enough = self.pick(self.options.calls_per_failover) * 1e9 / self.failover_ns as f64;
         self.suite.workload.rate =
             Some((rate / f64::from(speed)).min(enough.max(self.options.rate_min)).ceil());
-        let timeout_failovers = self.pick(self.options.call_timeout_failovers);
+        let timeout_failovers = match guide.topic {
+            // The clients of the node that is away would otherwise spend the whole absence in a few calls.
+            Some(EpisodeTopic::LongAbsence) => self.options.call_timeout_failovers[0],
+            _ => self.pick(self.options.call_timeout_failovers),
+        };
         let least_ns = limits
             .timeout_ns
             .unwrap_or(0)
@@ -478,6 +502,7 @@ impl<'a> Draft<'a> {
             alternatives.push(("member-change", vec!["$rejoin".to_owned()]));
         }
         alternatives.extend(self.lease_times.map(|times| ("beyond-ttl", vec![times.beyond_ttl()])));
+        alternatives.extend(self.writes_alternatives());
         alternatives
     }
 

@@ -24,7 +24,7 @@ slowness:
 # The situations, by their ids in situations/mod.rs.
 leads-bare-majority: ["$lagging-followers; $bare-majority; $the-fault; $second-majority"]
 completes-majority: [$leads-bare-majority]
-leads-minority: ["$cut-off-leader; wait: 0.02..0.3T; $the-fault; $until-replaced; $ending"]
+leads-minority: ["$cut-off-leader; <|$burst>; wait: 0.02..0.3T; $the-fault; $until-replaced; $ending"]
 # A follower is in the same situation after a quick restart, so most of these rounds try that too. Only clusters of five have them.
 follows-minority:
   - "partition: { shape: split, target: pair }; wait: 0.05..0.2T; <$quick-return|$quick-return|>; $the-fault; $until-replaced; $ending"
@@ -54,7 +54,7 @@ catching-up:
   - "$take-down-node; wait: 0.4..1.5T; $maybe-snapshot; heal: kill; after: restart; $short-delay; $the-fault; $ending"
 took-snapshot: ["<take-snapshot: { target: all }|>; wait: snapshot; $short-delay; $the-fault; $ending"]
 installed-snapshot:
-  - "<$cut-off-node|$take-down-node>; wait: 1..2.5T; $maybe-snapshot; heal: [partition, hold-traffic, kill]; after: install; $short-delay; $the-fault; $ending"
+  - "<$cut-off-node|$take-down-node>; $fill; heal: [partition, hold-traffic, kill]; after: install; $short-delay; $the-fault; $ending"
 restarted: ["$restart-node; after: restart; $short-delay; $the-fault; $ending"]
 new-members: ["$member-change; <after: healed|after: config|wait: 0.3..0.8T>; $short-delay; $the-fault; $ending"]
 other: ["$short-delay; $the-fault; $ending"]
@@ -65,7 +65,7 @@ cut-off-leader:
   - "partition: { shape: split, target: $minority }"
   - "partition: { shape: split, target: $minority }"
   - "<partition: { shape: one-way,|hold-traffic: {> target: actor, direction: outgoing }"
-replace-leader: ["$cut-off-leader; after: elected; after: write"]
+replace-leader: ["$cut-off-leader; <|$burst>; after: elected; after: write"]
 # The new leader compacts its log, so a snapshot has to replace the old leader's uncommitted entries. Stores have separate code for that.
 repair-by-snapshot: ["$replace-leader; wait: 0.3..1T; take-snapshot: { target: all }; wait: 0.2T; $heal-links; wait: 0.5..1.2T"]
 lose-leader: [$cut-off-leader, $cut-off-leader, "<kill|pause>: { target: actor, limit: none, for: 1.2..2T }"]
@@ -272,10 +272,53 @@ leak-cycle:
   - "wait: write; kill: { target: n1, limit: none, for: 0.3T }; wait: restart; wait: 1T"
   - "wait: write; $sigterm target: n2, for: 0.3T }; wait: restart; wait: 1T"
   - "$wait-for-leader; <transfer-leader: { target: neighbour }|take-snapshot: { target: all }>; wait: 1T"
-# An episode with many keys begins with this. The node misses so many writes that it needs a snapshot.
+
+# Calls that serve a fault. A store without an audit has nothing for the first three names.
+# An episode has the writes in the place of `fill` after which a node needs a snapshot, and then `snapshot-of-the-others` if the store has that action.
+fill: ["fill: { writes: 200 }"]
+burst: ["burst: { writes: <20|50|100|100> }"]
+last-write: ["pause-writes: { for: 2..3T, last: <delete|delete|any> }"]
+snapshot-of-the-others: ["take-snapshot: { target: actor+rest }; wait: 0.2T"]
+# A store that does not report an installed snapshot has a time in its place.
+until-installed: ["after: install"]
+measured-absence: ["$wait-for-leader; partition: { shape: isolate, target: neighbour }; $fill; heal: partition; after: install"]
 long-absence:
-  - "wait: leader; <kill: {|partition: { shape: isolate,> target: neighbour, for: 2..2.8T }; wait: healed; wait: 1T"
-  - "wait: write; kill: { target: neighbour, for: 2..2.8T }; wait: healed; wait: 1T"
+  - "$wait-for-leader; wait: 0.3..1T; <$cut-off-neighbour|$cut-off-neighbour|$take-down-node>; $fill; heal: [partition, kill]; $until-installed;
+    wait: 1..2T; <|$checking-restart>; $ending"
+cut-off-neighbour: ["partition: { shape: isolate, target: neighbour }"]
+# The node that is cut off changes no files, so its next operations are those of the snapshot, and of its recovery from each crash.
+crashes-in-install:
+  - "$wait-for-leader; $cut-off-neighbour; $fill; crash-at: { target: neighbour, point: any, $crash-method, strikes: 30, for: 14T };
+    heal: partition; wait: 14T"
+crash-method: ["how: $crash-effect, side: <before|after>, down: 0.02..0.1T"]
+crash-effect: [kill, power-failure]
+# A snapshot meets a long tail of uncommitted entries: at the old leader itself, or at the new one, which then has to send it.
+long-tail:
+  - "$wait-for-leader; wait: 0.2..1T; $cut-off-leader; $burst; after: elected; after: write; wait: 0.1..1T; $snapshot-beside-tail; $heal-links;
+    wait: 2..3T; <|$ending>"
+snapshot-beside-tail: ["take-snapshot: { target: <actor|others|all> }; wait: 0.2T", $fill]
+# While the writes pause, the file operations are those of the action. The first wait lets the store finish the last write.
+crash-in-action:
+  - "$wait-for-leader; wait: 0.3..1T; $last-write; wait: 0.3T;
+    crash-at: { target: actor, point: any, $crash-method, skip: <0|1|2|3|4|6|8|12>, for: 1.5T }; $store-action; wait: 1.5T; after: write"
+
+# A cluster of one node. No other node has its writes, so a slow disk shows each answer that comes before its sync.
+single-node:
+  - "wait: write; wait: 0.2..0.6T; <$slow-sync|$slow-sync|>; $any-crash target: all, limit: none, for: 0.01..0.2T }; after: restart"
+slow-sync: ["disk-slow: { target: all, sync: 0.1..0.4T, for: 1.5T }; wait: 0.3..1T"]
+
+# Turns. All links are held, and one bare majority after another gets a short turn. So logs diverge again and again.
+silence:
+  - "heal: hold-traffic; hold-traffic: { target: all, direction: both }; $few-writes; wait: 0.7..1.5T; $lose-backlog"
+few-writes: ["", "burst: { writes: <1|2|3> }"]
+lose-backlog: ["", "connections: { target: <actor|actor|all>, for: 0.1T }"]
+majority-turn:
+  - "heal: hold-traffic; hold-traffic: { target: $minority, direction: both }; wait: elected; $few-writes; wait: <0.01..0.05|0.05..0.3>T; $restart-in-turn"
+  - "heal: hold-traffic; hold-traffic: { target: $minority, direction: both }; wait: elected; $few-writes; wait: <0.01..0.05|0.05..0.3>T; $restart-in-turn"
+  - "heal: hold-traffic; hold-traffic: { target: <successors|predecessors>, direction: both }; wait: 0.1..0.6T; $restart-in-turn"
+restart-in-turn: ["", "", "", "", "kill: { target: <actor|neighbour>, limit: none, for: 0.01T }"]
+turns: ["$silence; $majority-turn; <|$majority-turn>; <||$majority-turn>; <|||$calm-turn>"]
+calm-turn: ["heal: hold-traffic; after: write; wait: leader"]
 
 # What follows the measurement of the failover time in the first clusters. It also shows the crash points of a snapshot and a recovery.
 first-snapshot: ["wait: write; take-snapshot: { target: all }; wait: 200ms"]

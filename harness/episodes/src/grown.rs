@@ -30,7 +30,7 @@ const SECOND_NS: f64 = 1e9;
 pub enum Start {
     #[default]
     New,
-    /// A new cluster that gets thousands of keys, and many more while a node is away.
+    /// A new cluster that gets thousands of keys before its first fault.
     ManyKeys,
     Saved(Arc<SavedCluster>),
 }
@@ -94,7 +94,8 @@ impl Start {
     }
 }
 
-fn is_audited(subject: &Subject) -> bool {
+/// Whether the episodes have an audit.
+pub(super) fn is_audited(subject: &Subject) -> bool {
     subject.faults == FaultSource::Patterns && subject.suite().system.facts().has_registers
 }
 
@@ -125,11 +126,7 @@ impl AuditDraw<'_> {
             rate = workload_rate * options.crash_point_rate_share;
             suite.workload.rate = Some((workload_rate - rate).ceil());
         }
-        let mut keys = options.keys;
-        if matches!(start, Start::ManyKeys) {
-            keys = options.many_keys;
-            rate = options.many_keys_rates.choose(random).map_or(rate, |true_rate| true_rate / speed);
-        }
+        let keys = if matches!(start, Start::ManyKeys) { options.many_keys } else { options.keys };
         let reads = if start.is_new() { options.reads } else { options.grown_reads };
         let affordable_reads = (options.reading_seconds * SECOND_NS) as u64 / subject.call_ns.max(1);
         // A store that does not report its leader may well fail over.

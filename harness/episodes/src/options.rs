@@ -71,6 +71,8 @@ impl RoundOptions {
 #[derive(Clone, Debug)]
 pub struct TopicOptions {
     pub deposed_leader_failovers_max: f64,
+    /// The longest time for the steps of the other topics that have one turn, apart from their filler writes.
+    pub single_turn_failovers_max: f64,
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
     pub write_once_share: f64,
@@ -88,6 +90,7 @@ pub struct TopicOptions {
 impl TopicOptions {
     const USUAL: Self = Self {
         deposed_leader_failovers_max: 30.0,
+        single_turn_failovers_max: 26.0,
         restarts_failovers: 24.0,
         write_once_share: 0.7,
         few_cycles: 11,
@@ -119,10 +122,8 @@ pub struct AuditOptions {
     /// The timeout for a new leader or a lagging replica, and its minimum in wall-clock time.
     pub within_failovers: f64,
     pub within_seconds_min: f64,
-    /// The keys of an episode that begins with many, and its writes per wall-clock second.
-    /// A node that is away must miss more than its leader keeps of the log.
+    /// The keys of an episode that begins with many.
     pub many_keys: u64,
-    pub many_keys_rates: &'static [f64],
     /// How many episodes may continue with the files of one cluster.
     pub episodes_of_a_cluster_max: u64,
     /// The largest size of a saved cluster's files, for all nodes together.
@@ -207,6 +208,13 @@ pub struct EpisodeOptions {
     pub extra_fault_share: f64,
     pub action_share: f64,
     pub permanent_share: f64,
+    /// The share of episodes whose power failures lose unsynced names, if the store file allows that.
+    pub strict_directories_share: f64,
+    /// The filler writes while a node is away, unless the store was seen to need more for a snapshot.
+    pub fill_writes: &'static [u64],
+    /// The timeout of a fill allows for this few writes a second, and is at least this long. Both are in wall-clock time.
+    pub fill_rate_min: f64,
+    pub fill_seconds_min: f64,
     /// A workload that only new clusters can have, such as `watch`, is drawn this many times as often there.
     pub new_cluster_workload_weight: usize,
     /// The time until TCP sends a lost packet again.
@@ -222,7 +230,7 @@ pub struct EpisodeOptions {
     pub rate_min: f64,
     /// A cluster that is slow to start takes this many times as many faults before it is replaced.
     pub slow_start_factor: u32,
-    /// The timeout of a call, and its minimum as a multiple of the usual latency.
+    /// The timeouts of a call in ascending order, and their minimum as a multiple of the usual latency.
     pub call_timeout_failovers: &'static [f64],
     pub call_timeout_latencies_min: f64,
     /// The least time that the cluster gets to recover.
@@ -357,7 +365,6 @@ impl AuditOptions {
         within_failovers: 4.0,
         within_seconds_min: 1.0,
         many_keys: 2000,
-        many_keys_rates: &[400.0, 400.0, 1000.0],
         episodes_of_a_cluster_max: 25,
         saved_bytes_max: 128 << 20,
     };
@@ -387,6 +394,10 @@ impl EpisodeOptions {
         extra_fault_share: 0.25,
         action_share: 2.0 / 3.0,
         permanent_share: 0.25,
+        strict_directories_share: 0.5,
+        fill_writes: &[200, 200, 200, 2000],
+        fill_rate_min: 100.0,
+        fill_seconds_min: 10.0,
         new_cluster_workload_weight: 2,
         tcp_retry_failovers: 0.1,
         keys: &[1, 2, 4],

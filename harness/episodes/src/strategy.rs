@@ -17,9 +17,12 @@ pub enum Strategy {
     Patterns,
     /// Clusters with thousands of keys, or with the files of an earlier episode.
     GrownClusters,
+    /// A node that needs a snapshot, after a long absence or with a long tail of uncommitted entries.
+    Snapshots,
+    Turns,
     /// A leader that is stuck or was replaced, and does not know it.
     StaleLeaders,
-    /// Planned restarts, a member that leaves for good, and new addresses.
+    /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, and new addresses.
     Operations,
     Leaks,
 }
@@ -36,6 +39,8 @@ impl Strategy {
             Self::CrashPoints => "crash-points",
             Self::Patterns => "patterns",
             Self::GrownClusters => "grown-clusters",
+            Self::Snapshots => "snapshots",
+            Self::Turns => "turns",
             Self::StaleLeaders => "stale-leaders",
             Self::Operations => "operations",
             Self::Leaks => "leaks",

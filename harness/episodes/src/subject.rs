@@ -58,6 +58,14 @@ pub(super) fn can_spare_a_node(facts: &StoreFacts, nodes: u16) -> bool {
     smallest >= GROUP_WITH_A_SPARE_MIN && facts.roles.iter().all(|role| !role.has_shards)
 }
 
+/// The sizes to draw from. A larger cluster costs more, so the further sizes of `hunt.nodes` are drawn less often than the usual ones.
+fn with_further_sizes(usual: &[u16], further: &[u16]) -> Vec<u16> {
+    const USUAL_WEIGHT: usize = 7;
+    let further = Vec::from_iter(further.iter().copied().filter(|size| *size > 1 && !usual.contains(size)));
+    let weight = if further.is_empty() { 1 } else { USUAL_WEIGHT };
+    [usual.repeat(weight), further].concat()
+}
+
 /// The fixed part of all episodes.
 #[derive(Clone)]
 pub struct Subject {
@@ -68,8 +76,14 @@ pub struct Subject {
     pub text: String,
     pub faults: FaultSource,
     pub profile: SearchProfile,
-    /// The sizes of clusters to draw from.
+    /// The sizes of clusters to draw from. The first is the usual one, and one that stands here twice is drawn twice as often.
     pub sizes: Vec<u16>,
+    /// Whether some episodes have a cluster of one node. Most faults need more nodes, so that size is not drawn like the others.
+    pub allows_single_node: bool,
+    /// Whether the store takes a snapshot on request.
+    pub takes_snapshots: bool,
+    /// How many writes a node must miss until it needs a snapshot. `None` unless the calibration has seen that.
+    pub snapshot_writes: Option<u64>,
     /// The time from the failure of a leader to the next leader, by the clocks of the nodes. It is the unit of time for all faults.
     /// It is 0 until the calibration, and an assumed value if no failover can be seen.
     pub failover_ns: u64,
@@ -126,7 +140,10 @@ impl Subject {
         let mut subject = Self { faults: FaultSource::Patterns, ..Self::from_suite(first.clone(), "") };
         let profile = subject.profile;
         let facts = first.system.facts();
-        subject.sizes = if facts.sizes.is_empty() { profile.sizes.to_vec() } else { facts.sizes };
+        let usual_sizes = if facts.sizes.is_empty() { profile.sizes } else { &facts.sizes };
+        subject.sizes = with_further_sizes(usual_sizes, &facts.hunt.nodes);
+        subject.allows_single_node = facts.hunt.nodes.contains(&1);
+        subject.takes_snapshots = subject.store.read_steps("take-snapshot: {}", &first.system).is_ok();
         let fast_timers = if profile::has_own_times(&first.system) { None } else { profile.fast_timers };
         let has_traces = facts.events.traced == EventKinds::TRACED;
         for base in &mut bases {
@@ -161,6 +178,9 @@ impl Subject {
             store: Store::new(&suite.system),
             profile: suite.system.facts().search,
             sizes: vec![suite.system.nodes],
+            allows_single_node: false,
+            takes_snapshots: false,
+            snapshot_writes: None,
             text: text.to_owned(),
             faults: if has_mix { FaultSource::Mix } else { FaultSource::AsWritten },
             bases: vec![suite],
@@ -205,6 +225,7 @@ impl Subject {
     /// Gives every episode this many nodes.
     pub fn fix_nodes(&mut self, nodes: u16) {
         self.sizes = vec![nodes];
+        self.allows_single_node = false;
     }
 
     /// Leaves out the checks of traces, logs and status.

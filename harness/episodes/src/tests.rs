@@ -11,7 +11,9 @@ use super::episode::{Episode, Guide};
 use super::options::SearchOptions;
 use super::situations::choice::Offer;
 use super::situations::{Pair, READ_ERROR, Situation};
+use super::strategy::Strategy;
 use super::subject::{FaultSource, Subject};
+use super::topic::EpisodeTopic;
 use super::{episode, fault_patterns, profile};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
@@ -29,7 +31,7 @@ fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
     let mut suite = subject.suite().clone();
     suite.system.nodes = 5;
     suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system)?));
-    subject.store.read(&write::suite(&suite, &subject.store.word))
+    subject.store.read(&(write::suite(&suite, &subject.store.word) + "audit:\n"))
 }
 
 /// A step that the reader refuses is silently drawn again, so only this test notices it.
@@ -41,7 +43,7 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     for _ in 0..testkit::rounds(1000) {
         let steps = fault_patterns::expand(
             "$background; $second-pattern; $fault-at-moment; $first-start-activity; $recovery-activity; $restart-all; $idle; $final-wait; \
-             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $long-absence; $permanent",
+             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $measured-absence; $bad-link; $permanent",
             &[],
             subject.failover_ns,
             &mut random,
@@ -172,4 +174,35 @@ fn all_mistakes_in_steps_are_reported_at_once() {
     ] {
         assert!(message.contains(part), "{part}: {message}");
     }
+}
+
+fn of_store_file(keys: &str) -> Subject {
+    let file = format!(
+        "name: kv\nstart: kv {{data}}\nleader: {{ get: /leader, has: yes }}\n{keys}\n\
+         client: {{ port: 1, read: {{ get: '/{{key}}' }}, write: {{ put: '/{{key}}', body: '{{value}}' }} }}\n"
+    );
+    let description = suite::read_store("kv.yaml", file.as_bytes(), Path::new("/")).unwrap();
+    let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", description);
+    let subject = Subject::from_store("kv.yaml", &[], &vocabulary).unwrap();
+    Subject { failover_ns: 200_000_000, fails_over: true, ..subject }
+}
+
+#[test]
+fn other_sizes_and_strict_directories_are_drawn_only_if_the_store_file_allows_them() {
+    let drawn = |subject: &Subject| {
+        let has_single_node =
+            EpisodeTopic::topics(Strategy::Operations, subject).contains(&EpisodeTopic::SingleNode);
+        let episodes = Vec::from_iter((0..100).map(|seed| drawn_without(subject, seed, &[])));
+        let sizes = BTreeSet::from_iter(episodes.iter().map(|episode| episode.suite.system.nodes));
+        let is_strict = episodes.iter().any(|episode| episode.text.contains("directories: strict"));
+        (has_single_node, Vec::from_iter(sizes), is_strict)
+    };
+    assert_eq!(drawn(&of_store_file("")), (false, vec![3], false));
+    let mut varied = of_store_file("hunt: { nodes: [1, 5], directories: strict }");
+    assert_eq!(drawn(&varied), (true, vec![3, 5], true));
+    let guide = Guide { topic: Some(EpisodeTopic::SingleNode), has_single_node: true, ..Guide::default() };
+    let single = episode::draw(&varied, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap();
+    assert!(single.suite.system.nodes == 1 && single.text.contains("after: restart"), "{}", single.text);
+    varied.fix_nodes(3);
+    assert_eq!(drawn(&varied), (false, vec![3], true));
 }

@@ -1,5 +1,5 @@
 //! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
+//! snapshots, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
 //! `episode/topic.rs` draws their steps.
 //!
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
@@ -9,6 +9,7 @@ use std::time::Duration;
 use stores::facts::{Addressing, Keeps};
 use util::exit::Failure;
 
+use super::grown::is_audited;
 use super::leases::has_leases;
 use super::optional_fault::OptionalFault;
 use super::options::TopicOptions;
@@ -74,6 +75,17 @@ pub enum EpisodeTopic {
     Restarts,
     /// A member leaves for good, and the others restart.
     LastingRemoval,
+    /// A node is away until its return needs a snapshot.
+    LongAbsence,
+    /// That node then crashes at each file operation of the snapshot.
+    CrashesInInstall,
+    /// A leader that is cut off takes a burst of writes, and a snapshot follows.
+    LongTail,
+    /// The writes pause, and a node crashes in an action.
+    CrashInAction,
+    /// The only node of a cluster crashes.
+    SingleNode,
+    Turns,
     Fault(OptionalFault),
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
@@ -88,14 +100,29 @@ pub enum EpisodeTopic {
 impl EpisodeTopic {
     /// The topics of a strategy that this store can take, in the order of their turns.
     pub fn topics(strategy: Strategy, subject: &Subject) -> Vec<Self> {
-        let has_only_names = subject.suite().system.facts().addressing == Addressing::Names;
+        let facts = subject.suite().system.facts();
+        let has_only_names = facts.addressing == Addressing::Names;
+        let can_fill = is_audited(subject) && subject.fails_over;
+        let has_actions =
+            is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
         let topics = match strategy {
             Strategy::Operations => vec![
                 (Self::Restarts, true),
+                (Self::SingleNode, subject.allows_single_node),
+                (Self::CrashInAction, has_actions),
                 (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
                 (Self::Fault(OptionalFault::NewAddress), has_only_names),
                 (Self::Restarts, true),
+                (Self::CrashInAction, has_actions),
             ],
+            Strategy::Snapshots => vec![
+                (Self::LongAbsence, can_fill),
+                (Self::LongTail, can_fill),
+                (Self::CrashesInInstall, can_fill && facts.keeps != Keeps::Nothing),
+                (Self::LongAbsence, can_fill),
+                (Self::LongTail, can_fill),
+            ],
+            Strategy::Turns => vec![(Self::Turns, can_fill)],
             Strategy::StaleLeaders => vec![
                 (Self::DeposedLeader, subject.fails_over),
                 (Self::StuckLeader, subject.bases.iter().any(has_leases)),
@@ -136,10 +163,17 @@ impl EpisodeTopic {
     }
 
     /// Whether an episode with this topic may write large values.
-    /// The memory for large values would hide a leak, and they would block a congested link. Under stalls, they would leave few calls.
+    /// The memory for large values would hide a leak, and they would block a congested link. Under stalls, they would leave few calls,
+    /// and they would slow filler writes down.
     pub(super) fn takes_large_values(self) -> bool {
         !self.looks_for_leaks()
-            && !matches!(self, Self::DeposedLeader | Self::Fault(OptionalFault::StallThread))
+            && !matches!(
+                self,
+                Self::DeposedLeader
+                    | Self::Fault(OptionalFault::StallThread)
+                    | Self::LongAbsence
+                    | Self::CrashesInInstall
+            )
     }
 
     pub fn looks_for_leaks(self) -> bool {

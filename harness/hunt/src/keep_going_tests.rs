@@ -212,7 +212,11 @@ fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
             steps.iter().filter(|step| step.starts_with("upgrade")).count(),
             suite.system.program.len()
         );
-        assert!(suite.system.program.len() == 3 && !steps.concat().contains("compact"), "{steps:?}");
+        assert!(
+            suite.system.program.len() == usize::from(suite.system.nodes)
+                && !steps.concat().contains("compact"),
+            "{steps:?}"
+        );
     }
     assert_eq!(drawn, [String::new(), "pre-vote=false".to_owned()].into());
 }

@@ -6,6 +6,7 @@
 
 mod calls;
 mod consistency;
+mod hunt;
 mod known;
 mod logs;
 mod names;
@@ -120,6 +121,7 @@ fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnos
     store.trace = fields.take("trace").map(|entry| logs::trace(&entry.value, out)).unwrap_or_default();
     let roles = roles::read(&mut fields, shared.role.as_ref(), out);
     store.sizes = roles::sizes(&mut fields, &roles, out);
+    store.hunt = hunt::read(&mut fields, &roles, out);
     let mut parts = Vec::new();
     for role in &roles {
         let mut part = store.clone();

@@ -13,8 +13,9 @@ for the nodes are required. `raftcheck schema --store` prints a JSON schema for 
 /// The keys of one map.
 type Keys = fn() -> Vec<Key>;
 
-const SECTIONS: [(&str, &str, Keys); 23] = [
+const SECTIONS: [(&str, &str, Keys); 24] = [
     ("The store", "", schema::of_store),
+    ("`hunt`", "See [other clusters](hunts.md#other-clusters).", schema::of_hunt),
     ("A node", "These keys stand at the top of the file, or in a role.", schema::of_node),
     ("A role", "It also has the keys of a node. See [roles](store-clusters.md#roles).", schema::of_role),
     ("`start` as a map", "", schema::of_start),

@@ -117,9 +117,25 @@ fn merged<'n>(role: &YamlNode, inherited: impl Iterator<Item = &'n MapEntry>) ->
     YamlValue::Map(all)
 }
 
+/// The nodes of all roles but the last, which gets the rest.
+fn fixed_nodes(roles: &[RoleKeys]) -> u16 {
+    roles.iter().rev().skip(1).filter_map(|role| role.nodes).fold(0, u16::saturating_add)
+}
+
+/// Reads a number of nodes that is enough for all roles.
+pub(crate) fn size(node: &YamlNode, roles: &[RoleKeys], out: &mut Diagnostics) -> Option<u16> {
+    let size = count(node, "nodes", NODES_MAX, out)? as u16;
+    let Some(last) = roles.last().filter(|_| size <= fixed_nodes(roles)) else { return Some(size) };
+    out.push(Diagnostic::new(
+        node.place.clone(),
+        format!("{size} nodes leave none for the role `{}`", last.name),
+    ));
+    None
+}
+
 /// The sizes of clusters that make sense. Without `nodes`, that is the sum of the roles.
 pub(crate) fn sizes(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagnostics) -> Vec<u16> {
-    let fixed: u16 = roles.iter().rev().skip(1).filter_map(|role| role.nodes).fold(0, u16::saturating_add);
+    let fixed = fixed_nodes(roles);
     let sum = roles.last().and_then(|last| last.nodes).map(|nodes| fixed.saturating_add(nodes));
     let Some(entry) = store.take("nodes") else {
         let sum = sum.or(roles.last().map(|_| fixed.saturating_add(3)));
@@ -133,15 +149,8 @@ pub(crate) fn sizes(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagno
     };
     let mut sizes = Vec::new();
     for item in items(&entry.value) {
-        let Some(size) = count(item, "nodes", NODES_MAX, out).map(|size| size as u16) else { continue };
-        if size <= fixed
-            && let Some(last) = roles.last()
-        {
-            out.push(Diagnostic::new(
-                item.place.clone(),
-                format!("{size} nodes leave none for the role `{}`", last.name),
-            ));
-        } else if let Some(sum) = sum.filter(|sum| sizes.is_empty() && *sum != size) {
+        let Some(size) = size(item, roles, out) else { continue };
+        if let Some(sum) = sum.filter(|sum| sizes.is_empty() && *sum != size) {
             let message = format!("the roles have {sum} nodes together, not {size}");
             out.push(
                 Diagnostic::new(item.place.clone(), message)

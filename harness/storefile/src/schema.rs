@@ -28,7 +28,23 @@ pub fn store_schema() -> Value {
 }
 
 pub(crate) fn of_store() -> Vec<Key> {
-    [of_cluster(), of_disks()].concat()
+    let hunt = key("hunt", object(of_hunt()), "The further clusters that a hunt may draw. `{}` allows none.");
+    [of_cluster(), of_disks(), vec![hunt]].concat()
+}
+
+pub(crate) fn of_hunt() -> Vec<Key> {
+    vec![
+        key(
+            "nodes",
+            some(text()),
+            "Further numbers of nodes with which the store keeps all its promises, such as `[1, 5]`.",
+        ),
+        key(
+            "directories",
+            json!({ "enum": ["journal", "strict"] }),
+            "With `strict`, some power failures lose each file name whose directory was not synced, as POSIX allows.",
+        ),
+    ]
 }
 
 fn of_cluster() -> Vec<Key> {

@@ -180,6 +180,7 @@ impl Description {
             // A store file may work with three nodes only.
             search: SearchProfile { sizes: &[3], ..SearchProfile::default() },
             sizes: self.sizes.clone(),
+            hunt: self.hunt.clone(),
             limits: self.client.limits,
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,

@@ -154,6 +154,8 @@ pub struct Description {
     pub failover_ns: u64,
     /// The numbers of nodes that make sense. Empty: the file does not say.
     pub sizes: Vec<u16>,
+    #[serde(skip_serializing_if = "crate::search::HuntVariations::is_absent")]
+    pub hunt: crate::search::HuntVariations,
     /// The kinds of nodes. If there are any, all that is said about a node stands in them.
     pub roles: Vec<NodeRole>,
     /// The command of a node that is no first member, or was added again.

@@ -55,7 +55,7 @@ impl Draft<'_> {
         if steps.is_empty() {
             return None;
         }
-        if guide.introduced_workload.is_some() {
+        if guide.workload.is_some() {
             if self.facts.actions().next().is_some() {
                 steps.splice(..0, self.expand("$periodic-actions").unwrap_or_default());
             }
@@ -83,7 +83,7 @@ impl Draft<'_> {
         }
     }
 
-    fn expand_round(&mut self, text: &str, node: &str, fault: &str) -> Option<Vec<FaultStep>> {
+    pub(super) fn expand_round(&mut self, text: &str, node: &str, fault: &str) -> Option<Vec<FaultStep>> {
         let mut own = vec![("node", vec![node.to_owned()]), ("the-fault", vec![fault.to_owned()])];
         if self.suite.system.nodes < Situation::FollowsMinority.description().nodes_min {
             own.push(("minority", vec!["actor".to_owned()]));

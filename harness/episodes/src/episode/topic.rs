@@ -4,7 +4,7 @@ use checker::params::Param;
 use rand::RngExt;
 use suite::{FaultPlan, FaultStep};
 
-use super::Draft;
+use super::{Draft, Guide};
 use crate::optional_fault::OptionalFault;
 use crate::options::TopicOptions;
 use crate::subject::can_spare_a_node;
@@ -18,8 +18,33 @@ fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
 
 impl Draft<'_> {
     /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
-    pub(super) fn of_topic(&mut self, topic: EpisodeTopic, options: &TopicOptions) -> Option<FaultPlan> {
+    pub(super) fn of_topic(
+        &mut self,
+        topic: EpisodeTopic,
+        guide: &Guide,
+        options: &TopicOptions,
+    ) -> Option<FaultPlan> {
         match topic {
+            EpisodeTopic::LongAbsence => self.of_absence().map(|steps| self.once(steps, options)),
+            EpisodeTopic::LongTail => self.of_long_tail().map(|steps| self.once(steps, options)),
+            EpisodeTopic::CrashesInInstall => {
+                self.of_crashes_in_install(guide).map(|steps| self.once(steps, options))
+            }
+            EpisodeTopic::CrashInAction => {
+                self.of_crash_in_action(guide).map(|steps| self.once(steps, options))
+            }
+            EpisodeTopic::SingleNode => self.of_single_node(options),
+            EpisodeTopic::Turns => {
+                let text =
+                    ["$wait-for-leader"].into_iter().chain(["$turns"; 8]).collect::<Vec<_>>().join("; ");
+                let steps = suite::without_idle_heals(self.expand_round(&text, "actor", "")?);
+                self.suite.duration_ns = self.failovers(40.0);
+                if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
+                    *share = Param::Number(0.5);
+                }
+                self.suite.workload.rate = self.suite.workload.rate.map(|rate| (rate / 3.0).ceil());
+                Some(FaultPlan::of_steps(steps))
+            }
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
             EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
@@ -43,6 +68,26 @@ impl Draft<'_> {
         self.in_turns(FaultPlan::of_steps(steps), self.options.turns)
     }
 
+    /// The plan that takes these steps once, however many failovers they wait for.
+    fn once(&mut self, steps: Vec<FaultStep>, options: &TopicOptions) -> FaultPlan {
+        self.suite.duration_ns = self.failovers(options.single_turn_failovers_max);
+        FaultPlan::of_steps(steps)
+    }
+
+    fn of_single_node(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let turns = (0..self.options.turns).map(|_| self.expand("$single-node"));
+        let steps = turns.collect::<Option<Vec<_>>>()?.concat();
+        self.protect_newest_writes(options);
+        Some(self.once(steps, options))
+    }
+
+    /// A crash puts only the newest writes at risk, and the first write after the restart would hide their loss.
+    fn protect_newest_writes(&mut self, options: &TopicOptions) {
+        if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
+            *share = Param::Number(options.write_once_share);
+        }
+    }
+
     pub(super) fn stop_of_cluster(&mut self) -> Option<Vec<FaultStep>> {
         self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"))
     }
@@ -57,10 +102,7 @@ impl Draft<'_> {
     fn of_restarts(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let steps = joined([self.stop_of_cluster(), self.expand("$operation")])?;
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
-        // A shutdown puts only the newest writes at risk, and the first write after the restart would hide their loss.
-        if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
-            *share = Param::Number(options.write_once_share);
-        }
+        self.protect_newest_writes(options);
         Some(self.repeated(steps))
     }
 

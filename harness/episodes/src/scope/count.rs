@@ -2,10 +2,11 @@
 
 use checker::verdict::counted;
 use judge::{AuditCoverage, Covered, Exercised, NotTested};
-use suite::Suite;
+use suite::{FaultPlan, FaultUse, Suite};
 
 use super::{
     DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, Scope, Topic,
+    UNSYNCED_NAMES,
 };
 use crate::optional_fault::OptionalFault;
 use crate::situations::Situation;
@@ -55,6 +56,16 @@ impl Scope {
         self.count(Topic::Workloads, &suite.workload.kind, 1);
         self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
         self.add_faults(suite, exercised);
+        let is_strict =
+            |used: &FaultUse| nemesis::settings::text(&used.settings, "directories") == Ok("strict");
+        if suite
+            .faults
+            .iter()
+            .flat_map(FaultPlan::uses)
+            .any(|used| is_strict(used) && exercised.struck.contains_key(&used.fault))
+        {
+            self.count(Topic::Data, UNSYNCED_NAMES, 1);
+        }
         let values = ValueRange::from_suite(suite);
         if exercised.clients.value_bytes_max > 0 {
             self.count(Topic::Data, LARGE_VALUES, 1);

@@ -1,14 +1,17 @@
 //! Lists what a hunt could test, before its first episode. The suite reader says which keys a store file lacks for each item.
 
+use checker::verdict::counted;
 use events::moment::Moment;
 use judge::{NotTested, Resource};
 use nemesis::traits::{ACTION, FaultClass};
 use rundir::CRASH_AT;
-use stores::facts::Addressing;
+use stores::facts::{Addressing, Keeps};
 use suite::Problems;
 use yaml::diagnostics::StoreLack;
 
-use super::{DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, LARGE_VALUES, MANY_KEYS, Scope, Topic};
+use super::{
+    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, LARGE_VALUES, MANY_KEYS, Scope, Topic, UNSYNCED_NAMES,
+};
 use crate::fault_patterns;
 use crate::optional_fault::OptionalFault;
 use crate::situations::choice::Offer;
@@ -54,6 +57,7 @@ impl Scope {
             scope.list_situations(subject, offer);
             scope.list_workloads(subject);
             scope.list_data(subject);
+            scope.list_variations(subject);
             for resource in Resource::ALL {
                 scope.count(Topic::Leaks, resource.name(), 0);
             }
@@ -212,6 +216,28 @@ impl Scope {
             }
         }
         self.list_values(subject);
+    }
+
+    /// Lists the clusters and the file system that only the key `hunt` allows. A file with that key has made its choice.
+    fn list_variations(&mut self, subject: &Subject) {
+        let facts = subject.suite().system.facts();
+        if facts.hunt.has_strict_directories {
+            self.count(Topic::Data, UNSYNCED_NAMES, 0);
+        }
+        if subject.allows_single_node {
+            self.count(Topic::Clusters, &counted(1, "nodes"), 0);
+        }
+        if !subject.store.has_file() || facts.hunt.is_stated {
+            return;
+        }
+        if facts.keeps != Keeps::Nothing {
+            self.leave_out(Topic::Data, UNSYNCED_NAMES, add_keys(&["hunt"]));
+        }
+        for nodes in
+            [1, 5].into_iter().filter(|nodes| facts.sizes.is_empty() && !subject.sizes.contains(nodes))
+        {
+            self.leave_out(Topic::Clusters, &counted(nodes.into(), "nodes"), add_keys(&["hunt"]));
+        }
     }
 
     /// Lists the sizes of values. Call it again when a probe has found them.

@@ -22,6 +22,7 @@ const EARLIER_FILES: &str = "files of an earlier episode";
 pub const LARGE_VALUES: &str = "large values";
 const EMPTY_VALUES: &str = "empty values";
 const DELETED_KEYS: &str = "deleted keys";
+const UNSYNCED_NAMES: &str = "the loss of unsynced file names";
 const FEWER_MEMBERS: &str = "a member that is removed for good";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -56,6 +56,7 @@ impl Hunt<'_> {
             Box::pin(self.try_function_coverage()),
             Box::pin(self.sample_failover_again()),
             Box::pin(self.copy_prepared_cluster()),
+            Box::pin(self.measure_snapshot_writes()),
         ]
     }
 
@@ -162,7 +163,7 @@ impl Hunt<'_> {
     }
 
     /// The calibration of an earlier hunt, if the store is still the same. Only a search that has begun knows that.
-    fn earlier_calibration(&self) -> Option<&Calibration> {
+    pub(super) fn earlier_calibration(&self) -> Option<&Calibration> {
         let is_same = |then: &String| StoreMatch::of(then, self.state().retests.store()) == StoreMatch::Same;
         self.search.coverage.calibration.as_ref().filter(|earlier| {
             earlier.of == self.calibration_key()

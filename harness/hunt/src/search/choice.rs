@@ -22,6 +22,8 @@ use crate::steering;
 const GUIDE_SEED: u64 = 0x67_7569_6465;
 /// One in this many episodes with a fault pattern has racing clients. More would leave less processor time for other clusters.
 const RACING_CLIENTS_EVERY: usize = 4;
+/// One in this many episodes with crash points has a cluster of one node, if the store file allows that.
+const SINGLE_NODE_EVERY: usize = 8;
 
 /// The choices so far.
 #[derive(Default)]
@@ -69,11 +71,13 @@ impl Hunt<'_> {
             Strategy::Rounds => {
                 // The first kind of workload is the usual one, and needs no introduction.
                 let kind = subject.workload_kinds().into_iter().nth(turn).filter(|_| turn > 0);
-                guide.introduced_workload = kind.map(str::to_owned);
+                guide.workload = kind.map(str::to_owned);
                 self.add_rounds(&mut guide, random);
             }
             Strategy::CrashPoints => {
-                guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?)
+                guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?);
+                guide.has_single_node =
+                    subject.allows_single_node && (turn + 1).is_multiple_of(SINGLE_NODE_EVERY);
             }
             Strategy::Patterns => {
                 // The parts of a hunt begin at evenly spaced patterns.
@@ -100,11 +104,37 @@ impl Hunt<'_> {
                 guide.topic = Some(topic?);
             }
             _ => {
-                let topics = EpisodeTopic::topics(strategy, &subject);
-                guide.topic = Some(topics[turn.checked_rem(topics.len())?]);
+                self.add_topic(&mut guide, &EpisodeTopic::topics(strategy, &subject), turn, &avoided.points)?
             }
         }
         Some(guide)
+    }
+
+    /// Adds the topic whose turn it is. `None` if there is none.
+    fn add_topic(
+        &self,
+        guide: &mut Guide,
+        topics: &[EpisodeTopic],
+        turn: usize,
+        avoided: &BTreeSet<String>,
+    ) -> Option<()> {
+        let topic = topics[turn.checked_rem(topics.len())?];
+        guide.topic = Some(topic);
+        guide.has_single_node = topic == EpisodeTopic::SingleNode;
+        if topic == EpisodeTopic::LongAbsence {
+            // A store has separate code to restore each kind of data from a snapshot, so the workloads take turns.
+            let absences = topics.iter().cycle().take(turn).filter(|earlier| **earlier == topic).count();
+            let subject = self.subject();
+            guide.workload =
+                subject.workload_kinds().into_iter().rev().cycle().nth(absences).map(str::to_owned);
+        }
+        if !avoided.is_empty() {
+            let state = self.state();
+            let known = state.coverage.known_points().map(|(name, _)| name);
+            let points = Vec::from_iter(known.filter(|name| !avoided.contains(*name)).cloned());
+            guide.points_without_findings = (!points.is_empty()).then_some(points);
+        }
+        Some(())
     }
 
     fn crash_points(
@@ -142,7 +172,7 @@ impl Hunt<'_> {
             nodes_max: if let Start::Saved(saved) = &guide.start { saved.nodes } else { largest },
         };
         // The restart of all nodes takes the place of one round.
-        let count = match guide.introduced_workload {
+        let count = match guide.workload {
             Some(_) => options.rounds.per_episode - 1,
             None if subject.starts_slowly() => {
                 options.rounds.per_episode * options.episode.slow_start_factor as usize

@@ -16,6 +16,7 @@ mod long_episode;
 mod outcome;
 mod saved_clusters;
 mod scheduler;
+mod snapshot_writes;
 mod speed;
 mod speed_check;
 mod trials;

@@ -40,7 +40,7 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 11] = [
+const STRATEGIES: [Strategy; 13] = [
     Calibration,
     Retests,
     Findings,
@@ -48,6 +48,8 @@ const STRATEGIES: [Strategy; 11] = [
     Rounds,
     CrashPoints,
     Patterns,
+    Snapshots,
+    Turns,
     GrownClusters,
     StaleLeaders,
     Operations,
@@ -72,13 +74,15 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         Leaks if subject.fails_on_leaks => 100.0,
         // The bundled node has failpoints and faults on single messages, which only the patterns use.
         CrashPoints if subject.has_failpoints() => 10.0,
-        Patterns if subject.has_failpoints() => 38.0,
-        Rounds => 30.0,
-        CrashPoints => 34.0,
-        Patterns => 14.0,
-        GrownClusters => 7.0,
-        StaleLeaders => 9.0,
-        Operations => 4.0,
+        Patterns if subject.has_failpoints() => 31.0,
+        Rounds => 25.0,
+        CrashPoints => 28.0,
+        Patterns => 13.0,
+        Snapshots => 14.0,
+        Turns => 0.0,
+        GrownClusters => 3.0,
+        StaleLeaders => 8.0,
+        Operations => 7.0,
         Leaks => 2.0,
     }
 }

@@ -161,8 +161,9 @@ impl Hunted {
 fn each_strategy_gets_its_share_of_the_seconds_and_a_pass_leaves_no_run() {
     let hunted = hunt(CORRECT, keep_going(240));
     assert_eq!((hunted.summary.exit(), hunted.run_directories()), (Exit::AsExpected, 0));
-    hunted.assert_percent("rounds", 26..=35);
-    hunted.assert_percent("crash-points", 29..=38);
+    hunted.assert_percent("rounds", 21..=30);
+    hunted.assert_percent("crash-points", 23..=32);
+    hunted.assert_percent("snapshots", 10..=18);
     hunted.assert_percent("leaks", 1..=4);
     hunted.assert_percent("calibration", 0..=2);
     assert_eq!(hunted.summary.coverage.share_of_points(), (POINTS.len(), POINTS.len()));
@@ -309,13 +310,17 @@ fn a_time_that_cannot_suffice_is_named_with_one_that_does() {
 
 #[test]
 fn an_episode_that_the_time_ends_is_healed_and_counts() {
-    let hunted = hunt(CORRECT, keep_going(20));
-    let runs = &hunted.simulation.ended;
-    assert!(runs.iter().any(|run| run.control == Control::EndFaults && !run.pending.is_empty()));
-    assert_eq!(
-        runs.iter().filter(|run| !run.recording.faults.is_empty()).count() as u64,
-        hunted.summary.episodes
-    );
+    // The time may also end between two episodes, so one hunt is not enough.
+    let cut_short = [16, 18, 20].map(|seconds| {
+        let hunted = hunt(CORRECT, keep_going(seconds));
+        let runs = &hunted.simulation.ended;
+        assert_eq!(
+            runs.iter().filter(|run| !run.recording.faults.is_empty()).count() as u64,
+            hunted.summary.episodes
+        );
+        runs.iter().any(|run| run.control == Control::EndFaults && !run.pending.is_empty())
+    });
+    assert!(cut_short.contains(&true));
 }
 
 #[test]

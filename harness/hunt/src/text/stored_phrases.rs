@@ -67,6 +67,7 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("{} nodes", "{} 个节点"),
     ("thousands of keys", "数千个键"),
     ("files of an earlier episode", "此前轮次留下的文件"),
+    ("the loss of unsynced file names", "丢失未同步的文件名"),
     ("large values", "大值"),
     ("empty values", "空值"),
     ("deleted keys", "已删除的键"),
