@@ -1,6 +1,7 @@
 //! The one line in which a program says why it exits, and the place in its code.
 //!
-//! Invariant: ids in users' files were made from the line that [`of`] chooses, so that choice must not change.
+//! Invariant: ids in users' files were made from the line that [`by_last_messages`] chooses, so that choice must not change. [`of`]
+//! differs from it only after a panic.
 
 /// Only this many of its last messages can be the reason. Earlier errors were survived.
 const MESSAGES: usize = 8;
@@ -15,12 +16,30 @@ const DEADLY: [&str; 5] = [
 /// Such a report has at most this many lines.
 const REPORT_MAX: usize = 2000;
 const LENGTH_MAX: usize = 300;
+/// A panic hook prints at most this many messages after a panic, such as a request for a bug report.
+const PANIC_ADVICE_MAX: usize = 40;
+/// The messages of the panics that only follow from an earlier one.
+const SECONDARY_PANICS: [&str; 4] = [
+    "panic in a function that cannot unwind",
+    "panic in a destructor during cleanup",
+    "value: Any { .. }",
+    "value: PoisonError",
+];
 
 /// The reason among the last lines of some streams. The later stream wins a tie.
 pub fn of(streams: &[Vec<String>]) -> Option<String> {
+    reason(streams, |messages| place(messages, Alarm::of))
+}
+
+/// Like [`of`], but by the rule of earlier releases, which may choose a line that the program prints after every panic.
+pub fn by_last_messages(streams: &[Vec<String>]) -> Option<String> {
+    reason(streams, |messages| deadly_place(messages).or_else(|| most_alarming_place(messages, Alarm::of)))
+}
+
+fn reason(streams: &[Vec<String>], place: impl Fn(&[String]) -> Option<usize>) -> Option<String> {
     let reasons = streams.iter().filter_map(|lines| {
         let mut messages = messages(lines);
-        Some(messages.swap_remove(place(&messages, Alarm::of)?))
+        Some(messages.swap_remove(place(&messages)?))
     });
     let mut reason = reasons.max_by_key(|message| Alarm::of(message))?;
     reason.truncate(reason.floor_char_boundary(LENGTH_MAX));
@@ -155,12 +174,58 @@ fn frame_after(after: &[String]) -> Option<String> {
     function(after[start + 1..].iter().find(is_own)?)
 }
 
-/// Where the reason is among the lines of one life: at the head of a report of its death, or the most alarming last message.
+/// Where the reason is among the lines of one life: at the head of a report of its death, at its last panic, or at the most alarming
+/// last message.
 pub fn place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> Alarm) -> Option<usize> {
-    let line = |at: &usize| lines[*at].as_ref();
-    let messages = (lines.len().saturating_sub(REPORT_MAX)..lines.len()).filter(|at| !is_frame(line(at)));
-    let deadly = messages.clone().find(|at| is_deadly(line(at)));
-    deadly.or_else(|| messages.rev().take(MESSAGES).max_by_key(|at| (alarm(line(at)), *at)))
+    deadly_place(lines).or_else(|| panic_place(lines)).or_else(|| most_alarming_place(lines, alarm))
+}
+
+/// The last lines that are no frames, each with its position.
+fn last_messages(lines: &[impl AsRef<str>]) -> impl DoubleEndedIterator<Item = (usize, &str)> {
+    let last = lines.iter().map(AsRef::as_ref).enumerate().skip(lines.len().saturating_sub(REPORT_MAX));
+    last.filter(|(_, line)| !is_frame(line))
+}
+
+fn deadly_place(lines: &[impl AsRef<str>]) -> Option<usize> {
+    last_messages(lines).find(|(_, line)| is_deadly(line)).map(|(at, _)| at)
+}
+
+fn most_alarming_place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> Alarm) -> Option<usize> {
+    last_messages(lines).rev().take(MESSAGES).max_by_key(|(at, line)| (alarm(line), *at)).map(|(at, _)| at)
+}
+
+/// The last panic with a reason of its own, unless the program has gone on after it, or has given another reason since.
+fn panic_place(lines: &[impl AsRef<str>]) -> Option<usize> {
+    let mut records = 0;
+    for (at, line) in last_messages(lines).rev().take(PANIC_ADVICE_MAX) {
+        let is_panics_message = at > 0 && is_rust_panic(lines[at - 1].as_ref());
+        if line.starts_with("panic: ") || line.contains("panicked at ") {
+            let message = lines.get(at + 1).filter(|_| is_rust_panic(line)).map_or(line, AsRef::as_ref);
+            if !SECONDARY_PANICS.iter().any(|words| message.contains(words)) {
+                return Some(at);
+            }
+        } else if is_log_record(line) && !is_panics_message {
+            records += 1;
+            if records >= MESSAGES || Alarm::of(line) >= Alarm::Fatal {
+                return None;
+            }
+        }
+    }
+    None
+}
+
+/// Whether a line reports an event of its own, because it has a time, a level or the name of an exception. The advice of a panic hook
+/// has none of them.
+fn is_log_record(line: &str) -> bool {
+    const LEVELS: [&str; 7] = ["debug", "info", "warn", "warning", "error", "fatal", "critical"];
+    let is_time = |bytes: &[u8]| matches!(bytes, [b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':']);
+    let first = line.split(' ').next().unwrap_or_default().trim_matches(['[', ']', ':']);
+    let has_level = LEVELS.iter().any(|level| first.eq_ignore_ascii_case(level));
+    // The runtime of Rust prints this when it aborts after a panic.
+    (has_level && !line.starts_with("fatal runtime error: failed to initiate panic"))
+        || line.starts_with('{')
+        || line.as_bytes().windows(5).any(is_time)
+        || matches!(Alarm::of(line), Alarm::Exception | Alarm::RootCause)
 }
 
 fn is_deadly(message: &str) -> bool {
@@ -289,6 +354,30 @@ mod tests {
             assert_eq!(of(&[lines]).as_deref(), Some(reason));
         }
         assert_eq!(of(&[Vec::new()]), None);
+    }
+
+    #[test]
+    fn a_panic_is_named_by_its_message_unless_the_program_went_on() {
+        let advice = format!("{}at the time of this error.\nVERSION: 1", "Please report this.\n".repeat(9));
+        let abort = "thread 'a' panicked at core/src/panicking.rs:2:5:\npanic in a function that cannot unwind\n\
+                     thread caused non-unwinding panic. aborting.";
+        let join = "thread 'main' panicked at src/main.rs:9:1:\ncalled `Result::unwrap()` on an `Err` value: Any { .. }";
+        let served = format!("{}bye", "10:11:12 served a call\n".repeat(9));
+        let gave_up = format!("{advice}\nFATAL no disk");
+        for (after, reason, former) in [
+            (advice.as_str(), "panic: no log", "at the time of this error."),
+            (abort, "panic: no log", "thread caused non-unwinding panic. aborting."),
+            (join, "panic: no log", "panic: called `Result::unwrap()` on an `Err` value: Any { .. }"),
+            ("note: run with a backtrace", "panic: no log", "panic: no log"),
+            (served.as_str(), "bye", "bye"),
+            (gave_up.as_str(), "FATAL no disk", "FATAL no disk"),
+        ] {
+            let log = format!("panicked at src/a.rs:1:2:\nno log\n{after}");
+            let streams = [Vec::from_iter(log.lines().map(str::to_owned))];
+            assert_eq!([of(&streams).unwrap(), by_last_messages(&streams).unwrap()], [reason, former]);
+            let at = place(&streams[0], Alarm::of);
+            assert_eq!(at == Some(0), reason == "panic: no log", "{after}");
+        }
     }
 
     #[test]
