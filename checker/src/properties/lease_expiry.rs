@@ -83,6 +83,33 @@ pub struct LeaseJudgement {
     pub unchecked: Vec<String>,
 }
 
+/// Which promise about a lease a store has broken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LeaseViolation {
+    ExpiredEarly,
+    DidNotExpire,
+    CameBack,
+}
+
+impl LeaseViolation {
+    /// What follows the key in the summary of a counterexample. Stored results have these words, so they do not change.
+    fn words(self) -> &'static str {
+        match self {
+            Self::ExpiredEarly => "expired early:",
+            Self::DidNotExpire => "did not expire:",
+            Self::CameBack => "came back after it had expired:",
+        }
+    }
+
+    /// The kind of a counterexample of `lease-expiry`, from its summary.
+    pub fn from_summary(summary: &str) -> Option<Self> {
+        [Self::ExpiredEarly, Self::DidNotExpire, Self::CameBack]
+            .into_iter()
+            .find(|kind| summary.contains(kind.words()))
+    }
+}
+
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     judge_leases(run, params, &Disturbances::default(), budget).verdict
 }
@@ -225,8 +252,9 @@ struct EarlyExpiry<'h> {
 impl EarlyExpiry<'_> {
     fn violation(&self, addition: &str) -> Verdict {
         let summary = format!(
-            "{} expired early: {} only {} after {} had been sent and then acknowledged, but the TTL is {} s{addition}",
+            "{} {} {} only {} after {} had been sent and then acknowledged, but the TTL is {} s{addition}",
             self.lease.key,
+            LeaseViolation::ExpiredEarly.words(),
             if self.gone.op.is_read() { "a read found no key" } else { "a renewal found no lease" },
             seconds(self.gone_at.saturating_sub(self.promise.invoked.time)),
             if is_renewal(&self.promise) { "its last renewal" } else { "its grant" },
@@ -302,9 +330,10 @@ impl<'h> LeaseCalls<'h> {
             let unknown = renewals().filter(|call| call.reply().is_none()).count() as u64;
             (calm_ns > life_ns.saturating_mul(1 + unknown)).then(|| {
                 let summary = format!(
-                    "{} did not expire: its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
+                    "{} {} its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
                      new leader. If the store removes keys that late by design, state `expiry-delay`",
                     self.lease.key,
+                    LeaseViolation::DidNotExpire.words(),
                     self.lease.ttl_seconds,
                     seconds(calm_ns)
                 );

@@ -71,9 +71,10 @@ impl<'h> Returns<'h> {
                 let had_the_key = sightings.iter().any(|read| read.node == gone.node && precedes(read, gone));
                 if (had_the_key || self.has_caught_up(gone, grant)) && self.has_caught_up(seen, gone) {
                     let summary = format!(
-                        "{} came back after it had expired: a read found no key, and another read found the key {} later, \
+                        "{} {} a read found no key, and another read found the key {} later, \
                          although nobody had granted or renewed the lease in between",
                         lease.key,
+                        super::LeaseViolation::CameBack.words(),
                         seconds(seen.invoked.time.saturating_sub(gone.invoked.time))
                     );
                     self.proven = Some(violated(summary, &[grant, gone, seen]));

@@ -32,7 +32,7 @@ pub(super) enum KeyKind<'h> {
 #[derive(Clone, Copy)]
 pub(super) struct Origin<'h> {
     writer: Operation<'h>,
-    /// The first answer that proves that the write has taken effect: its own, or that of a read.
+    /// The first answer that proves that the write has taken effect: its own, or that of a call that saw its value.
     witness: Operation<'h>,
 }
 
@@ -163,8 +163,7 @@ impl<'h> KeyKind<'h> {
             return calls().all(|call| stored(&call) != Some(shown)).then_some(Self::Register(None));
         }
         let writer = only_writer(history, wrong.op.key(), shown)?;
-        let is_witness =
-            |call: &Operation<'h>| *call == writer || call.op.is_read() && seen(call) == Some(shown);
+        let is_witness = |call: &Operation<'h>| *call == writer || seen(call) == Some(shown);
         let witness = calls().filter(is_witness).min_by_key(answered)?;
         // The writer alone makes a shorter proof, unless an update begins between the two answers.
         let between = answered(&witness)..answered(&writer);

@@ -9,7 +9,7 @@ mod missed;
 mod tests;
 mod words;
 
-use checker::history::{Operation, Recording};
+use checker::history::{Op, Operation, Recording};
 use checker::linearizability;
 use checker::verdict::{Counterexample, Evidence};
 pub use damaged::DamagedValue;
@@ -59,7 +59,9 @@ fn restate_in(
         let evidence = [damaged.write, damaged.read].iter().map(linearizability::evidence).collect();
         return Counterexample { summary: damaged.text(), evidence };
     }
-    let Some(missed) = MissedUpdate::new(check, &found, history) else { return found };
+    let Some(missed) = MissedUpdate::new(check, &found, history) else {
+        return with_calls_of_loss(check, found, history);
+    };
     let shortest = match missed.check {
         ValueCheck::Linearizable => {
             // The faults before the end of a proof are part of the id of its finding, so the end stays behind all of them.
@@ -83,6 +85,23 @@ fn restate_in(
     };
     let evidence = shortest.calls().iter().map(linearizability::evidence).collect();
     Counterexample { summary: shortest.text(Language::En), evidence }
+}
+
+/// Restates the loss of an update of a register that no single pair of calls proves, as the list of its calls.
+fn with_calls_of_loss(check: &str, found: Counterexample, history: &Recording) -> Counterexample {
+    let is_update = |call: &Operation<'_>| {
+        !call.failed() && matches!(call.op, Op::Write { .. } | Op::Cas { .. } | Op::Delete { .. })
+    };
+    let is_loss = ValueCheck::named(check) == Some(ValueCheck::LostCommits);
+    let Some(calls) = is_loss.then(|| calls_of(&found.evidence, history)).flatten() else { return found };
+    match calls.split_last() {
+        Some((read, updates @ [_, ..]))
+            if matches!(read.op, Op::Read { .. }) && updates.iter().all(is_update) =>
+        {
+            Counterexample { summary: words::calls_of_loss(&calls, read), ..found }
+        }
+        _ => found,
+    }
 }
 
 /// A proof in Chinese, without a full stop. `None` unless it consists of calls.

@@ -121,6 +121,23 @@ fn a_write_of_unknown_outcome_counts_only_through_a_read() {
 }
 
 #[test]
+fn a_compare_and_set_shows_that_a_write_of_unknown_outcome_took_effect() {
+    let proof = restated("lost-commits", &history("n1 write x 5 ?; n1 cas x 5 6; n2 write x 7; n1 read x 5"));
+    assert!(
+        proof.summary.ends_with("At 4.200 s, n1 returned the older value 5 to the final read"),
+        "{proof:?}"
+    );
+}
+
+#[test]
+fn the_loss_of_an_update_has_nodes_and_times_even_if_the_old_value_was_written_twice() {
+    let proof = restated("lost-commits", &history("n1 write x 1; n1 write x 1; n2 write x 2; n1 read x 1"));
+    let end = "client 3 wrote 2 to x, acknowledged by n2 at 3.200 s; client 4 read 1 from x, answered by n1 at 4.200 s. \
+               That final read lacks an update of x";
+    assert!(proof.summary.starts_with("lost write: ") && proof.summary.ends_with(end), "{proof:?}");
+}
+
+#[test]
 fn a_list_lacks_an_element() {
     let proof =
         restated("linearizable", &history("n1 append l 1; n1 append l 2; n1 append l 3; n2 list l 1"));

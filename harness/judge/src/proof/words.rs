@@ -141,6 +141,18 @@ pub(super) fn calls_in_chinese(calls: &[Operation<'_>]) -> String {
     format!("{opening}{}。正确的存储不会给出这样的结果", sentences.join("；"))
 }
 
+/// The calls that prove a lost write, in English and without the last full stop. The last of them is the final `read`.
+pub(super) fn calls_of_loss(calls: &[Operation<'_>], read: &Operation<'_>) -> String {
+    let left_out = calls.len().saturating_sub(CALLS_MAX);
+    let sentences = Vec::from_iter(calls[left_out..].iter().map(|call| sentence(call, Language::En)));
+    let opening = if left_out > 0 { "after earlier updates, " } else { "" };
+    format!(
+        "lost write: {opening}{}. That final read lacks an update of {}",
+        sentences.join("; "),
+        read.op.key()
+    )
+}
+
 /// Who made a call, and how it ended.
 fn sentence(call: &Operation<'_>, language: Language) -> String {
     // The numbers of a scenario's clients stand nowhere in its steps, so they would tell the reader nothing.
