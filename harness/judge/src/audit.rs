@@ -3,6 +3,7 @@
 //!
 //! Invariant: a replica counts as audited only if its own state has answered for every key of the sample. All others are named.
 
+mod damage;
 mod members;
 mod missing_members;
 pub mod rules;
@@ -23,6 +24,7 @@ use stores::ids::list;
 use stores::system::NodeId;
 use suite::AUDIT;
 
+pub use self::damage::ReplicaDamage;
 pub(super) use self::members::exits_of_new_member;
 use self::rules::{Answers, LastingError, Proof};
 use super::evidence::RecordedRun;

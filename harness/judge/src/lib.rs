@@ -32,6 +32,7 @@ mod checks;
 mod claims;
 mod doubt;
 mod evidence;
+mod exceptions;
 mod exercised;
 mod expectation;
 mod freezes;
@@ -49,18 +50,20 @@ pub mod proof;
 mod recovery;
 mod refusals;
 mod reported;
+pub mod stack;
 pub mod store_message;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::{Mutex, PoisonError};
 
-pub use audit::{AuditCoverage, rules as audit_rules};
+pub use audit::{AuditCoverage, ReplicaDamage, rules as audit_rules};
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
 pub use checks::shows_loss;
 pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
+pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
 pub use exercised::vacuity::UNUSED_DISKS;
 pub use exercised::{
     CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
@@ -167,9 +170,9 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     }
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
     let unavailable = unavailable.or(unscaled);
-    let logged = add_remarks_on_nodes(suite, dir, &mut recorded);
+    let (logged, exceptions) = add_remarks_on_nodes(suite, dir, &mut recorded);
     let mut exercised =
-        Exercised { logged, audit: audit.coverage, ..Exercised::new(&plan, &recorded, &checks) };
+        Exercised { logged, exceptions, audit: audit.coverage, ..Exercised::new(&plan, &recorded, &checks) };
     let unchecked = [unchecked::omissions(&plan, dir, &recorded, &checks), audit.unchecked].concat();
     recorded.remarks.extend(exercised.add_unchecked(unchecked));
     let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)
@@ -269,8 +272,12 @@ fn all_checks(
     (checks, audit)
 }
 
-/// Remarks on the processes, their resources and their logs. Returns the alarming lines that nothing excuses.
-fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun) -> Vec<String> {
+/// Remarks on the processes, their resources and their logs. Returns the alarming lines that nothing excuses, and the exceptions.
+fn add_remarks_on_nodes(
+    suite: &Suite,
+    dir: &RunDir,
+    recorded: &mut RecordedRun,
+) -> (Vec<String>, Exceptions) {
     recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
     recorded.remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
     recorded.remarks.extend(audit::exits_of_new_member(&recorded.faults.spans));
@@ -280,7 +287,8 @@ fn add_remarks_on_nodes(suite: &Suite, dir: &RunDir, recorded: &mut RecordedRun)
     recorded
         .remarks
         .extend(troubles.iter().map(reported::Trouble::remark).chain(recorded.assertions.remarks()));
-    troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect()
+    let unexplained = troubles.into_iter().filter(|trouble| !trouble.is_excused);
+    (unexplained.map(|trouble| trouble.text).collect(), Exceptions::of_run(suite, dir, recorded))
 }
 
 /// Remarks on what the run has not tested, and on what its verdict takes for granted.

@@ -30,7 +30,7 @@ pub use success::{CallSuccess, FailingCalls};
 use super::audit::AuditCoverage;
 use super::evidence::RecordedRun;
 use super::judged::{Check, FaultCounts};
-use super::{LeakCheck, measures};
+use super::{Exceptions, LeakCheck, measures};
 
 /// How many reasons for skipped faults the line names, and how many characters of each.
 const REASONS_MAX: usize = 2;
@@ -61,6 +61,9 @@ pub struct Exercised {
     /// Lines of the logs that look like trouble, although no fault explains them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub logged: Vec<String>,
+    /// The exceptions in the logs, which a hunt compares between its runs.
+    #[serde(skip_serializing_if = "Exceptions::is_empty")]
+    pub exceptions: Exceptions,
     /// How often a fault was injected at each crash point that a node has passed.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub crash_points: BTreeMap<String, u64>,

@@ -1,10 +1,10 @@
 //! The few lines that say why a node has crashed: its crash message, and the frames or lines next to it.
 
+use judge::stack::{self, Frame, Owner};
 use rundir::{ExitRecord, crash_message};
 
 use super::message;
 use super::relevance::Relevance;
-use super::stack::{self, Frame, Owner};
 
 /// The most lines that lead up to the crash message, including it.
 const LEADING: usize = 4;

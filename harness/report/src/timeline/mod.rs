@@ -18,7 +18,6 @@ mod reported_roles;
 mod retries;
 mod roles;
 mod rows;
-mod stack;
 mod text;
 pub(crate) mod title;
 mod usual;

@@ -1,4 +1,4 @@
-//! The stack traces of Python, Go, Rust, Java, JavaScript and C, and which of their frames are the store's own code.
+//! The stack traces of Python, Go, Rust, Java, JavaScript, .NET and C, and which of their frames are the store's own code.
 //!
 //! Invariant: this is only for people. The id of a finding is made from `rundir::crash_message`, which does not use this file.
 
@@ -10,18 +10,18 @@ const GAP_MAX: usize = 12;
 const SHOWN_MAX: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Frame {
+pub struct Frame {
     /// Empty if the trace does not name it.
     function: String,
     /// The file and the line. Empty if the trace does not name them.
     place: String,
     /// The line of source code, which Python prints.
     code: Option<String>,
-    pub(super) owner: Owner,
+    pub owner: Owner,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Owner {
+pub enum Owner {
     Store,
     Library,
     /// The standard library, a logger, or the code that reports the crash.
@@ -40,18 +40,8 @@ impl fmt::Display for Frame {
 
 /// The frames that are worth showing for the crash message at this position, innermost first. The first frame of the store's own
 /// code is among them, if the trace has one.
-pub(super) fn of_crash(lines: &[&str], message: usize) -> Vec<Frame> {
-    let mut frames = python_trace(&lines[..message]);
-    if frames.is_empty() {
-        frames = trace_after(&lines[message..]);
-    }
-    // Java leaves out the frames that a cause shares with the exception around it.
-    let mut inner = message;
-    while lines[inner].starts_with("Caused by: ") && frames.iter().all(|frame| frame.owner != Owner::Store) {
-        let Some(outer) = lines[..inner].iter().rposition(|line| !line.starts_with('\t')) else { break };
-        frames.extend(trace_after(&lines[outer..inner]));
-        inner = outer;
-    }
+pub fn of_crash(lines: &[&str], message: usize) -> Vec<Frame> {
+    let mut frames = all_frames(lines, message);
     frames.retain(|frame| frame.owner != Owner::Runtime);
     // Rust names the place of a panic, and then again in the backtrace.
     frames.dedup_by(|next, frame| {
@@ -64,6 +54,33 @@ pub(super) fn of_crash(lines: &[&str], message: usize) -> Vec<Frame> {
     let own = frames.iter().position(|frame| frame.owner == Owner::Store);
     let shown = frames.into_iter().enumerate().filter(|(at, _)| *at < SHOWN_MAX || Some(*at) == own);
     shown.map(|(_, frame)| frame).collect()
+}
+
+/// The innermost function of the trace of this message, or its file if the trace names no function. A frame of the standard library
+/// counts only if there is no other.
+pub(crate) fn top_function(lines: &[&str], message: usize) -> Option<String> {
+    let top = of_crash(lines, message)
+        .into_iter()
+        .next()
+        .or_else(|| all_frames(lines, message).into_iter().next())?;
+    let file = top.place.split(':').next().unwrap_or_default().to_owned();
+    Some(if top.function.is_empty() { file } else { top.function })
+}
+
+/// The frames for the message at this position, innermost first.
+fn all_frames(lines: &[&str], message: usize) -> Vec<Frame> {
+    let mut frames = python_trace(&lines[..message]);
+    if frames.is_empty() {
+        frames = trace_after(&lines[message..]);
+    }
+    // Java leaves out the frames that a cause shares with the exception around it.
+    let mut inner = message;
+    while lines[inner].starts_with("Caused by: ") && frames.iter().all(|frame| frame.owner != Owner::Store) {
+        let Some(outer) = lines[..inner].iter().rposition(|line| !line.starts_with('\t')) else { break };
+        frames.extend(trace_after(&lines[outer..inner]));
+        inner = outer;
+    }
+    frames
 }
 
 /// Python prints its trace before the message, with the innermost frame last.
@@ -80,6 +97,7 @@ fn trace_after(lines: &[&str]) -> Vec<Frame> {
         let next = lines.get(at + 1).copied().unwrap_or_default();
         java(line)
             .or_else(|| javascript(line))
+            .or_else(|| dotnet(line))
             .or_else(|| go(line, next))
             .or_else(|| rust(line, next))
             .or_else(|| c(line))
@@ -145,8 +163,20 @@ fn java(line: &str) -> Option<Frame> {
         _ if starts_with_any(method, LIBRARIES) => Owner::Library,
         _ => Owner::Store,
     };
-    let short = method.rmatch_indices('.').nth(1).map_or(method, |(at, _)| &method[at + 1..]);
-    Some(frame(short, rest.split(')').next()?, owner))
+    Some(frame(without_package(method), rest.split(')').next()?, owner))
+}
+
+/// The class and the name of a method.
+fn without_package(method: &str) -> &str {
+    method.rmatch_indices('.').nth(1).map_or(method, |(at, _)| &method[at + 1..])
+}
+
+/// `   at Kv.Log.Open(String path) in /a/Log.cs:line 9`
+fn dotnet(line: &str) -> Option<Frame> {
+    let (method, rest) = line.strip_prefix("   at ")?.split_once('(')?;
+    let path = rest.split_once(") in ").map(|(_, path)| path.replace(":line ", ":")).unwrap_or_default();
+    let owner = if starts_with_any(method, "System. Microsoft.") { Owner::Runtime } else { Owner::Store };
+    Some(frame(without_package(method), &path, owner))
 }
 
 /// `    at load (/a/node.js:9:3)`
