@@ -10,6 +10,21 @@ use util::exit::Failure;
 
 use super::faults::{self, Part};
 use super::scenario::Scenario;
+use super::waits;
+
+/// A suite with at most this many steps can be read at a glance. A hunt reduces no further, and a longer suite is not printed.
+pub const SHORT_STEPS_MAX: usize = 10;
+
+/// The steps of a scenario, or those of `faults: steps` with the permanent fault. `None` for a mix, which draws its faults.
+pub fn steps_of(suite: &Suite) -> Option<usize> {
+    match (&suite.script, &suite.faults) {
+        (Some(script), _) => Some(script.steps.len()),
+        (None, Some(plan)) => {
+            plan.mix.is_empty().then(|| plan.steps.len() + usize::from(plan.permanent.is_some()))
+        }
+        (None, None) => Some(0),
+    }
+}
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Draft {
@@ -53,6 +68,11 @@ impl Draft {
         self.scenario.as_ref().map_or_else(|| faults::count(&self.suite), Scenario::faults)
     }
 
+    /// How many steps one turn has.
+    pub fn steps(&self) -> usize {
+        self.scenario.as_ref().map_or_else(|| steps_of(&self.suite).unwrap_or(0), |steps| steps.parts().len())
+    }
+
     /// How often its faults are played.
     pub fn turns(&self) -> u32 {
         self.suite.faults.as_ref().map_or(1, |plan| plan.repeat)
@@ -62,11 +82,11 @@ impl Draft {
         self.scenario.as_ref().map_or_else(|| faults::parts(&self.suite), Scenario::parts)
     }
 
-    /// The draft without the parts of these numbers.
+    /// The draft without the parts of these numbers. The waits around a missing fault are joined.
     pub(super) fn without(&self, is_gone: &dyn Fn(usize) -> bool) -> Self {
         match &self.scenario {
             Some(steps) => Self { suite: self.suite.clone(), scenario: Some(steps.without(is_gone)) },
-            None => faults::without(&self.suite, is_gone).into(),
+            None => waits::joined(&faults::without(&self.suite, is_gone)).into(),
         }
     }
 

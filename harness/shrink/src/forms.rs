@@ -101,9 +101,9 @@ impl CandidateSuites<'_> {
         longer
     }
 
-    /// The plain suites with stalls at random places. Unless `only_plain`, then also this suite with such stalls, and with stalls
+    /// The plain suites with stalls at random places. Then also this suite with such stalls, and with stalls
     /// where the failing run differed from the episodes before it.
-    pub(super) fn with_stalls(&self, suite: &Suite, only_plain: bool) -> Vec<Suite> {
+    pub(super) fn with_stalls(&self, suite: &Suite) -> Vec<Suite> {
         let Some(stalled) = plain::with_stalls(self.subject, &self.without_stalls(suite), &self.banned)
         else {
             return Vec::new();
@@ -111,7 +111,7 @@ impl CandidateSuites<'_> {
         let new = Vec::from_iter(self.new_functions.iter().map(String::as_str));
         let in_new = (1..=NEW_FUNCTIONS_MAX).contains(&new.len()).then(|| stalls::moved_to(&stalled, &new));
         let mut suites = self.plainer(&stalled);
-        suites.extend([stalled].into_iter().chain(in_new).filter(|_| !only_plain));
+        suites.extend([stalled].into_iter().chain(in_new));
         suites
     }
 }

@@ -12,15 +12,16 @@
 //!    in place of a timed kill. It may also take its last step back.
 //! 4. `simplify` proposes changes that make the suite easier to read, such as fewer nodes or clients.
 //! 5. The result is measured, and so is the result without each of its faults. `shrunk` calls a fault
-//!    needed only if chance is an unlikely reason for the difference.
+//!    needed only if chance is an unlikely reason for the difference. A fault that is not needed goes.
 //!
 //! This search is the only reducer. [`shrink`] takes the steps above to get the smallest suite. A hunt
-//! calls [`make_reliable`] to get a reliable suite with the fewest classes of faults. Runs and the clock
-//! reach the search through the trait `Trials`, so tests can shrink simulated bugs in virtual time.
+//! calls [`make_reliable`] to get a short and reliable suite with the fewest classes of faults. Runs and
+//! the clock reach the search through the trait `Trials`, so tests can shrink simulated bugs in virtual time.
 //!
 //! Invariants:
 //!
-//! * The rate of the result comes from fresh runs. The runs that chose it would bias it.
+//! * The rate of the result comes from fresh runs. The runs that chose it would bias it. If no time is left
+//!   for any, the last measurement counts without the failure that chose the result.
 //! * No result of [`shrink`] has more faults, more turns or a longer duration than the run had.
 //!
 //! Reference: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
@@ -43,9 +44,10 @@ pub mod suite_file;
 #[cfg(test)]
 mod tests;
 mod trials;
+mod waits;
 
 pub use candidates::{Limits, Listener};
-pub use draft::Draft;
+pub use draft::{Draft, SHORT_STEPS_MAX, steps_of};
 pub use faults::class_of;
 pub use forms::CandidateSuites;
 pub use recorded_faults::RecordedFaults;

@@ -173,7 +173,7 @@ fn injected(whole: &Suite, recorded: &Recorded, until: u64) -> (Draft, Option<Dr
     let last_alone = last_step.map(|last| keeping(&|step| step == last, last_point));
     let all =
         keeping(&|step| if step == permanent { has_permanent } else { begun.contains_key(&step) }, &points);
-    (all, last_alone)
+    (all, last_alone.map(|draft| super::waits::joined(&draft.suite).into()))
 }
 
 /// The steps whose faults began until then, and had an effect.

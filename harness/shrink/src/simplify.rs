@@ -9,7 +9,8 @@ use nemesis::traits::FaultClass;
 use rundir::CrashEffect;
 use suite::{AuditUse, FaultPlan, FaultStep, FaultUse, SEED, Suite};
 
-use super::faults::{self, is_steady, with_plan};
+use super::faults::{self, with_plan};
+use super::waits;
 use crate::faults::class_of;
 use crate::replay::failover_ns;
 
@@ -86,21 +87,16 @@ fn smaller_audit(suite: &Suite) -> Vec<Change> {
     )
 }
 
-/// Two changes that shorten a suite: playing only one turn, and dropping the waits before the first fault,
-/// except the wait that selects its target.
+/// The changes that shorten a suite: dropping the waits that lead to no fault, dropping only those before the first fault, and
+/// playing only one turn.
 fn sooner(suite: &Suite) -> Vec<Change> {
-    let at_once = with_plan(suite, |plan| {
-        let first = plan.steps.iter().position(|step| step.fault().is_some()).unwrap_or(0);
-        let aiming = plan
-            .steps
-            .drain(..first)
-            .rfind(|step| matches!(step, FaultStep::Wait(moment) if is_steady(*moment)));
-        plan.steps.splice(..0, aiming);
-        plan.steps = faults::tidy(std::mem::take(&mut plan.steps), faults::steady_moment(suite));
-    });
     others(
         suite,
-        [("no waits at the start", at_once), ("one turn", with_plan(suite, |plan| plan.repeat = 1))],
+        [
+            ("only the waits that lead to a fault", waits::fewest(suite)),
+            ("no waits at the start", waits::without_leading(suite)),
+            ("one turn", with_plan(suite, |plan| plan.repeat = 1)),
+        ],
     )
 }
 
@@ -114,7 +110,7 @@ fn others<const N: usize>(suite: &Suite, changes: [(&str, Suite); N]) -> Vec<Cha
 }
 
 /// The suite without one wait, from the last one to the first.
-fn fewer_waits(suite: &Suite) -> Vec<Change> {
+pub(super) fn fewer_waits(suite: &Suite) -> Vec<Change> {
     let mut changes = Vec::new();
     for (at, step) in steps(suite).iter().enumerate().rev().filter(|(_, step)| step.fault().is_none()) {
         let shorter = with_plan(suite, |plan| drop(plan.steps.remove(at)));

@@ -11,7 +11,7 @@ use util::exit::{Exit, Failure};
 use super::kills::Hit;
 use super::search::clean_runs_to_refuse;
 use super::trials::{Outcome, Purpose, Trials};
-use super::{Draft, Limits, Listener, Need, RecordedFaults, Shrunk, faults, shrink};
+use super::{Draft, Limits, Listener, Need, RecordedFaults, Shrunk, faults, shrink, waits};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -219,6 +219,39 @@ fn no_step_waits_for_a_fault_that_is_gone() {
         "wait: 3s, wait: leader, stop: { target: actor }"
     );
     assert_eq!(faults::without(&suite, &|_| true).duration(), 4 * SECOND);
+}
+
+#[test]
+fn the_waits_of_missing_faults_are_joined_or_dropped() {
+    let suite = with_steps(
+        "wait: write, wait: 1s, wait: leader, wait: 2s, wait: write, wait: leader, wait: 50ms, kill: { target: actor, for: 1s }, \
+         wait: restart, wait: write, wait: 1s, wait: write, wait: 1s",
+    );
+    let kill = "kill: { target: actor, for: 1s }, wait: restart";
+    assert_eq!(
+        steps_of(&waits::joined(&suite)),
+        format!("wait: 3s, wait: write, wait: leader, wait: 50ms, {kill}, wait: 1s, wait: write, wait: 1s")
+    );
+    assert_eq!(steps_of(&waits::fewest(&suite)), format!("wait: leader, {kill}, wait: 2s"));
+}
+
+#[test]
+fn no_fault_stays_that_the_last_measurement_shows_to_be_not_needed() {
+    // The search sees the bug only with all faults, so the measurement is the first to know better.
+    let kill: Bug = |text, _, purpose| {
+        text.contains("kill")
+            && (purpose == Purpose::Measure || (text.contains("pause") && text.contains("flap")))
+    };
+    let given = recorded_faults("pause: { for: 1ms }, flap, kill: { for: 1ms }");
+    assert_eq!(shrunk(&given, kill, 1, 3600).0.unwrap().draft.faults(), 1);
+    for limit in [12, 16, 20, 30, 40] {
+        let result = shrunk(&given, kill, 1, limit).0.unwrap();
+        assert!(
+            result.without.iter().all(|row| row.need != Need::NotNeeded),
+            "{limit}: {:?}",
+            result.without
+        );
+    }
 }
 
 #[test]

@@ -21,7 +21,9 @@ use crate::hunt::lifecycle::record::Record;
 use crate::judge::Required;
 use crate::report::terminal::{self, Busy, note};
 use crate::shrink::replay::Recorded;
-use crate::shrink::{Draft, Limits, Listener, RecordedFaults, SameViolation, Shrunk, WorkerTrials, shrink};
+use crate::shrink::{
+    Draft, Limits, Listener, RecordedFaults, SHORT_STEPS_MAX, SameViolation, Shrunk, WorkerTrials, shrink,
+};
 use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;
@@ -241,7 +243,11 @@ impl<'a> Task<'a> {
     fn text(&self, shrunk: &Shrunk, file: &Path, out: &Path) -> String {
         let table: String =
             shrunk.comment(&self.check).iter().map(|line| format!("{}\n", visible(line))).collect();
-        let mut text = format!("\n{}\n{table}", shrunk.draft.text(&self.store.word));
+        let suite = match shrunk.draft.steps() {
+            ..=SHORT_STEPS_MAX => shrunk.draft.text(&self.store.word),
+            steps => format!("The suite has {steps} steps: {}\n", shell::near(file)),
+        };
+        let mut text = format!("\n{suite}\n{table}");
         let is_reduced = self.recorded_faults.is_reduced_in(&shrunk.draft);
         if is_reduced {
             text += &changes(&self.recorded_faults.whole, &shrunk.draft);

@@ -102,7 +102,7 @@ pub async fn shrink(
     search.drop_faults().await?;
     search.simplify().await?;
     let is_complete = search.table.has_time(Purpose::Search);
-    search.finish(is_complete).await
+    search.finish(is_complete, Rate::default()).await
 }
 
 struct Search<'a> {
@@ -370,8 +370,9 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Measures the best draft with fresh runs, and again without each of its faults.
-    async fn finish(mut self, is_complete: bool) -> Result<Shrunk, Failure> {
+    /// Measures the best draft with fresh runs, and again without each of its faults. A fault that is not needed goes, and the
+    /// measurement begins anew. `known` is the rate to report if the time allows no fresh run.
+    async fn finish(mut self, is_complete: bool, known: Rate) -> Result<Shrunk, Failure> {
         self.take_any_failure();
         let draft = self.candidate().draft.clone();
         let mut rows = Vec::new();
@@ -393,7 +394,8 @@ impl<'a> Search<'a> {
         }
         self.table
             .run_until_done(Purpose::Measure, &[], &|candidates| {
-                if was_luck(&candidates[result]) {
+                let is_needless = |row: &usize| fails_as_often(&candidates[*row], &candidates[result]);
+                if was_luck(&candidates[result]) || numbers.iter().any(is_needless) {
                     Next::Done
                 } else {
                     next_measurement(candidates, result, &numbers, runs)
@@ -401,7 +403,7 @@ impl<'a> Search<'a> {
             })
             .await?;
         let measured = &self.table.candidates[result];
-        let rate = measured.rate.clone();
+        let rate = if measured.rate.runs > 0 { measured.rate.clone() } else { known };
         let example = measured.example.clone().or(self.candidate().example.clone());
         if was_luck(measured) && self.table.has_time(Purpose::Measure) {
             self.step_back(&rate);
@@ -410,7 +412,13 @@ impl<'a> Search<'a> {
                 .iter_mut()
                 .filter(|candidate| candidate.draft == draft)
                 .for_each(|candidate| candidate.rate = rate.clone());
-            return Box::pin(self.finish(false)).await;
+            return Box::pin(self.finish(false, Rate::default())).await;
+        }
+        if let Some(smaller) = self.best_without_needless_fault(&numbers, &rate) {
+            self.take(smaller);
+            let chosen = Rate { runs: 1, failed: 1, ..Rate::default() };
+            let known = self.candidate().rate.since(&chosen);
+            return Box::pin(self.finish(is_complete, known)).await;
         }
         let without = rows
             .into_iter()
@@ -422,6 +430,17 @@ impl<'a> Search<'a> {
             .collect();
         let example = example.ok_or_else(|| self.no_violation())?;
         Ok(Shrunk { draft, rate, without, example, is_complete })
+    }
+
+    /// Of the rows that show their fault to be not needed beside a result of this rate, the one that fails most often.
+    fn best_without_needless_fault(&self, rows: &[usize], rate: &Rate) -> Option<usize> {
+        let all = &self.table.candidates;
+        let is_needless = |row: &usize| {
+            let Candidate { draft, is_refused, rate: without, .. } = &all[*row];
+            !is_refused && *draft != self.candidate().draft && Need::of(rate, without) == Need::NotNeeded
+        };
+        let needless = rows.iter().copied().filter(is_needless);
+        needless.max_by(|one, other| all[*one].rate.share().total_cmp(&all[*other].rate.share()))
     }
 
     fn no_violation(&self) -> Failure {
@@ -441,6 +460,15 @@ impl<'a> Search<'a> {
     }
 }
 
+/// Whether the result fails about as often without a fault, so that further runs with that fault would be wasted.
+fn fails_as_often(row: &Candidate, result: &Candidate) -> bool {
+    !row.is_refused
+        && row.draft != result.draft
+        && row.rate.runs.min(result.rate.runs) >= *ROW_RUNS.start()
+        && row.rate.share() >= KEPT_BY_SMALLER * result.rate.share()
+        && Need::of(&result.rate, &row.rate) == Need::NotNeeded
+}
+
 /// Chooses the next run of the final measurement. The result gets `FIRST_RUNS` runs first, then the undecided
 /// `rows` get theirs, and then the result gets the rest. Each row is the result without one of its faults.
 fn next_measurement(candidates: &[Candidate], result: usize, rows: &[usize], runs: u32) -> Next {
@@ -448,8 +476,9 @@ fn next_measurement(candidates: &[Candidate], result: usize, rows: &[usize], run
     let (least, most) = ROW_RUNS.into_inner();
     let is_unsettled = |row: &usize| {
         let candidate = &candidates[*row];
-        let is_settled =
-            candidate.rate.runs >= least && Need::of(&measured.rate, &candidate.rate) != Need::NotShown;
+        // A row that fails seldom gets all its runs, which may show that its fault helps.
+        let need = Need::of(&measured.rate, &candidate.rate);
+        let is_settled = candidate.rate.runs >= least && matches!(need, Need::Needed | Need::Helps);
         !is_settled
             && !candidate.is_refused
             && candidate.open == 0

@@ -42,7 +42,7 @@ impl Search<'_> {
 
     /// Tries the plain suites and the best one with stalls at random places. Returns whether the finding needs one of these places.
     pub(super) async fn add_stalls(&mut self, forms: &CandidateSuites<'_>) -> Result<bool, Failure> {
-        let suites = forms.with_stalls(&self.candidate().draft.suite, self.candidate().rate.always_fails());
+        let suites = forms.with_stalls(&self.candidate().draft.suite);
         let numbers = self.enter("stalls at random places", suites);
         let next = |candidates: &[Candidate]| {
             let lacks_runs = |number: &&usize| {

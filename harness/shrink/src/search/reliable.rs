@@ -1,7 +1,8 @@
-//! The reducer as a hunt uses it: it wants a suite that fails often, and the classes of faults that a finding needs.
+//! The reducer as a hunt uses it: it wants a short suite that fails often, and the classes of faults that a finding needs.
 //!
-//! A hunt has few runs to spare, so it drops only whole classes of faults and crash points, and leaves single steps to `shrink`. It
-//! may lose its workers at any step, so it gets a report after each.
+//! It first makes the suite small, and only then adds stalls to make it reliable. A hunt has few runs to spare, so it drops classes of
+//! faults and crash points, and single steps only while the suite is long. The rest is left to `shrink`. It may lose its workers at
+//! any step, so it gets a report after each.
 //!
 //! Invariant: a class of faults is proven only if a suite that mostly fails has passed several times without it.
 
@@ -16,9 +17,11 @@ use util::exit::Failure;
 use super::{FIRST_RUNS, ROW_RUNS, Search};
 use crate::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use crate::trials::{Purpose, Trials};
-use crate::{CandidateSuites, Draft, RecordedFaults, faults, stalls};
+use crate::{CandidateSuites, Draft, RecordedFaults, SHORT_STEPS_MAX, faults, simplify, stalls, waits};
 
 pub(super) const STALL: &str = FaultClass::STALL.id;
+/// This many cuts of steps come before those of classes: two of the waits, and the two halves of the faults.
+const BOLD_CUTS: usize = 4;
 
 /// The best result so far.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -61,42 +64,55 @@ pub async fn make_reliable(
     let calm = recorded.start.keeping(&|_| false);
     let goal = Goal { forms, report, calm, needs_stalls: false, line: None };
     let mut search = Search::new(recorded, table, Some(goal));
-    if forms.is_only_finding {
-        search.find_plain_trigger(forms).await?;
-    }
-    search.drop_faults().await?;
-    search.take_any_failure();
+    search.make_small(forms).await?;
     if !forms.is_only_finding {
         // Stalls take many runs, so a finding that shares the workers gets its rate first.
         search.measure_rate().await?;
-        if !search.locate_race(forms).await? && !search.candidate().rate.mostly_fails() {
-            search.add_stalls(forms).await?;
-        }
+    }
+    let is_race = search.locate_race(forms).await?
+        || (!search.candidate().rate.mostly_fails() && search.add_stalls(forms).await?);
+    if is_race {
+        // With its stall, a race may need fewer faults than it did by luck.
+        search.make_small(forms).await?;
     }
     search.find_line().await?;
     search.measure_rate().await
 }
 
 impl Goal<'_> {
-    /// The number of classes of faults, and that of crash points. A draft is smaller only if it has fewer of these.
-    fn size(&self, draft: &Draft) -> (usize, usize) {
+    /// The number of classes of faults, that of crash points, and that of the steps of a long suite. A draft is smaller only if it
+    /// has fewer of these.
+    fn size(&self, draft: &Draft) -> (usize, usize, usize) {
         let classes = self.forms.classes_of(&draft.suite).len() + usize::from(has_stalls(draft));
-        (classes, draft.parts().iter().filter(|part| part.is_point).count())
+        (
+            classes,
+            draft.parts().iter().filter(|part| part.is_point).count(),
+            draft.steps().max(SHORT_STEPS_MAX),
+        )
+    }
+
+    fn keeps_stalls(&self, draft: &Draft) -> bool {
+        !self.needs_stalls || has_stalls(draft)
     }
 
     /// Returns the smaller drafts that a hunt tries first. `usual` has the drafts that `shrink` would try, and only some are kept.
     pub(super) fn guesses(&self, draft: &Draft, mut usual: Vec<(String, Draft)>) -> Vec<(String, Draft)> {
-        let keeps_stalls = |guess: &Draft| !self.needs_stalls || has_stalls(guess);
         let mut kinds = BTreeSet::new();
         // Of the guesses with the same classes, the last one has the most faults, and so the best chance.
         usual.reverse();
         usual.retain(|(_, guess)| {
             guess.faults() > 0
                 && self.size(guess) < self.size(draft)
-                && keeps_stalls(guess)
+                && self.keeps_stalls(guess)
                 && kinds.insert((self.forms.classes_of(&guess.suite), self.size(guess)))
         });
         usual.reverse();
+        // A plain suite is short and repeats its fault, so one run may finish the work. The only finding of a hunt has had them already.
+        if is_long(draft) && !self.forms.is_only_finding && !draft.parts().iter().any(|part| part.is_point) {
+            let plain = self.forms.plainer(&draft.suite).into_iter().map(Draft::from);
+            let with_faults = plain.filter(|plain| plain.faults() > 0 && self.size(plain) < self.size(draft));
+            usual.splice(..0, with_faults.map(|plain| ("a plain suite".to_owned(), plain)));
+        }
         if draft.suite.start_files().is_some() {
             // A suite that needs no saved files is the better regression test: the files may hold the damage already.
             let mut of_new_cluster = draft.clone();
@@ -106,7 +122,8 @@ impl Goal<'_> {
         usual
     }
 
-    /// The draft without each class of faults, and without each half of its crash points.
+    /// The draft without each class of faults, and without each half of its crash points. A long draft also loses steps: first
+    /// the idle waits and halves of its faults, and after the classes ever smaller parts, down to single waits.
     pub(super) fn pieces(&self, draft: &Draft) -> Vec<(String, Draft)> {
         let mut classes = self.forms.classes_of(&draft.suite);
         classes.extend((has_stalls(draft) && !self.needs_stalls).then(|| STALL.to_owned()));
@@ -118,6 +135,18 @@ impl Goal<'_> {
             let halves = points.chunks(points.len().div_ceil(2));
             let without = |half: &[usize]| draft.without(&|at| half.contains(&at));
             pieces.splice(..0, halves.map(|half| ("half of the crash points".to_owned(), without(half))));
+        }
+        if is_long(draft) {
+            let suite = &draft.suite;
+            let mut fewer = vec![("fewer waits".to_owned(), waits::fewest(suite).into())];
+            fewer.push(("joined waits".to_owned(), waits::joined(suite).into()));
+            fewer.extend(draft.pieces());
+            fewer
+                .extend(simplify::fewer_waits(suite).into_iter().map(|(words, suite)| (words, suite.into())));
+            let is_smaller = |piece: &Draft| piece.faults() > 0 && piece.steps() < draft.steps();
+            fewer.retain(|(_, piece)| is_smaller(piece) && self.keeps_stalls(piece));
+            pieces.extend(fewer.split_off(fewer.len().min(BOLD_CUTS)));
+            pieces.splice(..0, fewer);
         }
         pieces
     }
@@ -143,6 +172,10 @@ impl Goal<'_> {
         }
         stronger
     }
+}
+
+fn is_long(draft: &Draft) -> bool {
+    draft.steps() > SHORT_STEPS_MAX
 }
 
 fn has_stalls(draft: &Draft) -> bool {
@@ -178,35 +211,28 @@ impl Search<'_> {
         });
     }
 
-    /// Looks for the plainest suite that shows the finding, with a stall at one place if it needs that.
-    async fn find_plain_trigger(&mut self, forms: &CandidateSuites<'_>) -> Result<(), Failure> {
-        if self.locate_race(forms).await? {
-            return self.take_plain(forms).await.map(drop);
-        }
+    /// Looks for the smallest suite that shows the finding. The only finding of a hunt begins with the plain suites.
+    async fn make_small(&mut self, forms: &CandidateSuites<'_>) -> Result<(), Failure> {
         // The id of a message names no faults, and a crash point says more about it than a plain suite would. No plain suite has a
         // fault in the first start.
         let draft = &self.candidate().draft;
         let is_in_first_start = faults::uses(&draft.suite)
             .any(|used| nemesis::faults::strikes_first_start(&used.fault, &used.settings));
-        if is_in_first_start || (forms.is_distinctive && draft.parts().iter().any(|part| part.is_point)) {
-            return Ok(());
-        }
-        let is_plain = self.take_plain(forms).await?;
-        self.measure(self.current, *ROW_RUNS.start()).await?;
-        // A slow or failing disk can open the window of a race, too. The plain suite with a stall then names the true cause.
-        let is_explained = self.candidate().rate.always_fails() && (is_plain || forms.is_distinctive);
-        if !is_explained && self.add_stalls(forms).await? {
+        let keeps_point = forms.is_distinctive && draft.parts().iter().any(|part| part.is_point);
+        if forms.is_only_finding && !is_in_first_start && !keeps_point {
             self.take_plain(forms).await?;
         }
+        self.drop_faults().await?;
+        self.take_any_failure();
         Ok(())
     }
 
     /// Takes the first plain suite that always fails, or else the first that mostly does. Their order is fixed, so a bug that any
-    /// failover shows gets the same id in each hunt. Returns whether there is such a suite.
+    /// failover shows gets the same id in each hunt.
     ///
     /// A kill may show a bug in half of the runs that a partition always shows. Stalls would widen the window of that kill, and so
     /// be blamed for a bug that is no race. That is why a suite has to fail several times in a row.
-    async fn take_plain(&mut self, forms: &CandidateSuites<'_>) -> Result<bool, Failure> {
+    async fn take_plain(&mut self, forms: &CandidateSuites<'_>) -> Result<(), Failure> {
         let drafts =
             Vec::from_iter(forms.plainer(&self.candidate().draft.suite).into_iter().map(Draft::from));
         if let Some((goal, calm)) = self.goal.as_mut().zip(drafts.first().filter(|first| first.faults() == 0))
@@ -239,8 +265,10 @@ impl Search<'_> {
         let first = |is_good: fn(&Rate) -> bool| {
             numbers.iter().copied().find(|number| is_good(&self.table.candidates[*number].rate))
         };
-        let plain = first(Rate::always_fails).or(first(Rate::mostly_fails));
-        Ok(plain.map(|number| self.take(number)).is_some())
+        if let Some(plain) = first(Rate::always_fails).or(first(Rate::mostly_fails)) {
+            self.take(plain);
+        }
+        Ok(())
     }
 
     /// Runs the best suite with new seeds, as later hunts will. One batch is enough if all its runs fail.

@@ -108,10 +108,16 @@ struct Reproduced {
     /// The suite of its example, and the classes of its faults.
     suite: Suite,
     needs: BTreeSet<String>,
+    /// Whether any run had stalls.
+    has_tried_stalls: bool,
 }
 
 /// The results of several hunts that have found a bug with these steps.
 fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
+    reproduced_as(true, steps, bug, seconds)
+}
+
+fn reproduced_as(is_only_finding: bool, steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
     let mut subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
     subject.include(&["stall-thread".parse().unwrap()]).unwrap();
     let steps = subject.store.read_steps(steps, &subject.suite().system).unwrap();
@@ -119,7 +125,7 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
     let forms = CandidateSuites {
         subject: &subject,
         banned: Vec::new(),
-        is_only_finding: true,
+        is_only_finding,
         is_distinctive: false,
         new_functions: Vec::new(),
     };
@@ -132,9 +138,10 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
         complete(make_reliable(&recorded, &forms, &mut store, &(), Duration::from_secs(seconds), &report))
             .unwrap();
         let result = last.take();
+        let has_tried_stalls = store.suites.iter().flat_map(faults::uses).any(|used| class_of(used) == STALL);
         let run = result.example.as_ref().map(|run| run.to_str().unwrap().parse().unwrap());
         let suite = run.map_or(suite.clone(), |run| store.suites.remove(run));
-        Reproduced { result, needs: faults::uses(&suite).map(class_of).collect(), suite }
+        Reproduced { result, needs: faults::uses(&suite).map(class_of).collect(), suite, has_tried_stalls }
     };
     (0..samples() as u64).map(with_seed).collect()
 }
@@ -225,5 +232,19 @@ fn nothing_is_proven_without_time_or_without_a_failure() {
                 && (reproduced.result.vain_runs > 0) == (seconds > 0)
         };
         assert_eq!(count(&reproduced(MANY, bug, seconds), is_untouched), samples());
+    }
+}
+
+#[test]
+fn a_long_suite_becomes_short_although_it_needs_all_its_classes_and_gets_no_stalls() {
+    let round = "wait: write, wait: 1s, disk-slow: { for: 1s }, wait: leader, wait: 1s, pause: { target: actor, for: 1s }, wait: write, \
+                 wait: 1s, flap: { for: 1s }, wait: 1s";
+    let all_three: Bug =
+        |classes, _, _| f64::from(classes.is_superset(&set(&["slow-disk", "pause", "network"])));
+    for is_only_finding in [true, false] {
+        for reproduced in reproduced_as(is_only_finding, &[round; 2].join(", "), all_three, 100) {
+            assert!(crate::steps_of(&reproduced.suite).unwrap() <= crate::SHORT_STEPS_MAX);
+            assert!(reproduced.result.rate.always_fails() && !reproduced.has_tried_stalls);
+        }
     }
 }
