@@ -56,7 +56,7 @@ pub(super) fn look_up(word: &Path, out: &Path) -> Result<NamedRun, Failure> {
     if named.is_empty() {
         let had_id = |finding: &&Finding| {
             finding.former_ids.contains(&id)
-                || finding.cause.as_ref().is_some_and(|cause| cause.old_id() == id)
+                || finding.cause.as_ref().is_some_and(|cause| cause.old_ids().any(|old| old == id))
         };
         named = findings.iter().copied().filter(had_id).collect();
     }

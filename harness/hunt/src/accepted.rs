@@ -1,7 +1,7 @@
 //! The findings that a team knows of and lives with: `accepted.txt`, beside the kept suites of a subject.
 //!
-//! Each line is `ID: REASON`. Invariant: a line without a reason accepts nothing, and is an error. A line with an id of release 0.1.1
-//! accepts one message, although several may have had that id.
+//! Each line is `ID: REASON`. Invariant: a line without a reason accepts nothing, and is an error. A line with an id of an earlier
+//! release accepts one message, although several may have had that id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -155,21 +155,22 @@ impl Accepted {
         if let Some(entry) = self.entry_for(&cause.id) {
             return Decision { reason: Some(entry.reason.clone()), ..Decision::default() };
         }
-        let Some(Entry { place, id, reason }) = self.entry_for(&cause.old_id()) else {
+        let Some(Entry { place, id, reason }) = cause.old_ids().find_map(|id| self.entry_for(&id)) else {
             let owns_old_id = cause.is_old_id_complete();
             return Decision { reason: None, owns_old_id, warning: self.similar_line(cause) };
         };
         let new_id = &cause.id;
+        let release = if cause.former.is_some() { "an earlier release" } else { "release 0.1.1" };
         if !self.is_origin(cause, all) {
             let warning = format!(
-                "{place}: `{id}` is an id of release 0.1.1, and stands for another message that begins alike. So it does not accept `{new_id}`"
+                "{place}: `{id}` is an id of {release}, and stands for another message that begins alike. So it does not accept `{new_id}`"
             );
             return Decision { warning: Some(warning), ..Decision::default() };
         }
         let mut warning = None;
         if !cause.is_old_id_complete() {
             warning = Some(format!(
-                "{place}: `{id}` is an id of release 0.1.1, which different messages can share. If you mean \"{}\", replace it by `{new_id}`",
+                "{place}: `{id}` is an id of {release}, which different messages can share. If you mean \"{}\", replace it by `{new_id}`",
                 report::cut::lines(cause.quote().unwrap_or_default())
             ));
         }
@@ -180,12 +181,15 @@ impl Accepted {
     fn is_origin(&self, cause: &Cause, all: &[Finding]) -> bool {
         let old_id = cause.old_id();
         let origin = self.origins.get(&old_id).cloned().unwrap_or_default();
+        let has_known_message =
+            |cause: &Cause| cause.message.as_ref().is_some_and(|message| origin.messages.contains(message));
         let fits = |cause: &Cause| {
             let symptom = store_message::normalise(&cause.symptom);
             (origin.symptoms.is_empty()
                 || origin.symptoms.iter().any(|old| store_message::normalise(old) == symptom))
                 && (origin.messages.is_empty()
-                    || cause.message.as_ref().is_some_and(|message| origin.messages.contains(message)))
+                    || has_known_message(cause)
+                    || cause.former.as_ref().is_some_and(|former| origin.messages.contains(&former.message)))
         };
         if !fits(cause) {
             return false;
@@ -199,11 +203,13 @@ impl Accepted {
         };
         let causes = all.iter().filter_map(|finding| Some((finding, finding.cause.as_ref()?)));
         let likeliest = causes.filter(|(_, other)| is_competitor(other)).min_by_key(|(finding, other)| {
-            let is_of_its_suite =
-                finding.file.as_ref().is_some_and(|file| found::id_of(file.as_ref()) == old_id);
+            let is_of_its_suite = finding
+                .file
+                .as_ref()
+                .is_some_and(|file| other.old_ids().any(|id| id == found::id_of(file.as_ref())));
             (!is_of_its_suite, !other.is_old_id_complete(), milliseconds(other.first_after_seconds))
         });
-        !origin.messages.is_empty() || likeliest.is_none_or(|(_, other)| other.message == cause.message)
+        has_known_message(cause) || likeliest.is_none_or(|(_, other)| other.message == cause.message)
     }
 
     /// A hint at a line whose id differs only in its hash, perhaps because a source line has moved.

@@ -9,8 +9,9 @@ use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
 use episodes::subject::{FaultSource, Subject};
 use judge::store_message::StoreMessage;
-use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS};
+use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
+use rundir::audit::AuditRecord;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Silence, Stage};
@@ -88,6 +89,13 @@ pub enum Trigger {
     LaggingNode,
 }
 
+/// The id and the message of a crash in earlier releases. Different panics of one store share them.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FormerName {
+    pub id: String,
+    pub message: String,
+}
+
 /// The cause of one occurrence, or of the finding that it is the example of.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cause {
@@ -103,6 +111,9 @@ pub struct Cause {
     /// The place in the store's code that the message came from, or else how the process exited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
+    /// How earlier releases named this crash, if they took a line that follows every panic for its message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former: Option<FormerName>,
     /// Whether the symptom alone tells this cause from others.
     #[serde(rename = "is_telling")]
     pub is_distinctive: bool,
@@ -123,6 +134,9 @@ pub struct Cause {
     /// For a wrong value, the worst anomaly among the occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anomaly: Option<Anomaly>,
+    /// The worst thing that the audit of the example has proven about a replica.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub damage: Option<ReplicaDamage>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trigger: Option<Trigger>,
     /// The crash point of the injection that most likely caused the violation.
@@ -136,6 +150,9 @@ pub struct Cause {
     /// The line of the source at which a stall is enough, such as `kv.c:57`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stalled_line: Option<String>,
+    /// Whether another run had the violation without the stalls of the example. They then only make it likelier.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_come_without_stalls: bool,
     pub workloads: BTreeSet<String>,
     pub count: u64,
     /// From the start of the hunt to the first occurrence, in wall-clock seconds.
@@ -275,17 +292,20 @@ impl FailedRun<'_> {
             symptom: symptom.to_owned(),
             message: None,
             location: None,
+            former: None,
             is_distinctive,
             needs: fault_classes.keys().cloned().collect(),
             fault_classes,
             faults,
             is_after_graceful_stops,
             anomaly: None,
+            damage: self.replica_damage(),
             trigger,
             point: last.map(|injection| injection.point.clone()),
             suspects: injections.iter().map(|injection| injection.point.clone()).collect(),
             stalled_places,
             stalled_line: None,
+            has_come_without_stalls: false,
             proven_needs: (self.subject.faults != FaultSource::AsWritten).then(BTreeSet::new),
             workloads: [self.subject.workload_of(&self.plan.suite)].into(),
             count: 1,
@@ -293,16 +313,12 @@ impl FailedRun<'_> {
             found_by: None,
         };
         cause.name();
-        let mut causes: Vec<Cause> = Vec::new();
-        for StoreMessage { symptom, message, location, is_distinctive } in self.messages(check, found) {
-            let mut one =
-                Cause { symptom, message: Some(message), location, is_distinctive, ..cause.clone() };
-            one.name();
-            if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
-                causes.push(one);
-            }
-        }
-        Some(if causes.is_empty() { vec![cause] } else { causes })
+        Some(cause.one_for_each(self.messages(check, found)))
+    }
+
+    fn replica_damage(&self) -> Option<ReplicaDamage> {
+        self.judged.checks.iter().find(|check| check.name == judge::AUDIT && check.is_violated())?;
+        ReplicaDamage::worst(&AuditRecord::read(&self.judged.directory).ok()?, self.record)
     }
 
     /// The injections at crash points before a violation, the likeliest culprit first.
@@ -459,6 +475,28 @@ impl FailedRun<'_> {
 }
 
 impl Cause {
+    /// A cause for each different message, or this one if there is no message.
+    fn one_for_each(self, messages: Vec<StoreMessage>) -> Vec<Cause> {
+        let mut causes: Vec<Cause> = Vec::new();
+        for message in messages {
+            let one = self.with_message(message);
+            if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
+                causes.push(one);
+            }
+        }
+        if causes.is_empty() { vec![self] } else { causes }
+    }
+
+    pub(super) fn with_message(&self, message: StoreMessage) -> Cause {
+        let StoreMessage { symptom, message, location, is_distinctive, former } = message;
+        let former = former
+            .map(|former| FormerName { message: former.message.clone(), id: self.with_message(*former).id });
+        let mut cause =
+            Cause { symptom, message: Some(message), location, former, is_distinctive, ..self.clone() };
+        cause.name();
+        cause
+    }
+
     /// Copies the count, the time of discovery, the strategy and the workloads from the `earlier` cause that
     /// this cause replaces.
     pub(super) fn take_history_of(&mut self, earlier: &Cause) {
@@ -477,7 +515,17 @@ impl Cause {
         self.needs.is_empty() && self.anomaly == Some(Anomaly::StaleRead)
     }
 
-    /// Whether its title may name this class of faults.
+    /// Whether the finding needs this class of faults, and not only its suite. A title names no other class.
+    pub(super) fn is_needed(&self, class: &str) -> bool {
+        self.is_proven(class) && !(class == FaultClass::STALL.id && self.has_come_without_stalls)
+    }
+
+    /// Whether no run of this cause, or not every one, had stalls.
+    pub(super) fn is_seen_without_stalls(&self) -> bool {
+        self.stalled_places.is_empty() || self.has_come_without_stalls
+    }
+
+    /// Whether its suite was shown to need this class of faults.
     pub(super) fn is_proven(&self, class: &str) -> bool {
         self.needs.contains(class) && self.proven_needs.as_ref().is_none_or(|proven| proven.contains(class))
     }

@@ -109,6 +109,9 @@ impl Finding {
     /// Shows the run of another occurrence. The id, the count and all else that is about the occurrences together stay.
     fn take_example(&mut self, example: Finding) {
         let cause = self.cause.take().zip(example.cause).map(|(all, run)| Cause {
+            has_come_without_stalls: !run.stalled_places.is_empty()
+                && (all.is_seen_without_stalls() || run.has_come_without_stalls),
+            damage: run.damage,
             fault_classes: run.fault_classes,
             faults: run.faults,
             point: run.point,
@@ -204,6 +207,7 @@ impl Cause {
         self.severity = self.severity.min(other.severity);
         self.is_after_graceful_stops &= other.is_after_graceful_stops;
         self.anomaly = self.anomaly.max(other.anomaly);
+        self.has_come_without_stalls |= !self.stalled_places.is_empty() && other.is_seen_without_stalls();
         if other.first_after_seconds < self.first_after_seconds {
             (self.first_after_seconds, self.found_by) = (other.first_after_seconds, other.found_by.clone());
         }

@@ -41,6 +41,9 @@ pub struct Finding {
     /// How often its suite failed when it was run again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate: Option<FailureRate>,
+    /// The number of steps of its kept suite. `None` for a suite that draws its faults from a mix, and in results of older releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub steps: Option<usize>,
     /// How many runs have tried in vain to bring it back. 0 if one has failed.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub attempts: u64,

@@ -75,6 +75,11 @@ impl Cause {
         self.with_needs(if symptom.is_empty() { "ended".to_owned() } else { symptom })
     }
 
+    /// All ids that earlier releases gave to it, the latest first. Different messages may share each of them.
+    pub fn old_ids(&self) -> impl Iterator<Item = String> {
+        self.former.iter().map(|former| former.id.clone()).chain([self.old_id()])
+    }
+
     /// Whether the old id spells out the whole message, so that a line with it was hardly written for another one.
     pub(super) fn is_old_id_complete(&self) -> bool {
         let Some(message) = &self.message else { return true };

@@ -90,6 +90,28 @@ fn an_old_id_accepts_only_the_message_that_an_earlier_result_or_a_kept_suite_rec
 }
 
 #[test]
+fn the_id_of_a_line_that_follows_every_panic_still_accepts_one_panic() {
+    const ADVICE: &str = "at the time of this error.";
+    let panic = |reason: &str| {
+        let read = |line: &str| StoreMessage::from_line(Path::new("/nowhere"), line);
+        let message = StoreMessage {
+            symptom: read(ADVICE).symptom,
+            former: Some(Box::new(read(ADVICE))),
+            ..read(reason)
+        };
+        let former = crash(ADVICE);
+        Finding { cause: former.cause.as_ref().map(|cause| cause.with_message(message)), ..former }
+    };
+    let both = [panic("panic: the key file is corrupt"), panic("panic: the log has a gap")];
+    assert_eq!(dedup::findings_of(both.to_vec()).len(), 2);
+    for id in [crash(ADVICE).id(), old_crash(ADVICE).id()] {
+        let file = accepted(format!("{id}: known"));
+        assert_eq!(accepts(&file, &both), [true, false], "{id}");
+        assert!(decide(&file, &both)[0].warning.as_ref().unwrap().contains(&both[0].id()));
+    }
+}
+
+#[test]
 fn an_old_finding_does_not_join_two_new_ones() {
     let lines = ["fatal: errno 5", "fatal: errno 28"];
     let findings = dedup::findings_of(vec![old_crash(lines[0]), crash(lines[0]), crash(lines[1])]);

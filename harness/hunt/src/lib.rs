@@ -8,6 +8,7 @@
 pub mod accepted;
 pub mod cause;
 mod dedup;
+pub mod exceptions;
 pub mod finding;
 pub mod found;
 pub mod id;

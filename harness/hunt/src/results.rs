@@ -214,6 +214,11 @@ impl StoredResult {
                 .iter_mut()
                 .for_each(|duplicate| duplicate.moved_to = beside(file, &duplicate.directory));
         }
+        for exception in &mut summary.exceptions {
+            if let Some(here) = beside(file, &exception.directory) {
+                exception.directory = files::shown(&here);
+            }
+        }
         Ok(Self::new(file.to_owned(), summary))
     }
 

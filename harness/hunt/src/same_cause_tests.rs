@@ -187,3 +187,42 @@ fn a_broken_rule_joins_the_wrong_answer_whose_run_broke_it() {
     answer.violated.push(("election-safety".to_owned(), String::new()));
     assert_eq!(titles(vec![rule, answer]), ["2 x A read returned a stale value after a network fault"]);
 }
+
+#[test]
+fn a_title_says_what_the_audit_or_the_proof_of_a_lease_has_shown() {
+    let mut replica = wrong_value(Anomaly::WrongReplica, None, &["network"]);
+    replica.cause.as_mut().unwrap().damage = Some(judge::ReplicaDamage::LeaderLacksWrite);
+    assert_eq!(
+        titles(vec![stale(&["network"]), replica]),
+        ["2 x A leader lacked an acknowledged write after a network fault"]
+    );
+    for (proof, title) in [
+        ("lease-1 expired early: a read found no key", "A lease expired too early"),
+        ("lease-1 did not expire: its TTL is 2 s", "A lease did not expire"),
+        ("lease-1 came back after it had expired: a read", "An expired lease came back"),
+    ] {
+        let mut lease = finding("lease-expiry", &["kill"], "lease");
+        lease.cause.as_mut().unwrap().is_distinctive = false;
+        lease.violated = vec![("lease-expiry".to_owned(), proof.to_owned())];
+        assert_eq!(lease.title(), format!("{title} after a kill"));
+    }
+}
+
+#[test]
+fn a_title_says_without_any_fault_only_of_a_run_without_faults() {
+    assert_eq!(
+        titles(vec![finding("wrong-value", &[], "set"), stale(&["pause"])]),
+        ["2 x A read returned a stale value"]
+    );
+}
+
+#[test]
+fn a_title_names_a_function_only_if_the_violation_never_came_without_stalls() {
+    let mut race =
+        Finding { former_ids: vec!["wrong-value+kill".to_owned()], ..stale(&["kill", "stall-thread"]) };
+    let cause = race.cause.as_mut().unwrap();
+    (cause.stalled_places, cause.proven_needs) = (vec!["swap".to_owned()], Some(cause.needs.clone()));
+    let title = "A read returned a stale value after a kill";
+    assert_eq!(titles(vec![race.clone()]), [format!("1 x {title} when a thread stalled in `swap`")]);
+    assert_eq!(titles(vec![race, stale(&["kill"])]), [format!("2 x {title}")]);
+}

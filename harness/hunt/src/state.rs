@@ -30,7 +30,7 @@ const FAILURES_MAX: u32 = 8;
 pub(super) struct Investigation {
     /// The runs that the reducer has begun.
     pub(super) runs: u64,
-    /// Whether it is making runs at 1x that may clear the store.
+    /// Whether it is making runs at 1x that come before all other work on findings.
     pub(super) is_decisive: bool,
     /// The failing runs that the reducer may still make the example.
     pub(super) held_runs: Vec<String>,

@@ -1,6 +1,6 @@
 //! The result of a hunt, as it is stored and as it decides the exit code. The results of several hunts add up. `text` words it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use episodes::coverage::Coverage;
 use episodes::exercised::{self, ExercisedTotals, Shortfall, add_counts};
@@ -11,6 +11,7 @@ use rundir::functions::FunctionCoverage;
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 
+use super::exceptions::SurvivedException;
 use super::finding::Finding;
 use super::lifecycle::{FindingState, Observation, Review, Timestamp, review};
 use super::{dedup, same_cause};
@@ -69,6 +70,12 @@ pub struct Summary {
     /// For each line of `logged` that came without a violation, the directory of the first such run.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub logged_runs: BTreeMap<String, String>,
+    /// The exceptions that nodes have logged only after faults, and have survived.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exceptions: Vec<SurvivedException>,
+    /// The control of `exceptions`. A merge needs it, because it also clears those of other parts.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub exceptions_without_faults: BTreeSet<judge::ExceptionKind>,
     #[serde(default, skip_serializing_if = "LeakTotals::is_default")]
     pub leaks: LeakTotals,
     /// What was tested, and what was not.
@@ -159,11 +166,13 @@ impl Summary {
 
     /// The directories of the episodes that were kept although they are no findings.
     pub fn runs_without_finding(&self) -> impl Iterator<Item = &String> {
+        let of_exceptions = self.exceptions.iter().map(|exception| &exception.directory);
         self.undecided_runs
             .iter()
             .chain(&self.unfinished_runs)
             .chain(&self.spare_runs)
             .chain(self.logged_runs.values())
+            .chain(of_exceptions.filter(|run| self.all_findings().all(|finding| finding.directory != **run)))
     }
 
     /// The findings that `accepted.txt` accepts.
@@ -227,6 +236,7 @@ impl Summary {
         add_counts(&mut self.assertions, other.assertions);
         add_counts(&mut self.logged, other.logged);
         self.logged_runs.extend(other.logged_runs);
+        self.add_exceptions(other.exceptions, other.exceptions_without_faults);
         self.leaks.add(other.leaks);
         self.scope.add(other.scope);
         // A sum that lacks the evidence of some episodes would seem to have tested too little.

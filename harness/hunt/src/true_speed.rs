@@ -66,6 +66,11 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
         self.at_true_speed(self.with_faults(), RUNS).await
     }
 
+    /// Like [`Self::measure`], with a single run.
+    pub(super) async fn measure_once(&self) -> Result<TrueSpeed, Failure> {
+        self.at_true_speed(self.with_faults(), 1).await
+    }
+
     /// Also decides whether the speed is to blame.
     pub(super) async fn decide(&self) -> Result<SpeedVerdict, Failure> {
         let fault_free = self.without_faults()?;

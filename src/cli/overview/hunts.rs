@@ -275,6 +275,10 @@ fn notes(summary: &Summary) -> Vec<String> {
             .logged_lines()
             .map(|(count, line)| format!("In the logs of {}: {line}", counted(count, "episodes"))),
     );
+    let exceptions = summary.exception_lines(Language::En);
+    notes.extend(
+        exceptions.iter().map(|line| format!("Warning: a node logged and survived an exception: {line}")),
+    );
     notes.extend(summary.leak_lines(Language::En).iter().map(|line| format!("Possible leak: {line}")));
     notes.extend(summary.problems.iter().map(|problem| problem.why.clone()));
     notes.extend(summary.unfinished_work.iter().map(|work| format!("The time was too short for {work}")));

@@ -76,6 +76,49 @@ fn a_hunt_without_a_finding_keeps_the_run_of_an_alarming_line() {
     project.typed(&format!("explain {run}")).exits(0).prints("the digests differ");
 }
 
+/// A start command that raises and logs a `KeyError` at each start, and an `IndexError` at each restart.
+const RAISING: &str = "import os, sys, traceback
+def at_start(): return {}[7]
+def at_restart(): return [][7]
+mark = os.environ['DATA'] + '/started'
+for step in [at_start] + [at_restart] * os.path.exists(mark):
+    try: step()
+    except Exception: traceback.print_exc()
+open(mark, 'w').close()
+os.execv(sys.executable, [sys.executable, '-B', '-S', os.path.dirname(__file__) + '/node.py'])
+";
+
+#[test]
+fn a_hunt_warns_of_an_exception_that_only_faults_cause_and_keeps_its_run() {
+    let project = Project::new(Store { start: "/usr/bin/python3 -B -S raising.py", ..CORRECT }, &suite(KILL));
+    project.write("raising.py", RAISING);
+    project.hunt_until(HUNT, SIGTERM, has_episode).exits(130).prints("IndexError in at_restart");
+    let result = project.result();
+    let [exception] = &result["exceptions"].as_array().unwrap()[..] else { panic!("{result}") };
+    assert_eq!([&exception["type"], &exception["frame"]], ["IndexError", "at_restart"]);
+    project
+        .typed(&format!("explain {}", exception["directory"].as_str().unwrap()))
+        .exits(0)
+        .prints("IndexError");
+    assert!(project.read("raftcheck-runs/index.html").contains("IndexError in at_restart"));
+    assert!(project.typed("hunt --merge raftcheck-runs").stdout.contains("IndexError in at_restart"));
+}
+
+#[test]
+fn a_panic_is_named_by_its_message_and_the_id_of_its_last_lines_still_accepts_it() {
+    let advice = "Please report this.\n".repeat(9);
+    let message =
+        format!("panicked at src/start.rs:41:9:\nthe log has a gap\n{advice}at the time of this error.");
+    let project = Project::new(Store::crashing_at_restart(&message), &suite(KILL));
+    project.typed(HUNT).exits(1).prints("panic: the log has a gap");
+    let id = project.finding_id();
+    project.typed(&format!("explain {id}")).exits(0).prints("n1 crashed: panic: the log has a gap");
+
+    project.write(ACCEPTED, "at-the-time-of-this-error-c8efba49: known");
+    project.hunt_until(KEEP_GOING, SIGTERM, has_episode).exits(130);
+    assert_eq!(project.result()["kept_going"]["accepted"][0]["cause"]["id"], id);
+}
+
 #[test]
 fn the_run_of_an_episode_without_a_verdict_does_not_fail_the_summary() {
     let project = Project::new(PANICKING, &suite("wait: 1ms"));

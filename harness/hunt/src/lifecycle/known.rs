@@ -158,7 +158,7 @@ impl Known {
         let id = &self.reference.id;
         let is_alike = match (&self.finding, &new.cause) {
             (Some(old), _) => is_same(old, new),
-            (None, Some(cause)) => covers(id, &cause.id) || covers(id, &cause.old_id()),
+            (None, Some(cause)) => covers(id, &cause.id) || cause.old_ids().any(|old| covers(id, &old)),
             (None, None) => false,
         };
         // A run of its own suite may fail after other faults. A suite that is not named after a finding owns any failure.
@@ -177,7 +177,10 @@ impl Known {
 
 fn is_same(old: &Finding, new: &Finding) -> bool {
     match (&old.cause, &new.cause) {
-        (Some(old), Some(new)) => old.id == new.id || old.explains(new) || new.explains(old),
+        (Some(old), Some(new)) => {
+            let is_renamed = new.former.as_ref().is_some_and(|former| former.id == old.id);
+            old.id == new.id || is_renamed || old.explains(new) || new.explains(old)
+        }
         _ => new.violated.iter().any(|(check, _)| old.violated.iter().any(|(own, _)| own == check)),
     }
 }

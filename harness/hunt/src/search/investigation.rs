@@ -1,4 +1,5 @@
-//! The work on one new finding: the reducer gives it a suite that fails often and a failure rate, and `speed_check` tries it at 1x.
+//! The work on one new finding: `speed_check` tries it at 1x, and then the reducer gives it a short suite that fails often, and a
+//! failure rate.
 //!
 //! An investigation belongs to the occurrence that is the example of its finding, and ends if an episode finds a simpler one.
 //!
@@ -93,8 +94,10 @@ impl Hunt<'_> {
         let open = Open { hunt: self, number };
         let Some(first) = self.state().occurrence_of(number).cloned() else { return Ok(()) };
         self.state().investigations[number].held_runs.push(first.directory.clone());
-        let is_reduced = Cell::new(false);
+        let (is_tried, is_reduced) = (Cell::new(false), Cell::new(false));
         let reduce = async {
+            // The only finding of a hunt has all workers, and the run at 1x takes the first of them.
+            task::until(|| is_tried.get() || self.search.keep_going.is_none()).await;
             // A finding stands without a better suite.
             if let Err(failure) = self.reduce(&first, &open).await {
                 self.remark(format!("{} could not be reduced: {failure}", first.id()));
@@ -105,6 +108,8 @@ impl Hunt<'_> {
         // The runs that guard against a false alarm do not wait for the reducer.
         let is_checked_early = Cell::new(false);
         let confirm = async {
+            self.try_once_at_true_speed(number).await;
+            is_tried.set(true);
             task::until(|| is_reduced.get() || self.is_speed_check_urgent(number)).await;
             is_checked_early.set(!is_reduced.get());
             self.check_speed(number).await;
@@ -190,6 +195,7 @@ impl Hunt<'_> {
             let by_episodes = self.proven_by_episodes(new).filter(|_| reliable.rate.mostly_fails());
             new.proven_needs = Some(by_episodes.unwrap_or_else(|| &reliable.proven_needs & &new.needs));
             new.stalled_line = reliable.line;
+            new.has_come_without_stalls = !new.stalled_places.is_empty() && sought.has_come_without_stalls();
             new.name();
         }
         if improved == current {

@@ -14,6 +14,7 @@ use rundir::{Lack, RunRecord};
 use runs::Control;
 use suite::Suite;
 use util::exit::{Exit, Failure};
+use util::files::shown;
 
 use super::{Hunt, deadline};
 use crate::cause::{FailedRun, rests_on_unconfirmed_outage, violated_checks};
@@ -59,6 +60,7 @@ pub(super) fn is_unconfirmed_outage(run: &Run) -> bool {
 impl Hunt<'_> {
     /// Adds an episode to the result.
     pub(super) async fn take(&self, run: &Run, purpose: &Purpose) -> Result<(), Failure> {
+        self.take_exceptions(run, purpose);
         if self.is_decided() || self.take_unfinished_recovery(run) || !self.counts(run, purpose) {
             return Ok(());
         }
@@ -72,6 +74,21 @@ impl Hunt<'_> {
             self.add_occurrences(run, self.occurrences_in(run, purpose));
         }
         Ok(())
+    }
+
+    /// Adds the exceptions of any run, because one that is no episode may still be the control.
+    fn take_exceptions(&self, run: &Run, purpose: &Purpose) {
+        let (directory, seconds) = (shown(&run.judged.directory), self.workers.now().as_secs_f64());
+        let summary = &mut self.state().summary;
+        summary.add_exceptions_of_run(
+            &run.judged.exercised.exceptions,
+            seconds,
+            purpose.strategy().id(),
+            &directory,
+        );
+        if summary.has_exception_in(&directory) {
+            self.writer.borrow_mut().add_run(run);
+        }
     }
 
     /// Whether a run is an episode. The end of the time is no reason to call one vacuous or undecided.

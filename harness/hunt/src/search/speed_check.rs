@@ -26,12 +26,27 @@ impl Hunt<'_> {
             return false;
         };
         let decides_verdict = |other: &Finding| {
-            let was_tried = other.true_speed.as_ref().is_some_and(|at_1x| at_1x.runs > 0);
+            // The first run at 1x can confirm a finding, but cannot blame it on the speed.
+            let was_tried = other.true_speed.as_ref().is_some_and(|at_1x| at_1x.runs > 1);
             (was_tried || state.is_confirmed(other)) && !self.is_accepted(other, &state)
         };
         let is_dominant =
             finding.count() >= DOMINANT_COUNT_MIN && finding.count() * 2 > state.summary.episodes;
         finding.needs_no_fault() || is_dominant || !state.summary.findings.iter().any(decides_verdict)
+    }
+
+    /// Gives a finding that needs it one run at 1x, before any other work on findings. That confirms most real ones.
+    pub(super) async fn try_once_at_true_speed(&self, number: usize) {
+        let Some(finding) = self.unconfirmed(number) else { return };
+        // `check_speed` reports a run that cannot be read or repeated.
+        let Ok(check) = SpeedCheck::new(&finding, &self.workers) else { return };
+        self.state().investigations[number].is_decisive = true;
+        let result = check.measure_once().await;
+        self.state().investigations[number].is_decisive = false;
+        if let Ok(result @ TrueSpeed { runs: 1.., .. }) = result {
+            self.state().change_occurrence(number, |occurrence| occurrence.true_speed = Some(result));
+            self.save_progress();
+        }
     }
 
     /// Adds the result at 1x to a finding that needs one, or retracts the finding, after which the hunt goes on at 1x.

@@ -53,6 +53,13 @@ impl<'h, 'a> SameFinding<'h, 'a> {
         fewest.unwrap_or(classes).iter().chain(classes.get(FaultClass::STALL.id)).cloned().collect()
     }
 
+    /// Whether any run has shown the finding without stalls.
+    pub(super) fn has_come_without_stalls(&self) -> bool {
+        let failures = self.failures.borrow();
+        let mut causes = failures.values().filter_map(|failure| failure.cause.as_ref()).chain([self.cause]);
+        causes.any(Cause::is_seen_without_stalls)
+    }
+
     fn is_alike(&self, cause: &Cause) -> bool {
         let search = self.hunt.search;
         // A hunt that keeps going tries only fewer faults. If that leads to a known id, the finding is the known one.

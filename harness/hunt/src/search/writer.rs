@@ -8,6 +8,7 @@ use std::{fs, io};
 
 use episodes::subject::FaultSource;
 use episodes::workers::Run;
+use nemesis::traits::FaultClass;
 use rundir::audit::START_FILES;
 use rundir::layout;
 use shrink::{stalls, suite_file};
@@ -17,7 +18,7 @@ use super::Search;
 use crate::accepted::Decision;
 use crate::dedup;
 use crate::finding::Finding;
-use crate::found::{self, Header};
+use crate::found::{self, Header, KeptSuite};
 use crate::results::ResultFile;
 use crate::state::State;
 use crate::summary::Summary;
@@ -34,7 +35,7 @@ pub(super) struct Writer<'a> {
     pub(super) saved: Summary,
     /// The suites that this hunt has written, each with its run and its header.
     suites: BTreeMap<PathBuf, (String, Header)>,
-    /// The run directories of findings that are on disk.
+    /// The run directories of findings and exceptions that are on disk.
     runs: BTreeSet<String>,
 }
 
@@ -43,7 +44,7 @@ impl<'a> Writer<'a> {
         Self { search, result, saved: Summary::default(), suites: BTreeMap::new(), runs: BTreeSet::new() }
     }
 
-    /// Takes over the directory of a failing run. It is removed as soon as no finding and no investigation needs it.
+    /// Takes over the directory of a run. It is removed as soon as neither the result nor an investigation needs it.
     pub(super) fn add_run(&mut self, run: &Run) {
         run.keep();
         self.runs.insert(util::files::shown(&run.judged.directory));
@@ -75,6 +76,7 @@ impl<'a> Writer<'a> {
                     .remarks
                     .push(format!("the suite could not be kept, and is in the run directory only: {error}")),
             }
+            finding.steps = self.steps_of(finding);
             if !self.runs.contains(&finding.directory) {
                 summary.remarks.push(format!("the run of {} was removed to save disk space", finding.id()));
             }
@@ -131,7 +133,10 @@ impl<'a> Writer<'a> {
             summary.all_findings().filter(|finding| self.runs.contains(&finding.directory)).take(RUNS_MAX),
         );
         let is_kept = |run: &String| {
-            summary.spare_runs.contains(run) || needed.iter().any(|finding| finding.directory == *run)
+            summary.runs_without_finding().any(|kept| kept == run)
+                || summary.has_exception_in(run)
+                || summary.leaks.found.iter().any(|leak| leak.directory == *run)
+                || needed.iter().any(|finding| finding.directory == *run)
         };
         for run in self.runs.extract_if(.., |run| !is_kept(run)) {
             episodes::run_pool::remove_run(Path::new(&run));
@@ -176,12 +181,26 @@ impl<'a> Writer<'a> {
             return Some(own.clone());
         }
         let has_file = |id: &str| folder.join(format!("{id}.yaml")).symlink_metadata().is_ok();
-        let has_old_file =
-            decision.owns_old_id && finding.cause.as_ref().is_some_and(|cause| has_file(&cause.old_id()));
+        let has_old_file = decision.owns_old_id
+            && finding.cause.as_ref().is_some_and(|cause| cause.old_ids().any(|id| has_file(&id)));
         if self.search.keep_going.is_some() && (has_file(&id) || has_old_file) {
             return None;
         }
         Some(found::free_file_for_id(folder, &id))
+    }
+
+    /// The number of steps of the suite that brings a finding back. That may be the suite of an earlier hunt, or the hunted one.
+    fn steps_of(&self, finding: &Finding) -> Option<usize> {
+        let is_its_own = |kept: &&KeptSuite| match &finding.file {
+            Some(file) => kept.file == *file,
+            None => found::id_of(kept.file.as_ref()) == finding.id(),
+        };
+        let subject = self.search.subject;
+        match self.search.kept.iter().find(is_its_own) {
+            Some(kept) => shrink::steps_of(&kept.suite),
+            None if subject.faults == FaultSource::AsWritten => shrink::steps_of(subject.suite()),
+            None => shrink::steps_of(&subject.store.read(&finding.suite).ok()?),
+        }
     }
 
     /// The suite that is kept for a finding.
@@ -211,6 +230,9 @@ impl<'a> Writer<'a> {
         if let Some(cause) = &finding.cause {
             header.message.clone_from(&cause.message);
             header.proven_needs.clone_from(&cause.proven_needs);
+            if let Some(proven) = &mut header.proven_needs {
+                proven.retain(|class| class != FaultClass::STALL.id || !cause.has_come_without_stalls);
+            }
             if decision.owns_old_id && cause.message.is_some() {
                 header.old_id = Some(cause.old_id());
             }

@@ -272,6 +272,40 @@ fn a_violation_that_only_the_speed_causes_is_no_finding_and_the_search_goes_on_a
 }
 
 #[test]
+fn every_finding_of_a_faster_run_is_tried_at_1x_before_it_is_reduced() {
+    let bugs =
+        [Bug::new("linearizable", &["power-failure"]), Bug::new("election-safety", &["network", "pause"])];
+    let hunted = hunt(Store { failover: Some(6 * SECOND), ..with_bugs(&bugs) }, keep_going(200));
+    assert!(hunted.highest_speed() > 1 && hunted.ids().len() >= 2, "{:?}", hunted.ids());
+    for finding in hunted.summary.all_findings() {
+        assert!(finding.true_speed.as_ref().is_none_or(|at_1x| at_1x.failed > 0), "{finding:?}");
+    }
+}
+
+#[test]
+fn the_findings_of_a_hunt_that_keeps_going_get_short_suites_that_fail() {
+    let bugs =
+        [Bug::new("linearizable", &["power-failure"]), Bug::new("election-safety", &["network", "pause"])];
+    let hunted = hunt(with_bugs(&bugs), keep_going(240));
+    assert_eq!(hunted.ids().len(), 2, "{:?}", hunted.ids());
+    for Finding { steps, rate, suite, .. } in hunted.summary.all_findings() {
+        let mostly_fails = rate.is_some_and(|rate| 2 * rate.failed >= rate.runs);
+        assert!(matches!(steps, Some(1..=10)) && mostly_fails, "{steps:?} {rate:?}\n{suite}");
+    }
+}
+
+#[test]
+fn a_suite_of_more_than_ten_steps_is_printed_as_its_path() {
+    let mut summary =
+        hunt(with_bugs(&[Bug::new("linearizable", &["kill"])]), until_first_finding(120)).summary;
+    let text = |summary: &Summary| summary.text(crate::text::Detail::Short, suite::Language::En);
+    assert!(text(&summary).contains("  steps:\n"), "{}", text(&summary));
+    summary.findings[0].steps = Some(11);
+    let path = format!("Its suite has 11 steps: {}", summary.findings[0].file.as_ref().unwrap());
+    assert!(text(&summary).contains(&path) && !text(&summary).contains("  steps:\n"));
+}
+
+#[test]
 fn clocks_are_sped_up_only_if_more_clusters_do_not_help() {
     let speed = |load, capacity, seconds| {
         hunt(Store { load, ..CORRECT }, Options { capacity, ..keep_going(seconds) }).highest_speed()

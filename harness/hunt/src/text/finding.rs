@@ -8,7 +8,7 @@ use util::shell;
 
 use super::count::{Noun, count};
 use super::stored_phrases::translated_faults;
-use crate::cause::Cause;
+use crate::cause::{Cause, DAMAGE_CHECKS};
 use crate::finding::Finding;
 use crate::id::covers;
 use crate::lifecycle::{FailureRate, FindingState};
@@ -42,7 +42,7 @@ impl Finding {
             "{seconds:.1} 秒后发现：{title}（{state}）",
             "Found after {seconds:.1} s: {title} ({state})"
         );
-        let steps = indented(fault_section(&self.suite).map(cut::lines));
+        let steps = indented(self.steps_text(language));
         let run = shell::path(self.directory());
         let mut next = self.files(language);
         next.push(localized!(
@@ -60,6 +60,18 @@ impl Finding {
         }
         next.push(localized!(language, "统计复现率：{replay}", "to see how often: {replay}"));
         format!("{heading}\n{}\n{steps}\n{}\n", indented(self.description(language)), indented(next))
+    }
+
+    /// The steps of a short suite, or the path of a long one.
+    fn steps_text(&self, language: Language) -> Vec<String> {
+        let listed = || fault_section(&self.suite).filter(|line| line.trim_start().starts_with("- ")).count();
+        let steps = self.steps.unwrap_or_else(listed);
+        if steps <= shrink::SHORT_STEPS_MAX {
+            return fault_section(&self.suite).map(|line| cut::lines(line).to_string()).collect();
+        }
+        let file =
+            self.file.clone().unwrap_or_else(|| self.directory().join("suite.yaml").display().to_string());
+        vec![localized!(language, "它的套件有 {steps} 个步骤：{file}", "Its suite has {steps} steps: {file}")]
     }
 
     /// One entry of a list of findings.
@@ -85,6 +97,16 @@ impl Finding {
         if let Some(((check, proof), others)) = self.violated.split_first() {
             let proof = cut::lines(proof);
             lines.push(localized!(language, "{check}：{proof}", "{check}: {proof}"));
+            // The title names the loss, so its proof must not be missing.
+            let anomaly = self.cause.as_ref().and_then(|cause| cause.anomaly);
+            let loss =
+                DAMAGE_CHECKS.iter().find(|(_, proven)| Some(*proven) == anomaly).map(|(name, _)| *name);
+            let (losses, others): (Vec<_>, Vec<_>) =
+                others.iter().partition(|(check, _)| Some(check.as_str()) == loss);
+            for (check, proof) in losses {
+                let proof = cut::lines(proof);
+                lines.push(localized!(language, "{check}：{proof}", "{check}: {proof}"));
+            }
             if !others.is_empty() {
                 let names = Vec::from_iter(others.iter().map(|(check, _)| check.as_str()));
                 let names = names.join(language.pick("、", ", "));
@@ -94,13 +116,21 @@ impl Finding {
         if let Some(cause) = &self.cause {
             lines.extend(cause.quoted_message(language));
             lines.push(cause.sentence(language));
-            // The title then says "without any fault", although the example had one.
-            let mut causes = self.members().filter_map(|member| member.cause.as_ref());
-            if !cause.fault_classes.is_empty() && causes.any(Cause::is_stale_without_faults) {
+            if cause.has_come_without_stalls {
                 lines.push(localized!(
                     language,
-                    "另一次运行中，没有故障也读到了旧值。",
-                    "Another run had a stale read without any fault."
+                    "没有线程停顿时它也出现过，所以停顿只是让它更容易出现。",
+                    "It has also come without stalls, so they only make it likelier."
+                ));
+            }
+            let mut causes = self.members().filter_map(|member| member.cause.as_ref());
+            if !cause.fault_classes.is_empty()
+                && causes.any(|cause| cause.needs.is_empty() && !cause.is_distinctive)
+            {
+                lines.push(localized!(
+                    language,
+                    "另一次运行中，没有故障也出现了违例。",
+                    "Another run had a violation without any fault."
                 ));
             }
         }
@@ -156,7 +186,7 @@ impl Cause {
             Vec::from_iter(self.fault_classes.values().map(|phrase| translated_faults(phrase, language)));
         let faults = phrases.join(language.pick("；", "; "));
         let are_proven =
-            self.proven_needs.is_some() && self.fault_classes.keys().all(|class| self.is_proven(class));
+            self.proven_needs.is_some() && self.fault_classes.keys().all(|class| self.is_needed(class));
         let sentence = match phrases.len() {
             0 => localized!(language, "不需要任何故障。", "No fault was needed."),
             1 => localized!(

@@ -23,6 +23,7 @@ const UNHIT_SHOWN: usize = 12;
 /// The short form names this many of the things that were not tested, and this many alarming lines of the logs.
 const GAPS_SHOWN: usize = 3;
 const LOGGED_SHOWN: usize = 2;
+const EXCEPTIONS_SHOWN: usize = 5;
 /// Each piece of unfinished work has a command, and so takes two rows of a terminal.
 const UNFINISHED_SHOWN: usize = 2;
 
@@ -250,6 +251,11 @@ impl Summary {
             ("没有结论的轮次", "Episodes without a verdict", undecided),
             ("磁盘故障未触及的数据", "Data that disk faults did not reach", self.unreached_data()),
             ("日志中的可疑内容", "In the logs", shortened(logged, LOGGED_SHOWN)),
+            (
+                "警告：节点在故障后记录了异常，并继续运行",
+                "Warning: exceptions that nodes logged after faults, and survived",
+                shortened(self.exception_lines(language), EXCEPTIONS_SHOWN),
+            ),
             ("疑似泄漏", "Possible leaks", self.leak_lines(language)),
             ("没有结果的分片", "Parts without a result", self.missing.clone()),
             ("导致合并结果不通过的分片", "Parts that keep the merge from passing", problems),
@@ -280,7 +286,9 @@ impl KeptGoing {
     /// The accepted ids that no finding has, so that the user can remove their lines.
     fn unseen(&self) -> Vec<String> {
         let seen = || self.accepted.iter().filter_map(|finding| finding.cause.as_ref());
-        let is_seen = |id: &str| seen().any(|cause| covers(id, &cause.id) || covers(id, &cause.old_id()));
+        let is_seen = |id: &str| {
+            seen().any(|cause| covers(id, &cause.id) || cause.old_ids().any(|old| covers(id, &old)))
+        };
         self.ids.iter().filter(|id| !is_seen(id)).map(|id| visible(id).into_owned()).collect()
     }
 }

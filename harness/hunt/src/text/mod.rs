@@ -4,6 +4,7 @@
 //! Both languages state the same facts, so a stored text without a translation is shown in English and never left out.
 
 mod count;
+mod exceptions;
 mod finding;
 mod leaks;
 mod lists;

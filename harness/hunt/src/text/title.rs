@@ -1,9 +1,11 @@
 //! The title of a finding: one sentence that says what went wrong, and after which faults.
 //!
-//! Invariant: it names only faults that were shown to be needed.
+//! Invariant: it says the worst thing that was proven of the run that the finding shows, and names only faults that were shown to be
+//! needed.
 
 use checker::history::visible;
-use judge::{NODES_STAY_UP, RECOVERS, localized};
+use checker::properties::LeaseViolation;
+use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage, localized};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
 use suite::Language;
@@ -14,6 +16,7 @@ use crate::finding::Finding;
 
 /// The columns for the store's own message.
 const QUOTE_COLUMNS: usize = 100;
+const LEASE_EXPIRY: &str = "lease-expiry";
 
 /// What the violation of a check means. Any other check is called by its name.
 const VIOLATIONS: [(&str, &str, &str); 32] = [
@@ -52,11 +55,7 @@ const VIOLATIONS: [(&str, &str, &str); 32] = [
     ),
     ("leader-append-only", "leader 删除了自己日志中的条目", "A leader removed entries of its own log"),
     ("leader-completeness", "新 leader 缺少已提交的条目", "A new leader lacked a committed entry"),
-    (
-        "lease-expiry",
-        "租约提前过期、始终不过期，或过期后又出现",
-        "A lease expired too early or not at all, or came back",
-    ),
+    (LEASE_EXPIRY, "租约没有遵守其 TTL", "A lease did not keep to its TTL"),
     (
         "lease-overlap",
         "已有别的 leader，节点却仍凭租约读取",
@@ -99,7 +98,7 @@ impl Finding {
 
     pub fn title_in(&self, language: Language) -> String {
         let check = self.main_check().unwrap_or_default();
-        let Some(cause) = &self.cause else { return visible(&violation(check, language)).into_owned() };
+        let Some(cause) = &self.cause else { return visible(&self.violation(check, language)).into_owned() };
         let has_crashed = check == NODES_STAY_UP;
         let anomalies = self.members().filter_map(|member| member.cause.as_ref()?.anomaly);
         let after_faults = |zh, en| (language.pick(zh, en).to_owned(), self.circumstances(cause, language));
@@ -110,7 +109,7 @@ impl Finding {
                     "assertions" => language.pick("存储报告了", "The store reported"),
                     _ => language.pick("节点的日志中出现", "A node logged"),
                 };
-                (format!("{what} \"{}\"", shorten(quote, QUOTE_COLUMNS)), stall(cause, language))
+                (format!("{what} \"{}\"", shorten(quote, QUOTE_COLUMNS)), self.stall(cause, language))
             }
             (None, _) if has_crashed => {
                 after_faults("节点退出，且没有留下消息", "A node exited without a message")
@@ -118,19 +117,26 @@ impl Finding {
             (None, Some(Anomaly::LostWrite)) => {
                 after_faults("已确认的写入丢失", "An acknowledged write was lost")
             }
-            (None, Some(Anomaly::WrongReplica)) => after_faults("副本的数据有误", "A replica had wrong data"),
+            (None, Some(Anomaly::WrongReplica)) => {
+                let (zh, en) = replica_damage(cause.damage);
+                after_faults(zh, en)
+            }
             (None, Some(Anomaly::StaleRead)) => after_faults("读到了旧值", "A read returned a stale value"),
             (None, None) if cause.is_distinctive => {
-                (violation(&cause.symptom, language), stall(cause, language))
+                (self.violation(&cause.symptom, language), self.stall(cause, language))
             }
-            (None, None) => (violation(&cause.symptom, language), self.circumstances(cause, language)),
+            (None, None) => (self.violation(&cause.symptom, language), self.circumstances(cause, language)),
         };
         visible(&localized!(language, "{when}{what}", "{what}{when}")).into_owned()
     }
 
     /// " after a kill". It is empty if the merged findings have nothing of that kind in common.
     fn circumstances(&self, own: &Cause, language: Language) -> String {
-        let without_faults = localized!(language, "没有任何故障时，", " without any fault");
+        // Another run may have needed no fault, but the title is about the one that is shown.
+        let without_faults = match own.fault_classes.len() {
+            0 => localized!(language, "没有任何故障时，", " without any fault"),
+            _ => String::new(),
+        };
         let causes = || self.members().filter_map(|member| member.cause.as_ref());
         if causes().any(Cause::is_stale_without_faults) {
             return without_faults;
@@ -145,7 +151,7 @@ impl Finding {
         }
         let named = own.needs.iter().filter(|class| own.is_proven(class) && *class != FaultClass::STALL.id);
         let phrases: Vec<String> = named.map(|class| phrase(class, own, language)).collect();
-        let stall = stall(own, language);
+        let stall = self.stall(own, language);
         match phrases.split_last() {
             None if own.needs.is_empty() => without_faults,
             None => stall,
@@ -156,30 +162,57 @@ impl Finding {
             }
         }
     }
-}
 
-/// " when a thread stalled in `commit` (kv.c:57)". It is empty unless the stall was shown to be needed.
-fn stall(cause: &Cause, language: Language) -> String {
-    let line = cause.stalled_line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
-    match &cause.stalled_places[..] {
-        _ if !cause.is_proven(FaultClass::STALL.id) => String::new(),
-        [place] => localized!(
-            language,
-            "线程在 `{place}`{line} 处停顿时，",
-            " when a thread stalled in `{place}`{line}"
-        ),
-        [] => localized!(language, "线程停顿时，", " when threads stalled"),
-        several => {
-            let places = several.join("`, `");
-            localized!(language, "线程在 `{places}` 处停顿时，", " when threads stalled in `{places}`")
+    /// " when a thread stalled in `commit` (kv.c:57)". It is empty unless the violation has never come without stalls.
+    fn stall(&self, cause: &Cause, language: Language) -> String {
+        let line = cause.stalled_line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
+        let mut merged = self.also.iter().filter_map(|member| member.cause.as_ref());
+        if !cause.is_needed(FaultClass::STALL.id) || merged.any(Cause::is_seen_without_stalls) {
+            return String::new();
         }
+        match &cause.stalled_places[..] {
+            [place] => localized!(
+                language,
+                "线程在 `{place}`{line} 处停顿时，",
+                " when a thread stalled in `{place}`{line}"
+            ),
+            [] => localized!(language, "线程停顿时，", " when threads stalled"),
+            several => {
+                let places = several.join("`, `");
+                localized!(language, "线程在 `{places}` 处停顿时，", " when threads stalled in `{places}`")
+            }
+        }
+    }
+
+    fn violation(&self, check: &str, language: Language) -> String {
+        let proof = self.violated.iter().find(|(name, _)| name == check && check == LEASE_EXPIRY);
+        let (zh, en) = match proof.and_then(|(_, proof)| LeaseViolation::from_summary(proof)) {
+            Some(LeaseViolation::ExpiredEarly) => ("租约提前过期", "A lease expired too early"),
+            Some(LeaseViolation::DidNotExpire) => ("租约始终没有过期", "A lease did not expire"),
+            Some(LeaseViolation::CameBack) => ("已过期的租约再次出现", "An expired lease came back"),
+            _ => match VIOLATIONS.iter().find(|(name, ..)| *name == check) {
+                Some((_, zh, en)) => (*zh, *en),
+                None => return localized!(language, "存储违反了 `{check}`", "The store violated `{check}`"),
+            },
+        };
+        language.pick(zh, en).to_owned()
     }
 }
 
-fn violation(check: &str, language: Language) -> String {
-    match VIOLATIONS.iter().find(|(name, ..)| *name == check) {
-        Some((_, zh, en)) => language.pick(zh, en).to_owned(),
-        None => localized!(language, "存储违反了 `{check}`", "The store violated `{check}`"),
+/// In Chinese and in English. A wrong list of members has no [`ReplicaDamage`], and nor has a result of an older release.
+fn replica_damage(damage: Option<ReplicaDamage>) -> (&'static str, &'static str) {
+    match damage {
+        Some(ReplicaDamage::LostEverywhere) => ("已确认的写入丢失", "An acknowledged write was lost"),
+        Some(ReplicaDamage::LeaderLacksWrite) => {
+            ("leader 缺少已确认的写入", "A leader lacked an acknowledged write")
+        }
+        Some(ReplicaDamage::LacksWrite) => ("副本缺少已确认的写入", "A replica lacked an acknowledged write"),
+        Some(ReplicaDamage::KeepsDeletedKey) => ("副本仍保留已删除的键", "A replica kept a deleted key"),
+        Some(ReplicaDamage::UnwrittenValue) => {
+            ("副本中出现了无人写入的值", "A replica had a value that nobody wrote")
+        }
+        Some(ReplicaDamage::Diverged) => ("副本之间出现分歧", "The replicas diverged"),
+        None => ("副本的数据有误", "A replica had wrong data"),
     }
 }
 

@@ -1,0 +1,33 @@
+//! The exceptions that nodes have survived, in words.
+
+use checker::history::visible;
+use judge::{LoggedException, localized};
+use report::terminal::shorten;
+use suite::Language;
+
+use crate::exceptions::SurvivedException;
+use crate::summary::Summary;
+
+/// The columns for the message of an exception.
+const MESSAGE_COLUMNS: usize = 100;
+
+impl Summary {
+    /// One line for each kind of exception, with a run to look at.
+    pub fn exception_lines(&self, language: Language) -> Vec<String> {
+        self.exceptions.iter().map(|exception| visible(&exception.line(language)).into_owned()).collect()
+    }
+}
+
+impl SurvivedException {
+    fn line(&self, language: Language) -> String {
+        let LoggedException { kind, count, message, node, at } = &self.logged;
+        let (name, frame, run, seconds) = (&kind.type_name, &kind.frame, &self.directory, *at as f64 / 1e9);
+        let colon = if message.is_empty() { "" } else { language.pick("：", ": ") };
+        let message = shorten(message, MESSAGE_COLUMNS);
+        localized!(
+            language,
+            "{count} x {frame} 中的 {name}{colon}{message}（见 {run} 中 {seconds:.1} 秒时的 {node}）",
+            "{count} x {name} in {frame}{colon}{message} (see {node} at {seconds:.1} s in {run})"
+        )
+    }
+}
