@@ -73,6 +73,10 @@ impl Draft {
         self.scenario.as_ref().map_or_else(|| steps_of(&self.suite).unwrap_or(0), |steps| steps.parts().len())
     }
 
+    pub fn is_long(&self) -> bool {
+        self.steps() > SHORT_STEPS_MAX
+    }
+
     /// How often its faults are played.
     pub fn turns(&self) -> u32 {
         self.suite.faults.as_ref().map_or(1, |plan| plan.repeat)

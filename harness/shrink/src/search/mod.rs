@@ -138,11 +138,17 @@ impl<'a> Search<'a> {
     }
 
     /// How many failing runs a draft needs before it is taken.
-    /// One failure may be luck, but a slow store leaves no time for more, and nor does a hunt with other work.
+    /// One failure may be luck, but a hunt with other work has no time for more, and nor has one whose suite is still long.
     fn failures_needed(&self) -> u32 {
-        if self.goal.as_ref().is_some_and(|goal| !goal.forms.is_only_finding) {
+        let is_long = self.candidate().draft.is_long();
+        if self.goal.as_ref().is_some_and(|goal| is_long || !goal.forms.is_only_finding) {
             return 1;
         }
+        self.affordable_failures()
+    }
+
+    /// How many failing runs of one draft the time allows. A slow store leaves time for only one.
+    fn affordable_failures(&self) -> u32 {
         1 + AFFORDABLE_RUNS.iter().filter(|runs| self.table.affordable() >= **runs).count() as u32
     }
 

@@ -22,6 +22,8 @@ use crate::{CandidateSuites, Draft, RecordedFaults, SHORT_STEPS_MAX, faults, sim
 pub(super) const STALL: &str = FaultClass::STALL.id;
 /// This many cuts of steps come before those of classes: two of the waits, and the two halves of the faults.
 const BOLD_CUTS: usize = 4;
+/// The classes of a long draft are tried alone only if it has at most this many.
+const CLASSES_TRIED_ALONE_MAX: usize = 3;
 
 /// The best result so far.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -107,8 +109,21 @@ impl Goal<'_> {
                 && kinds.insert((self.forms.classes_of(&guess.suite), self.size(guess)))
         });
         usual.reverse();
+        if draft.is_long() {
+            // Among many classes, one alone is seldom enough. Trying each would use up the runs.
+            if self.size(draft).0 > CLASSES_TRIED_ALONE_MAX {
+                let is_class_alone = |guess: &Draft| {
+                    let class = guess.parts().pop().and_then(|part| part.class);
+                    *guess == draft.keeping(&|part| part.class == class)
+                };
+                usual.retain(|(_, guess)| !is_class_alone(guess));
+            }
+            let is_useful =
+                |cut: &Draft| (1..draft.faults()).contains(&cut.faults()) && self.keeps_stalls(cut);
+            usual.extend(likely_cuts(draft).into_iter().filter(|(_, cut)| is_useful(cut)));
+        }
         // A plain suite is short and repeats its fault, so one run may finish the work. The only finding of a hunt has had them already.
-        if is_long(draft) && !self.forms.is_only_finding && !draft.parts().iter().any(|part| part.is_point) {
+        if draft.is_long() && !self.forms.is_only_finding && !draft.parts().iter().any(|part| part.is_point) {
             let plain = self.forms.plainer(&draft.suite).into_iter().map(Draft::from);
             let with_faults = plain.filter(|plain| plain.faults() > 0 && self.size(plain) < self.size(draft));
             usual.splice(..0, with_faults.map(|plain| ("a plain suite".to_owned(), plain)));
@@ -136,7 +151,7 @@ impl Goal<'_> {
             let without = |half: &[usize]| draft.without(&|at| half.contains(&at));
             pieces.splice(..0, halves.map(|half| ("half of the crash points".to_owned(), without(half))));
         }
-        if is_long(draft) {
+        if draft.is_long() {
             let suite = &draft.suite;
             let mut fewer = vec![("fewer waits".to_owned(), waits::fewest(suite).into())];
             fewer.push(("joined waits".to_owned(), waits::joined(suite).into()));
@@ -174,8 +189,20 @@ impl Goal<'_> {
     }
 }
 
-fn is_long(draft: &Draft) -> bool {
-    draft.steps() > SHORT_STEPS_MAX
+/// The cuts of a long draft that keep most bugs, the boldest first. An episode ends soon after its violation, so its last faults are
+/// the likeliest causes, and most bugs need only crashes and a bad network.
+fn likely_cuts(draft: &Draft) -> Vec<(String, Draft)> {
+    let count = draft.parts().len();
+    let last = |share: usize| draft.without(&|at| at < count - count.div_ceil(share));
+    let common =
+        [FaultClass::KILL, FaultClass::POWER_FAILURE, FaultClass::NETWORK].map(|class| Some(class.id));
+    let cuts = [
+        ("the last quarter of the faults", last(4)),
+        ("only crashes and network faults", draft.keeping(&|part| common.contains(&part.class.as_deref()))),
+        ("the last half of the faults", last(2)),
+        ("the first half of the faults", draft.without(&|at| at >= count.div_ceil(2))),
+    ];
+    cuts.map(|(words, cut)| (words.to_owned(), cut)).into()
 }
 
 fn has_stalls(draft: &Draft) -> bool {
@@ -241,12 +268,14 @@ impl Search<'_> {
         }
         let numbers =
             Vec::from_iter(drafts.into_iter().map(|draft| self.table.number("a plain suite", draft)));
-        let in_a_row = 2 * self.failures_needed() + 1;
+        let in_a_row = 2 * self.affordable_failures() + 1;
+        // On a slow store, second chances would leave no runs for the finding's own faults.
+        let chances = (self.affordable_failures() - 1).max(1);
         let wanted = |candidate: &Candidate| match (candidate.rate.failed, candidate.misses()) {
             _ if candidate.is_refused => 0,
             (1.., 0) => in_a_row,
             (1.., _) => *ROW_RUNS.start(),
-            (0, _) => 2,
+            (0, _) => chances,
         };
         let next = |candidates: &[Candidate]| {
             // The suites after one that has always failed wait until it passes.
