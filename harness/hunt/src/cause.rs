@@ -4,12 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::params::Params;
+use checker::params::{Param, Params};
 use checker::verdict::{Counterexample, Verdict};
 use episodes::run_files;
 use episodes::subject::{FaultSource, Subject};
 use judge::store_message::StoreMessage;
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage};
+use nemesis::target::Target;
 use nemesis::traits::{self, FaultClass};
 use rundir::audit::AuditRecord;
 use rundir::layout::RunDir;
@@ -432,15 +433,17 @@ impl FailedRun<'_> {
         let mut faults = Vec::new();
         for span in spans {
             let Some(id) = span.id else { continue };
-            let settings = self.plan.fault(id).map(|fault| fault.params.clone()).unwrap_or_default();
+            let target = ledger.iter().find(|entry| entry.id.0 == id).map(|entry| &entry.target);
+            let mut settings = self.plan.fault(id).map(|fault| fault.params.clone()).unwrap_or_default();
+            // The faults of a scenario are not in the plan, and the class of an action is its name.
+            if let Some(Target::Acted(action)) = target.filter(|_| settings.0.is_empty()) {
+                settings.0.insert("name".to_owned(), Param::Text(action.name.clone()));
+            }
             let used = FaultUse { fault: span.kind.clone(), weight: 1, settings };
             if nemesis::faults::strikes_at_files(&used.fault, &used.settings) {
                 continue;
             }
-            let nodes = ledger
-                .iter()
-                .find(|entry| entry.id.0 == id)
-                .map_or(0, |entry| entry.target.processes_at_once());
+            let nodes = target.map_or(0, Target::processes_at_once);
             let is_graceful = traits::is_graceful(&used.fault, &used.settings);
             let (phrase, extent) = (traits::phrase(&used.fault, &used.settings), self.at_once(nodes));
             let class = class_of(&used);

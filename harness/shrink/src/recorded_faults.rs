@@ -234,7 +234,12 @@ fn cut(whole: &Suite, begun: &BTreeMap<usize, Begun>, recorded: &Recorded, until
         return Suite { duration_ns: tail_ns, ..whole.clone() };
     }
     with_plan(whole, |plan| {
-        let rest = plan.steps.split_off(begun.last_key_value().map_or(0, |(step, _)| step + 1));
+        let after_fault = begun.last_key_value().map_or(0, |(step, _)| step + 1);
+        // The violation may need the writes after the last fault, and the return of a node that was away.
+        let following = plan.steps[after_fault..].iter().take_while(|step| step.fault().is_none());
+        let acts = |step: &FaultStep| matches!(step, FaultStep::Writes(_) | FaultStep::Heal(_));
+        let kept = following.enumerate().filter(|(_, step)| acts(step)).last().map_or(0, |(at, _)| at + 1);
+        let rest = plan.steps.split_off(after_fault + kept);
         let rest_ns = rest
             .iter()
             .map(|step| faults::time_ns(step, WITHIN_FAILOVERS * failover_ns(whole)))

@@ -42,7 +42,8 @@ fn join(steps: &[FaultStep]) -> Vec<FaultStep> {
 /// The suite without the waits before its first fault, except the one that selects its target.
 pub(super) fn without_leading(suite: &Suite) -> Suite {
     with_plan(suite, |plan| {
-        let first = plan.steps.iter().position(|step| step.fault().is_some()).unwrap_or(0);
+        let acts = |step: &FaultStep| matches!(step, FaultStep::Fault(_) | FaultStep::Writes(_));
+        let first = plan.steps.iter().position(acts).unwrap_or(0);
         let aiming = plan
             .steps
             .drain(..first)
