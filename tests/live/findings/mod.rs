@@ -112,7 +112,9 @@ fn a_panic_is_named_by_its_message_and_the_id_of_its_last_lines_still_accepts_it
     let project = Project::new(Store::crashing_at_restart(&message), &suite(KILL));
     project.typed(HUNT).exits(1).prints("panic: the log has a gap");
     let id = project.finding_id();
-    project.typed(&format!("explain {id}")).exits(0).prints("n1 crashed: panic: the log has a gap");
+    let timeline =
+        project.typed(&format!("explain {id}")).exits(0).prints("n1 crashed: panic: the log has a gap");
+    assert!(!timeline.stdout.contains("| at the time of this error"), "{timeline}");
 
     project.write(ACCEPTED, "at-the-time-of-this-error-c8efba49: known");
     project.hunt_until(KEEP_GOING, SIGTERM, has_episode).exits(130);

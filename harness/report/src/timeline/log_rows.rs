@@ -17,6 +17,8 @@ const BURST: Nanos = SECOND / 10;
 const CRASH_LINES_MAX: usize = 2000;
 /// The fewest lines after a crash message, not counting stack frames, that make a crash report.
 const REPORT_LINES_MIN: usize = 20;
+/// The same after a Rust panic, whose hook may print a few lines of advice.
+const ADVICE_LINES_MIN: usize = 5;
 /// The reports of this many crashes are looked for.
 const REPORTS_MAX: usize = 64;
 
@@ -104,10 +106,12 @@ impl RunTimeline {
         let report = |(at, exit): (usize, &Line)| {
             let lines = Self::last_lines(&self.lines[..at], &exit.node);
             let texts: Vec<&str> = lines.iter().map(|line| &*line.text).collect();
-            let after = &lines[crash_message::excerpt(&texts)?.crash_message + 1..];
+            let reason = crash_message::excerpt(&texts)?.crash_message;
+            let after = &lines[reason + 1..];
+            let least =
+                if texts[reason].contains("panicked at ") { ADVICE_LINES_MIN } else { REPORT_LINES_MIN };
             let length = after.iter().filter(|line| !message::is_frame(&line.text)).count();
-            (length >= REPORT_LINES_MIN)
-                .then(|| CrashReport { first: after[0], last: after[after.len() - 1] })
+            (length >= least).then(|| CrashReport { first: after[0], last: after[after.len() - 1] })
         };
         let exits = self.lines.iter().enumerate().filter(|(_, line)| line.is_unrequested_exit());
         exits.take(REPORTS_MAX).filter_map(report).collect()
