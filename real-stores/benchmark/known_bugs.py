@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 BUGS = Path(__file__).with_name("bugs.toml")
-PATTERNS = ("weight", "symptom", "point", "workload", "anomaly")
+PATTERNS = ("weight", "symptom", "point", "workload", "anomaly", "nodes")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 STALL = "stall-thread"
 # A kept suite is handy if it has at most this many steps, and fails at least half of its runs.
@@ -37,10 +37,13 @@ class Group:
     strategy: str
     # Whether its kept suite is short and fails often. Older releases do not say.
     is_handy: bool = False
+    # The size of the cluster in its suite.
+    nodes: str = ""
 
     @staticmethod
     def of(finding: dict[str, Any], merged_into: dict[str, Any] | None = None) -> "Group":
         cause, rate = finding["cause"], finding.get("rate", {"failed": 0, "runs": 1})
+        nodes = re.search(r"\bnodes: (\d+)", finding.get("suite", ""))
         return Group(
             id=cause["id"],
             weight=cause["weight"],
@@ -55,6 +58,7 @@ class Group:
             reported_as=(merged_into or finding)["cause"]["id"],
             strategy=cause.get("found_by", "unknown"),
             is_handy=finding.get("steps", HANDY_STEPS + 1) <= HANDY_STEPS and 2 * rate["failed"] >= rate["runs"],
+            nodes=nodes[1] if nodes else "",
         )
 
     @staticmethod

@@ -83,6 +83,11 @@ class Matching(unittest.TestCase):
         self.assertTrue(matcher.matches(group()))
         self.assertFalse(matcher.matches(group(workloads=["set"])))
 
+    def test_a_matcher_can_demand_the_size_of_the_cluster(self):
+        matcher = known_bugs.parse_matcher({"weight": "wrong", "nodes": "^1$", "needs": ["kill"]})
+        suites = ["system:\n  nodes: 1\n", "system: { nodes: 13 }", ""]
+        self.assertEqual([matcher.matches(Group.of({**finding(), "suite": suite})) for suite in suites], [True, False, False])
+
     def test_a_logged_exception_counts_only_for_a_matcher_that_asks_for_one(self):
         logged = Group.of_exception({"type": "Oops", "frame": "sync", "first_after_seconds": 3, "directory": "runs/2"})
         matcher = {"symptom": "Oops at sync", "needs": []}

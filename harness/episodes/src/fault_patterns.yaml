@@ -287,8 +287,9 @@ long-absence:
     wait: 1..2T; <|$checking-restart>; $ending"
 cut-off-neighbour: ["partition: { shape: isolate, target: neighbour }"]
 # The node that is cut off changes no files, so its next operations are those of the snapshot, and of its recovery from each crash.
+# Each point is hit once, and a recovery alone may have dozens of them.
 crashes-in-install:
-  - "$wait-for-leader; $cut-off-neighbour; $fill; crash-at: { target: neighbour, point: any, $crash-method, strikes: 30, for: 14T };
+  - "$wait-for-leader; $cut-off-neighbour; $fill; crash-at: { target: neighbour, point: any, $crash-method, strikes: 100, for: 14T };
     heal: partition; wait: 14T"
 crash-method: ["how: $crash-effect, side: <before|after>, down: 0.02..0.1T"]
 crash-effect: [kill, power-failure]
@@ -298,27 +299,18 @@ long-tail:
     wait: 2..3T; <|$ending>"
 snapshot-beside-tail: ["take-snapshot: { target: <actor|others|all> }; wait: 0.2T", $fill]
 # While the writes pause, the file operations are those of the action. The first wait lets the store finish the last write.
+# What an interrupted action has left may do harm only in a later action, and show only after a restart.
 crash-in-action:
   - "$wait-for-leader; wait: 0.3..1T; $last-write; wait: 0.3T;
-    crash-at: { target: actor, point: any, $crash-method, skip: <0|1|2|3|4|6|8|12>, for: 1.5T }; $store-action; wait: 1.5T; after: write"
+    crash-at: { target: actor, point: any, $crash-method, skip: <0|1|2|3|4|6|8|12>, for: 1.5T }; $store-action; wait: 1.5T; after: write;
+    wait: 1T; $every-action; kill: { target: actor, limit: none, for: 0.01T }; after: restart"
+# An episode has each action of its store file here.
+every-action: [""]
 
 # A cluster of one node. No other node has its writes, so a slow disk shows each answer that comes before its sync.
 single-node:
-  - "wait: write; wait: 0.2..0.6T; <$slow-sync|$slow-sync|>; $any-crash target: all, limit: none, for: 0.01..0.2T }; after: restart"
+  - "wait: write; wait: 0.2..0.6T; <$slow-sync|$slow-sync|>; <power-failure: {|$any-crash> target: all, limit: none, for: 0.01..0.2T }; after: restart"
 slow-sync: ["disk-slow: { target: all, sync: 0.1..0.4T, for: 1.5T }; wait: 0.3..1T"]
-
-# Turns. All links are held, and one bare majority after another gets a short turn. So logs diverge again and again.
-silence:
-  - "heal: hold-traffic; hold-traffic: { target: all, direction: both }; $few-writes; wait: 0.7..1.5T; $lose-backlog"
-few-writes: ["", "burst: { writes: <1|2|3> }"]
-lose-backlog: ["", "connections: { target: <actor|actor|all>, for: 0.1T }"]
-majority-turn:
-  - "heal: hold-traffic; hold-traffic: { target: $minority, direction: both }; wait: elected; $few-writes; wait: <0.01..0.05|0.05..0.3>T; $restart-in-turn"
-  - "heal: hold-traffic; hold-traffic: { target: $minority, direction: both }; wait: elected; $few-writes; wait: <0.01..0.05|0.05..0.3>T; $restart-in-turn"
-  - "heal: hold-traffic; hold-traffic: { target: <successors|predecessors>, direction: both }; wait: 0.1..0.6T; $restart-in-turn"
-restart-in-turn: ["", "", "", "", "kill: { target: <actor|neighbour>, limit: none, for: 0.01T }"]
-turns: ["$silence; $majority-turn; <|$majority-turn>; <||$majority-turn>; <|||$calm-turn>"]
-calm-turn: ["heal: hold-traffic; after: write; wait: leader"]
 
 # What follows the measurement of the failover time in the first clusters. It also shows the crash points of a snapshot and a recovery.
 first-snapshot: ["wait: write; take-snapshot: { target: all }; wait: 200ms"]

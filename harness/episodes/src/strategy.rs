@@ -19,7 +19,6 @@ pub enum Strategy {
     GrownClusters,
     /// A node that needs a snapshot, after a long absence or with a long tail of uncommitted entries.
     Snapshots,
-    Turns,
     /// A leader that is stuck or was replaced, and does not know it.
     StaleLeaders,
     /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, and new addresses.
@@ -40,7 +39,6 @@ impl Strategy {
             Self::Patterns => "patterns",
             Self::GrownClusters => "grown-clusters",
             Self::Snapshots => "snapshots",
-            Self::Turns => "turns",
             Self::StaleLeaders => "stale-leaders",
             Self::Operations => "operations",
             Self::Leaks => "leaks",

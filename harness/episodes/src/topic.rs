@@ -85,7 +85,6 @@ pub enum EpisodeTopic {
     CrashInAction,
     /// The only node of a cluster crashes.
     SingleNode,
-    Turns,
     Fault(OptionalFault),
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
@@ -112,17 +111,17 @@ impl EpisodeTopic {
                 (Self::CrashInAction, has_actions),
                 (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
                 (Self::Fault(OptionalFault::NewAddress), has_only_names),
+                (Self::SingleNode, subject.allows_single_node),
                 (Self::Restarts, true),
                 (Self::CrashInAction, has_actions),
             ],
             Strategy::Snapshots => vec![
                 (Self::LongAbsence, can_fill),
-                (Self::LongTail, can_fill),
                 (Self::CrashesInInstall, can_fill && facts.keeps != Keeps::Nothing),
+                (Self::LongTail, can_fill),
                 (Self::LongAbsence, can_fill),
                 (Self::LongTail, can_fill),
             ],
-            Strategy::Turns => vec![(Self::Turns, can_fill)],
             Strategy::StaleLeaders => vec![
                 (Self::DeposedLeader, subject.fails_over),
                 (Self::StuckLeader, subject.bases.iter().any(has_leases)),

@@ -34,17 +34,6 @@ impl Draft<'_> {
                 self.of_crash_in_action(guide).map(|steps| self.once(steps, options))
             }
             EpisodeTopic::SingleNode => self.of_single_node(options),
-            EpisodeTopic::Turns => {
-                let text =
-                    ["$wait-for-leader"].into_iter().chain(["$turns"; 8]).collect::<Vec<_>>().join("; ");
-                let steps = suite::without_idle_heals(self.expand_round(&text, "actor", "")?);
-                self.suite.duration_ns = self.failovers(40.0);
-                if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
-                    *share = Param::Number(0.5);
-                }
-                self.suite.workload.rate = self.suite.workload.rate.map(|rate| (rate / 3.0).ceil());
-                Some(FaultPlan::of_steps(steps))
-            }
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
             EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),

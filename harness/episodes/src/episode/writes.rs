@@ -94,7 +94,10 @@ impl Draft<'_> {
 
     /// The writes pause, so that a crash hits the file operations of an action, and no later write hides what that has left.
     pub(super) fn of_crash_in_action(&mut self, guide: &Guide) -> Option<Vec<FaultStep>> {
-        let mut actions = Vec::from_iter(self.facts.actions().map(|action| action_step(action, "actor")));
+        let allowed = self.facts.actions().filter(|action| !self.banned.contains(&action.name.as_str()));
+        let mut actions = Vec::from_iter(allowed.map(|action| action_step(action, "actor")));
+        let every_action =
+            actions.iter().map(|action| format!("{action}; wait: 0.3T")).collect::<Vec<_>>().join("; ");
         if self.takes_snapshots() {
             actions.push("take-snapshot: { target: actor }".to_owned());
         }
@@ -102,7 +105,11 @@ impl Draft<'_> {
             return None;
         }
         let turns = (0..self.options.turns).map(|_| "$crash-in-action").collect::<Vec<_>>().join("; ");
-        self.with_crash_points(&turns, vec![("store-action", actions)], guide)
+        self.with_crash_points(
+            &turns,
+            vec![("store-action", actions), ("every-action", vec![every_action])],
+            guide,
+        )
     }
 
     /// Expands a text whose `crash-at` has `point: any`, and leaves out the points of known findings.

@@ -98,6 +98,8 @@ impl Hunt<'_> {
                     _ => guide.topic = Some(EpisodeTopic::Restarts),
                 }
             }
+            // With too little filler, its episodes would be wasted. It catches up on its share afterwards.
+            Strategy::Snapshots if self.measured().is_measuring_snapshots => return None,
             Strategy::Leaks => {
                 let topic =
                     EpisodeTopic::from_leak_check(turn, &subject, self.time_for_faults(), &options.topics);

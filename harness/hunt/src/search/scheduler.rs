@@ -14,7 +14,7 @@
 //! is any work. That strategy falls further behind, and catches up when it has work: a finding in the eighth minute gets the time
 //! that no finding needed before.
 //!
-//! For example, rounds have had 60 s with a share of 30, and patterns 14 s with a share of 14. That is 2 s and 1 s for each unit of
+//! For example, rounds have had 50 s with a share of 25, and patterns 13 s with a share of 13. That is 2 s and 1 s for each unit of
 //! their shares, so the next worker gets a pattern.
 //!
 //! # Tasks
@@ -40,7 +40,7 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 13] = [
+const STRATEGIES: [Strategy; 12] = [
     Calibration,
     Retests,
     Findings,
@@ -49,7 +49,6 @@ const STRATEGIES: [Strategy; 13] = [
     CrashPoints,
     Patterns,
     Snapshots,
-    Turns,
     GrownClusters,
     StaleLeaders,
     Operations,
@@ -79,7 +78,6 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         CrashPoints => 28.0,
         Patterns => 13.0,
         Snapshots => 14.0,
-        Turns => 0.0,
         GrownClusters => 3.0,
         StaleLeaders => 8.0,
         Operations => 7.0,

@@ -24,6 +24,13 @@ impl Hunt<'_> {
             self.use_snapshot_writes(writes);
             return Ok(());
         }
+        self.measured().is_measuring_snapshots = true;
+        let result = self.probe_snapshots().await;
+        self.measured().is_measuring_snapshots = false;
+        result
+    }
+
+    async fn probe_snapshots(&self) -> Result<(), Failure> {
         for amounts in AMOUNTS {
             let subject = self.subject();
             let probe = episode::snapshot_probe(&subject, amounts);
