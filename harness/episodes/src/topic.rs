@@ -106,8 +106,8 @@ impl EpisodeTopic {
             is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
         let topics = match strategy {
             Strategy::Operations => vec![
-                (Self::Restarts, true),
                 (Self::SingleNode, subject.allows_single_node),
+                (Self::Restarts, true),
                 (Self::CrashInAction, has_actions),
                 (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
                 (Self::Fault(OptionalFault::NewAddress), has_only_names),

@@ -3,6 +3,8 @@
 mod leadership;
 mod memory;
 
+use std::ops::Range;
+
 use checker::history::{OperationEvent, Recording};
 use leadership::Leadership;
 use rundir::{LeaderRecord, Phase, PhaseRecord};
@@ -130,16 +132,18 @@ pub(super) fn leader_changes(recorded: &RecordedRun) -> Option<u64> {
 
 /// A measure over the period in which faults were injected and undone.
 fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &RecordedRun) -> Option<f64> {
-    let phases = &recorded.record.as_ref()?.phases;
+    let record = recorded.record.as_ref()?;
+    let phases = &record.phases;
     let window = window(phases, &recorded.history)?;
     // An outage may outlast the fault that caused it. Calls that are served as if nothing had been would hide those that were not.
     let healing = start(phases, Phase::Healing).unwrap_or(window.to);
+    let pauses = Vec::from_iter(record.writes.iter().filter_map(|step| step.pause(healing)));
     let minutes = window.to.saturating_sub(window.from) as f64 / 60e9;
     let per_minute = |count: u64| (minutes > 0.0).then(|| count as f64 / minutes);
     let leadership = || Leadership::new(&recorded.trace, window);
     match (name, aggregate) {
         ("unavailability", aggregate) => {
-            let gaps = Gaps::new(&recorded.history, window);
+            let gaps = Gaps::new(&recorded.history, window, &pauses);
             Some(match aggregate {
                 "max" => gaps.longest as f64,
                 "total" => gaps.outages as f64,
@@ -150,7 +154,7 @@ fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &Rec
         ("throughput", _) => {
             let until_healing = Window { to: healing, ..window };
             let answered = answered(&recorded.history, until_healing).count() as f64;
-            let seconds = healing.saturating_sub(window.from) as f64 / 1e9;
+            let seconds = time_of_calls(window.from..healing, &pauses) as f64 / 1e9;
             (seconds > 0.0).then(|| answered / seconds)
         }
         ("elections", "count") => Some(leadership()?.elections as f64),
@@ -230,6 +234,13 @@ fn start(phases: &[PhaseRecord], wanted: Phase) -> Option<u64> {
     phases.iter().find(|record| record.phase == wanted).map(|record| record.at)
 }
 
+/// The length of a period without the `pauses`, in which a step has let no client call.
+fn time_of_calls(period: Range<u64>, pauses: &[Range<u64>]) -> u64 {
+    let overlap =
+        |pause: &Range<u64>| pause.end.min(period.end).saturating_sub(pause.start.max(period.start));
+    period.end.saturating_sub(period.start).saturating_sub(pauses.iter().map(overlap).sum())
+}
+
 /// The stretches of a window without any acknowledged call, in nanoseconds; also the ones at both ends.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Gaps {
@@ -241,7 +252,7 @@ struct Gaps {
 }
 
 impl Gaps {
-    fn new(history: &Recording, window: Window) -> Self {
+    fn new(history: &Recording, window: Window, pauses: &[Range<u64>]) -> Self {
         let mut last = window.from;
         let mut gaps = Self::default();
         for moment in history.operation_events() {
@@ -250,10 +261,10 @@ impl Gaps {
             if end.time > window.to {
                 break;
             }
-            gaps.add(end.time - last);
+            gaps.add(time_of_calls(last..end.time, pauses));
             last = end.time;
         }
-        gaps.add(window.to.saturating_sub(last));
+        gaps.add(time_of_calls(last..window.to, pauses));
         gaps
     }
 
@@ -296,7 +307,7 @@ mod tests {
         let window = Window { from: 100, to: 200 };
         let longest = |ends: &[u64]| {
             let calls: Vec<(u64, u64)> = ends.iter().map(|&end| (end, end)).collect();
-            Gaps::new(&history(&calls), window).longest
+            Gaps::new(&history(&calls), window, &[]).longest
         };
         assert_eq!(longest(&[50, 110, 120, 195, 300]), 75);
         assert_eq!(longest(&[50, 160, 199]), 60);
@@ -307,8 +318,16 @@ mod tests {
     #[test]
     fn only_long_gaps_are_outages() {
         let window = Window { from: 0, to: 5 * GAP };
-        let gaps = Gaps::new(&history(&[(0, GAP), (0, GAP + 7), (0, 3 * GAP + 7)]), window);
+        let gaps = Gaps::new(&history(&[(0, GAP), (0, GAP + 7), (0, 3 * GAP + 7)]), window, &[]);
         assert_eq!(gaps, Gaps { longest: 2 * GAP, count: 3, outages: 5 * GAP - 7 });
+    }
+
+    #[test]
+    fn a_pause_of_the_clients_is_no_outage_and_hides_none_beside_it() {
+        let window = Window { from: 0, to: 9 * GAP };
+        let pauses = [GAP..4 * GAP, 5 * GAP..6 * GAP];
+        let gaps = Gaps::new(&history(&[(0, GAP), (0, 4 * GAP + 7)]), window, &pauses);
+        assert_eq!(gaps, Gaps { longest: 4 * GAP - 7, count: 2, outages: 5 * GAP - 7 });
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! gives no verdict: it uses the rules of the judge only to know when it has asked enough.
 
 mod audit;
+mod audit_tasks;
 mod baseline;
 mod census;
 mod clock;
@@ -203,6 +204,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let steps_written =
         timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
+    record.writes = auditor.as_deref().map(Auditor::steps).unwrap_or_default();
     let setup_error = match result {
         Ok(RunEnd::NeverWarm) => explain_failed_warm_up(&timeline, &cluster, unprepared, &mut record),
         _ => None,
@@ -537,9 +539,7 @@ fn timeline(
         clients,
         homes,
         op_timeout,
-        audit_writers: Default::default(),
-        auditor: None,
-        step_writers: Default::default(),
+        audit: Default::default(),
         earlier_runs: 0,
         view_timeout: observation::timeout(suite),
         awaited_nodes: observation::AwaitedNodes::new(suite),

@@ -47,9 +47,8 @@ use rundir::{
 use stores::client::{Client, Completion};
 use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
-use tokio::task::JoinSet;
 
-use super::audit::Auditor;
+use super::audit_tasks::AuditTasks;
 use super::census::{Baseline, BaselineState};
 use super::clock::RunClock;
 use super::entries::{Entered, Entries};
@@ -153,13 +152,7 @@ pub(super) struct Timeline {
     pub(super) earlier_runs: u64,
     pub(super) homes: Vec<NodeId>,
     pub(super) op_timeout: Duration,
-    /// The tasks that write for the audit. They stop with the clients, when the settling phase begins. The
-    /// set is empty without an audit.
-    pub(super) audit_writers: JoinSet<()>,
-    /// `None` without an audit.
-    pub(super) auditor: Option<Arc<Auditor>>,
-    /// The tasks of the steps that add writes or pause them. They stop with the faults.
-    pub(super) step_writers: JoinSet<()>,
+    pub(super) audit: AuditTasks,
     /// How long a node may take to report its status.
     pub(super) view_timeout: Duration,
     pub(super) awaited_nodes: observation::AwaitedNodes,
@@ -242,7 +235,6 @@ impl Timeline {
             damaged: self.cluster.nodes().into_iter().filter(|node| self.cluster.is_damaged(*node)).collect(),
             recovered_after: state.recovered_after,
             interventions: state.interventions.clone(),
-            writes: self.auditor.as_deref().map(Auditor::steps).unwrap_or_default(),
             are_final_reads_cut_short: end == EndRecord::Interrupted
                 && state.phases.iter().any(|begun| begun.phase == Phase::FinalReads),
             missed: self.director.missed().cloned(),
@@ -532,7 +524,11 @@ impl Timeline {
             }
             DirectorCommand::Inject { id, actor } => return self.inject(now, id, actor),
             DirectorCommand::Undo { id } => self.undo(id),
-            DirectorCommand::Write { step, actor } => self.begin_writes(step, actor),
+            DirectorCommand::Write { step, actor } => {
+                if !self.audit.request((step, actor)) {
+                    return Err(failed(format!("the step `{}` needs an audit", step.name())));
+                }
+            }
             DirectorCommand::Heal => self.heal(),
             DirectorCommand::Script(command) => self.step_command(command)?,
             DirectorCommand::Enter(phase) => {
@@ -542,15 +538,12 @@ impl Timeline {
                 }
                 if phase > Phase::Faults {
                     self.state.entries.end();
-                    self.step_writers.abort_all();
                 }
                 if phase == Phase::Recovery {
                     self.timer_delay.reset();
                     self.members.note_healing();
                 }
-                if phase >= Phase::Settling {
-                    self.audit_writers.abort_all();
-                }
+                self.audit.enter(phase);
                 self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
                 output::event(&RunEvent::Phase { at: now, phase });
             }

@@ -149,6 +149,8 @@ mod tests {
         for (store, steps, audit, remedy) in [
             ("etcd-gateway", "fill: { writes: 9 }", "", "add `audit: {}`"),
             ("etcd-gateway", "burst: { writes: 9 }", "audit:", "put `- wait: leader` before it"),
+            ("etcd-gateway", "pause-writes: { for: 0s }", "audit:", "write a duration"),
+            ("etcd-gateway", "pause_writes: { for: 1s }", "audit:", "did you mean `pause-writes`"),
             ("etcd-gateway", "fill: 9", "audit:", "`fill`"),
             ("hashicorp-raft", "pause-writes: { for: 1s, last: delete }", "audit:", "add `delete`"),
         ] {

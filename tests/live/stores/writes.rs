@@ -77,3 +77,10 @@ fn no_call_begins_in_a_pause_and_the_last_change_before_it_is_a_delete() {
         .max_by_key(|key| key["start"].as_u64());
     assert_eq!(last.unwrap()["change"], "delete");
 }
+
+#[test]
+fn a_burst_at_a_node_that_is_down_is_noted_and_is_no_evidence() {
+    let steps = ["wait: leader", "kill: { target: actor, for: 1s }", "burst: { writes: 20 }", "wait: healed"];
+    let run = store().faults(&steps).run().exits(0).notes("0 acknowledged, 20 failed");
+    assert_eq!(run.judged["exercised"]["writes"], Value::Null);
+}

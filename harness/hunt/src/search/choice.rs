@@ -76,8 +76,7 @@ impl Hunt<'_> {
             }
             Strategy::CrashPoints => {
                 guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?);
-                guide.has_single_node =
-                    subject.allows_single_node && (turn + 1).is_multiple_of(SINGLE_NODE_EVERY);
+                guide.has_single_node = subject.allows_single_node && turn % SINGLE_NODE_EVERY == 1;
             }
             Strategy::Patterns => {
                 // The parts of a hunt begin at evenly spaced patterns.

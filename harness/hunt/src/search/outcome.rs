@@ -1,5 +1,6 @@
 //! Adds a judged episode to the search: as coverage, as a finding, or as an episode without a verdict.
 
+use checker::verdict::counted;
 use episodes::coverage::Coverage;
 use episodes::episode::Episode;
 use episodes::grown::Reuse;
@@ -162,6 +163,17 @@ impl Hunt<'_> {
             }
             state.summary.episodes += 1;
             state.add_undecided("the cluster did not come up from the files of an earlier episode", run);
+            return true;
+        }
+        let (nodes, facts) = (plan.suite.system.nodes, plan.suite.system.facts());
+        let is_further_size = nodes != subject.sizes[0] && facts.hunt.nodes.contains(&nodes);
+        if judged.exit == Exit::Usage && is_further_size && plan.suite.system.speed == 1 {
+            let why = format!(
+                "a cluster of {} did not come up. If the store needs another size, remove {nodes} from `hunt.nodes`",
+                counted(nodes.into(), "nodes")
+            );
+            state.summary.episodes += 1;
+            state.add_undecided(&why, run);
             return true;
         }
         if judged.exit == Exit::Usage && plan.suite.system.speed > 1 && !subject.has_given_speed {

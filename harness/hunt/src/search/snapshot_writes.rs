@@ -76,11 +76,8 @@ mod tests {
     #[test]
     fn the_amount_is_that_of_the_absence_which_ended_with_a_snapshot() {
         let fill = |(at, writes)| WritesRecord {
-            step: WritesStep::Fill { writes, within_ns: 1 },
-            at,
-            node: None,
-            sent: writes,
             acknowledged: writes,
+            ..WritesRecord::new(WritesStep::Fill { writes, within_ns: 1 }, at, None)
         };
         let amount = |installs: &[u64]| {
             let install = |at: &u64| MomentRecord {

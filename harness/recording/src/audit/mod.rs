@@ -87,9 +87,11 @@ impl Auditor {
         for client in &mut timeline.clients {
             *client = crate::key_suffix::with_fresh_keys(Arc::clone(client), timeline.earlier_runs);
         }
-        timeline.auditor = Some(Arc::clone(self));
         timeline.director.await_preparation();
-        timeline.audit_writers = self.start_writers(&timeline.sender);
+        timeline.audit.writers = self.start_writers(&timeline.sender);
+        let (requests, received) = tokio::sync::mpsc::unbounded_channel();
+        timeline.audit.requests = Some(requests);
+        timeline.audit.steps.spawn(Arc::clone(self).serve_steps(received, timeline.sender.clone()));
     }
 
     /// Reads the replicas of the healed cluster, and has the probes test those in doubt. `None` if the user ends the run first.

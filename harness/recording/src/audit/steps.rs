@@ -5,14 +5,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use checker::history::Outcome;
 use rundir::{Nanos, WritesRecord};
 use stores::facts::Speaker;
 use stores::system::NodeId;
 use suite::WritesStep;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 
 use super::Auditor;
-use crate::timeline::{Incoming, Timeline};
+use crate::audit_tasks::StepRequest;
+use crate::timeline::Incoming;
 
 /// The clients of a fill. With many, the store syncs their writes in batches.
 const FILLERS: usize = 24;
@@ -20,43 +23,50 @@ const FILLERS: usize = 24;
 const FILLING_PROGRAMS: usize = 6;
 const BURSTING_PROGRAMS: usize = 20;
 
-impl Timeline {
-    /// Begins a step, which sends [`Incoming::Written`] when the next one may follow. The healing aborts it.
-    pub(crate) fn begin_writes(&mut self, step: WritesStep, actor: Option<NodeId>) {
-        let sender = self.sender.clone();
-        // Once the run is over, nobody listens.
-        let go_on = move || drop(sender.send(Incoming::Written));
-        // The reader refuses a suite with such a step and no audit.
-        let Some(auditor) = self.auditor.clone() else { return go_on() };
-        let node = actor.filter(|_| matches!(step, WritesStep::Burst { .. }));
-        let number =
-            auditor.add_step(WritesRecord { step, at: self.clock.now(), node, sent: 0, acknowledged: 0 });
-        self.step_writers.spawn(async move {
-            match step {
-                WritesStep::Fill { writes, within_ns } => {
-                    let calls = auditor.fill(number, writes, within_ns).await;
-                    go_on();
-                    calls.join_all().await;
-                }
-                WritesStep::Burst { writes } => {
-                    let calls = node.map(|node| auditor.burst(number, writes, node)).unwrap_or_default();
-                    go_on();
-                    calls.join_all().await;
-                }
-                WritesStep::PauseWrites { for_ns, ends_with_delete } => {
-                    let _paused = auditor.pause.write().await;
-                    if ends_with_delete {
-                        auditor.delete_new_key(number).await;
-                    }
-                    go_on();
-                    tokio::time::sleep(Duration::from_nanos(for_ns) / auditor.clock.speed()).await;
-                }
-            }
-        });
-    }
-}
-
 impl Auditor {
+    /// Carries out each request until it is aborted. The calls of a step may still be open when the next one begins.
+    pub(super) async fn serve_steps(
+        self: Arc<Self>,
+        mut requests: UnboundedReceiver<StepRequest>,
+        sender: UnboundedSender<Incoming>,
+    ) {
+        let mut steps = JoinSet::new();
+        while let Some(request) = requests.recv().await {
+            steps.spawn(Arc::clone(&self).carry_out(request, sender.clone()));
+        }
+    }
+
+    /// Sends [`Incoming::Written`] when the next step may follow.
+    async fn carry_out(self: Arc<Self>, (step, actor): StepRequest, sender: UnboundedSender<Incoming>) {
+        let node = actor.filter(|_| matches!(step, WritesStep::Burst { .. }));
+        let number = self.add_step(WritesRecord::new(step, self.clock.now(), node));
+        let go_on = || {
+            self.keys().steps[number].until = Some(self.clock.now());
+            // Once the run is over, nobody listens.
+            let _ = sender.send(Incoming::Written);
+        };
+        match step {
+            WritesStep::Fill { writes, within_ns } => {
+                let calls = self.fill(number, writes, within_ns).await;
+                go_on();
+                calls.join_all().await;
+            }
+            WritesStep::Burst { writes } => {
+                let calls = node.map(|node| self.burst(number, writes, node)).unwrap_or_default();
+                go_on();
+                calls.join_all().await;
+            }
+            WritesStep::PauseWrites { for_ns, ends_with_delete } => {
+                let _paused = self.pause.write().await;
+                if ends_with_delete {
+                    self.delete_new_key(number).await;
+                }
+                go_on();
+                tokio::time::sleep(Duration::from_nanos(for_ns) / self.clock.speed()).await;
+            }
+        }
+    }
+
     /// The steps that have begun so far.
     pub(crate) fn steps(&self) -> Vec<WritesRecord> {
         self.keys().steps.clone()
@@ -66,6 +76,16 @@ impl Auditor {
         let steps = &mut self.keys().steps;
         steps.push(record);
         steps.len() - 1
+    }
+
+    /// Counts a write for the step of this number. Returns whether it was acknowledged.
+    async fn counted(&self, step: usize, write: impl Future<Output = Outcome>) -> bool {
+        self.keys().steps[step].sent += 1;
+        let outcome = write.await;
+        let record = &mut self.keys().steps[step];
+        record.acknowledged += u64::from(matches!(outcome, Outcome::Ok(_)));
+        record.failed += u64::from(matches!(outcome, Outcome::Failed(_)));
+        matches!(outcome, Outcome::Ok(_))
     }
 
     /// How many clients a step may add. A store file with a limit gets one, because the workload has the others.
@@ -94,9 +114,7 @@ impl Auditor {
                 while auditor.keys().steps[step].acknowledged < writes
                     && auditor.clock.now() < deadline.min(outage_deadline.load(Ordering::Relaxed))
                 {
-                    auditor.keys().steps[step].sent += 1;
-                    if auditor.write_new_key(&mut writer).await {
-                        auditor.keys().steps[step].acknowledged += 1;
+                    if auditor.counted(step, auditor.write_new_key(&mut writer)).await {
                         outage_deadline.store(auditor.deadline(), Ordering::Relaxed);
                     }
                 }
@@ -113,9 +131,7 @@ impl Auditor {
         for _ in 0..self.clients_of_step(writes as usize, BURSTING_PROGRAMS) {
             let auditor = Arc::clone(self);
             calls.spawn(async move {
-                auditor.keys().steps[step].sent += 1;
-                let is_acknowledged = auditor.write_new_key(&mut auditor.prober.direct(node)).await;
-                auditor.keys().steps[step].acknowledged += u64::from(is_acknowledged);
+                auditor.counted(step, auditor.write_new_key(&mut auditor.prober.direct(node))).await;
             });
         }
         calls
@@ -124,9 +140,7 @@ impl Auditor {
     /// Writes a key and deletes it, through one node after another until that is acknowledged.
     async fn delete_new_key(&self, step: usize) {
         for home in self.serving() {
-            self.keys().steps[step].sent += 1;
-            if self.write_and_delete(&mut self.prober.through(home)).await {
-                self.keys().steps[step].acknowledged += 1;
+            if self.counted(step, self.write_and_delete(&mut self.prober.through(home))).await {
                 return;
             }
         }

@@ -163,27 +163,27 @@ impl Auditor {
         self.can_call("delete") && self.facts.converges_ns.is_none()
     }
 
-    /// Returns whether the write was acknowledged.
-    pub(super) async fn write_new_key(&self, writer: &mut Caller) -> bool {
+    pub(super) async fn write_new_key(&self, writer: &mut Caller) -> Outcome {
         let key = self.keys().new_key();
         self.change(writer, key, Change::Write).await
     }
 
-    /// Writes a new key and deletes it. Returns whether both were acknowledged.
-    pub(super) async fn write_and_delete(&self, writer: &mut Caller) -> bool {
+    /// Writes a new key and deletes it. Returns the outcome of the last call.
+    pub(super) async fn write_and_delete(&self, writer: &mut Caller) -> Outcome {
         let key = self.keys().new_key();
-        if !self.change(writer, key, Change::Write).await {
-            return false;
+        let written = self.change(writer, key, Change::Write).await;
+        if !matches!(written, Outcome::Ok(_)) {
+            return written;
         }
         self.keys().forget(key);
         if self.judges_deletes() {
             self.change(writer, key, Change::Delete).await
         } else {
-            writer.attempt(&delete_of(key)).await.is_some()
+            writer.call(&delete_of(key)).await.outcome
         }
     }
 
-    async fn change(&self, writer: &mut Caller, key: u64, change: Change) -> bool {
+    async fn change(&self, writer: &mut Caller, key: u64, change: Change) -> Outcome {
         let op = match change {
             Change::Write => write_of(key_name(key), value_of(key)),
             Change::Delete => delete_of(key),
@@ -195,14 +195,13 @@ impl Auditor {
         if !matches!(outcome, Outcome::Unknown(_)) {
             self.keys().unknown.remove(&key);
         }
-        let is_acknowledged = matches!(outcome, Outcome::Ok(_));
-        if is_acknowledged {
+        if let Outcome::Ok(_) = outcome {
             self.keys().acknowledged(key, KnownKey { end: self.clock.now(), node, ..call });
         } else {
             self.keys().unacknowledged(start);
             tokio::time::sleep(RETRY_AFTER).await;
         }
-        is_acknowledged
+        outcome
     }
 }
 

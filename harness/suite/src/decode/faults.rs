@@ -280,7 +280,10 @@ pub(super) fn named_fault(
         vocabulary.fault(named.name).is_none() && actions().any(|action| action.name == named.name);
     let Some(found) = vocabulary.fault(if is_action { ACTION } else { named.name }) else {
         let faults = vocabulary.faults.iter().map(|fault| fault.entry.name);
-        let names: Vec<&str> = faults.chain(actions().map(|action| &*action.name)).collect();
+        let mut names: Vec<&str> = faults.chain(actions().map(|action| &*action.name)).collect();
+        // A step of writes with its right name and without a map of settings also comes here, and must not be suggested.
+        let steps = crate::writes::KINDS.iter().map(|kind| kind.name).filter(|name| *name != named.name);
+        names.extend(steps.filter(|_| matches!(place, Place::Steps { .. })));
         out.push(unknown(named.place, "fault", named.name, &names));
         return None;
     };

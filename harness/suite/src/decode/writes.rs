@@ -26,6 +26,9 @@ pub(super) fn read(
     let step = WritesStep::new(kind, &read?.params)?;
     let lacks = |call: &str| system.entry.is_some_and(|store| !store.capabilities.ops.contains(&call));
     let (message, help) = match step {
+        WritesStep::Fill { within_ns: 0, .. } | WritesStep::PauseWrites { for_ns: 0, .. } => {
+            ("nothing would happen in a time of 0", "write a duration such as `2s`")
+        }
         WritesStep::Burst { .. } if !has_actor => (
             "`burst` goes to the actor of a moment, and no moment comes before it",
             "put `- wait: leader` before it",
