@@ -150,6 +150,7 @@ class Score:
         stores = counted(len({bug.store for bug in found}), "store")
         most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
         shown = [group for _, group, _ in self.traced if group.id == group.reported_as and group.weight != WARNING]
+        handy = sum(group.is_handy for group in shown)
         origins = {
             "Reported by others": [bug for bug in sought if bug.report and not bug.untuned],
             "Reported by others, and never used to tune the search": [bug for bug in sought if bug.untuned],
@@ -159,8 +160,7 @@ class Score:
             f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
             *(f"  * {name}: {sum(bug in found for bug in bugs)} of {len(bugs)}" for name, bugs in origins.items() if bugs),
             f"* Wrong answers or lost writes among them: {len(wrong)}",
-            f"* Findings whose suite has at most {HANDY_STEPS} steps, and fails at least half of its runs: "
-            f"{sum(group.is_handy for group in shown)} of {len(shown)}",
+            f"* Findings whose suite has at most {HANDY_STEPS} steps, and fails at least half of its runs: {handy} of {len(shown)}",
             f"* The most findings for one bug in one hunt: {most}",
         ]
 

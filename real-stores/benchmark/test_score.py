@@ -3,6 +3,7 @@
 import contextlib
 import io
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -256,7 +257,9 @@ class TrackRecord(unittest.TestCase):
             self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])
             real = [bug for bug in shown if not bug.by_design]
             self.assertTrue(any(line.startswith(f"* Bugs found that are not by design: {len(real)} of") for line in lines))
-            self.assertIn(f"* With an upstream report: {sum(1 for bug in real if bug.report)}", lines)
+            # The totals of release 0.3.0 have this count in one line.
+            counts = re.findall(r"(?:With an upstream report|Reported by others[^:]*): (\d+)", "\n".join(lines))
+            self.assertEqual(sum(map(int, counts)), sum(1 for bug in real if bug.report))
 
 
 class DebianSid(unittest.TestCase):

@@ -2,14 +2,16 @@
 version: 1
 name: etcd-watch-snapshot
 system: { use: etcd-gateway, nodes: 3, data: memory }
-workload: { kind: watch, clients: 12, rate: 60/s, keys: 2 }
-# etcd keeps 5,000 entries for a follower that lags. The writes of the audit exceed that, so the follower needs a snapshot.
-audit: { keys: 16, rate: 500/s, reads: 20, pauses: 0 }
-warm-up: 0s
-duration: 32s
+workload: { kind: watch, clients: 12, rate: 100/s, op-timeout: 500ms, keys: 2 }
+audit: { reads: 20, pauses: 0 }
+duration: 80s
 faults:
+  within: 10s
   steps:
-    - wait: 2s
     - wait: leader
-    - partition: { shape: isolate, target: neighbour, for: 18s }
-    - wait: 25s
+    - partition: { shape: isolate, target: neighbour }
+    # etcd keeps 5,000 entries for a follower that lags, so this follower needs a snapshot.
+    - fill: { writes: 6000 }
+    - heal: partition
+    - after: install
+    - wait: 2s

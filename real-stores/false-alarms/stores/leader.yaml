@@ -11,6 +11,7 @@ environment: { GOMAXPROCS: "1" }
 start: ./node -name {name} -address {address} -data {data} -habit {habit} -storage {storage} -members {members}
 ready: { get: /ready }
 leader: { get: /status, value: /role, has: leader }
+hunt: { nodes: [1, 5], directories: strict }
 client:
   port: 8000
   read: { get: "/kv/{key}", missing: 404 }
