@@ -283,7 +283,7 @@ snapshot-of-the-others: ["take-snapshot: { target: actor+rest }; wait: 0.2T"]
 until-installed: ["after: install"]
 measured-absence: ["$wait-for-leader; partition: { shape: isolate, target: neighbour }; $fill; heal: partition; after: install"]
 long-absence:
-  - "$wait-for-leader; wait: 0.3..1T; <$cut-off-neighbour|$cut-off-neighbour|$take-down-node>; $fill; heal: [partition, kill]; $until-installed;
+  - "$round-start; wait: 0.3..1T; <$cut-off-neighbour|$cut-off-neighbour|$take-down-node>; $fill; heal: [partition, kill]; $until-installed;
     wait: 1..2T; <|$checking-restart>; $ending"
 cut-off-neighbour: ["partition: { shape: isolate, target: neighbour }"]
 # The node that is cut off changes no files, so its next operations are those of the snapshot, and of its recovery from each crash.
@@ -303,7 +303,7 @@ snapshot-beside-tail: ["take-snapshot: { target: <actor|others|all> }; wait: 0.2
 crash-in-action:
   - "$wait-for-leader; wait: 0.3..1T; $last-write; wait: 0.3T;
     crash-at: { target: actor, point: any, $crash-method, skip: <0|1|2|3|4|6|8|12>, for: 1.5T }; $store-action; wait: 1.5T; after: write;
-    wait: 1T; $every-action; kill: { target: actor, limit: none, for: 0.01T }; after: restart"
+    wait: 1T; $every-action; $any-crash target: actor, limit: none, for: 0.01T }; after: restart"
 # An episode has each action of its store file here.
 every-action: [""]
 

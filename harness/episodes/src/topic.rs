@@ -101,7 +101,8 @@ impl EpisodeTopic {
     pub fn topics(strategy: Strategy, subject: &Subject) -> Vec<Self> {
         let facts = subject.suite().system.facts();
         let has_only_names = facts.addressing == Addressing::Names;
-        let can_fill = is_audited(subject) && subject.fails_over;
+        let can_be_absent = is_audited(subject) && subject.sizes[0] > 2;
+        let can_fill = can_be_absent && subject.fails_over;
         let has_actions =
             is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
         let topics = match strategy {
@@ -116,10 +117,10 @@ impl EpisodeTopic {
                 (Self::CrashInAction, has_actions),
             ],
             Strategy::Snapshots => vec![
-                (Self::LongAbsence, can_fill),
+                (Self::LongAbsence, can_be_absent),
                 (Self::CrashesInInstall, can_fill && facts.keeps != Keeps::Nothing),
                 (Self::LongTail, can_fill),
-                (Self::LongAbsence, can_fill),
+                (Self::LongAbsence, can_be_absent),
                 (Self::LongTail, can_fill),
             ],
             Strategy::StaleLeaders => vec![

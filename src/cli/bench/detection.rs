@@ -370,7 +370,7 @@ mod tests {
             let text = suite::write::suite(subject.suite(), &subject.store.word);
             let control = suite::write::suite(&without_bug(&text, &subject, value).unwrap(), "store");
             assert!(
-                text.contains("never") && !control.contains("never") && !control.contains("lease"),
+                text.contains("never") && !control.contains("never") && !control.contains("read_mode"),
                 "{control}"
             );
         }

@@ -66,9 +66,9 @@ fn no_call_begins_in_a_pause_and_the_last_change_before_it_is_a_delete() {
         .run()
         .exits(0);
     let began = first_step(&run)["at"].as_u64().unwrap();
-    let paused = began..began + 1_000_000_000;
+    let paused = began..first_step(&run)["until"].as_u64().unwrap() + 1_000_000_000;
     let calls = json_lines(&run, "history.jsonl").into_iter().filter(|line| line["type"] == "invoke");
-    let times = Vec::from_iter(calls.map(|call| call["time"].as_u64().unwrap()));
+    let times = Vec::from_iter(calls.map(|call| call["t"].as_u64().unwrap()));
     assert!(times[0] < began && times.iter().all(|time| !paused.contains(time)), "{began}: {times:?}");
     let audit = &json_lines(&run, "audit.json")[0];
     let changes = audit["keys"].as_object().unwrap().values();

@@ -171,6 +171,19 @@ mod tests {
     }
 
     #[test]
+    fn a_store_that_reports_no_leader_gets_absences_too() {
+        let file = "name: kv\nstart: kv {data}\nclient: { port: 1, read: { get: '/{key}' }, write: { put: '/{key}', body: '{value}' } }\n";
+        let description = suite::read_store("kv.yaml", file.as_bytes(), "/".as_ref()).unwrap();
+        let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", description);
+        let kv = Subject {
+            failover_ns: 1_000_000_000,
+            ..Subject::from_store("kv.yaml", &[], &vocabulary).unwrap()
+        };
+        let topics = EpisodeTopic::topics(crate::strategy::Strategy::Snapshots, &kv);
+        assert_eq!(drawn(&kv, 1, &about(topics[0])).suite.writes_steps().count(), 1);
+    }
+
+    #[test]
     fn a_long_tail_has_its_burst_directly_after_the_cut() {
         for seed in 0..10 {
             let Episode { suite, text } =

@@ -76,9 +76,9 @@ pub(super) fn faults_of(plan: &Plan) -> Vec<Fault> {
             point,
         };
         if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) {
-            faults.extend(
-                ArmedPoints::new(&planned.params).points.iter().map(|point| fault(Some(point.to_string()))),
-            );
+            let armed = ArmedPoints::new(&planned.params).points;
+            let points = if armed == ["any"] { POINTS.to_vec() } else { armed };
+            faults.extend(points.iter().map(|point| fault(Some(point.to_string()))));
         } else {
             faults.push(fault(None));
         }

@@ -107,15 +107,20 @@ impl Auditor {
         let outage_deadline = Arc::new(AtomicU64::new(self.deadline()));
         let count = self.clients_of_step(FILLERS.min(writes as usize), FILLING_PROGRAMS);
         let mut fillers = JoinSet::new();
-        for home in self.serving().into_iter().cycle().take(count) {
+        for number in 0..count {
             let (auditor, outage_deadline) = (Arc::clone(self), Arc::clone(&outage_deadline));
             fillers.spawn(async move {
-                let mut writer = auditor.prober.through(home);
+                // A filler leaves a node that does not answer, or the only filler could stay at the node that is away.
+                let homes = auditor.serving().into_iter().cycle().skip(number);
+                let mut writers = homes.map(|home| auditor.prober.through(home));
+                let Some(mut writer) = writers.next() else { return };
                 while auditor.keys().steps[step].acknowledged < writes
                     && auditor.clock.now() < deadline.min(outage_deadline.load(Ordering::Relaxed))
                 {
                     if auditor.counted(step, auditor.write_new_key(&mut writer)).await {
                         outage_deadline.store(auditor.deadline(), Ordering::Relaxed);
+                    } else if let Some(next) = writers.next() {
+                        writer = next;
                     }
                 }
             });
