@@ -77,7 +77,7 @@ pub enum EpisodeTopic {
     LastingRemoval,
     /// A node is away until its return needs a snapshot.
     LongAbsence,
-    /// That node then crashes at each file operation of the snapshot.
+    /// A node that was away crashes at each file operation of the snapshot that it installs.
     CrashesInInstall,
     /// A leader that is cut off takes a burst of writes, and a snapshot follows.
     LongTail,

@@ -11,9 +11,9 @@ pub(super) type StepRequest = (WritesStep, Option<NodeId>);
 
 #[derive(Default)]
 pub(super) struct AuditTasks {
-    /// They write at a steady rate, and stop with the clients.
+    /// The tasks that write at a steady rate. They stop with the clients.
     pub(super) writers: JoinSet<()>,
-    /// It carries out the `requests`, and stops with the faults.
+    /// The task that carries out `fill`, `burst` and `pause-writes`. It stops with the faults.
     pub(super) steps: JoinSet<()>,
     pub(super) requests: Option<UnboundedSender<StepRequest>>,
 }

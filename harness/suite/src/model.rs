@@ -371,7 +371,7 @@ impl Suite {
         })
     }
 
-    /// Its steps that add writes or pause them.
+    /// The steps of the suite that add writes or pause them.
     pub fn writes_steps(&self) -> impl Iterator<Item = WritesStep> {
         self.faults.iter().flat_map(FaultPlan::writes)
     }

@@ -93,7 +93,7 @@ impl WritesStep {
         }
     }
 
-    /// Its name in a suite.
+    /// The name of the step in a suite, such as `fill`.
     pub fn name(self) -> &'static str {
         self.kind().name
     }

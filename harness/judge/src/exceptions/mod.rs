@@ -68,7 +68,7 @@ pub struct LoggedException {
 #[serde(default)]
 pub struct Exceptions {
     pub without_faults: BTreeSet<ExceptionKind>,
-    /// Those that came only after a fault, and that their nodes have survived.
+    /// The exceptions that came only after a fault, and that their nodes have survived.
     pub after_faults: Vec<LoggedException>,
 }
 

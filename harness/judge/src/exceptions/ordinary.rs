@@ -27,7 +27,7 @@ const DEFECT_TYPES: [&str; 20] = [
     "UnboundLocalError",
     "ZeroDivisionError",
 ];
-/// The same for the messages of panics, and of the `TypeError` that JavaScript also raises for a failed `fetch`.
+/// Words that show a defect where the type does not: in a panic, or in the `TypeError` that JavaScript also raises for a failed `fetch`.
 const DEFECT_MESSAGES: [&str; 7] = [
     "runtime error: ",
     "`Option::unwrap()`",

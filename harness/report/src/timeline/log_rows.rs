@@ -17,7 +17,7 @@ const BURST: Nanos = SECOND / 10;
 const CRASH_LINES_MAX: usize = 2000;
 /// The fewest lines after a crash message, not counting stack frames, that make a crash report.
 const REPORT_LINES_MIN: usize = 20;
-/// The same after a Rust panic, whose hook may print a few lines of advice.
+/// The fewest lines after a Rust panic that make a crash report. A panic hook may print only a few lines of advice.
 const ADVICE_LINES_MIN: usize = 5;
 /// The reports of this many crashes are looked for.
 const REPORTS_MAX: usize = 64;

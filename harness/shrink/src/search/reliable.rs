@@ -20,7 +20,7 @@ use crate::trials::{Purpose, Trials};
 use crate::{CandidateSuites, Draft, RecordedFaults, SHORT_STEPS_MAX, faults, simplify, stalls, waits};
 
 pub(super) const STALL: &str = FaultClass::STALL.id;
-/// This many cuts of steps come before those of classes: two of the waits, and the two halves of the faults.
+/// How many candidates with fewer steps are tried before any class of faults is left out: two with fewer waits, and each half of the faults.
 const BOLD_CUTS: usize = 4;
 /// The classes of a long draft are tried alone only if it has at most this many.
 const CLASSES_TRIED_ALONE_MAX: usize = 3;
