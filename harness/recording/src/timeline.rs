@@ -11,10 +11,6 @@
 //! 3. It flushes the new invocations to the history file, so that the whole batch shares one write.
 //! 4. It reads the nodes' traces and logs, and polls their status, if that is due.
 //!
-//! The timeline keeps the latest status of each node, its *view*. Views are used to aim faults at roles such
-//! as the leader, and to see when the replicas have converged. A view expires, because a node that has
-//! stopped answering may have lost its role.
-//!
 //! Invariants:
 //!
 //! * Only the timeline stamps and writes the events of the history, all with one clock. So the history is in
@@ -22,8 +18,11 @@
 //! * A call is stamped before it is sent, and its completion after it was received. A delay anywhere
 //!   therefore only widens the interval of an operation. That may hide a violation, but never invents one.
 //!
-//! Other modules add methods to [`Timeline`], such as `planned` for faults, `scripted` for the steps of a
-//! scenario, and `guests`. [`Timeline::into_probes`] closes the history, so later calls are not part of it.
+//! Other modules add methods to [`Timeline`], such as `views` for the status of the nodes, `planned` for faults,
+//! `scripted` for the steps of a scenario, and `guests`. [`Timeline::into_probes`] closes the history, so later
+//! calls are not part of it.
+
+mod views;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -37,7 +36,6 @@ use director::player::{ActionResult, ScriptCommand, ScriptEvent};
 use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
 use events::EventKind;
 use events::moment::Moment;
-use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{
@@ -60,7 +58,7 @@ use super::majority_watch::MajorityWatch;
 use super::member_log::MemberLog;
 use super::memory::Memory;
 use super::node_probe::AwaitedReaders;
-use super::observation::{self, Need};
+use super::observation;
 use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
 use super::post_run_probes::{self, InterruptibleWait, LateEvent, PostRunProbes};
@@ -73,11 +71,6 @@ use super::warm_up_failure::CallErrors;
 use super::watch::NodeWatch;
 use crate::error::{Result, failed};
 use crate::recorder::HistoryFile;
-
-/// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
-const VIEW_FRESH: Duration = Duration::from_millis(500);
-/// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
-const USUAL_LAG: Duration = Duration::from_millis(300);
 
 /// An event of a run.
 pub(super) enum Incoming {
@@ -565,24 +558,6 @@ impl Timeline {
         self.state.phases.last().filter(|last| last.phase == phase).map(|last| last.at)
     }
 
-    fn next_observation(&self) -> Nanos {
-        let awaits_views = self.watch.as_ref().is_some_and(NodeWatch::needs_views)
-            && (self.awaits_news_of_nodes() || self.director.wants().events);
-        let need = if awaits_views || (self.phase() == Phase::Settling && !self.director.is_holding()) {
-            Need::Waiting
-        } else if self.moments.is_some()
-            || self.facts.roles.iter().any(|role| role.judged.term || role.judged.commit)
-        {
-            // Moments are counted to the end of the faults, and views may show them. Checks want many views too.
-            Need::Always
-        } else {
-            self.director.next_use_of_views().map_or(Need::Always, Need::From)
-        };
-        self.state.last_observation.map_or(0, |last| {
-            last + (observation::next(&self.clock, last, need) - last) * u64::from(self.poll_factor())
-        })
-    }
-
     fn call(&mut self, client: usize, process: ProcessId, op: Op) -> Result {
         let (Some(connection), Some(home)) = (self.clients.get(client), self.homes.get(client)) else {
             return Err(failed(format!("the run has no client {client}")));
@@ -635,139 +610,6 @@ impl Timeline {
             });
         }
         Ok(())
-    }
-
-    fn observe(&mut self, node: NodeId) {
-        if self.state.asked.contains_key(&node) {
-            return;
-        }
-        let asked = Instant::now();
-        self.state.asked.insert(node, asked);
-        let cluster = self.cluster.clone();
-        let timeout = self.view_timeout;
-        self.spawn(async move {
-            let process = cluster.process(node);
-            let life = cluster.life(node);
-            let view = match process {
-                ProcessState::Down => None,
-                _ => cluster.observe(node, timeout).await,
-            };
-            let view = view.map(Box::new);
-            Incoming::Observed { node, asked, life, view, process }
-        });
-    }
-
-    /// Whether no call is open and all nodes have applied the same since the clients fell silent, as far as they report it. A
-    /// system that does not report what it has applied counts as agreed after [`USUAL_LAG`].
-    fn converged(&self) -> bool {
-        let Some(settling) = self.state.phases.last().filter(|last| last.phase == Phase::Settling) else {
-            return false;
-        };
-        if self.state.open_calls > 0 {
-            return false;
-        }
-        let silent_since = settling.at.max(self.state.last_completion);
-        let mut applied = BTreeMap::new();
-        self.facts.serving(self.plan.suite.system.nodes).iter().all(|node| {
-            let fresh = self.state.views.get(node).filter(|(view, asked)| {
-                let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
-                self.clock.at(*asked) > silent_since + lag
-            });
-            fresh.is_some_and(|(view, _)| {
-                let all_applied = view
-                    .last_applied
-                    .zip(view.commit_index)
-                    .is_none_or(|(applied, commit)| applied == commit);
-                let group =
-                    (self.facts.role_of(*node).map(|role| &role.name), self.cluster.system().shard(*node));
-                all_applied && *applied.entry(group).or_insert(view.last_applied) == view.last_applied
-            })
-        })
-    }
-
-    pub(super) fn snapshot(&self) -> ClusterSnapshot {
-        self.snapshot_of(self.nodes_and_newcomers())
-    }
-
-    /// The nodes, and every host that a fault has made a member beside them: it may come to lead, and partitions divide it as well.
-    fn nodes_and_newcomers(&self) -> Vec<NodeId> {
-        let newcomers =
-            self.faults.nemesis.claims().0.into_iter().filter_map(|(_, target)| target.newcomer());
-        self.cluster.nodes().into_iter().chain(newcomers).collect()
-    }
-
-    /// The cluster with every spare host that runs, or has answered before: a host on which nothing ever ran is no node.
-    pub(super) fn snapshot_with_spares(&self) -> ClusterSnapshot {
-        let ran = |node: &NodeId| {
-            self.cluster.process(*node) != ProcessState::Down || self.state.views.contains_key(node)
-        };
-        let spares = self.cluster.spares().into_iter().filter(ran);
-        self.snapshot_of(self.cluster.nodes().into_iter().chain(spares).collect())
-    }
-
-    fn snapshot_of(&self, nodes: Vec<NodeId>) -> ClusterSnapshot {
-        let nodes = nodes.into_iter().map(|id| NodeSnapshot {
-            id,
-            process: self.cluster.process(id),
-            view: self.state.views.get(&id).map(|(view, asked)| (view.clone(), asked.elapsed())),
-            rules: self.cluster.own_rules(id),
-            program: self.cluster.program(id),
-        });
-        let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
-        let active = self.faults.nemesis.claims();
-        let healed = self.faults.nemesis.healed();
-        let programs = self.cluster.programs();
-        ClusterSnapshot {
-            nodes: nodes.collect(),
-            spares,
-            programs,
-            healed,
-            active,
-            fresh: self.view_freshness(),
-        }
-    }
-
-    fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
-        if self.exits.last_exit(node) < Some(self.clock.at(asked)) {
-            self.state.ready_since.entry(node).or_insert(now);
-        }
-        if self.facts.serves(node) {
-            self.state.leaders.viewed(node, view, now);
-        }
-        // A node that is ready, and was too slow to report its role this time, keeps the role that it has just reported.
-        let says_more = |(known, asked): &(View, Instant)| {
-            view.role.is_none() && known.role.is_some() && asked.elapsed() <= self.view_freshness()
-        };
-        if self.scripted.is_some() || !self.state.views.get(&node).is_some_and(says_more) {
-            self.state.views.insert(node, (view.clone(), asked));
-        }
-    }
-
-    pub(super) fn has_fresh_view(&self, node: NodeId) -> bool {
-        self.state.views.get(&node).is_some_and(|(_, asked)| asked.elapsed() <= self.view_freshness())
-    }
-
-    /// The greatest age at which a view still counts.
-    fn view_freshness(&self) -> Duration {
-        let usual = (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout));
-        usual + observation::USUAL * (self.poll_factor() - 1)
-    }
-
-    /// The pauses between two polls of the nodes' status and logs are this many times as long as usual.
-    pub(super) fn poll_factor(&self) -> u32 {
-        if self.plan.demands.polls_seldom { 3 } else { 1 }
-    }
-
-    /// The leader in words, by the last views.
-    pub(super) fn leader(&self) -> Option<String> {
-        let fresh = self
-            .state
-            .views
-            .iter()
-            .filter(|(node, _)| self.facts.serves(**node) && self.has_fresh_view(**node));
-        let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
-        let term = self.state.views.get(&node)?.0.term;
-        Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))
     }
 
     fn note_recovery(&mut self, now: Nanos, client: usize, op: &Op, outcome: &Outcome) {
