@@ -3,6 +3,7 @@
 //! Invariant: merging is a judgement, so it hides nothing. Each merged finding keeps its id, its run and its suite. Each needs a line
 //! of its own in `accepted.txt`, and all their suites must pass for the bug to be fixed.
 
+use judge::ReplicaDamage;
 use nemesis::traits::FaultClass;
 
 use super::cause::{Anomaly, Cause, Trigger, is_read_check};
@@ -103,7 +104,7 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
         // Each workload has its own check for the same damage.
         let has_same_needs = !one.needs.is_empty() && one.needs == other.needs;
         // Nearly any fault causes a failover. That links two symptoms only if data was lost in it, which every workload notices.
-        let has_loss = one.has_lost_data() || other.has_lost_data();
+        let has_loss = lacks_write(one) || lacks_write(other);
         return one.workloads.is_disjoint(&other.workloads)
             && (has_same_needs || (both_need_failover && has_loss));
     }
@@ -122,6 +123,12 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
         // A lost write looks like a stale read if it is overwritten, or if the episode ends before its final reads.
         _ => both_need_failover,
     }
+}
+
+/// Whether an acknowledged write is missing. A replica that keeps a deleted key, or only differs from the others, has lost nothing.
+fn lacks_write(cause: &Cause) -> bool {
+    let has_other_damage = cause.damage.is_some_and(|damage| damage < ReplicaDamage::LacksWrite);
+    cause.has_lost_data() && !has_other_damage
 }
 
 /// Whether its faults only took the leader out.

@@ -1,5 +1,7 @@
 //! Tests of which findings are one bug, without processes.
 
+use judge::ReplicaDamage;
+
 use super::cause::{Anomaly, Trigger};
 use super::finding::Finding;
 use super::keep_going_tests::finding;
@@ -48,7 +50,7 @@ fn the_run_of_a_finding_shows_the_anomaly_of_its_title() {
 }
 
 #[test]
-fn a_failover_links_an_expired_lease_to_a_lost_write_and_not_to_a_stale_read() {
+fn a_failover_links_an_expired_lease_to_a_lost_write_and_to_no_other_wrong_value() {
     let mut expiry = finding("wrong-value", &["slow-disk"], "lease");
     let cause = expiry.cause.as_mut().unwrap();
     (cause.symptom, cause.trigger) = ("lease-expiry".to_owned(), Some(Trigger::Failover));
@@ -56,6 +58,12 @@ fn a_failover_links_an_expired_lease_to_a_lost_write_and_not_to_a_stale_read() {
     let with =
         |anomaly| titles(vec![wrong_value(anomaly, Some(Trigger::Failover), &["network"]), expiry.clone()]);
     assert_eq!([Anomaly::LostWrite, Anomaly::StaleRead].map(|anomaly| with(anomaly).len()), [1, 2]);
+    let with_replica = |damage| {
+        let mut replica = wrong_value(Anomaly::WrongReplica, Some(Trigger::Failover), &["kill"]);
+        replica.cause.as_mut().unwrap().damage = Some(damage);
+        titles(vec![replica, expiry.clone()]).len()
+    };
+    assert_eq!([ReplicaDamage::LacksWrite, ReplicaDamage::KeepsDeletedKey].map(with_replica), [1, 2]);
 }
 
 #[test]
