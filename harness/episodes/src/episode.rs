@@ -494,10 +494,15 @@ impl<'a> Draft<'a> {
         self.expand("$permanent")?.last().and_then(FaultStep::fault).cloned()
     }
 
+    /// The actions of the store file that this episode need not do without.
+    fn allowed_actions(&self) -> impl Iterator<Item = &ActionFacts> {
+        self.facts.actions().filter(|action| !self.banned.contains(&action.name.as_str()))
+    }
+
     /// The alternatives that this store has for `$store-action`, and for `$member-change` if it takes one change at a time.
     fn store_alternatives(&self) -> Vec<(&'static str, Vec<String>)> {
         let step = |action| action_step(action, "<actor|any|all>");
-        let mut alternatives = vec![("store-action", self.facts.actions().map(step).collect())];
+        let mut alternatives = vec![("store-action", self.allowed_actions().map(step).collect())];
         if self.facts.roles.iter().any(|role| role.rejoin.is_some()) {
             alternatives.push(("member-change", vec!["$rejoin".to_owned()]));
         }

@@ -187,6 +187,23 @@ pattern:
   - "$wait-for-leader; $isolate; wait: 0.1..0.4T; $member-change; wait: elected; wait: commit; take-snapshot: { target: all }; wait: install"
   - "wait: leader; $member-change; wait: 0.2..0.5T; $member-change; wait: config; $short-delay; <$any-partition|$crash|$crash-many>"
 
+# Short terms. The successors of the leader miss writes, and then elect a new leader with the predecessors. That leader is gone while
+# they catch up, so the next majority has only them and the first leader.
+short-term-by-partitions:
+  - "$wait-for-leader; partition: { shape: split, target: successors }; $missed-writes; $latency; <||$slow-successors>;
+    heal: partition; partition: { shape: split, target: actor }; <$until-first-ack|$until-first-ack|$early-in-term>;
+    heal: partition; partition: { shape: split, target: predecessors }; $third-term; heal: partition; wait: 0.5..1T"
+short-term-by-crashes:
+  - "$wait-for-leader; $slow-successors; kill: { target: successors, limit: none }; $missed-writes;
+    heal: kill; kill: { target: actor, limit: none }; $early-in-term; $kill-or-power-failure target: successors, limit: none, for: 0.05T };
+    heal: kill; kill: { target: predecessors, limit: none }; $third-term; heal: kill; after: restart"
+missed-writes: ["wait: 0.1..0.5T; after: write"]
+slow-successors: ["disk-slow: { target: successors, sync: 0.05..0.3T }"]
+early-in-term: ["after: elected; <|wait: 0.02..0.2T>"]
+# A store that does not report the acknowledgements of its followers has the election in their place.
+until-first-ack: ["after: campaign; after: ack"]
+third-term: ["heal: [network, disk-slow]; after: elected; after: write; wait: 0.1..0.3T"]
+
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]
 # For reads at a deposed leader. The replies of its smallest majority queue up, so it still gets them after it was replaced. The delays
@@ -302,8 +319,10 @@ snapshot-beside-tail: ["take-snapshot: { target: <actor|others|all> }; wait: 0.2
 # What an interrupted action has left may do harm only in a later action, and show only after a restart.
 crash-in-action:
   - "$wait-for-leader; wait: 0.3..1T; $last-write; wait: 0.3T;
-    crash-at: { target: actor, point: any, $crash-method, skip: <0|1|2|3|4|6|8|12>, for: 1.5T }; $store-action; wait: 1.5T; after: write;
+    crash-at: { target: actor, $point-in-action, $crash-method, for: 1.5T }; $store-action; wait: 1.5T; after: write;
     wait: 1T; $every-action; $any-crash target: actor, limit: none, for: 0.01T }; after: restart"
+# An action that rewrites a file ends with a rename, after any number of other operations.
+point-in-action: ["point: any, skip: <0|1|2|3|4|6|8|12>", "point: rename"]
 # An episode has each action of its store file here.
 every-action: [""]
 
@@ -404,6 +423,8 @@ action-after-write: ["wait: write; $store-action; wait: 0.1..0.3T"]
 # Actions such as a compaction run on a timer in production, so they meet every state of the data.
 periodic-actions:
   - "$action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write; $action-after-write"
+# The first episode of each workload begins with these. What an action does depends on the last write before it, so it needs many tries.
+many-actions: ["$periodic-actions; $periodic-actions; $periodic-actions"]
 with-action:
   - "wait: <write|leader>; $store-action; $short-delay; $store-action"
   - $periodic-actions

@@ -121,8 +121,8 @@ impl AuditDraw<'_> {
         let has_crash_points =
             uses.any(|used| nemesis::faults::strikes_at_files(&used.fault, &used.settings));
         let mut rate = workload_rate * options.rate_shares.choose(random).copied().unwrap_or(0.0);
-        if has_crash_points {
-            // A loss at a crash point shows best if the newest write before it is one of the audit.
+        if has_crash_points || suite.system.nodes == 1 {
+            // A crash at a point, or of the only node, may lose just the newest write. That shows best if it is one of the audit.
             rate = workload_rate * options.crash_point_rate_share;
             suite.workload.rate = Some((workload_rate - rate).ceil());
         }

@@ -36,6 +36,8 @@ pub struct RoundOptions {
     pub per_episode: usize,
     /// The longest time for all rounds of one episode.
     pub failovers_max: f64,
+    /// The further time for the store's actions, which come before the rounds in the first episode of a workload.
+    pub actions_failovers_max: f64,
     /// The faults that silence a node are the common ones in production. The others weigh 1.
     pub fault_weights: &'static [(Silence, f64)],
     /// The factor for a fault or an action that this hunt has not aimed at any situation yet. A root of it applies until that has had an effect.
@@ -51,6 +53,7 @@ impl RoundOptions {
     const TUNED: Self = Self {
         per_episode: 3,
         failovers_max: 26.0,
+        actions_failovers_max: 6.0,
         fault_weights: &[
             (Silence::Killed, 5.0),
             (Silence::PoweredOff, 5.0),
@@ -73,6 +76,8 @@ pub struct TopicOptions {
     pub deposed_leader_failovers_max: f64,
     /// The longest time for the steps of the other topics that have one turn, apart from their filler writes.
     pub single_turn_failovers_max: f64,
+    /// How many new leaders an episode of short terms deposes.
+    pub short_terms: u32,
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
     pub write_once_share: f64,
@@ -91,6 +96,7 @@ impl TopicOptions {
     const USUAL: Self = Self {
         deposed_leader_failovers_max: 30.0,
         single_turn_failovers_max: 26.0,
+        short_terms: 3,
         restarts_failovers: 24.0,
         write_once_share: 0.7,
         few_cycles: 11,
@@ -109,7 +115,7 @@ pub struct AuditOptions {
     pub keys: u64,
     /// The rate of the audit's writes, as shares of the workload's rate.
     pub rate_shares: &'static [f64],
-    /// With crash points, the audit takes this share of its rate away from the workload.
+    /// With crash points or with one node, the audit takes this share of its rate away from the workload.
     pub crash_point_rate_share: f64,
     /// The most keys that are read from each replica, of a new cluster and of a grown one, and the wall-clock time for a slow store.
     pub reads: u64,

@@ -19,6 +19,8 @@ pub enum Strategy {
     GrownClusters,
     /// A node that needs a snapshot, after a long absence or with a long tail of uncommitted entries.
     Snapshots,
+    /// A new leader that is deposed before its followers have caught up.
+    NewLeaders,
     /// A leader that is stuck or was replaced, and does not know it.
     StaleLeaders,
     /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, and new addresses.
@@ -39,6 +41,7 @@ impl Strategy {
             Self::Patterns => "patterns",
             Self::GrownClusters => "grown-clusters",
             Self::Snapshots => "snapshots",
+            Self::NewLeaders => "new-leaders",
             Self::StaleLeaders => "stale-leaders",
             Self::Operations => "operations",
             Self::Leaks => "leaks",

@@ -35,6 +35,8 @@ fn workloads() -> impl Iterator<Item = &'static str> {
     workloads::registry().iter().flat_map(|kind| match kind.name {
         "register" => vec!["register", "register, mix: { read: 9, write: 2 }"],
         "set" => vec!["set, mix: { add: 3, members: 1 }"],
+        // A store keeps a delete as a tombstone, which has its own code in a compaction and in a restart.
+        "watch" => vec!["watch, mix: { change: 3, erase: 2, watch: 5 }"],
         name => vec![name],
     })
 }

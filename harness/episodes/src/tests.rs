@@ -43,7 +43,8 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     for _ in 0..testkit::rounds(1000) {
         let steps = fault_patterns::expand(
             "$background; $second-pattern; $fault-at-moment; $first-start-activity; $recovery-activity; $restart-all; $idle; $final-wait; \
-             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $measured-absence; $bad-link; $permanent",
+             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $measured-absence; \
+             $short-term-by-partitions; $short-term-by-crashes; $bad-link; $permanent",
             &[],
             subject.failover_ns,
             &mut random,

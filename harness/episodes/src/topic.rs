@@ -1,5 +1,5 @@
 //! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! snapshots, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
+//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
 //! `episode/topic.rs` draws their steps.
 //!
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
@@ -81,6 +81,10 @@ pub enum EpisodeTopic {
     CrashesInInstall,
     /// A leader that is cut off takes a burst of writes, and a snapshot follows.
     LongTail,
+    /// A follower that lags elects a new leader, which is cut off before that follower has caught up.
+    ShortTermsByPartitions,
+    /// The same, but each node is away because it has crashed.
+    ShortTermsByCrashes,
     /// The writes pause, and a node crashes in an action.
     CrashInAction,
     /// The only node of a cluster crashes.
@@ -102,6 +106,7 @@ impl EpisodeTopic {
         let facts = subject.suite().system.facts();
         let has_only_names = facts.addressing == Addressing::Names;
         let can_be_absent = is_audited(subject) && subject.sizes[0] > 2;
+        let can_elect = subject.fails_over && can_spare_a_node(&facts, subject.sizes[0]);
         let can_fill = can_be_absent && subject.fails_over;
         let has_actions =
             is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
@@ -122,6 +127,10 @@ impl EpisodeTopic {
                 (Self::LongTail, can_fill),
                 (Self::LongAbsence, can_be_absent),
                 (Self::LongTail, can_fill),
+            ],
+            Strategy::NewLeaders => vec![
+                (Self::ShortTermsByPartitions, can_elect),
+                (Self::ShortTermsByCrashes, can_elect && facts.keeps != Keeps::Nothing),
             ],
             Strategy::StaleLeaders => vec![
                 (Self::DeposedLeader, subject.fails_over),
@@ -240,6 +249,22 @@ mod tests {
             assert_eq!(kinds, ["network"].into());
             assert_eq!(suite.workload.kind, "register");
             assert!(!suite.faults.unwrap().ends_early);
+        }
+    }
+
+    #[test]
+    fn short_terms_keep_to_one_way_of_losing_a_node_and_need_no_events() {
+        for store in ["zookeeper", "hashicorp-raft", "nats"] {
+            let subject = Subject { fails_over: true, ..subject(store) };
+            let topics = EpisodeTopic::topics(Strategy::NewLeaders, &subject);
+            assert_eq!(topics.len(), 2, "{store}");
+            for (seed, topic) in (0..6).zip(topics.into_iter().cycle()) {
+                let suite = drawn(&subject, topic, seed);
+                let count = |fault: &str| faults(&suite).iter().filter(|used| used.fault == fault).count();
+                let crashes = count("kill") + count("power-failure");
+                let expected = if topic == EpisodeTopic::ShortTermsByPartitions { (9, 0) } else { (0, 12) };
+                assert_eq!((count("partition"), crashes), expected, "{store}: {suite:?}");
+            }
         }
     }
 

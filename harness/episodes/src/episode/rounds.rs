@@ -55,13 +55,14 @@ impl Draft<'_> {
         if steps.is_empty() {
             return None;
         }
+        self.suite.duration_ns = self.failovers(options.failovers_max);
         if guide.workload.is_some() {
-            if self.facts.actions().next().is_some() {
-                steps.splice(..0, self.expand("$periodic-actions").unwrap_or_default());
+            if let Some(actions) = self.expand_with("$many-actions", Vec::new(), usize::MAX) {
+                steps.splice(..0, actions);
+                self.suite.duration_ns += self.failovers(options.actions_failovers_max);
             }
             steps.extend(self.stop_of_cluster().unwrap_or_default());
         }
-        self.suite.duration_ns = self.failovers(options.failovers_max);
         Some(self.with_permanent_fault(suite::without_idle_heals(steps)))
     }
 

@@ -1,6 +1,7 @@
 //! Draws the steps of an episode that is about [`EpisodeTopic`].
 
 use checker::params::Param;
+use events::moment::Moment;
 use rand::RngExt;
 use suite::{FaultPlan, FaultStep};
 
@@ -33,6 +34,8 @@ impl Draft<'_> {
             EpisodeTopic::CrashInAction => {
                 self.of_crash_in_action(guide).map(|steps| self.once(steps, options))
             }
+            EpisodeTopic::ShortTermsByPartitions => self.of_short_terms("$short-term-by-partitions", options),
+            EpisodeTopic::ShortTermsByCrashes => self.of_short_terms("$short-term-by-crashes", options),
             EpisodeTopic::SingleNode => self.of_single_node(options),
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
@@ -61,6 +64,19 @@ impl Draft<'_> {
     fn once(&mut self, steps: Vec<FaultStep>, options: &TopicOptions) -> FaultPlan {
         self.suite.duration_ns = self.failovers(options.single_turn_failovers_max);
         FaultPlan::of_steps(steps)
+    }
+
+    /// Draws each term anew, so that one episode ends its terms at different moments.
+    fn of_short_terms(&mut self, term: &str, options: &TopicOptions) -> Option<FaultPlan> {
+        let mut own = Vec::new();
+        if !self.subject.moments().any(|moment| moment == Moment::Ack) {
+            own.push(("until-first-ack", vec!["after: elected".to_owned()]));
+        }
+        let mut steps = Vec::new();
+        for _ in 0..options.short_terms {
+            steps.extend(self.expand_with(term, own.clone(), usize::MAX)?);
+        }
+        Some(self.once(steps, options))
     }
 
     fn of_single_node(&mut self, options: &TopicOptions) -> Option<FaultPlan> {

@@ -6,6 +6,7 @@ use checker::params::Param;
 use events::moment::Moment;
 use nemesis::traits::{CRASH_AT, timed_fault};
 use rand::SeedableRng;
+use rand::seq::SliceRandom;
 use rand_chacha::ChaCha12Rng;
 use rundir::CrashEffect;
 use suite::{AuditUse, FaultPlan, FaultStep, Suite, WritesStep};
@@ -94,25 +95,24 @@ impl Draft<'_> {
 
     /// The writes pause, so that a crash hits the file operations of an action, and no later write hides what that has left.
     pub(super) fn of_crash_in_action(&mut self, guide: &Guide) -> Option<Vec<FaultStep>> {
-        let allowed = self.facts.actions().filter(|action| !self.banned.contains(&action.name.as_str()));
-        let mut actions = Vec::from_iter(allowed.map(|action| action_step(action, "actor")));
+        let mut actions = Vec::from_iter(self.allowed_actions().map(|action| action_step(action, "actor")));
         let every_action =
             actions.iter().map(|action| format!("{action}; wait: 0.3T")).collect::<Vec<_>>().join("; ");
-        if self.takes_snapshots() {
+        if actions.is_empty() && self.takes_snapshots() {
             actions.push("take-snapshot: { target: actor }".to_owned());
         }
-        if actions.is_empty() {
-            return None;
+        // The actions take turns, so that one episode misses none of a few.
+        actions.shuffle(&mut self.random);
+        let mut steps = Vec::new();
+        for action in actions.iter().cycle().take(self.options.turns as usize) {
+            let own =
+                vec![("store-action", vec![action.clone()]), ("every-action", vec![every_action.clone()])];
+            steps.extend(self.with_crash_points("$crash-in-action", own, guide)?);
         }
-        let turns = (0..self.options.turns).map(|_| "$crash-in-action").collect::<Vec<_>>().join("; ");
-        self.with_crash_points(
-            &turns,
-            vec![("store-action", actions), ("every-action", vec![every_action])],
-            guide,
-        )
+        (!steps.is_empty()).then_some(steps)
     }
 
-    /// Expands a text whose `crash-at` has `point: any`, and leaves out the points of known findings.
+    /// Expands a text with `crash-at`. Its `point: any` leaves out the points of known findings.
     fn with_crash_points(
         &mut self,
         text: &str,
@@ -128,6 +128,7 @@ impl Draft<'_> {
         for step in &mut steps {
             if let FaultStep::Fault(used) = step
                 && used.fault == CRASH_AT
+                && nemesis::settings::words(&used.settings, "point").is_ok_and(|words| words == ["any"])
             {
                 let list = Param::List(points.iter().cloned().map(Param::Text).collect());
                 used.settings.0.insert("point".to_owned(), list);
@@ -139,6 +140,8 @@ impl Draft<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
     use crate::episode::{self, Episode};
     use crate::topic::EpisodeTopic;
@@ -210,8 +213,31 @@ mod tests {
             assert!(!crashes.is_empty() && plan.writes().next().is_some(), "{text}");
             for crash in crashes {
                 assert_eq!(nemesis::settings::text(&crash.settings, "how"), Ok("power-failure"));
-                assert_eq!(nemesis::settings::words(&crash.settings, "point").unwrap(), ["write $SYS/<T"]);
+                let points = nemesis::settings::words(&crash.settings, "point").unwrap();
+                assert!(points == ["write $SYS/<T"] || points == ["rename"], "{text}");
             }
+        }
+    }
+
+    #[test]
+    fn each_allowed_action_is_interrupted_in_one_episode() {
+        let interrupted = |banned: &[&str], seed| {
+            let banned = Vec::from_iter(banned.iter().map(|name| (*name).to_owned()));
+            let guide = Guide { banned, ..about(EpisodeTopic::CrashInAction) };
+            let steps = drawn(&subject("etcd-gateway"), seed, &guide).suite.faults.unwrap().steps;
+            let mut names = BTreeSet::new();
+            for pair in steps.windows(2) {
+                if let (Some(crash), Some(action)) = (pair[0].fault(), pair[1].fault())
+                    && crash.fault == CRASH_AT
+                {
+                    names.insert(nemesis::settings::text(&action.settings, "name").unwrap().to_owned());
+                }
+            }
+            Vec::from_iter(names)
+        };
+        for seed in 0..5 {
+            assert_eq!(interrupted(&[], seed), ["compact", "defragment"]);
+            assert_eq!(interrupted(&["compact"], seed), ["defragment"]);
         }
     }
 

@@ -14,7 +14,7 @@
 //! is any work. That strategy falls further behind, and catches up when it has work: a finding in the eighth minute gets the time
 //! that no finding needed before.
 //!
-//! For example, rounds have had 50 s with a share of 25, and patterns 13 s with a share of 13. That is 2 s and 1 s for each unit of
+//! For example, rounds have had 40 s with a share of 20, and patterns 12 s with a share of 12. That is 2 s and 1 s for each unit of
 //! their shares, so the next worker gets a pattern.
 //!
 //! # Tasks
@@ -40,7 +40,7 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 12] = [
+const STRATEGIES: [Strategy; 13] = [
     Calibration,
     Retests,
     Findings,
@@ -49,6 +49,7 @@ const STRATEGIES: [Strategy; 12] = [
     CrashPoints,
     Patterns,
     Snapshots,
+    NewLeaders,
     GrownClusters,
     StaleLeaders,
     Operations,
@@ -73,14 +74,15 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         Leaks if subject.fails_on_leaks => 100.0,
         // The bundled node has failpoints and faults on single messages, which only the patterns use.
         CrashPoints if subject.has_failpoints() => 10.0,
-        Patterns if subject.has_failpoints() => 31.0,
-        Rounds => 25.0,
-        CrashPoints => 28.0,
-        Patterns => 13.0,
-        Snapshots => 14.0,
-        GrownClusters => 3.0,
-        StaleLeaders => 8.0,
-        Operations => 7.0,
+        Patterns if subject.has_failpoints() => 29.0,
+        CrashPoints => 27.0,
+        Rounds => 20.0,
+        Snapshots => 13.0,
+        Patterns => 12.0,
+        NewLeaders => 9.0,
+        Operations => 8.0,
+        StaleLeaders => 7.0,
+        GrownClusters => 2.0,
         Leaks => 2.0,
     }
 }

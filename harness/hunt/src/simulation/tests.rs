@@ -161,9 +161,10 @@ impl Hunted {
 fn each_strategy_gets_its_share_of_the_seconds_and_a_pass_leaves_no_run() {
     let hunted = hunt(CORRECT, keep_going(240));
     assert_eq!((hunted.summary.exit(), hunted.run_directories()), (Exit::AsExpected, 0));
-    hunted.assert_percent("rounds", 21..=30);
+    hunted.assert_percent("rounds", 16..=25);
     hunted.assert_percent("crash-points", 23..=32);
     hunted.assert_percent("snapshots", 10..=18);
+    hunted.assert_percent("new-leaders", 6..=12);
     hunted.assert_percent("leaks", 1..=4);
     hunted.assert_percent("calibration", 0..=2);
     assert_eq!(hunted.summary.coverage.share_of_points(), (POINTS.len(), POINTS.len()));
