@@ -99,6 +99,23 @@ fn a_store_file_with_every_feature_takes_a_round_of_each_situation_and_fault() {
 }
 
 #[test]
+fn the_first_episode_of_a_workload_spends_time_on_actions_only_if_it_may_have_some() {
+    let etcd = subject("etcd-gateway", &[]);
+    let first = |banned: &[&str]| {
+        let guide = Guide {
+            banned: Vec::from_iter(banned.iter().map(|name| (*name).to_owned())),
+            rounds: vec![Pair { situation: Situation::Restarted, fault: "kill".to_owned() }],
+            workload: Some("watch".to_owned()),
+            ..Guide::default()
+        };
+        episode::draw(&etcd, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap()
+    };
+    let (with, without) = (first(&["defragment"]), first(&["compact", "defragment"]));
+    assert_eq!(with.text.matches("name: compact").count(), 18, "{}", with.text);
+    assert!(without.suite.duration_ns < with.suite.duration_ns, "{}", without.text);
+}
+
+#[test]
 fn a_mix_on_the_kernels_network_gets_no_moment_that_only_the_traffic_shows() {
     let text = "version: 1\nname: bridge\nsystem: { use: pysyncobj, nodes: 3, network: kernel }\nworkload: { kind: register }\n\
                 duration: 10s\nfaults: { every: 1s, mix: [kill] }\n";

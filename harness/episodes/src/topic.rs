@@ -1,6 +1,6 @@
 //! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one, and the repeated faults that show leaks.
-//! `episode/topic.rs` draws their steps.
+//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one,
+//! and the repeated faults that show leaks. `episode/topic.rs` draws their steps.
 //!
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
 

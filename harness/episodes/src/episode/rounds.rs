@@ -57,7 +57,9 @@ impl Draft<'_> {
         }
         self.suite.duration_ns = self.failovers(options.failovers_max);
         if guide.workload.is_some() {
-            if let Some(actions) = self.expand_with("$many-actions", Vec::new(), usize::MAX) {
+            if self.allowed_actions().next().is_some()
+                && let Some(actions) = self.expand_with("$many-actions", Vec::new(), usize::MAX)
+            {
                 steps.splice(..0, actions);
                 self.suite.duration_ns += self.failovers(options.actions_failovers_max);
             }
