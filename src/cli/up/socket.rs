@@ -25,8 +25,8 @@ const FOLDER_BYTES_MAX: usize = 75;
 /// The read timeout of the socket, and so how often a caller can do other work while it waits for a reply.
 pub(super) const TICK: Duration = Duration::from_millis(100);
 
-/// Removes the directory `$1` and its socket when its standard input ends.
-const CLEAN_UP: &str = r#"read -r _; rm -f -- "$1/socket"; rmdir -- "$1""#;
+/// Removes the directory `$1` and its socket when its standard input ends. The socket is named `new` until it listens.
+const CLEAN_UP: &str = r#"read -r _; rm -f -- "$1/socket" "$1/new"; rmdir -- "$1""#;
 
 /// The directory of a socket. It is removed with this value, and also if this process is killed.
 pub(super) struct Place {

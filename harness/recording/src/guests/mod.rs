@@ -83,7 +83,7 @@ impl Guests {
     ) -> Result<Option<Self>> {
         let Some(socket) = args.socket.clone() else { return Ok(None) };
         let listener =
-            UnixListener::bind(&socket).map_err(|error| failed(format!("{}: {error}", socket.display())))?;
+            socket::bind(&socket).map_err(|error| failed(format!("{}: {error}", socket.display())))?;
         // The bundled stores and etcd serve their clients at their lowest port.
         let lowest = || cluster.listens(NodeId(1)).iter().map(std::net::SocketAddr::port).min();
         let command = args.command.clone().map(|text| CommandRecord { text, ended: None });

@@ -3,6 +3,7 @@
 //! Invariant: only the user of the run is served. Each request gets one reply, in order, and the end of a connection is reported to the
 //! timeline. Reference: `SO_PEERCRED` in unix(7).
 
+use std::path::Path;
 use std::time::Duration;
 
 use serde::Deserialize;
@@ -52,6 +53,15 @@ pub(crate) enum GuestEvent {
     },
     /// The next step can begin.
     Free,
+}
+
+/// Listens at `path`. A socket refuses connections between bind(2) and listen(2), so it gets this name only afterwards. A script
+/// can therefore connect as soon as it sees the file.
+pub(super) fn bind(path: &Path) -> std::io::Result<UnixListener> {
+    let temporary = path.with_file_name("new");
+    let listener = UnixListener::bind(&temporary)?;
+    std::fs::rename(temporary, path)?;
+    Ok(listener)
 }
 
 /// Serves guests until the process exits.
