@@ -52,6 +52,6 @@ pub use faults::class_of;
 pub use forms::CandidateSuites;
 pub use recorded_faults::RecordedFaults;
 pub use same_violation::SameViolation;
-pub use search::{Reliable, make_reliable, shrink};
+pub use search::{FIRST_RATE_RUNS, Reliable, make_reliable, shrink};
 pub use shrunk::{Need, Shrunk, Without};
 pub use trials::{Outcome, Purpose, Sought, WorkerTrials};

@@ -15,7 +15,7 @@ use episodes::workers::task;
 use nemesis::traits::FaultClass;
 use rundir::audit::START_FILES;
 use shrink::replay::Recorded;
-use shrink::{CandidateSuites, Listener, RecordedFaults, Reliable, WorkerTrials};
+use shrink::{CandidateSuites, FIRST_RATE_RUNS, Listener, RecordedFaults, Reliable, WorkerTrials};
 use suite::Suite;
 use util::exit::Failure;
 
@@ -31,6 +31,7 @@ use crate::text::progress;
 /// The most time for the finding of a hunt that ends with it.
 const TIME_FOR_ONLY_FINDING: Duration = Duration::from_secs(120);
 /// The findings take turns of this many runs, the worst first. Otherwise a rare one could use up the time of all others.
+/// The first turn is only as long as the first rate of a short suite, because a slow store may leave no time for a second.
 const RUNS_PER_TURN: u64 = 6;
 /// The minimum number of passing episodes without a class of faults that shows that a finding needs this class.
 const PASSES_WITHOUT_MIN: usize = 3;
@@ -81,13 +82,8 @@ impl Hunt<'_> {
         let finding = state.finding_of(number)?;
         let Investigation { runs, is_decisive, .. } = state.investigations[number];
         let severity = finding.cause.as_ref().map(|cause| cause.severity);
-        Some((
-            !is_decisive,
-            self.is_accepted(finding, &state),
-            runs / RUNS_PER_TURN,
-            severity,
-            !finding.has_lost_data(),
-        ))
+        let turn = runs.checked_sub(FIRST_RATE_RUNS.into()).map(|later_runs| later_runs / RUNS_PER_TURN);
+        Some((!is_decisive, self.is_accepted(finding, &state), turn, severity, !finding.has_lost_data()))
     }
 
     pub(super) async fn investigate(&self, number: usize) -> Result<(), Failure> {

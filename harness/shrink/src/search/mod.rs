@@ -17,7 +17,7 @@ use suite::Suite;
 use util::exit::{Exit, Failure};
 
 use self::reliable::Goal;
-pub use self::reliable::{Reliable, make_reliable};
+pub use self::reliable::{FIRST_RATE_RUNS, Reliable, make_reliable};
 use super::candidates::{Candidate, CandidateTable, Limits, Listener, Next};
 use super::draft::Draft;
 use super::recorded_faults::RecordedFaults;
@@ -155,6 +155,7 @@ impl<'a> Search<'a> {
     async fn drop_faults(&mut self) -> Result<(), Failure> {
         let mut misses_max = 1;
         while self.table.has_time(Purpose::Search) && !self.candidate().is_refused {
+            self.rate_short_suite().await?;
             if self.improve(misses_max).await? {
                 misses_max = 1;
             } else if misses_max >= clean_runs_to_refuse(if self.goal.is_some() { 1.0 } else { self.share() })

@@ -6,6 +6,7 @@
 //!
 //! Invariant: a class of faults is proven only if a suite that mostly fails has passed several times without it.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -24,6 +25,8 @@ pub(super) const STALL: &str = FaultClass::STALL.id;
 const BOLD_CUTS: usize = 4;
 /// The classes of a long draft are tried alone only if it has at most this many.
 const CLASSES_TRIED_ALONE_MAX: usize = 3;
+/// The runs that give a short suite its first rate.
+pub const FIRST_RATE_RUNS: u32 = 2;
 
 /// The best result so far.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -48,6 +51,8 @@ pub(super) struct Goal<'a> {
     /// Whether a comparison has shown that the stalls are needed. No smaller draft drops them then.
     pub(super) needs_stalls: bool,
     pub(super) line: Option<String>,
+    /// Whether the last report had a short suite that mostly fails.
+    has_reported_good_suite: Cell<bool>,
 }
 
 /// Makes the finding of a recorded run come back, and measures how often it does. `report` gets each new result.
@@ -64,7 +69,14 @@ pub async fn make_reliable(
     }
     let table = CandidateTable::new(trials, listener, Limits { time, runs: 2 * FIRST_RUNS }, recorded.took);
     let calm = recorded.start.keeping(&|_| false);
-    let goal = Goal { forms, report, calm, needs_stalls: false, line: None };
+    let goal = Goal {
+        forms,
+        report,
+        calm,
+        needs_stalls: false,
+        line: None,
+        has_reported_good_suite: Cell::new(false),
+    };
     let mut search = Search::new(recorded, table, Some(goal));
     search.make_small(forms).await?;
     if !forms.is_only_finding {
@@ -223,6 +235,12 @@ impl Search<'_> {
         proven_needs.retain(|class| best.rate.mostly_fails() && passes_without(class));
         proven_needs.extend((goal.needs_stalls && has_stalls(&best.draft)).then(|| STALL.to_owned()));
         let is_kept_suite = best.example.is_some() || best.draft == self.recorded_faults.whole;
+        let rate = if is_kept_suite { best.unbiased_rate() } else { Rate::default() };
+        // The hunt may end before the next run, and a good suite is worth more than a smaller one that has failed only once.
+        if rate.runs == 0 && goal.has_reported_good_suite.get() && !goal.forms.is_only_finding {
+            return;
+        }
+        goal.has_reported_good_suite.set(!best.draft.is_long() && rate.mostly_fails());
         let has_failed = all.iter().any(|candidate| candidate.rate.failed > 0);
         // A pass without some of the faults says nothing about how rare the finding is.
         let has_all_faults = |candidate: &&Candidate| {
@@ -231,7 +249,7 @@ impl Search<'_> {
         let passed = all.iter().filter(has_all_faults).map(|candidate| candidate.rate.passed()).sum();
         (goal.report)(Reliable {
             example: best.example.clone(),
-            rate: if is_kept_suite { best.unbiased_rate() } else { Rate::default() },
+            rate,
             proven_needs,
             line: goal.line.clone(),
             vain_runs: if has_failed || passed < FIRST_RUNS { 0 } else { passed },
@@ -251,6 +269,16 @@ impl Search<'_> {
         }
         self.drop_faults().await?;
         self.take_any_failure();
+        Ok(())
+    }
+
+    /// Gives the best suite a first rate if it is short, before a smaller one is sought. A finding that shares the workers may get only
+    /// a few runs in all, and whether its suite fails again matters more to the user than whether one more step can go.
+    pub(super) async fn rate_short_suite(&mut self) -> Result<(), Failure> {
+        let shares_workers = self.goal.as_ref().is_some_and(|goal| !goal.forms.is_only_finding);
+        if shares_workers && !self.candidate().draft.is_long() {
+            self.measure(self.current, self.candidate().rate_when_taken.runs + FIRST_RATE_RUNS).await?;
+        }
         Ok(())
     }
 

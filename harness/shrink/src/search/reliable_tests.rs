@@ -104,6 +104,8 @@ impl Store {
 }
 
 struct Reproduced {
+    /// The rate of each report.
+    rates: Vec<Rate>,
     result: Reliable,
     /// The suite of its example, and the classes of its faults.
     suite: Suite,
@@ -133,15 +135,17 @@ fn reproduced_as(is_only_finding: bool, steps: &str, bug: Bug, seconds: u64) -> 
     let with_seed = |seed| {
         let random = ChaCha12Rng::seed_from_u64(seed);
         let mut store = Store { bug, random, suites: Vec::new(), open: VecDeque::new() };
-        let last = RefCell::new(Reliable::default());
-        let report = |result| drop(last.replace(result));
+        let reports = RefCell::new(Vec::new());
+        let report = |result| reports.borrow_mut().push(result);
         complete(make_reliable(&recorded, &forms, &mut store, &(), Duration::from_secs(seconds), &report))
             .unwrap();
-        let result = last.take();
+        let rates = reports.borrow().iter().map(|report: &Reliable| report.rate.clone()).collect();
+        let result = reports.take().pop().unwrap_or_default();
         let has_tried_stalls = store.suites.iter().flat_map(faults::uses).any(|used| class_of(used) == STALL);
         let run = result.example.as_ref().map(|run| run.to_str().unwrap().parse().unwrap());
         let suite = run.map_or(suite.clone(), |run| store.suites.remove(run));
-        Reproduced { result, needs: faults::uses(&suite).map(class_of).collect(), suite, has_tried_stalls }
+        let needs = faults::uses(&suite).map(class_of).collect();
+        Reproduced { rates, result, needs, suite, has_tried_stalls }
     };
     (0..samples() as u64).map(with_seed).collect()
 }
@@ -246,5 +250,17 @@ fn a_long_suite_becomes_short_although_it_needs_all_its_classes_and_gets_no_stal
             assert!(crate::steps_of(&reproduced.suite).unwrap() <= crate::SHORT_STEPS_MAX);
             assert!(reproduced.result.rate.always_fails() && !reproduced.has_tried_stalls);
         }
+    }
+}
+
+#[test]
+fn a_short_suite_that_shares_the_workers_gets_a_rate_at_once_and_is_only_replaced_by_one_with_a_rate() {
+    let steps = "disk-slow: { for: 1s }, wait: 1s, pause: { for: 1s }";
+    let needs_pause: Bug = |classes, _, _| f64::from(classes.contains("pause"));
+    for reproduced in reproduced_as(false, steps, needs_pause, 100) {
+        let first = &reproduced.rates[0];
+        assert_eq!((first.failed, first.runs), (FIRST_RATE_RUNS, FIRST_RATE_RUNS));
+        assert!(reproduced.rates.iter().all(Rate::always_fails), "{:?}", reproduced.rates);
+        assert_eq!(reproduced.needs, set(&["pause"]));
     }
 }
