@@ -114,6 +114,10 @@ class Score:
         store = f"{bug.store} {', '.join(versions or bug.versions)}{'' if versions else ', not hunted'}"
         return f"* {store}: {bug.what} ({report(bug)})"
 
+    def left_out(self, bug: Bug) -> str:
+        fits = " A finding of these hunts fits it." if self.groups(bug, *self.named(bug)) else ""
+        return f"{self.missed(bug)}{fits} {bug.left_out}"
+
     def untraced(self) -> list[str]:
         return [
             f"* {subject.name}: `{group.id}` ({group.weight}; {needs(group)}), in `{group.directory}`"
@@ -165,13 +169,13 @@ class Score:
         ]
 
     def markdown(self) -> str:
-        shown = [bug for bug in self.bugs if self.groups(bug, *self.named(bug))]
+        shown = [bug for bug in self.bugs if self.groups(bug, *self.named(bug)) and not bug.left_out]
         # A bug is not missed if only its fixed version was asked for.
         sought = [bug for bug in self.bugs if any(f"{bug.store}-{version}" in self.results for version in bug.versions)]
         parts = ["\n".join([HEAD, *map(self.row, shown)])] if shown else []
         for title, lines in [
             ("Not found", [self.missed(bug) for bug in sought if bug not in shown and not bug.left_out]),
-            ("Left out of the score", [f"{self.missed(bug)} {bug.left_out}" for bug in sought if bug.left_out]),
+            ("Left out of the score", [self.left_out(bug) for bug in sought if bug.left_out]),
             ("Not traced", self.untraced()),
             ("Hunts", self.hunts()),
             ("Strategies", self.strategies()),

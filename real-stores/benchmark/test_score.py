@@ -151,6 +151,13 @@ class Table(unittest.TestCase):
         self.assertIn("* Findings whose suite has at most 10 steps, and fails at least half of its runs: 1 of 1", lines)
         self.assertTrue(lines[lines.index("### Left out of the score") + 2].endswith("No check sees it."))
 
+    def test_a_bug_that_is_left_out_has_no_row_although_a_finding_fits_it(self):
+        text = TEXT.replace('what = "Lost."', 'what = "Lost."\nleft_out = "It has no suite."')
+        table = Score(known_bugs.parse(text), {"kv-1": Result([group()])}).markdown()
+        self.assertNotIn("| Lost. |", table)
+        self.assertNotIn("### Not traced", table)
+        self.assertIn("A finding of these hunts fits it. It has no suite.", table)
+
     def test_a_bug_is_gone_only_if_it_was_found_and_the_mended_version_has_a_verdict(self) -> None:
         for old, new, words in [
             (Result([group()]), Result(problem="no result"), "-"),
