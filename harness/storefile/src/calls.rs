@@ -1,23 +1,101 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
-use stores::described::steps::is_queued;
-use stores::described::{
-    CallStep, CallTemplate, ClientDescription, FUNCTIONS, Paging, RequestTemplate, TLS_FILES, Transport,
-    placeholders,
-};
+use serde_json::Value;
+use stores::described::{CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, TLS_FILES};
 use stores::facts::CallLimits;
 use util::suggest;
 
-use super::known::can_be_a_name;
-use super::requests::{self, pointer, port, request};
+use super::forms::{Command, Count, Custom, Flag, Port, Size, Time};
+use super::function_docs::FUNCTION_DOCS;
+use super::key::{Key, KeyDoc, key, keys};
 use super::rows::{self, Row};
-use super::values::{choice, command, count, environment, flag, pairs, text, time};
-use super::{KnownNames, unused_keys};
+use super::shape::{map, object, some, text, words};
+use super::steps::{steps, steps_shape};
+use super::values::{environment, port};
+use super::{KnownNames, requests};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::scalars;
-use yaml::tree::{YamlNode, YamlValue};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
 use yaml::words::malformed;
+
+pub(crate) const EXAMPLE: &str =
+    "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
+
+keys! {
+    /// The keys of `client`, apart from its functions and response matchers.
+    pub(crate) fn client_keys;
+
+    /// The port that clients call.
+    const PORT: Key<Port> = key("port", Port);
+
+    /// The roles that clients call. The default is the last one.
+    const ROLE: Key<Custom> = key("role", Custom(|| some(text())));
+
+    /// A program that speaks for the clients, instead of requests.
+    const PROGRAM: Key<Command> = key("program", Command);
+
+    /// The functions of that program. The default is `read` and `write`.
+    const CALLS: Key<Custom> = key("calls", Custom(|| some(words(&FUNCTIONS.map(|(name, _)| name)))));
+
+    /// Environment variables for that program, and for each command under `run`.
+    const ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
+
+    /// Headers for every HTTP request in the file.
+    const HEADERS: Key<Custom> = key("headers", Custom(|| map(text())));
+
+    /// The redirects that prove that nothing was done, and are followed: 301, 302, 303, 307, 308, 421, MOVED,
+    /// ASK, REDIRECT.
+    const FOLLOW: Key<Custom> = key("follow", Custom(|| some(text())));
+
+    /// Whether the port speaks TLS, with the certificates of the run.
+    const TLS: Key<Flag> = key("tls", Flag);
+
+    /// What a slow store can take. It holds for `try`, `hunt` and `--store`.
+    const LIMITS: Key<Custom> = key("limits", Custom(|| object([limit_keys()])));
+}
+
+keys! {
+    /// The keys of `limits`.
+    pub(crate) fn limit_keys;
+
+    /// The least time that a call gets.
+    const OP_TIMEOUT: Key<Time> = key("op-timeout", Time);
+
+    /// The most calls of all clients together, such as `20/s`.
+    const RATE: Key<Custom> = key("rate", Custom(text));
+
+    /// The most clients.
+    const CLIENTS: Key<Count> = key("clients", Count(1000));
+
+    /// The time that your client program gets to start. The default is 10 s.
+    const START: Key<Time> = key("start", Time);
+
+    /// The largest value that `hunt` writes, such as `1MiB`. With 0, it writes only small numbers. By default
+    /// it probes the store.
+    const VALUE_SIZE: Key<Size> = key("value-size", Size(0..=u64::MAX, "1MiB"));
+
+    /// The shortest TTL that the store grants. The default is 2 s.
+    const TTL: Key<Time> = key("ttl", Time);
+
+    /// By how much the store may round a TTL. The default is 1 s, or 1 ms if the requests pass it in
+    /// milliseconds.
+    const TTL_RESOLUTION: Key<Time> = key("ttl-resolution", Time);
+
+    /// How long the store may keep a lease beyond twice its TTL. The default is 3 s.
+    const EXPIRY_DELAY: Key<Time> = key("expiry-delay", Time);
+}
+
+pub(crate) fn function_keys() -> Vec<KeyDoc> {
+    let function = |(name, meaning, example)| {
+        KeyDoc::new(name, steps_shape(), format!("{meaning} Example: `{example}`"))
+    };
+    FUNCTION_DOCS.map(function).into()
+}
+
+pub(crate) fn client_shape() -> Value {
+    object([client_keys(), rows::matcher_keys(), function_keys()])
+}
 
 /// What `client` says about all requests of the file.
 #[derive(Default)]
@@ -41,32 +119,25 @@ impl Shared {
     }
 }
 
-/// What a request is part of, by name.
-#[derive(Clone, Copy)]
-pub(crate) enum Purpose<'n> {
-    Call(&'n str),
-    Action(&'n str),
-}
-
 pub(crate) fn read(
-    store: &mut Fields<'_>,
+    entry: Option<&MapEntry>,
     known: &KnownNames,
     out: &mut Diagnostics,
 ) -> (Option<ClientDescription>, Shared) {
-    let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
-    let Some(entry) = store.require("client", example, out) else { return Default::default() };
+    let Some(entry) = entry else { return Default::default() };
     let Some(fields) = Fields::new(&entry.value, "`client`", out) else { return Default::default() };
     let mut fields = fields.at(entry.key_place.clone());
-    let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
+    let port = PORT.require(&mut fields, "port: 8000", out).and_then(|entry| port(&entry.value, out));
     let of_programs = known.and(["folder", "shared"]).and(TLS_FILES.map(|(name, _)| name));
-    let program = command(&mut fields, "program", &of_programs, out);
-    let environment = environment(&mut fields, &of_programs, out);
-    let tls = flag(&mut fields, "tls", out).unwrap_or(false);
+    let program = PROGRAM.read(&mut fields, &of_programs, out);
+    let environment = environment(ENVIRONMENT.take(&mut fields), &of_programs, out);
+    let tls = TLS.read(&mut fields, out).unwrap_or(false);
     let mut limits = limits(&mut fields, out);
     limits.ttl_resolution_ns = limits.ttl_resolution_ns.or_else(|| resolution_of_requests(&fields));
-    let role = fields.take("role").map(|entry| entry.value.clone());
-    let headers = requests::headers(&mut fields, known, out);
-    let (follow, redirects): (Vec<String>, Vec<Row>) = rows::followed(&mut fields, out).into_iter().unzip();
+    let role = ROLE.take(&mut fields).map(|entry| entry.value.clone());
+    let headers = requests::headers(HEADERS.take(&mut fields), known, out);
+    let (follow, redirects): (Vec<String>, Vec<Row>) =
+        rows::followed(FOLLOW.take(&mut fields), out).into_iter().unzip();
     let shared = [rows::read(&mut fields, &known.and(["key"]), out), redirects].concat();
     let mut calls = Vec::new();
     let names = FUNCTIONS.map(|(name, _)| name);
@@ -81,7 +152,7 @@ pub(crate) fn read(
             calls.push(CallTemplate { op: op.to_owned(), steps });
         }
     }
-    if let Some(entry) = fields.take("calls") {
+    if let Some(entry) = CALLS.take(&mut fields) {
         for item in items(&entry.value) {
             let Some(name) = scalar(item, "the name of a call", out) else { continue };
             if names.contains(&name.text.as_str()) {
@@ -145,29 +216,20 @@ fn resolution_of_requests(client: &Fields<'_>) -> Option<u64> {
 /// `limits: { op-timeout: 5s, rate: 20/s, clients: 4, start: 30s }`.
 fn limits(client: &mut Fields<'_>, out: &mut Diagnostics) -> CallLimits {
     let mut limits = CallLimits::default();
-    let Some(mut fields) = client.take("limits").and_then(|entry| Fields::new(&entry.value, "`limits`", out))
+    let Some(mut fields) = LIMITS.take(client).and_then(|entry| Fields::new(&entry.value, "`limits`", out))
     else {
         return limits;
     };
     [limits.timeout_ns, limits.start_ns, limits.ttl_ns, limits.expiry_delay_ns, limits.ttl_resolution_ns] =
-        ["op-timeout", "start", "ttl", "expiry-delay", "ttl-resolution"]
-            .map(|key| Some(time(&mut fields, key, out)).filter(|ns| *ns > 0));
-    limits.clients = fields
-        .take("clients")
-        .and_then(|entry| count(&entry.value, "clients", 1000, out))
-        .map(|clients| clients as usize);
-    limits.calls_per_hour = fields.take("rate").and_then(|entry| {
+        [OP_TIMEOUT, START, TTL, EXPIRY_DELAY, TTL_RESOLUTION].map(|key| key.read(&mut fields, out));
+    limits.clients = CLIENTS.read(&mut fields, out).map(|clients| clients as usize);
+    limits.calls_per_hour = RATE.take(&mut fields).and_then(|entry| {
         let text = &scalar(&entry.value, "a rate such as `20/s`", out)?.text;
         let rate = scalars::rate(text)
-            .map_err(|error| out.push(malformed(entry.value.place.clone(), "rate", text, error)));
+            .map_err(|error| out.push(malformed(entry.value.place.clone(), RATE.name, text, error)));
         rate.ok().map(|per_second| (per_second * 3600.0).ceil() as u64)
     });
-    limits.value_bytes = fields.take("value-size").and_then(|entry| {
-        let text = &scalar(&entry.value, "a size such as `1MiB`", out)?.text;
-        scalars::size(text, 0, u64::MAX)
-            .map_err(|error| out.push(malformed(entry.value.place.clone(), "value-size", text, error)))
-            .ok()
-    });
+    limits.value_bytes = VALUE_SIZE.read(&mut fields, out);
     fields.finish(out);
     limits
 }
@@ -186,167 +248,4 @@ fn warn_of_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate],
         let help = format!("leave it out, and let the program answer `{{\"{}\": ...}}`", row.name);
         out.warn(Diagnostic::new(row.place.clone(), message).help(help));
     }
-}
-
-/// One request, or several.
-fn steps(
-    node: &YamlNode,
-    op: &str,
-    known: &KnownNames,
-    shared: &[Row],
-    out: &mut Diagnostics,
-) -> Option<Vec<CallStep>> {
-    let mut known = known.clone();
-    let mut steps = Vec::new();
-    for item in items(node) {
-        steps.push(step(item, Purpose::Call(op), &mut known, shared, out)?);
-    }
-    if op == "watch"
-        && !matches!(
-            &steps[..],
-            [CallStep { request: RequestTemplate { how: Transport::Http { .. }, .. }, .. }]
-        )
-    {
-        let help = "for another protocol, write a client program: `raftcheck init --from program`";
-        out.push(Diagnostic::new(node.place.clone(), "`watch` is one request of HTTP").help(help));
-    }
-    if steps.is_empty() {
-        out.push(Diagnostic::new(node.place.clone(), format!("`{op}` has no request")));
-        return None;
-    }
-    for (index, item) in items(node).iter().enumerate() {
-        unused_keys::of_call_step(item, &steps, index, op, out);
-    }
-    if is_queued(&steps, steps.len() - 1) {
-        let message = format!("`{op}` ends after `MULTI`, so nothing is ever done");
-        let place = items(node).last().unwrap_or(node).place.clone();
-        out.push(Diagnostic::new(place, message).help("add `EXEC` as its last request"));
-    }
-    Some(steps)
-}
-
-/// One request. `known` gets the placeholders that it makes.
-pub(crate) fn step(
-    node: &YamlNode,
-    purpose: Purpose<'_>,
-    known: &mut KnownNames,
-    shared: &[Row],
-    out: &mut Diagnostics,
-) -> Option<CallStep> {
-    // In a list of commands of Redis, each may stand alone.
-    if let YamlValue::Scalar(_) = node.value {
-        let request = RequestTemplate::of(requests::resp(node, known, out));
-        return Some(CallStep { request, meanings: rows::meanings(shared), ..CallStep::default() });
-    }
-    let (Purpose::Call(name) | Purpose::Action(name)) = purpose;
-    let mut fields = Fields::new(node, format!("`{name}`"), out)?;
-    let step = step_in(&mut fields, purpose, known, shared, out);
-    fields.finish(out);
-    step
-}
-
-/// The request among the keys of a map.
-pub(crate) fn step_in(
-    fields: &mut Fields<'_>,
-    purpose: Purpose<'_>,
-    known: &mut KnownNames,
-    shared: &[Row],
-    out: &mut Diagnostics,
-) -> Option<CallStep> {
-    let op = if let Purpose::Call(op) = purpose { op } else { "" };
-    let with = pairs(fields, "with", out, |entry, text, out| known.check_sent(text, &entry.value.place, out));
-    *known = known.and(with.iter().map(|(name, _)| name.as_str()));
-    let page =
-        matches!(op, "members" | "poll").then(|| paging(&fields.take("page")?.value, known, out)).flatten();
-    *known = known.and(page.as_ref().map(|_| "page"));
-    let request = request(fields, known, out);
-    let own = rows::read(fields, known, out);
-    let mut events = None;
-    let mut revision = None;
-    if op == "watch" {
-        events = fields.take("events").and_then(|entry| pointer(&entry.value, known, out));
-        revision = fields
-            .require("revision", "revision: /revision", out)
-            .and_then(|entry| pointer(&entry.value, known, out));
-        fields.require("value", "value: /value", out);
-    }
-    let value = fields.take("value").and_then(|entry| pointer(&entry.value, known, out));
-    let take = fields.take("take").map(|entry| take(&entry.value, known, out)).unwrap_or_default();
-    let mut template = |key, out: &mut Diagnostics| {
-        let entry = fields.take(key)?;
-        let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
-        known.check_sent(&text, &entry.value.place, out);
-        if key == "at-least" && text.parse::<i64>().is_err() && placeholders(&text).next().is_none() {
-            out.push(Diagnostic::new(
-                entry.value.place.clone(),
-                format!("`at-least` is a whole number, not `{text}`"),
-            ));
-        }
-        Some(text)
-    };
-    let equals = template("equals", out);
-    let at_least = template("at-least", out);
-    let base64 = choice(fields, "decode", &[("base64", ())], out).is_some();
-    let changes = flag(fields, "changes", out).unwrap_or(false);
-    *known = known.and(take.iter().map(|(name, _)| name.as_str()));
-    let request = request?;
-    if op.is_empty() && equals.is_none() && at_least.is_none() {
-        for key in ["value", "decode"] {
-            let help = "add `equals` or `at-least` to compare the value, or remove the key";
-            unused_keys::warn_of_key(fields, key, "in an action that compares nothing", help, out);
-        }
-    }
-    if !op.is_empty() && !requests::is_sent(&request) {
-        let help = "write a client program: `raftcheck init --from program`";
-        out.push(Diagnostic::new(fields.place().clone(), "a call cannot `run` a command").help(help));
-    }
-    let all = rows::combined(&own, shared);
-    rows::warn_of_unfit(&own, &[&request.how], out);
-    rows::warn_of_hidden(&own, &all, op, out);
-    let meanings = rows::meanings(&all);
-    let value = value.unwrap_or_default();
-    let events = events.unwrap_or_default();
-    let revision = revision.unwrap_or_default();
-    Some(CallStep {
-        request,
-        meanings,
-        value,
-        take,
-        equals,
-        base64,
-        changes,
-        at_least,
-        with,
-        page,
-        events,
-        revision,
-    })
-}
-
-/// `page: { first: 0, next: /cursor, more: /has_more }`.
-fn paging(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<Paging> {
-    let mut fields = Fields::new(node, "`page`", out)?;
-    let first = text(&mut fields, "first", known, out).unwrap_or_default();
-    let pointers = [fields.require("next", "next: /next", out), fields.take("more")];
-    let [next, more] = pointers
-        .map(|entry| entry.and_then(|entry| pointer(&entry.value, &known.none(), out)).unwrap_or_default());
-    fields.finish(out);
-    Some(Paging { first, next, more })
-}
-
-/// `take: { version: /index }`.
-fn take(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<(String, String)> {
-    let YamlValue::Map(entries) = &node.value else {
-        let message = "`take` is a map from names to pointers into the answer's JSON";
-        out.push(Diagnostic::new(node.place.clone(), message).help("write `take: { version: /index }`"));
-        return Vec::new();
-    };
-    for entry in entries.iter().filter(|entry| !can_be_a_name(&entry.key)) {
-        let message = format!("`{{{}}}` would not be filled", entry.key);
-        out.warn(
-            Diagnostic::new(entry.key_place.clone(), message)
-                .help("use lower-case letters, digits, `-` and `_`"),
-        );
-    }
-    entries.iter().filter_map(|entry| Some((entry.key.clone(), pointer(&entry.value, known, out)?))).collect()
 }

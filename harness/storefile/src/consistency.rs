@@ -6,14 +6,12 @@ use stores::described::Description;
 use stores::facts::Consistency;
 use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
-use yaml::fields::{Fields, scalar};
+use yaml::fields::scalar;
+use yaml::tree::MapEntry;
 use yaml::words::word;
 
-const KEY: &str = "consistency";
-
 /// Reads the key. The settings and `converges` are in `store` already.
-pub(crate) fn read(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
-    let Some(entry) = fields.take(KEY) else { return };
+pub(crate) fn read(entry: &MapEntry, store: &mut Description, out: &mut Diagnostics) {
     let words = Consistency::ALL.map(Consistency::word);
     let expected = suggest::one_of(&words);
     let Some(written) = scalar(&entry.value, &expected, out) else { return };
@@ -25,7 +23,7 @@ pub(crate) fn read(fields: &mut Fields<'_>, store: &mut Description, out: &mut D
         out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
     }
     let Some(name) = store.consistency_setting() else {
-        word(&entry.value, &written.text, &words, KEY, out);
+        word(&entry.value, &written.text, &words, &entry.key, out);
         return;
     };
     let setting = store.settings.iter().find(|setting| setting.name == name);

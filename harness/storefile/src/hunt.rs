@@ -6,22 +6,35 @@
 use stores::search::HuntVariations;
 use yaml::diagnostics::Diagnostics;
 use yaml::fields::{Fields, items};
+use yaml::tree::MapEntry;
 
+use super::forms::{Custom, Mode};
+use super::key::{Key, key, keys};
 use super::roles::{self, RoleKeys};
-use super::values::choice;
+use super::shape::{some, text};
 
-pub(crate) fn read(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagnostics) -> HuntVariations {
+keys! {
+    /// The keys of `hunt`.
+    pub(crate) fn hunt_keys;
+
+    /// Further numbers of nodes with which the store keeps all its promises, such as `[1, 5]`.
+    const NODES: Key<Custom> = key("nodes", Custom(|| some(text())));
+
+    /// With `strict`, some power failures lose each file name whose directory was not synced, as POSIX
+    /// allows.
+    const DIRECTORIES: Key<Mode<bool>> = key("directories", Mode(&[("journal", false), ("strict", true)]));
+}
+
+pub(crate) fn read(entry: Option<&MapEntry>, roles: &[RoleKeys], out: &mut Diagnostics) -> HuntVariations {
     let mut hunt = HuntVariations::default();
-    let Some(mut fields) = store.take("hunt").and_then(|entry| Fields::new(&entry.value, "`hunt`", out))
-    else {
+    let Some(mut fields) = entry.and_then(|entry| Fields::new(&entry.value, "`hunt`", out)) else {
         return hunt;
     };
     hunt.is_stated = true;
-    if let Some(entry) = fields.take("nodes") {
+    if let Some(entry) = NODES.take(&mut fields) {
         hunt.nodes = items(&entry.value).iter().filter_map(|item| roles::size(item, roles, out)).collect();
     }
-    let directories = choice(&mut fields, "directories", &[("journal", false), ("strict", true)], out);
-    hunt.has_strict_directories = directories.unwrap_or(false);
+    hunt.has_strict_directories = DIRECTORIES.read(&mut fields, out);
     fields.finish(out);
     hunt
 }

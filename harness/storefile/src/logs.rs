@@ -2,6 +2,7 @@
 //!
 //! Invariant: every pattern that was read compiles, and each of its named groups means something.
 
+use serde_json::Value;
 use stores::logs::{LogEvent, LogRules, PatternSet, capture_names, shipped};
 use util::suggest;
 use vocabulary::event::EventKinds;
@@ -10,7 +11,62 @@ use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{YamlNode, YamlValue};
 use yaml::words::word;
 
+use super::forms::Custom;
+use super::key::{Key, KeyDoc, key, keys};
+use super::shape::{either, object, some, text, words};
 use super::values::{below_data, entries};
+
+keys! {
+    /// The keys of `logs`.
+    pub(crate) fn log_keys;
+
+    /// Built-in patterns. Name several if a node runs several programs, and the store's own first.
+    const LIKE: Key<Custom> = key("like", Custom(|| some(words(&like_names()))));
+
+    /// Your own patterns, by event. They replace the built-in ones of that event.
+    const EVENTS: Key<Custom> = key("events", Custom(|| object([event_keys()])));
+
+    /// Patterns of lines that violate the check `never`.
+    const NEVER: Key<Custom> = key("never", Custom(|| some(text())));
+
+    /// Log files below {data}, beside the standard output and error. `*` stands for any part of a name.
+    const FILES: Key<Custom> = key("files", Custom(|| some(text())));
+
+    /// For a node with several Raft groups: a pattern that captures the `group` of a line.
+    const GROUP: Key<Custom> = key("group", Custom(text));
+}
+
+pub(crate) fn logs_shape() -> Value {
+    either(LIKE.form.0(), object([log_keys()]))
+}
+
+fn like_names() -> Vec<&'static str> {
+    shipped::ALL.iter().map(|shipped| shipped.name).chain(["valkey"]).collect()
+}
+
+pub(crate) fn event_keys() -> Vec<KeyDoc> {
+    let captures = |event: LogEvent| match event.captures() {
+        [] => String::new(),
+        names => format!(" It can capture `{}`.", names.join("`, `")),
+    };
+    LogEvent::ALL
+        .iter()
+        .map(|event| KeyDoc::new(event.name(), some(text()), event.about().to_owned() + &captures(*event)))
+        .collect()
+}
+
+pub(crate) fn built_in_patterns() -> Vec<KeyDoc> {
+    let one = |shipped: &shipped::Shipped| {
+        let mut events: Vec<&str> = shipped::find(shipped.name)
+            .iter()
+            .flat_map(|set| &set.events)
+            .map(|(event, _)| event.name())
+            .collect();
+        events.dedup();
+        KeyDoc::new(shipped.name, Value::Null, format!("{}: {}.", shipped.about, events.join(", ")))
+    };
+    shipped::ALL.iter().map(one).collect()
+}
 
 /// `logs: etcd-raft`, or a map.
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> LogRules {
@@ -20,8 +76,8 @@ pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> LogRules {
         return rules;
     }
     let Some(mut fields) = Fields::new(node, "`logs`", out) else { return rules };
-    rules.sets = fields.take("like").map(|entry| like(&entry.value, out)).unwrap_or_default();
-    for entry in entries(&mut fields, "events", r"events: { leader: 'leads term (?<term>\d+)' }", out) {
+    rules.sets = LIKE.take(&mut fields).map(|entry| like(&entry.value, out)).unwrap_or_default();
+    for entry in entries(EVENTS.take(&mut fields), r"events: { leader: 'leads term (?<term>\d+)' }", out) {
         let names: Vec<&str> = LogEvent::ALL.iter().map(|event| event.name()).collect();
         let key = YamlNode { place: entry.key_place.clone(), value: YamlValue::Null };
         let Some(name) = word(&key, &entry.key, &names, "an event", out) else { continue };
@@ -32,22 +88,22 @@ pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> LogRules {
         rules.sets[0].events.retain(|(other, _)| *other != event);
         rules.sets[0].events.extend(own.into_iter().map(|pattern| (event, pattern)));
     }
-    rules.never = fields.take("never").map(|entry| patterns(&entry.value, &[], out)).unwrap_or_default();
-    if let Some(entry) = fields.take("group") {
+    rules.never = NEVER.take(&mut fields).map(|entry| patterns(&entry.value, &[], out)).unwrap_or_default();
+    if let Some(entry) = GROUP.take(&mut fields) {
         rules.group = pattern(&entry.value, &["group"], out).unwrap_or_default();
         if !rules.group.is_empty() && !rules.group.contains("<group>") {
             let help = r"name the part that identifies the group: `group: 'range (?<group>\d+)'`";
             out.push(Diagnostic::new(entry.value.place.clone(), "`group` captures no group").help(help));
         }
     }
-    let files = fields.take("files").map_or(&[][..], |entry| items(&entry.value));
+    let files = FILES.take(&mut fields).map_or(&[][..], |entry| items(&entry.value));
     rules.files = files.iter().filter_map(|item| file(item, out)).collect();
     fields.finish(out);
     rules
 }
 
 fn like(node: &YamlNode, out: &mut Diagnostics) -> Vec<PatternSet> {
-    let names: Vec<&str> = shipped::ALL.iter().map(|shipped| shipped.name).chain(["valkey"]).collect();
+    let names = like_names();
     let one = |item| {
         shipped::find(word(
             item,
@@ -93,10 +149,14 @@ fn file(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
     path.map(str::to_owned)
 }
 
+pub(crate) fn trace_words() -> Vec<&'static str> {
+    [&EventKinds::TRACED.names()[..], &["all"]].concat()
+}
+
 /// `trace: all`, or the kinds of events that the nodes write.
 pub(crate) fn trace(node: &YamlNode, out: &mut Diagnostics) -> Vec<String> {
     let kinds = EventKinds::TRACED.names();
-    let words = [&kinds[..], &["all"]].concat();
+    let words = trace_words();
     let one = |item| word(item, &scalar(item, "a kind of event", out)?.text, &words, "trace", out);
     let named: Vec<&str> = items(node).iter().filter_map(one).collect();
     if named.contains(&"all") { kinds } else { named }.into_iter().map(str::to_owned).collect()

@@ -3,19 +3,48 @@
 use stores::described::{FUNCTIONS, MemberList, MemberScope, StoreSetting, placeholders};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
-use yaml::tree::{YamlNode, YamlValue};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
 use yaml::words::word;
 
+use super::forms::{Custom, Template};
+use super::key::{Key, key, keys};
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
+use super::shape::{self, either, map, object};
 use super::{OF_NODES, versions};
 
 /// The placeholders that the text for one member of a list may contain.
 const OF_MEMBERS: [&str; 6] = ["name", "number", "index", "address", "port", "role"];
 
+keys! {
+    /// The keys of a node that make placeholders.
+    pub(crate) fn member_keys;
+
+    /// The text for one node in {members}, {others} and {first}. Commas separate the nodes.
+    const MEMBERS: Key<Template> = key("members", Template).or("{address}");
+
+    /// More lists of nodes. The name of each is a placeholder.
+    const LISTS: Key<Custom> = key("lists", Custom(|| map(object([list_keys()]))));
+}
+
+keys! {
+    /// The keys of one of the `lists`.
+    pub(crate) fn list_keys;
+
+    /// `members`, `others` or `first` of the node's own role, the name of a role, or `all`.
+    const OF: Key<Custom> =
+        key("of", Custom(|| either(shape::words(&["members", "others", "first"]), shape::text())));
+
+    /// The text for one node.
+    const EACH: Key<Template> = key("each", Template).or("{address}");
+
+    /// The text between two nodes.
+    const BETWEEN: Key<Template> = key("between", Template).or(",");
+}
+
 /// `settings: { reads: [verify, local] }`.
-pub(crate) fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting> {
-    let Some(entry) = fields.take("settings") else { return Vec::new() };
+pub(crate) fn settings(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Vec<StoreSetting> {
+    let Some(entry) = entry else { return Vec::new() };
     let YamlValue::Map(entries) = &entry.value.value else {
         let message = "`settings` is a map from names to lists of values";
         out.push(
@@ -80,13 +109,13 @@ fn open_default(node: &YamlNode) -> Option<&YamlNode> {
 
 /// The text for one member: `members: "{name}={address}"`.
 fn each_member(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> String {
-    let each = fields.take("members").and_then(|entry| {
+    let each = MEMBERS.take(fields).and_then(|entry| {
         let text =
             &scalar(&entry.value, "the text for one member, such as `\"{name}={address}\"`", out)?.text;
         known.check(text, &entry.value.place, out);
         Some(text.clone())
     });
-    each.unwrap_or_else(|| "{address}".to_owned())
+    MEMBERS.or_default(each)
 }
 
 /// The lists of a node: `{members}`, `{others}` and `{first}` of its own role, `{ROLE-members}` and `{ROLE-first}`, and those of `lists`.
@@ -121,7 +150,7 @@ pub(crate) fn lists(
     let of_roles =
         roles.iter().map(|role| stores::intern::text(&role.name)).chain(roles.first().map(|_| "all"));
     let words: Vec<&str> = ["members", "others", "first"].into_iter().chain(of_roles).collect();
-    let Some(entry) = fields.take("lists") else { return lists };
+    let Some(entry) = LISTS.take(fields) else { return lists };
     let YamlValue::Map(entries) = &entry.value.value else {
         let help = "write `lists: { peers: { of: others, each: \"{address}:7000\", between: \",\" } }`";
         out.push(
@@ -132,7 +161,7 @@ pub(crate) fn lists(
     };
     for entry in entries {
         let Some(mut fields) = Fields::new(&entry.value, format!("`{}`", entry.key), out) else { continue };
-        let of = fields.take("of").and_then(|entry| {
+        let of = OF.take(&mut fields).and_then(|entry| {
             let text = &scalar(&entry.value, "`members`, `others` or `first`", out)?.text;
             word(&entry.value, text, &words, "of", out)
         });
@@ -143,8 +172,8 @@ pub(crate) fn lists(
                     .help("use lower-case letters, digits, `-` and `_`"),
             );
         }
-        let mut text = |name: &'static str, known: &KnownNames, out: &mut Diagnostics| {
-            let entry = fields.take(name)?;
+        let mut text = |key: Key<Template>, known: &KnownNames, out: &mut Diagnostics| {
+            let entry = key.take(&mut fields)?;
             let text = match entry.value.value {
                 YamlValue::Null => String::new(),
                 _ => scalar(&entry.value, "a text", out)?.text.clone(),
@@ -152,8 +181,8 @@ pub(crate) fn lists(
             known.check(&text, &entry.value.place, out);
             Some(text)
         };
-        let each = text("each", &known, out);
-        let between = text("between", &known, out);
+        let each = text(EACH, &known, out);
+        let between = text(BETWEEN, &known, out);
         if let Some(between) = &between {
             nothing.warn_of_unknown(between, fields.place(), out);
         }
@@ -164,9 +193,8 @@ pub(crate) fn lists(
             Some("first") => (MemberScope::First, ""),
             Some(role) => (MemberScope::Members, role),
         };
-        let each = each.unwrap_or_else(|| "{address}".to_owned());
         lists.retain(|known| known.name != entry.key);
-        lists.push(list(&entry.key, of, &each, between.as_deref().unwrap_or(",")));
+        lists.push(list(&entry.key, of, &EACH.or_default(each), &BETWEEN.or_default(between)));
     }
     lists
 }

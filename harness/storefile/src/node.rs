@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use serde_json::Value;
 use stores::described::{
     Description, Image, NodeFile, RequestTemplate, Restart, Service, TLS_FILES, WriteTime,
 };
@@ -10,10 +11,133 @@ use yaml::fields::{Fields, scalar};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 use super::calls::Shared;
+use super::forms::{Command, Custom, Mode, Template};
+use super::key::{Key, KeyDoc, key, keys};
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
-use super::values::{choice, entries, environment, text, words};
+use super::shape::{self, command, either, map, object, some, text, texts};
+use super::values::{entries, environment, words};
 use super::{OF_NODES, logs, names, operator, repair, requests, storage};
+
+keys! {
+    /// The keys about what a node runs. Every role inherits them.
+    pub(crate) fn launch_keys;
+
+    /// The command of a node. The server must stay in the foreground, and listen at {address}.
+    const START: Key<Custom> = key("start", Custom(start_shape));
+
+    /// Several programs of a node, by name, instead of `start`.
+    const SERVICES: Key<Custom> =
+        key("services", Custom(|| map(either(command(), object([service_keys()])))));
+
+    /// A container image that the node runs from: a file of `docker save`, or an OCI layout.
+    const IMAGE: Key<Custom> = key("image", Custom(|| either(text(), object([image_keys()]))));
+
+    /// Files in {data}, written before each start. Write `{ once: TEXT }` if the store changes the file.
+    const FILES: Key<Custom> = key("files", Custom(|| map(either(text(), texts(&["once"])))));
+
+    /// Environment variables of a node.
+    const ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
+
+    /// Say `ordinary` if the server refuses root. It then has user id 1000. This needs `unshare` of
+    /// util-linux.
+    const USER: Key<Mode<bool>> = key("user", Mode(&[("root", false), ("ordinary", true)]));
+}
+
+keys! {
+    /// The keys about what a node is asked. Only the roles that clients call inherit them.
+    pub(crate) fn question_keys;
+
+    /// A request that succeeds when a node serves. Without it, a node is ready when its port takes
+    /// connections.
+    const READY: Key<Custom> = key("ready", Custom(requests::probe_shape));
+
+    /// A request, and the text that the answer of a leader has.
+    const LEADER: Key<Custom> = key("leader", Custom(requests::probe_shape));
+
+    /// A request that makes a new cluster usable. It is sent when all nodes are `ready`, or when waiting for
+    /// that has failed, and is repeated until it succeeds. `client` asks your client program.
+    const PREPARE: Key<Custom> =
+        key("prepare", Custom(|| either(shape::words(&["client"]), requests::probe_shape())));
+
+    /// What the lines of the log mean. A name alone is short for `like`.
+    const LOGS: Key<Custom> = key("logs", Custom(logs::logs_shape));
+
+    /// A request whose response reports the state of a node, or a list of them.
+    const STATUS: Key<Custom> =
+        key("status", Custom(|| some(object([requests::request_keys(), operator::status_keys()]))));
+
+    /// A request whose answer lists the members.
+    const MEMBERSHIP: Key<Custom> =
+        key("membership", Custom(|| object([requests::request_keys(), operator::membership_keys()])));
+
+    /// What an operator can ask of the store, by name.
+    const ACTIONS: Key<Custom> = key("actions", Custom(|| map(operator::action_shape(Vec::new()))));
+
+    /// What an operator does if the cluster stays down, as after all nodes were down.
+    const REPAIR: Key<Custom> = key("repair", Custom(|| operator::action_shape(repair::repair_keys())));
+
+    /// The files in which a node keeps its log, its vote and its snapshots.
+    const STORAGE: Key<Custom> = key("storage", Custom(|| object([storage::storage_keys()])));
+}
+
+keys! {
+    /// The keys of `start`, if it is a map.
+    pub(crate) fn start_keys;
+
+    /// The command on an empty data directory.
+    const FIRST: Key<Command> = key("first", Command);
+
+    /// The command at every other start.
+    const AGAIN: Key<Command> = key("again", Command);
+
+    /// The command of a node that was added to a running cluster, at each of its starts.
+    const JOIN: Key<Command> = key("join", Command);
+}
+
+keys! {
+    /// The keys of one of the `services`.
+    pub(crate) fn service_keys;
+
+    /// Its command, as for a node.
+    const SERVICE_START: Key<Custom> = key("start", Custom(start_shape));
+
+    /// What happens when it exits. With `never`, the node goes down with it.
+    const RESTART: Key<Mode<Restart>> =
+        key("restart", Mode(&[
+            ("never", Restart::Never),
+            ("on-failure", Restart::OnFailure),
+            ("always", Restart::Always),
+        ]));
+
+    /// Its own environment variables.
+    const SERVICE_ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
+}
+
+keys! {
+    /// The keys of `image`, if it is a map.
+    pub(crate) fn image_keys;
+
+    /// The archive or the folder, relative to the store file.
+    const IMAGE_FILE: Key<Template> = key("file", Template);
+
+    /// A name or a number, instead of the image's own user.
+    const IMAGE_USER: Key<Template> = key("user", Template);
+}
+
+/// All keys about a node. They stand at the top of the file, or in a role.
+pub(crate) fn node_keys() -> Vec<KeyDoc> {
+    [launch_keys(), names::member_keys(), question_keys()].concat()
+}
+
+/// Whether a role that clients do not call inherits this key about a node.
+pub(crate) fn is_inherited_by_all(name: &str) -> bool {
+    question_keys().iter().all(|key| key.name != name)
+}
+
+fn start_shape() -> Value {
+    either(command(), object([start_keys()]))
+}
 
 /// Reads these keys into a description that has all others. `chosen` are the settings.
 pub(crate) fn read(
@@ -27,43 +151,43 @@ pub(crate) fn read(
     part.lists = names::lists(fields, roles, &chosen.none(), out);
     let known = chosen.and(OF_NODES).and(["role", "trace", "shared"]).and(TLS_FILES.map(|(name, _)| name));
     let known = known.and(part.lists.iter().map(|list| list.name.as_str()));
-    part.image = fields.take("image").and_then(|entry| image(&entry.value, chosen, out));
-    part.services = entries(fields, "services", "services: { db: ./server, agent: ./agent }", out)
+    part.image = IMAGE.take(fields).and_then(|entry| image(&entry.value, chosen, out));
+    part.services = entries(SERVICES.take(fields), "services: { db: ./server, agent: ./agent }", out)
         .iter()
         .filter_map(|entry| service(entry, &known, out))
         .collect();
     let example = "start: ./kv -id {name} -addr {address} -peers {members} -data {data}";
-    let start = if fields.has("services") || fields.has("image") {
-        fields.take("start")
+    let start = if SERVICES.is_in(fields) || IMAGE.is_in(fields) {
+        START.take(fields)
     } else {
-        fields.require("start", example, out)
+        START.require(fields, example, out)
     };
     [part.first_start, part.start, part.join_start] =
         start.map(|entry| starts(&entry.value, &known, out)).unwrap_or_default();
     if let Some(start) = start
-        && fields.has("services")
+        && SERVICES.is_in(fields)
     {
         out.push(
             Diagnostic::new(start.key_place.clone(), "a node has `start` or `services`, not both")
                 .help("make this command a service too"),
         );
-    } else if start.is_none() && fields.has("services") && part.services.is_empty() && out.is_empty() {
+    } else if start.is_none() && SERVICES.is_in(fields) && part.services.is_empty() && out.is_empty() {
         out.push(Diagnostic::new(fields.place().clone(), "`services` is empty"));
     }
     part.files = files(fields, &known, out);
-    part.environment = environment(fields, &known, out);
-    part.ordinary_user = choice(fields, "user", &[("root", false), ("ordinary", true)], out).unwrap_or(false);
+    part.environment = environment(ENVIRONMENT.take(fields), &known, out);
+    part.ordinary_user = USER.read(fields, out);
     [part.ready, part.leader] =
-        ["ready", "leader"].map(|name| requests::probe(&fields.take(name)?.value, name, &known, out));
-    part.prepare = fields.take("prepare").and_then(|entry| requests::prepare(&entry.value, &known, out));
-    part.logs = fields.take("logs").map(|entry| logs::read(&entry.value, out)).unwrap_or_default();
-    part.storage = fields.take("storage").map(|entry| storage::read(&entry.value, out)).unwrap_or_default();
+        [READY, LEADER].map(|key| requests::probe(&key.take(fields)?.value, key.name, &known, out));
+    part.prepare = PREPARE.take(fields).and_then(|entry| requests::prepare(&entry.value, &known, out));
+    part.logs = LOGS.take(fields).map(|entry| logs::read(&entry.value, out)).unwrap_or_default();
+    part.storage = STORAGE.take(fields).map(|entry| storage::read(&entry.value, out)).unwrap_or_default();
     part.status =
-        fields.take("status").map(|entry| operator::status(&entry.value, &known, out)).unwrap_or_default();
+        STATUS.take(fields).map(|entry| operator::status(&entry.value, &known, out)).unwrap_or_default();
     part.membership =
-        fields.take("membership").and_then(|entry| operator::membership(&entry.value, &known, out));
-    part.actions = operator::actions(fields, part, &known, &shared.refusals, out);
-    if let Some(entry) = fields.take("repair")
+        MEMBERSHIP.take(fields).and_then(|entry| operator::membership(&entry.value, &known, out));
+    part.actions = operator::actions(ACTIONS.take(fields), part, &known, &shared.refusals, out);
+    if let Some(entry) = REPAIR.take(fields)
         && let Some((action, procedure)) = repair::read(entry, part, &known, &shared.refusals, out)
     {
         (part.repair, part.repair_procedure) = (Some(action), procedure);
@@ -96,12 +220,12 @@ fn starts(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> [Vec<St
     let Some(mut fields) = is_map.then(|| Fields::new(node, "`start`", out)).flatten() else {
         return [Vec::new(), words(node, known, out), Vec::new()];
     };
-    let first = if fields.has("join") {
-        fields.take("first")
+    let first = if JOIN.is_in(&fields) {
+        FIRST.take(&mut fields)
     } else {
-        fields.require("first", "first: ./kv --bootstrap", out)
+        FIRST.require(&mut fields, "first: ./kv --bootstrap", out)
     };
-    let all = [first, fields.require("again", "again: ./kv", out), fields.take("join")];
+    let all = [first, AGAIN.require(&mut fields, "again: ./kv", out), JOIN.take(&mut fields)];
     fields.finish(out);
     all.map(|entry| entry.map(|entry| words(&entry.value, known, out)).unwrap_or_default())
 }
@@ -121,12 +245,11 @@ fn service(entry: &MapEntry, known: &KnownNames, out: &mut Diagnostics) -> Optio
     }
     let mut fields =
         Fields::new(&entry.value, format!("the service `{}`", entry.key), out)?.at(entry.key_place.clone());
-    let start = fields.require("start", "start: ./agent", out);
+    let start = SERVICE_START.require(&mut fields, "start: ./agent", out);
     [service.first_start, service.start, service.join_start] =
         start.map(|entry| starts(&entry.value, known, out)).unwrap_or_default();
-    let ways = [("never", Restart::Never), ("on-failure", Restart::OnFailure), ("always", Restart::Always)];
-    service.restart = choice(&mut fields, "restart", &ways, out).unwrap_or_default();
-    service.environment = environment(&mut fields, known, out);
+    service.restart = RESTART.read(&mut fields, out);
+    service.environment = environment(SERVICE_ENVIRONMENT.take(&mut fields), known, out);
     fields.finish(out);
     Some(service)
 }
@@ -137,8 +260,8 @@ fn image(node: &YamlNode, chosen: &KnownNames, out: &mut Diagnostics) -> Option<
     let mut user = None;
     if let YamlValue::Map(_) = node.value {
         let mut fields = Fields::new(node, "`image`", out)?;
-        let entry = fields.require("file", "file: ./db.tar", out);
-        user = text(&mut fields, "user", &chosen.none(), out);
+        let entry = IMAGE_FILE.require(&mut fields, "file: ./db.tar", out);
+        user = IMAGE_USER.read(&mut fields, &chosen.none(), out);
         fields.finish(out);
         file = &entry?.value;
     }
@@ -149,7 +272,7 @@ fn image(node: &YamlNode, chosen: &KnownNames, out: &mut Diagnostics) -> Option<
 
 /// `files: { zoo.cfg: "text" }`, or `{ redis.conf: { once: "text" } }` for a file that the store rewrites.
 fn files(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> Vec<NodeFile> {
-    let Some(entry) = fields.take("files") else { return Vec::new() };
+    let Some(entry) = FILES.take(fields) else { return Vec::new() };
     let YamlValue::Map(entries) = &entry.value.value else {
         out.push(Diagnostic::new(entry.value.place.clone(), "`files` is a map from names to texts"));
         return Vec::new();

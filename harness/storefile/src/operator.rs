@@ -1,5 +1,6 @@
 //! `status:`, `membership:` and `actions:` of a store file.
 
+use serde_json::Value;
 use stores::action::Asked;
 use stores::described::{
     Action, CallStep, Description, KnownAction, MembershipQuestion, OF_ACTIONS, StatusField, StatusQuestion,
@@ -9,14 +10,77 @@ use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::calls::{Purpose, step, step_in};
+use super::forms::{Choice, Custom, Mode, Pointer, Template, Time};
+use super::key::{Key, KeyDoc, key, keys};
 use super::known::{KnownNames, can_be_a_name};
-use super::requests::{self, pointer, request};
+use super::requests::{self, request};
 use super::rows::Row;
-use super::values::{choice, entries, text, time};
+use super::shape::{either, object, text};
+use super::steps::{Purpose, step, step_in, step_keys, steps_shape};
+use super::values::{entries, template};
 
-/// How long an action may take if its file does not say.
-const WITHIN_NS: u64 = 5_000_000_000;
+keys! {
+    /// The further keys of `membership`.
+    pub(crate) fn membership_keys;
+
+    /// A pointer to the list. An entry belongs to the node whose address or name it has.
+    const VALUE: Key<Pointer> = key("value", Pointer);
+
+    /// A text that only the entry of a learner has.
+    const LEARNER: Key<Template> = key("learner", Template);
+
+    /// A pointer into an entry, to the name that the store has for the member. It fills {id} and {target-id}.
+    const ID: Key<Pointer> = key("id", Pointer);
+}
+
+keys! {
+    /// The keys of an action, apart from those of its request.
+    pub(crate) fn action_keys;
+
+    /// Several requests, instead of one.
+    const DO: Key<Custom> = key("do", Custom(steps_shape));
+
+    /// The node that is asked. Transfers and changes of members go to the leader by default, all others to
+    /// the target.
+    pub(crate) const AT: Key<Choice<Asked>> =
+        key("at", Choice(&[("leader", Asked::Leader), ("target", Asked::Target)]));
+
+    /// A request that is repeated until the action is complete.
+    const DONE: Key<Custom> = key("done", Custom(requests::probe_shape));
+
+    /// How long the action may take, with `done`.
+    pub(crate) const WITHIN: Key<Time> = key("within", Time).or("5s");
+
+    /// For an action of your own: its target, unless a suite names another one.
+    pub(crate) const TARGET: Key<Mode<&str>> =
+        key("target", Mode(&[("any", "any"), ("leader", "leader"), ("follower", "follower")]));
+
+    /// For an action of your own: the requests that take it back when its fault ends.
+    pub(crate) const UNDO: Key<Custom> = key("undo", Custom(steps_shape));
+
+    /// For `remove-member`: how the member comes back. With a `join` command the default is `empty`.
+    const RETURNS: Key<Choice<bool>> = key("returns", Choice(&[("empty", false), ("with-data", true)]));
+}
+
+pub(crate) fn status_keys() -> Vec<KeyDoc> {
+    StatusField::ALL.map(|(_, name, meaning)| KeyDoc::new(name, text(), meaning)).into()
+}
+
+pub(crate) fn known_actions() -> Vec<KeyDoc> {
+    let also = |name: &str, short: &str| {
+        if name == short { String::new() } else { format!(" You can also write `{short}`.") }
+    };
+    KnownAction::ALL
+        .map(|(_, name, short, meaning)| {
+            KeyDoc::new(name, Value::Null, meaning.to_owned() + &also(name, short))
+        })
+        .into()
+}
+
+/// The schema of an action that has `more_keys` too.
+pub(crate) fn action_shape(more_keys: Vec<KeyDoc>) -> Value {
+    either(object([requests::request_keys(), step_keys(), action_keys(), more_keys]), steps_shape())
+}
 
 /// One request with its fields, or a list of them.
 pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<StatusQuestion> {
@@ -27,7 +91,9 @@ pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics)
         let request = request(&mut fields, &known, out);
         let mut found = Vec::new();
         for (field, key, _) in StatusField::ALL {
-            let Some(place) = text(&mut fields, key, &known, out) else { continue };
+            let Some(place) = fields.take(key).and_then(|entry| template(&entry.value, &known, out)) else {
+                continue;
+            };
             if questions.iter().flat_map(|question| &question.fields).any(|(other, _)| *other == field) {
                 out.push(Diagnostic::new(
                     item.place.clone(),
@@ -57,16 +123,15 @@ pub(crate) fn membership(
 ) -> Option<MembershipQuestion> {
     let mut fields = Fields::new(node, "`membership`", out)?;
     let request = request(&mut fields, known, out);
-    let [value, id] = ["value", "id"]
-        .map(|key| fields.take(key).and_then(|entry| pointer(&entry.value, known, out)).unwrap_or_default());
-    let learner = text(&mut fields, "learner", known, out).unwrap_or_default();
+    let [value, id] = [VALUE, ID].map(|key| key.read(&mut fields, known, out));
+    let learner = LEARNER.read(&mut fields, known, out).unwrap_or_default();
     fields.finish(out);
     Some(MembershipQuestion { request: request?, value, learner, id })
 }
 
 /// The actions of a node whose other keys are read. `refusals` are the response matchers under `client`.
 pub(crate) fn actions(
-    fields: &mut Fields<'_>,
+    entry: Option<&MapEntry>,
     part: &Description,
     known: &KnownNames,
     refusals: &[Row],
@@ -80,7 +145,7 @@ pub(crate) fn actions(
             .any(|(field, _)| *field == StatusField::Id);
     let known = known.and(OF_ACTIONS);
     let mut actions: Vec<Action> = Vec::new();
-    let given = entries(fields, "actions", "actions: { compact: { post: /compact } }", out);
+    let given = entries(entry, "actions: { compact: { post: /compact } }", out);
     for entry in given {
         warn_of_near_miss(entry, given, out);
         let Some(action) = action(entry, &known, refusals, &mut |_, _| {}, out) else { continue };
@@ -249,7 +314,7 @@ pub(crate) fn action(
     let (mut fields, steps) = match &entry.value.value {
         YamlValue::Map(_) => {
             let mut fields = Fields::new(&entry.value, owner.clone(), out)?;
-            let steps = match fields.take("do") {
+            let steps = match DO.take(&mut fields) {
                 Some(steps) => list(&steps.value, known, out),
                 None => {
                     let mut known = known.clone();
@@ -260,22 +325,20 @@ pub(crate) fn action(
         }
         _ => (Fields::none(owner.clone(), entry.key_place.clone()), list(&entry.value, known, out)),
     };
-    let at = choice(&mut fields, "at", &[("leader", Asked::Leader), ("target", Asked::Target)], out);
+    let at = AT.read(&mut fields, out);
     let with_taken = steps.as_ref().map_or(known, |(_, known)| known);
-    let done = fields.take("done").and_then(|entry| requests::probe(&entry.value, "done", with_taken, out));
-    let within_ns = Some(time(&mut fields, "within", out)).filter(|ns| *ns > 0).unwrap_or(WITHIN_NS);
-    let mut target = None;
+    let done =
+        DONE.take(&mut fields).and_then(|entry| requests::probe(&entry.value, "done", with_taken, out));
+    let within_ns = WITHIN.read_or_default(&mut fields, out);
+    let mut target = "any";
     let mut undo = None;
     let mut returns_with_data = None;
     match kind {
         None => {
-            target =
-                choice(&mut fields, "target", &["any", "leader", "follower"].map(|word| (word, word)), out);
-            undo = fields.take("undo").and_then(|entry| list(&entry.value, known, out));
+            target = TARGET.read(&mut fields, out);
+            undo = UNDO.take(&mut fields).and_then(|entry| list(&entry.value, known, out));
         }
-        Some(KnownAction::Remove) => {
-            returns_with_data = choice(&mut fields, "returns", &[("with-data", true), ("empty", false)], out)
-        }
+        Some(KnownAction::Remove) => returns_with_data = RETURNS.read(&mut fields, out),
         Some(_) => {}
     }
     read_more(&mut fields, out);
@@ -283,7 +346,7 @@ pub(crate) fn action(
     let mut action = Action {
         name: entry.key.clone(),
         at: at.or(kind.map(KnownAction::usually_at)).unwrap_or(Asked::Target),
-        target: target.unwrap_or("any").to_owned(),
+        target: target.to_owned(),
         steps: steps?.0,
         done,
         undo: undo.map(|(steps, _)| steps).unwrap_or_default(),

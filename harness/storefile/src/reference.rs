@@ -2,7 +2,8 @@
 
 use stores::described::placeholders;
 
-use super::schema::{self, Key};
+use super::key::KeyDoc;
+use super::{calls, hunt, logs, names, node, operator, repair, requests, roles, steps, storage, store};
 
 const HEAD: &str = "# The keys of a store file
 
@@ -11,61 +12,59 @@ for the nodes are required. `raftcheck schema --store` prints a JSON schema for 
 ";
 
 /// The keys of one map.
-type Keys = fn() -> Vec<Key>;
+type Keys = fn() -> Vec<KeyDoc>;
 
 const SECTIONS: [(&str, &str, Keys); 24] = [
-    ("The store", "", schema::of_store),
-    ("`hunt`", "See [other clusters](hunts.md#other-clusters).", schema::of_hunt),
-    ("A node", "These keys stand at the top of the file, or in a role.", schema::of_node),
-    ("A role", "It also has the keys of a node. See [roles](store-clusters.md#roles).", schema::of_role),
-    ("`start` as a map", "", schema::of_start),
-    ("A service", "A command alone is short for `start`.", schema::of_service),
-    ("`image` as a map", "", schema::of_image),
-    ("A list", "", schema::of_list),
-    ("A request", "It has one of the methods, or `resp`, `line`, `run` or `call`.", schema::request),
-    ("`ready`, `leader`, `prepare` and `done`", "Each is a request with these keys.", schema::of_probe),
-    ("`logs`", "See [logs and status](store-events.md).", schema::of_logs),
-    ("Built-in patterns", "`valkey` is another name of `redis`.", schema::patterns),
-    ("Events of a log", "Each pattern can also capture `group`.", schema::events),
+    ("The store", "", store::store_keys),
+    ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
+    ("A node", "These keys stand at the top of the file, or in a role.", node::node_keys),
+    ("A role", "It also has the keys of a node. See [roles](store-clusters.md#roles).", roles::role_keys),
+    ("`start` as a map", "", node::start_keys),
+    ("A service", "A command alone is short for `start`.", node::service_keys),
+    ("`image` as a map", "", node::image_keys),
+    ("A list", "", names::list_keys),
+    ("A request", "It has one of the methods, or `resp`, `line`, `run` or `call`.", requests::request_keys),
+    ("`ready`, `leader`, `prepare` and `done`", "Each is a request with these keys.", requests::probe_keys),
+    ("`logs`", "See [logs and status](store-events.md).", logs::log_keys),
+    ("Built-in patterns", "`valkey` is another name of `redis`.", logs::built_in_patterns),
+    ("Events of a log", "Each pattern can also capture `group`.", logs::event_keys),
     (
         "`status`",
         "It is a request with these keys. Each is a pointer into JSON, or the text before the value. With `\"\"`, the value is the first word.",
-        schema::of_status,
+        operator::status_keys,
     ),
-    ("`membership`", "It is a request with these keys.", schema::of_membership),
+    ("`membership`", "It is a request with these keys.", operator::membership_keys),
     (
         "`storage`",
         "Each is a pattern below `{data}`, a list of patterns, or `{ none: REASON }`. See [log, vote and snapshot files](store-storage.md).",
-        schema::of_storage,
+        storage::storage_keys,
     ),
     (
         "Known actions",
         "Any other name is an [action of your own](store-actions.md#actions-of-your-own).",
-        schema::known_actions,
+        operator::known_actions,
     ),
-    ("An action", "It is a request of a call with these keys, or a list of requests.", schema::of_action),
+    ("An action", "It is a request of a call with these keys, or a list of requests.", operator::action_keys),
     (
         "`repair`",
         "It is written like an action, and has these keys too. See [the repair](store-actions.md#the-operators-repair).",
-        schema::of_repair,
+        repair::repair_keys,
     ),
     (
         "`client`",
         "It also has the functions, and response matchers that apply to all of them. See [clients](store-clients.md).",
-        schema::of_client,
+        calls::client_keys,
     ),
-    ("`limits`", "", schema::of_limits),
+    ("`limits`", "", calls::limit_keys),
     (
         "Functions",
         "Each is one request or a list of them, over HTTP or the Redis protocol, and all but `digest` can \
          use `{key}`. Describe only the functions that your store has. [Workloads](workloads.md) says which \
          of them each workload calls.",
-        schema::functions,
+        calls::function_keys,
     ),
-    ("A request of a call", "It is a request with these keys.", || {
-        [schema::rows(), schema::of_step()].concat()
-    }),
-    ("`page`", "", schema::of_page),
+    ("A request of a call", "It is a request with these keys.", steps::step_keys),
+    ("`page`", "", steps::page_keys),
 ];
 
 pub fn reference() -> String {
@@ -78,16 +77,17 @@ pub fn reference() -> String {
     page
 }
 
-fn row((name, form, meaning): &Key) -> String {
-    let mut meaning = meaning.clone();
+fn row(key: &KeyDoc) -> String {
+    let (name, mut meaning) = (key.name, key.description());
     for found in placeholders(&meaning.clone()).collect::<Vec<_>>().into_iter().rev() {
         let is_in_code = meaning[..found.range.start].matches('`').count() % 2 == 1;
         if !is_in_code {
             meaning.replace_range(found.range, &format!("`{{{}}}`", found.name));
         }
     }
+    let shape = key.shape();
     let words: Vec<&str> =
-        form["enum"].as_array().into_iter().flatten().filter_map(|word| word.as_str()).collect();
+        shape["enum"].as_array().into_iter().flatten().filter_map(|word| word.as_str()).collect();
     let values = if words.is_empty() { String::new() } else { format!(" Values: `{}`.", words.join("`, `")) };
     format!("| `{name}` | {meaning}{values} |\n")
 }

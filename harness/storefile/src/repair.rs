@@ -6,16 +6,46 @@ use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
+use super::forms::{Choice, Custom, Pointer};
+use super::key::{Key, key, keys};
 use super::known::KnownNames;
-use super::operator::{action, refuse_call_without_program};
-use super::requests::{pointer, request};
+use super::operator::{AT, TARGET, UNDO, WITHIN, action, refuse_call_without_program};
+use super::requests::{request, request_keys};
 use super::rows::Row;
-use super::values::{choice, time, words};
+use super::shape::{self, command, either, map, object, some};
+use super::values::words;
 
 /// How long a repair may take if its file does not say.
 const WITHIN_NS: u64 = 60_000_000_000;
-/// The keys that only a repair has.
-const OWN_KEYS: [&str; 4] = ["after", "stop", "rank", "start"];
+
+keys! {
+    /// The keys that only a repair has.
+    pub(crate) fn repair_keys;
+
+    /// The events after which the store may need the repair: `all-down`, `majority-lost` and `disk-full`. The
+    /// default is `[all-down, disk-full]`.
+    const AFTER: Key<Custom> =
+        key("after", Custom(|| some(shape::words(&RepairCause::WORDS.map(|(word, _)| word)))));
+
+    /// Stops the nodes before the repair.
+    const STOP: Key<Choice<()>> = key("stop", Choice(&[("all", ())]));
+
+    /// A request to each node whose answer, or `value`, is a whole number. The repair goes to the node with
+    /// the highest one.
+    const RANK: Key<Custom> = key("rank", Custom(|| object([request_keys(), rank_keys()])));
+
+    /// The command with which that node is started, this once. For a node with `services`, it is a map from
+    /// their names to commands.
+    const START: Key<Custom> = key("start", Custom(|| either(command(), map(command()))));
+}
+
+keys! {
+    /// The further key of `rank`.
+    fn rank_keys;
+
+    /// A pointer to the number, if it is not the whole answer.
+    const VALUE: Key<Pointer> = key("value", Pointer);
+}
 
 pub(crate) fn read(
     entry: &MapEntry,
@@ -25,7 +55,7 @@ pub(crate) fn read(
     out: &mut Diagnostics,
 ) -> Option<(Action, RepairProcedure)> {
     // A repair is no fault: it has no target, and is never undone.
-    for other in ["at", "target", "undo"].into_iter().filter_map(|key| entry.value.entry(key)) {
+    for other in [AT.name, TARGET.name, UNDO.name].into_iter().filter_map(|key| entry.value.entry(key)) {
         out.push(
             Diagnostic::new(other.key_place.clone(), format!("`repair` takes no `{}`", other.key))
                 .help("it goes to the first node that clients call, unless `rank` chooses another one"),
@@ -34,11 +64,11 @@ pub(crate) fn read(
     let mut procedure = RepairProcedure::default();
     let mut read_procedure = |fields: &mut Fields<'_>, out: &mut Diagnostics| {
         procedure = RepairProcedure {
-            after: fields.take("after").map(|entry| causes(&entry.value, out)).unwrap_or_default(),
-            stops_all: choice(fields, "stop", &[("all", true)], out).unwrap_or(false),
-            rank: fields.take("rank").and_then(|entry| rank(&entry.value, known, out)),
-            starts: fields
-                .take("start")
+            after: AFTER.take(fields).map(|entry| causes(&entry.value, out)).unwrap_or_default(),
+            stops_all: STOP.read(fields, out).is_some(),
+            rank: RANK.take(fields).and_then(|entry| rank(&entry.value, known, out)),
+            starts: START
+                .take(fields)
                 .map(|entry| starts(&entry.value, part, known, out))
                 .unwrap_or_default(),
         };
@@ -48,11 +78,11 @@ pub(crate) fn read(
     } else {
         let mut fields = Fields::new(&entry.value, "`repair`", out)?;
         read_procedure(&mut fields, out);
-        let within_ns = time(&mut fields, "within", out);
+        let within_ns = WITHIN.read(&mut fields, out).unwrap_or(WITHIN_NS);
         fields.finish(out);
         Action::without_requests(&entry.key, within_ns)
     };
-    if entry.value.entry("within").is_none() || repair.within_ns == 0 {
+    if entry.value.entry(WITHIN.name).is_none() {
         repair.within_ns = WITHIN_NS;
     }
     refuse_call_without_program(entry, &repair, part, out);
@@ -63,9 +93,11 @@ pub(crate) fn read(
 /// A repair may consist of only stopping and starting nodes.
 fn has_request(node: &YamlNode) -> bool {
     let YamlValue::Map(entries) = &node.value else { return true };
-    let only_has_own_keys =
-        entries.iter().all(|entry| entry.key == "within" || OWN_KEYS.contains(&&*entry.key));
-    !(only_has_own_keys && (node.entry("start").is_some() || node.entry("stop").is_some()))
+    let own_keys = repair_keys();
+    let only_has_own_keys = entries
+        .iter()
+        .all(|entry| entry.key == WITHIN.name || own_keys.iter().any(|key| key.name == entry.key));
+    !(only_has_own_keys && (node.entry(START.name).is_some() || node.entry(STOP.name).is_some()))
 }
 
 fn causes(node: &YamlNode, out: &mut Diagnostics) -> Vec<RepairCause> {
@@ -94,7 +126,7 @@ fn rank(
 ) -> Option<stores::described::RankQuestion> {
     let mut fields = Fields::new(node, "`rank`", out)?;
     let request = request(&mut fields, known, out);
-    let value = fields.take("value").and_then(|entry| pointer(&entry.value, known, out)).unwrap_or_default();
+    let value = VALUE.read(&mut fields, known, out);
     fields.finish(out);
     Some(stores::described::RankQuestion { request: request?, value })
 }

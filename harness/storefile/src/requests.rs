@@ -1,18 +1,77 @@
 //! Requests of a store file: `{ get: /status }`, `{ resp: PING }`, `{ line: srvr }`, `{ run: status --json }`.
 
+use serde_json::Value;
 use stores::described::{Probe, RequestTemplate, Transport};
 
-use super::values::{flag, pairs, split, text, words};
+use super::forms::{Command, Custom, Flag, Pointer, Port, Template, Text};
+use super::key::{Key, KeyDoc, key, keys};
+use super::shape::{map, object, text};
+use super::values::{pairs, pointer, split, words};
 use super::{KnownNames, unused_keys};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
-use yaml::scalars;
-use yaml::tree::{YamlNode, YamlValue};
-use yaml::words::malformed;
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 /// The methods of HTTP, as keys.
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 const EXAMPLE: &str = "write for example `{ get: /status }`, `{ resp: PING }`, `{ line: ruok, port: 2181 }` or `{ run: ./status }`";
+
+keys! {
+    /// The keys of a request, apart from the methods of HTTP.
+    fn other_keys;
+
+    /// The body of an HTTP request.
+    const BODY: Key<Template> = key("body", Template);
+
+    /// Its headers. They win over those of `client`.
+    const HEADERS: Key<Custom> = key("headers", Custom(|| map(text())));
+
+    /// A command in the Redis protocol.
+    const RESP: Key<Command> = key("resp", Command);
+
+    /// A line over TCP. The answer is all that the node sends until it closes the connection.
+    const LINE: Key<Template> = key("line", Template);
+
+    /// A command on this host. It must exit with 0, and its output is the answer. The calls of clients cannot
+    /// use it.
+    const RUN: Key<Command> = key("run", Command);
+
+    /// A function of your client program. Only actions can use it.
+    const CALL: Key<Text> = key("call", Text);
+
+    /// Another port than that of the clients.
+    const PORT: Key<Port> = key("port", Port);
+
+    /// Whether the request uses TLS. By default, it does so if `client` says that of its port.
+    const TLS: Key<Flag> = key("tls", Flag);
+}
+
+keys! {
+    /// The further keys of `ready`, `leader`, `prepare` and `done`.
+    pub(crate) fn probe_keys;
+
+    /// A pointer to the part of the answer's JSON that counts.
+    const VALUE: Key<Pointer> = key("value", Pointer);
+
+    /// The check succeeds if the response contains this text.
+    const HAS: Key<Template> = key("has", Template);
+
+    /// The check succeeds if the response does not contain this text.
+    const LACKS: Key<Template> = key("lacks", Template);
+
+    /// For `leader`: a pointer to the term, or the text before it. If two nodes lead, the higher term counts.
+    /// No check judges it.
+    const TERM: Key<Template> = key("term", Template);
+}
+
+pub(crate) fn request_keys() -> Vec<KeyDoc> {
+    let method = |name| KeyDoc::new(name, text(), "The path of an HTTP request with this method.");
+    [METHODS.map(method).into(), other_keys()].concat()
+}
+
+pub(crate) fn probe_shape() -> Value {
+    object([request_keys(), probe_keys()])
+}
 
 /// The request among the keys of a map.
 pub(crate) fn request(
@@ -30,23 +89,23 @@ pub(crate) fn request(
             found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
         }
     }
-    if let Some(entry) = fields.take("resp") {
+    if let Some(entry) = RESP.take(fields) {
         found.push((entry, resp(&entry.value, known, out)));
     }
-    if let Some(entry) = fields.take("line") {
+    if let Some(entry) = LINE.take(fields) {
         let line = scalar(&entry.value, "a line", out).map(|scalar| scalar.text.clone()).unwrap_or_default();
         known.check_sent(&line, &entry.value.place, out);
         found.push((entry, Transport::Line(line)));
     }
-    if let Some(entry) = fields.take("run") {
+    if let Some(entry) = RUN.take(fields) {
         found.push((entry, Transport::Run(words(&entry.value, known, out))));
     }
-    if let Some(entry) = fields.has("call").then(|| fields.take("call")).flatten() {
+    if let Some(entry) = CALL.is_in(fields).then(|| CALL.take(fields)).flatten() {
         let function =
             scalar(&entry.value, "a function of the client program", out).map(|scalar| scalar.text.clone());
         found.push((entry, Transport::Call(function.unwrap_or_default())));
     }
-    let body = fields.take("body").and_then(|entry| {
+    let body = BODY.take(fields).and_then(|entry| {
         let text = match entry.value.value {
             YamlValue::Null => String::new(),
             _ => scalar(&entry.value, "the body of the request, as text", out)?.text.clone(),
@@ -54,9 +113,9 @@ pub(crate) fn request(
         known.check_sent(&text, &entry.value.place, out);
         Some(text)
     });
-    let headers = headers(fields, known, out);
+    let headers = headers(HEADERS.take(fields), known, out);
     if found.iter().any(|(_, how)| matches!(how, Transport::Run(_) | Transport::Call(_))) {
-        for key in ["port", "tls"] {
+        for key in [PORT.name, TLS.name] {
             let help = "a command or a client program makes its own connections: pass the value to it, or remove the key";
             unused_keys::warn_of_key(
                 fields,
@@ -67,8 +126,8 @@ pub(crate) fn request(
             );
         }
     }
-    let port = fields.take("port").and_then(|entry| port(&entry.value, out));
-    let tls = flag(fields, "tls", out);
+    let port = PORT.read(fields, out);
+    let tls = TLS.read(fields, out);
     if found.len() > 1 {
         let first = found[0].0;
         let second = found[1].0;
@@ -126,11 +185,11 @@ pub(crate) fn resp(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -
 
 /// `headers: { Authorization: Bearer abc }`.
 pub(crate) fn headers(
-    fields: &mut Fields<'_>,
+    entry: Option<&MapEntry>,
     known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
-    pairs(fields, "headers", out, |entry, text, out| {
+    pairs(entry, out, |entry, text, out| {
         if entry.key.is_empty()
             || !entry.key.chars().all(|c| c.is_ascii_alphanumeric() || "!#$%&'*+-.^_`|~".contains(c))
         {
@@ -151,39 +210,6 @@ pub(crate) fn headers(
     })
 }
 
-/// A pointer into JSON: `/kv/value`.
-pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
-    let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
-    known.warn_of_unknown(&text, &node.place, out);
-    known.warn_of_variables(&text, &node.place, out);
-    known.warn_of_capitals(&text, &node.place, out);
-    let has_index = |step: &str| {
-        step.strip_suffix(']')
-            .and_then(|step| step.rsplit_once('['))
-            .is_some_and(|(_, index)| index.parse::<usize>().is_ok())
-    };
-    if !text.starts_with('/') || text.split(['/', '.']).any(has_index) {
-        let steps: Vec<&str> = text
-            .trim_start_matches(['$', '#'])
-            .split(['/', '.', '[', ']'])
-            .filter(|step| !step.is_empty())
-            .collect();
-        let help = match steps.join("/") {
-            steps if steps.is_empty() => "leave it out to get the whole answer".to_owned(),
-            steps => format!("did you mean `/{steps}`?"),
-        };
-        if text.starts_with('/') {
-            let message = format!("in `{text}`, the brackets are part of a field's name, and no index");
-            out.warn(Diagnostic::new(node.place.clone(), message).help(help));
-        } else {
-            out.push(
-                Diagnostic::new(node.place.clone(), format!("`{text}` is no pointer into JSON")).help(help),
-            );
-        }
-    }
-    Some(text)
-}
-
 /// Gives an HTTP request the headers of `client`, except those that it has itself.
 pub(crate) fn add_headers(request: &mut RequestTemplate, shared: &[(String, String)]) {
     let Transport::Http { headers, .. } = &mut request.how else { return };
@@ -194,31 +220,20 @@ pub(crate) fn add_headers(request: &mut RequestTemplate, shared: &[(String, Stri
     }
 }
 
-pub(crate) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
-    let text = &scalar(node, "the number of a port", out)?.text;
-    match scalars::count(text, 1, u16::MAX.into()) {
-        Ok(port) => u16::try_from(port).ok(),
-        Err(error) => {
-            out.push(malformed(node.place.clone(), "port", text, error));
-            None
-        }
-    }
-}
-
 /// `ready: { get: /health }`, `leader: { get: /status, has: '"leader"', term: /term }`.
 pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
     let mut fields = Fields::new(node, format!("`{name}`"), out)?;
     let request = request(&mut fields, known, out);
     // An empty pointer is the whole answer.
     let is_empty = |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(text) if text.text.is_empty());
-    let value = fields.take("value").filter(|entry| !is_empty(&entry.value));
+    let value = VALUE.take(&mut fields).filter(|entry| !is_empty(&entry.value));
     let value = value.and_then(|entry| pointer(&entry.value, known, out));
-    let [has, lacks] = ["has", "lacks"].map(|key| text(&mut fields, key, known, out));
-    let term = (name != "done").then(|| text(&mut fields, "term", known, out)).flatten();
+    let [has, lacks] = [HAS, LACKS].map(|key| key.read(&mut fields, known, out));
+    let term = (name != "done").then(|| TERM.read(&mut fields, known, out)).flatten();
     if matches!(name, "ready" | "prepare") {
         unused_keys::warn_of_key(
             &fields,
-            "term",
+            TERM.name,
             &format!("under `{name}`"),
             "move it to `leader` or `status`",
             out,

@@ -7,18 +7,26 @@ use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
+use super::forms::{Count, Port};
+use super::key::{Key, key, keys};
 use super::known::can_be_a_name;
-use super::requests::port;
+use super::node;
 use super::values::{count, entries};
 
 /// The most nodes of a cluster.
 pub const NODES_MAX: u64 = 32;
 
-/// The keys about a node that every role inherits, and those that only the roles of the clients inherit.
-pub(crate) const FOR_ALL: [&str; 8] =
-    ["members", "lists", "start", "services", "image", "files", "environment", "user"];
-pub(crate) const FOR_CALLED: [&str; 9] =
-    ["ready", "leader", "prepare", "status", "membership", "logs", "actions", "repair", "storage"];
+keys! {
+    /// The keys that only a role has.
+    pub(crate) fn role_keys;
+
+    /// How many nodes have this role. The last role gets all the rest, so it needs no number.
+    const NODES: Key<Count> = key("nodes", Count(NODES_MAX));
+
+    /// The port for its requests. A role that clients call has their port by default.
+    const PORT: Key<Port> = key("port", Port);
+}
+
 /// Maps whose entries add up.
 pub(crate) const MERGED: [&str; 4] = ["lists", "files", "environment", "actions"];
 
@@ -32,13 +40,14 @@ pub(crate) struct RoleKeys {
     pub(crate) keys: YamlNode,
 }
 
-/// The roles of a file. `called` is `role` of its client.
+/// The roles under `entry`, which inherit keys of `store`. `called` is `role` of the client.
 pub(crate) fn read(
+    entry: Option<&MapEntry>,
     store: &mut Fields<'_>,
     called: Option<&YamlNode>,
     out: &mut Diagnostics,
 ) -> Vec<RoleKeys> {
-    let given = entries(store, "roles", "roles: { meta: { nodes: 3, start: ... }, db: { start: ... } }", out);
+    let given = entries(entry, "roles: { meta: { nodes: 3, start: ... }, db: { start: ... } }", out);
     let names: Vec<&str> = given.iter().map(|role| role.key.as_str()).collect();
     let called: Vec<&str> = match called {
         Some(called) => items(called).iter().filter_map(|item| named(item, &names, out)).collect(),
@@ -47,8 +56,7 @@ pub(crate) fn read(
     if given.is_empty() {
         return Vec::new();
     }
-    let inherited: Vec<&MapEntry> =
-        FOR_ALL.iter().chain(&FOR_CALLED).filter_map(|key| store.take(key)).collect();
+    let inherited: Vec<&MapEntry> = node::node_keys().iter().filter_map(|key| store.take(key.name)).collect();
     let role = |(at, role): (usize, &MapEntry)| {
         if !can_be_a_name(&role.key) || ["all", "members", "others", "first"].contains(&role.key.as_str()) {
             let help = "use lower-case letters, digits, `-` and `_`, and none of `all`, `members`, `others` and `first`";
@@ -59,19 +67,15 @@ pub(crate) fn read(
         }
         let mut fields =
             Fields::new(&role.value, format!("the role `{}`", role.key), out)?.at(role.key_place.clone());
-        let nodes = if at + 1 == given.len() {
-            fields.take("nodes")
-        } else {
-            fields.require("nodes", "nodes: 3", out)
-        };
+        if at + 1 < given.len() {
+            NODES.require(&mut fields, "nodes: 3", out);
+        }
         let is_backstage = !called.contains(&role.key.as_str());
-        let inherits = |entry: &&&MapEntry| !is_backstage || FOR_ALL.contains(&entry.key.as_str());
+        let inherits = |entry: &&&MapEntry| !is_backstage || node::is_inherited_by_all(&entry.key);
         Some(RoleKeys {
             name: role.key.clone(),
-            nodes: nodes
-                .and_then(|entry| count(&entry.value, "nodes", NODES_MAX, out))
-                .map(|nodes| nodes as u16),
-            port: fields.take("port").and_then(|entry| port(&entry.value, out)),
+            nodes: NODES.read(&mut fields, out).map(|nodes| nodes as u16),
+            port: PORT.read(&mut fields, out),
             is_backstage,
             keys: YamlNode {
                 place: role.key_place.clone(),
@@ -134,10 +138,10 @@ pub(crate) fn size(node: &YamlNode, roles: &[RoleKeys], out: &mut Diagnostics) -
 }
 
 /// The sizes of clusters that make sense. Without `nodes`, that is the sum of the roles.
-pub(crate) fn sizes(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagnostics) -> Vec<u16> {
+pub(crate) fn sizes(entry: Option<&MapEntry>, roles: &[RoleKeys], out: &mut Diagnostics) -> Vec<u16> {
     let fixed = fixed_nodes(roles);
     let sum = roles.last().and_then(|last| last.nodes).map(|nodes| fixed.saturating_add(nodes));
-    let Some(entry) = store.take("nodes") else {
+    let Some(entry) = entry else {
         let sum = sum.or(roles.last().map(|_| fixed.saturating_add(3)));
         if let Some((sum, last)) = sum.zip(roles.last()).filter(|(sum, _)| u64::from(*sum) > NODES_MAX) {
             out.push(Diagnostic::new(

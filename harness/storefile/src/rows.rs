@@ -3,18 +3,43 @@
 //! Invariant: a matcher that can match no answer, or can never decide, gets a warning. It leaves its answers
 //! to another matcher.
 
+use serde_json::Value;
 use stores::described::outcome::{Meanings, Pattern};
 use stores::described::{Transport, placeholders};
 
 use super::KnownNames;
+use super::forms::Custom;
+use super::key::{Key, key, keys};
+use super::shape::{either, some, text, texts};
 use yaml::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use yaml::fields::{Fields, items, scalar};
-use yaml::tree::{YamlNode, YamlValue};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 /// The names of the response matchers, in the order in which an answer is compared with them.
-const ORDER: [&str; 4] = ["failed", "mismatch", "missing", "ok"];
+const ORDER: [&str; 4] = [FAILED.name, MISMATCH.name, MISSING.name, OK.name];
 /// Statuses that servers also send after they have begun to change something.
 const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
+
+keys! {
+    /// The response matchers.
+    pub(crate) fn matcher_keys;
+
+    /// The answers that prove the effect. By default, these are the successes of the protocol.
+    const OK: Key<Custom> = key("ok", Custom(matchers_shape));
+
+    /// The answers that say that there is no such key.
+    const MISSING: Key<Custom> = key("missing", Custom(matchers_shape));
+
+    /// The answers of a `cas` that found another value, and changed nothing.
+    const MISMATCH: Key<Custom> = key("mismatch", Custom(matchers_shape));
+
+    /// The answers that prove that nothing was done, and never will be.
+    const FAILED: Key<Custom> = key("failed", Custom(matchers_shape));
+}
+
+fn matchers_shape() -> Value {
+    some(either(text(), texts(&["status", "has", "lacks"])))
+}
 
 /// One response matcher: an item of `failed`, `mismatch`, `missing` or `ok`.
 #[derive(Clone)]
@@ -27,8 +52,9 @@ pub(crate) struct Row {
 /// Reads response matchers, such as `failed: 421` or `failed: [421, { has: "no leader" }]`.
 pub(crate) fn read(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> Vec<Row> {
     let mut rows = Vec::new();
-    for name in ["ok", "missing", "mismatch", "failed"] {
-        for item in fields.take(name).map_or(&[][..], |entry| items(&entry.value)) {
+    for key in [OK, MISSING, MISMATCH, FAILED] {
+        let name = key.name;
+        for item in key.take(fields).map_or(&[][..], |entry| items(&entry.value)) {
             let Some(pattern) = pattern(item, name, out) else { continue };
             for text in [&pattern.code, &pattern.has].into_iter().chain(&pattern.lacks) {
                 known.check_quoted(text, &item.place, out);
@@ -41,7 +67,7 @@ pub(crate) fn read(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagno
 
 /// Reads `follow: [MOVED, ASK]`. Such a redirect also proves that nothing was done, so it becomes a response
 /// matcher of `failed`.
-pub(crate) fn followed(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<(String, Row)> {
+pub(crate) fn followed(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Vec<(String, Row)> {
     const REDIRECTS: [&str; 9] = ["301", "302", "303", "307", "308", "421", "MOVED", "ASK", "REDIRECT"];
     let one = |item: &YamlNode| {
         let code =
@@ -56,7 +82,7 @@ pub(crate) fn followed(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<(S
             },
         ))
     };
-    fields.take("follow").map_or(&[][..], |entry| items(&entry.value)).iter().filter_map(one).collect()
+    entry.map_or(&[][..], |entry| items(&entry.value)).iter().filter_map(one).collect()
 }
 
 /// The response matchers of one request. Its own replace those of `client`, except that the lists of `failed`

@@ -1,36 +1,44 @@
-//! The keys about the files of a node: `storage`, `not-data` and `disk-size`.
+//! The keys about the files of a node: `storage` and `not-data`.
 //!
 //! Invariant: every pattern under `storage` lies below the data directory, so no fault can damage another file.
 
-use stores::described::Description;
+use serde_json::Value;
 use stores::storage::{FileKind, Storage};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
-use yaml::scalars;
 use yaml::tree::{YamlNode, YamlValue};
-use yaml::words::malformed;
 
+use super::forms::Custom;
+use super::key::{Key, key, keys};
+use super::shape::{either, some, text, texts};
 use super::values::below_data;
 
 /// The placeholders with which a pattern of `not-data` may begin.
 const TOPS: [&str; 3] = ["{data}", "{shared}", "{folder}"];
-const DISK_BYTES_MIN: u64 = 1 << 20;
-const DISK_BYTES_MAX: u64 = 1 << 40;
 
-/// Reads the keys that apply to the disks of all nodes.
-pub(crate) fn read_disks(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
-    store.disk_bytes = fields.take("disk-size").and_then(|entry| {
-        let text = &scalar(&entry.value, "a size such as `4GiB`", out)?.text;
-        scalars::size(text, DISK_BYTES_MIN, DISK_BYTES_MAX)
-            .map_err(|error| out.push(malformed(entry.value.place.clone(), "disk-size", text, error)))
-            .ok()
-    });
-    if let Some(entry) = fields.take("not-data") {
-        store.not_data = items(&entry.value).iter().filter_map(|item| not_data(item, out)).collect();
-    }
+keys! {
+    /// The keys of `storage`.
+    pub(crate) fn storage_keys;
+
+    /// The segments of the log, for `truncate-log`, `torn-write` and {log}.
+    const LOG: Key<Custom> = key("log", Custom(files_shape));
+
+    /// The files that hold only the term and the vote, for `lose-vote`, `lose-term` and {vote}.
+    const VOTE: Key<Custom> = key("vote", Custom(files_shape));
+
+    /// The snapshots, for {snapshot}.
+    const SNAPSHOT: Key<Custom> = key("snapshot", Custom(files_shape));
 }
 
-fn not_data(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
+fn files_shape() -> Value {
+    either(some(text()), texts(&["none"]))
+}
+
+pub(crate) fn not_data(node: &YamlNode, out: &mut Diagnostics) -> Vec<String> {
+    items(node).iter().filter_map(|item| path_pattern(item, out)).collect()
+}
+
+fn path_pattern(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "a pattern of file names", out)?.text;
     let rest = TOPS.iter().find_map(|top| text.strip_prefix(top)).unwrap_or(text);
     if text.is_empty() || rest.contains('{') {
@@ -46,8 +54,8 @@ fn not_data(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> Storage {
     let mut storage = Storage::default();
     let Some(mut fields) = Fields::new(node, "`storage`", out) else { return storage };
-    for kind in FileKind::ALL {
-        let Some(entry) = fields.take(kind.name()) else { continue };
+    for (kind, key) in [(FileKind::Log, LOG), (FileKind::Vote, VOTE), (FileKind::Snapshot, SNAPSHOT)] {
+        let Some(entry) = key.take(&mut fields) else { continue };
         if matches!(entry.value.value, YamlValue::Map(_)) {
             storage.set_absent(kind, reason(&entry.value, kind, out).unwrap_or_default());
             continue;

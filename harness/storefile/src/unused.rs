@@ -11,7 +11,7 @@ use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::items;
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::roles::{FOR_ALL, FOR_CALLED, MERGED};
+use super::roles::MERGED;
 use super::unused_keys::warn;
 use super::{node, requests};
 
@@ -171,13 +171,15 @@ fn of_roles(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
     if roles.is_empty() || roles.len() != store.roles.len() {
         return;
     }
-    for key in FOR_ALL.into_iter().chain(FOR_CALLED).filter(|key| !MERGED.contains(key)) {
+    for key in node::node_keys().iter().map(|key| key.name).filter(|key| !MERGED.contains(key)) {
         let replaces = |role: &YamlNode| match key {
             "start" | "services" => role.entry("start").or_else(|| role.entry("services")).is_some(),
             _ => role.entry(key).is_some(),
         };
-        let mut heirs =
-            roles.iter().zip(&store.roles).filter(|(_, role)| !role.is_backstage || FOR_ALL.contains(&key));
+        let mut heirs = roles
+            .iter()
+            .zip(&store.roles)
+            .filter(|(_, role)| !role.is_backstage || node::is_inherited_by_all(key));
         if heirs.all(|(entry, _)| replaces(&entry.value)) {
             let help = "a role's own key replaces this one as a whole: move its content into the roles";
             warn(root.entry(key), "here, because no role inherits it", help, out);
@@ -186,14 +188,12 @@ fn of_roles(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
     let prepared = store.roles.iter().position(|role| !role.is_backstage);
     for (index, role) in roles.iter().enumerate() {
         if Some(index) != prepared {
-            let help = "a cluster is prepared once, at the first node that clients call. Move it to that role, where `run` can reach any node";
-            warn(role.value.entry("prepare"), "in this role", help, out);
-            warn(
-                role.value.entry("repair"),
-                "in this role",
-                &help.replace("prepared once,", "repaired"),
-                out,
-            );
+            for (key, done) in [("prepare", "prepared once,"), ("repair", "repaired")] {
+                let help = format!(
+                    "a cluster is {done} at the first node that clients call. Move it to that role, where `run` can reach any node"
+                );
+                warn(role.value.entry(key), "in this role", &help, out);
+            }
         }
     }
 }

@@ -1,28 +1,14 @@
-//! The kinds of values that many keys of a store file have: words, numbers, texts, commands and maps.
+//! Readers of the values that many keys of a store file have: numbers, texts, pointers, commands and maps.
 
 use std::path::{Component, Path};
 
-use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
-use yaml::fields::{Fields, scalar};
+use yaml::fields::scalar;
 use yaml::scalars;
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
-use yaml::words::{malformed, word};
+use yaml::words::malformed;
 
 use super::known::KnownNames;
-
-/// The value of a key that is one of some words.
-pub(crate) fn choice<T: Copy>(
-    fields: &mut Fields<'_>,
-    key: &'static str,
-    values: &[(&'static str, T)],
-    out: &mut Diagnostics,
-) -> Option<T> {
-    let node = &fields.take(key)?.value;
-    let words: Vec<&str> = values.iter().map(|(word, _)| *word).collect();
-    let found = word(node, &scalar(node, &suggest::one_of(&words), out)?.text, &words, key, out)?;
-    values.iter().find(|(word, _)| *word == found).map(|(_, value)| *value)
-}
 
 /// A command of this host.
 pub(crate) fn words(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<String> {
@@ -55,27 +41,17 @@ pub(crate) fn split(node: &YamlNode, out: &mut Diagnostics) -> Vec<String> {
     split
 }
 
-pub(crate) fn command(
-    fields: &mut Fields<'_>,
-    name: &'static str,
-    known: &KnownNames,
-    out: &mut Diagnostics,
-) -> Vec<String> {
-    fields.take(name).map(|entry| words(&entry.value, known, out)).unwrap_or_default()
-}
-
 /// A map from names to texts. `check` reports what is wrong with one of them.
 pub(crate) fn pairs(
-    fields: &mut Fields<'_>,
-    name: &'static str,
+    entry: Option<&MapEntry>,
     out: &mut Diagnostics,
     check: impl Fn(&MapEntry, &str, &mut Diagnostics),
 ) -> Vec<(String, String)> {
-    let Some(entry) = fields.take(name) else { return Vec::new() };
+    let Some(entry) = entry else { return Vec::new() };
     let YamlValue::Map(entries) = &entry.value.value else {
         out.push(Diagnostic::new(
             entry.value.place.clone(),
-            format!("`{name}` is a map from names to texts"),
+            format!("`{}` is a map from names to texts", entry.key),
         ));
         return Vec::new();
     };
@@ -87,30 +63,6 @@ pub(crate) fn pairs(
     entries.iter().filter_map(pair).collect()
 }
 
-pub(crate) fn time(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> u64 {
-    let Some(entry) = fields.take(name) else { return 0 };
-    let Some(text) = scalar(&entry.value, "a duration such as `30s`", out) else { return 0 };
-    match scalars::duration(&text.text) {
-        Ok(0) if name != "start-interval" => {
-            let message = format!("`{name}: {}` is read as if the key were absent", text.text);
-            out.warn(
-                Diagnostic::new(entry.value.place.clone(), message)
-                    .help("give a time above zero, or remove the key"),
-            );
-            0
-        }
-        Ok(ns) => ns,
-        Err(error) => {
-            out.push(malformed(entry.value.place.clone(), name, &text.text, error));
-            0
-        }
-    }
-}
-
-pub(crate) fn flag(fields: &mut Fields<'_>, key: &'static str, out: &mut Diagnostics) -> Option<bool> {
-    choice(fields, key, &[("true", true), ("false", false)], out)
-}
-
 /// A whole number from 1 to `most`.
 pub(crate) fn count(node: &YamlNode, key: &str, most: u64, out: &mut Diagnostics) -> Option<u64> {
     let text = &scalar(node, "a whole number", out)?.text;
@@ -120,43 +72,78 @@ pub(crate) fn count(node: &YamlNode, key: &str, most: u64, out: &mut Diagnostics
 }
 
 /// A text that may have placeholders.
-pub(crate) fn text(
-    fields: &mut Fields<'_>,
-    key: &'static str,
-    known: &KnownNames,
-    out: &mut Diagnostics,
-) -> Option<String> {
-    let node = &fields.take(key)?.value;
+pub(crate) fn template(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "a text", out)?.text;
     known.check(text, &node.place, out);
     Some(text.clone())
 }
 
-/// The entries of a map whose keys the author chooses.
-pub(crate) fn entries<'n>(
-    fields: &mut Fields<'n>,
-    key: &'static str,
-    example: &str,
-    out: &mut Diagnostics,
-) -> &'n [MapEntry] {
-    match fields.take(key).map(|entry| &entry.value) {
-        None => &[],
-        Some(YamlNode { value: YamlValue::Map(entries), .. }) => entries,
-        Some(other) => {
-            let message = format!("`{key}` is a map from names to values, not {}", other.kind());
-            out.push(Diagnostic::new(other.place.clone(), message).help(format!("write `{example}`")));
-            &[]
+/// A pointer into JSON: `/kv/value`.
+pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
+    let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
+    known.warn_of_unknown(&text, &node.place, out);
+    known.warn_of_variables(&text, &node.place, out);
+    known.warn_of_capitals(&text, &node.place, out);
+    let has_index = |step: &str| {
+        step.strip_suffix(']')
+            .and_then(|step| step.rsplit_once('['))
+            .is_some_and(|(_, index)| index.parse::<usize>().is_ok())
+    };
+    if !text.starts_with('/') || text.split(['/', '.']).any(has_index) {
+        let steps: Vec<&str> = text
+            .trim_start_matches(['$', '#'])
+            .split(['/', '.', '[', ']'])
+            .filter(|step| !step.is_empty())
+            .collect();
+        let help = match steps.join("/") {
+            steps if steps.is_empty() => "leave it out to get the whole answer".to_owned(),
+            steps => format!("did you mean `/{steps}`?"),
+        };
+        if text.starts_with('/') {
+            let message = format!("in `{text}`, the brackets are part of a field's name, and no index");
+            out.warn(Diagnostic::new(node.place.clone(), message).help(help));
+        } else {
+            out.push(
+                Diagnostic::new(node.place.clone(), format!("`{text}` is no pointer into JSON")).help(help),
+            );
+        }
+    }
+    Some(text)
+}
+
+pub(crate) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
+    let text = &scalar(node, "the number of a port", out)?.text;
+    match scalars::count(text, 1, u16::MAX.into()) {
+        Ok(port) => u16::try_from(port).ok(),
+        Err(error) => {
+            out.push(malformed(node.place.clone(), "port", text, error));
+            None
         }
     }
 }
 
+/// The entries of a map whose keys the author chooses.
+pub(crate) fn entries<'n>(
+    entry: Option<&'n MapEntry>,
+    example: &str,
+    out: &mut Diagnostics,
+) -> &'n [MapEntry] {
+    let Some(MapEntry { key, value, .. }) = entry else { return &[] };
+    if let YamlValue::Map(entries) = &value.value {
+        return entries;
+    }
+    let message = format!("`{key}` is a map from names to values, not {}", value.kind());
+    out.push(Diagnostic::new(value.place.clone(), message).help(format!("write `{example}`")));
+    &[]
+}
+
 /// `environment: { RUST_LOG: info }`.
 pub(crate) fn environment(
-    fields: &mut Fields<'_>,
+    entry: Option<&MapEntry>,
     known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
-    pairs(fields, "environment", out, |entry, text, out| {
+    pairs(entry, out, |entry, text, out| {
         known.none().warn_of_unknown(&entry.key, &entry.key_place, out);
         known.check(text, &entry.value.place, out);
         known.warn_of_variables(text, &entry.value.place, out);

@@ -3,7 +3,7 @@
 use stores::described::FUNCTIONS;
 
 /// The name of each function, what it does, and an example of its request.
-pub(super) const FUNCTION_DOCS: [(&str, &str, &str); FUNCTIONS.len()] = [
+pub(crate) const FUNCTION_DOCS: [(&str, &str, &str); FUNCTIONS.len()] = [
     (
         "read",
         "Returns the value of {key}, or its list or sum. `missing` means that the key is absent.",

@@ -1,0 +1,253 @@
+//! The keys at the top of a store file.
+
+use std::path::Path;
+
+use checker::transactions::Isolation;
+use serde_json::{Value, json};
+use stores::described::maelstrom::{Exercise, FirstNode};
+use stores::described::{Description, Keeps, NodeRole, StatusField, TLS_FILES};
+use yaml::diagnostics::{Diagnostic, Diagnostics};
+use yaml::fields::{Fields, scalar};
+use yaml::tree::YamlNode;
+use yaml::words::{DIRECTORY_NAMES, names_a_directory};
+
+use super::forms::{Choice, Command, Custom, Delay, Mode, Size, Text, Time, Word};
+use super::key::{Key, key, keys};
+use super::known::KnownNames;
+use super::shape::{either, map, object, some, text, texts, words};
+use super::{calls, consistency, hunt, logs, names, node, requests, roles, storage};
+
+/// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.
+const MAELSTROM_CONVERGES_NS: u64 = 10_000_000_000;
+const MAELSTROM_RECOVERY_NS: u64 = 30_000_000_000;
+
+keys! {
+    /// The keys about the whole store.
+    pub(crate) fn store_keys;
+
+    /// The name of the store in reports.
+    const NAME: Key<Text> = key("name", Text);
+
+    /// One sentence about the store.
+    const ABOUT: Key<Text> = key("about", Text);
+
+    /// The command that installs the store. It is shown if the store is missing.
+    const INSTALL: Key<Text> = key("install", Text);
+
+    /// A command that prints the version. If it fails, the store is missing. It may take 30 s.
+    const VERSION: Key<Command> = key("version", Command);
+
+    /// A command that builds the store. It runs beside the store file, before the first run.
+    const BUILD: Key<Command> = key("build", Command);
+
+    /// The values that a suite can choose from. The first is the default. `{ default: TEXT }` takes any
+    /// value. So does `{ newest: /opt/db-*/bin, has: FILE }`, whose default is the path with the highest
+    /// version that has this file. Each name is a placeholder.
+    const SETTINGS: Key<Custom> =
+        key("settings", Custom(|| map(either(some(text()), texts(&["default", "newest", "has"])))));
+
+    /// The number of nodes, or a list of those that make sense. The first is the default of every command.
+    const NODES: Key<Custom> = key("nodes", Custom(|| some(text())));
+
+    /// Kinds of nodes, by name. Each has the keys of a node.
+    const ROLES: Key<Custom> = key("roles", Custom(|| map(object([roles::role_keys(), node::node_keys()]))));
+
+    /// How long a new cluster may take to start. A node that a step restarts gets as long, and at least 20 s.
+    const STARTUP: Key<Time> = key("startup", Time);
+
+    /// The time between the first starts of two nodes.
+    const START_INTERVAL: Key<Delay> = key("start-interval", Delay);
+
+    /// How long the cluster, and each node, may take to serve again after faults.
+    const RECOVERY: Key<Time> = key("recovery", Time);
+
+    /// How long the store needs to replace a leader that is cut off. Without it, `--store` measures that.
+    const FAILOVER: Key<Time> = key("failover", Time);
+
+    /// What it means if a further process of a node crashes.
+    const CRASHES: Key<Mode<bool>> = key("crashes", Mode(&[("note", false), ("violation", true)]));
+
+    /// What reads promise: `linearizable`, which is the default, or `read-after-write`. The placeholder of a
+    /// setting with these values also works.
+    const CONSISTENCY: Key<Custom> = key("consistency", Custom(text));
+
+    /// For an eventually consistent store: how long the nodes may take to agree.
+    const CONVERGES: Key<Time> = key("converges", Time);
+
+    /// For the audit: how long a replica of the healed cluster may lack a write, as until anti-entropy
+    /// repairs it. A longer lag is a violation.
+    const CATCH_UP: Key<Time> = key("catch-up", Time);
+
+    /// The isolation level that transactions promise.
+    const ISOLATION: Key<Word> = key("isolation", Word(&Isolation::WORDS));
+
+    /// Say `nothing` if a killed node forgets its data. `--store` then leaves out faults that kill nodes.
+    const KEEPS: Key<Choice<Keeps>> =
+        key("keeps", Choice(&[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)]));
+
+    /// The kinds of events that the nodes write to {trace}, without ever leaving one out.
+    const TRACE: Key<Custom> = key("trace", Custom(|| some(words(&logs::trace_words()))));
+
+    /// The exercise, if `start` is a Maelstrom program. The file has no `client` then.
+    const MAELSTROM: Key<Choice<Exercise>> = key("maelstrom", Choice(&Exercise::ALL));
+
+    /// The name of the first node for a Maelstrom program.
+    const FIRST_NODE: Key<Choice<FirstNode>> = key("first-node", Choice(&FirstNode::ALL));
+
+    /// How clients speak to the store.
+    const CLIENT: Key<Custom> = key("client", Custom(calls::client_shape));
+
+    /// The size of each node's simulated disk, which lies in memory. The default is 1GiB.
+    const DISK_SIZE: Key<Size> = key("disk-size", Size(1 << 20..=1 << 40, "4GiB"));
+
+    /// Files and folders that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*`
+    /// stands for any part of a path.
+    const NOT_DATA: Key<Custom> = key("not-data", Custom(|| some(text())));
+
+    /// The further clusters that a hunt may draw. `{}` allows none.
+    const HUNT: Key<Custom> = key("hunt", Custom(|| object([hunt::hunt_keys()])));
+}
+
+/// The JSON schema, for editors. The reader checks more: placeholders, durations, and keys that need one another.
+pub fn store_schema() -> Value {
+    let mut schema = object([store_keys(), node::node_keys()]);
+    schema["$schema"] = "https://json-schema.org/draft/2020-12/schema".into();
+    schema["title"] = "raftcheck store".into();
+    schema["required"] = json!([NAME.name]);
+    schema
+}
+
+pub(crate) fn read(
+    root: &YamlNode,
+    folder: &Path,
+    nothing: &KnownNames,
+    out: &mut Diagnostics,
+) -> Option<Description> {
+    let mut fields = Fields::new(root, "the store file", out)?;
+    let name = NAME.require(&mut fields, "name: my-kv", out).and_then(|entry| name(&entry.value, out));
+    let settings = names::settings(SETTINGS.take(&mut fields), out);
+    let chosen = nothing.and(settings.iter().map(|setting| setting.name.as_str()));
+    let mut store = Description {
+        name: name.clone().unwrap_or_default(),
+        folder: folder.to_owned(),
+        settings,
+        ..Description::default()
+    };
+    promises(&mut fields, &mut store, out);
+    store.disk_bytes = DISK_SIZE.read(&mut fields, out);
+    store.not_data =
+        NOT_DATA.take(&mut fields).map(|entry| storage::not_data(&entry.value, out)).unwrap_or_default();
+    [store.version, store.build] =
+        [VERSION, BUILD].map(|key| key.read(&mut fields, &chosen.and(["folder"]), out));
+    let (client, shared) = match store.maelstrom {
+        Some(exercise) => (Some(exercise.client()), calls::Shared::default()),
+        // The name of the exercise is wrong, and that was said.
+        None if MAELSTROM.is_in(&fields) => Default::default(),
+        None => calls::read(CLIENT.require(&mut fields, calls::EXAMPLE, out), &chosen, out),
+    };
+    let has_client = client.is_some();
+    store.client = client.unwrap_or_default();
+    store.trace = TRACE.take(&mut fields).map(|entry| logs::trace(&entry.value, out)).unwrap_or_default();
+    let roles = roles::read(ROLES.take(&mut fields), &mut fields, shared.role.as_ref(), out);
+    store.sizes = roles::sizes(NODES.take(&mut fields), &roles, out);
+    store.hunt = hunt::read(HUNT.take(&mut fields), &roles, out);
+    let mut parts = Vec::new();
+    for role in &roles {
+        let mut part = store.clone();
+        part.client.calls.clear();
+        part.client.port = role.port.unwrap_or(if role.is_backstage { 0 } else { store.client.port });
+        let mut fields = Fields::new(&role.keys, format!("the role `{}`", role.name), out)?;
+        // `roles::read` has read these.
+        for key in roles::role_keys() {
+            fields.take(key.name);
+        }
+        node::read(&mut fields, &mut part, &roles, &shared, &chosen, out);
+        fields.finish(out);
+        if part.client.port == 0
+            && has_client
+            && node::requests_of(&mut part).any(|request| request.port == 0 && requests::is_sent(request))
+        {
+            let message = format!("the role `{}` is asked something, and has no `port`", role.name);
+            out.push(
+                Diagnostic::new(role.keys.place.clone(), message)
+                    .help("clients do not call it, so it does not get their port"),
+            );
+        }
+        parts.push(NodeRole {
+            name: role.name.clone(),
+            nodes: role.nodes.unwrap_or(0),
+            is_backstage: role.is_backstage,
+            description: part,
+        });
+    }
+    if roles.is_empty() {
+        node::read(&mut fields, &mut store, &roles, &shared, &chosen, out);
+    }
+    store.roles = parts;
+    refuse_mixtures(&mut fields, &store, out);
+    fields.finish(out);
+    let uses_files = TLS_FILES.iter().any(|(name, _)| nothing.file_has(&format!("{{{name}}}")));
+    store.has_certificates = store.client.tls || uses_files;
+    (name.is_some() && has_client).then_some(store)
+}
+
+fn name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
+    let text = &scalar(node, "a name", out)?.text;
+    if names_a_directory(text) {
+        return Some(text.clone());
+    }
+    out.push(
+        Diagnostic::new(node.place.clone(), format!("`{text}` cannot name a store")).help(DIRECTORY_NAMES),
+    );
+    None
+}
+
+/// The keys that say what the store is, and what it promises.
+fn promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
+    [store.about, store.install] = [ABOUT, INSTALL].map(|key| key.read(fields, out).unwrap_or_default());
+    store.maelstrom = MAELSTROM.read(fields, out);
+    if MAELSTROM.is_in(fields) {
+        store.first_node_is_open = !FIRST_NODE.is_in(fields);
+        store.first_node = FIRST_NODE.read(fields, out).unwrap_or(FirstNode::N0);
+    }
+    store.keeps = KEEPS.read(fields, out).or(store.maelstrom.map(|_| Keeps::Nothing)).unwrap_or_default();
+    store.crash_is_violation = CRASHES.read(fields, out);
+    store.isolation = ISOLATION.read(fields, out);
+    store.recovery_ns = RECOVERY.read_or_default(fields, out);
+    store.startup_ns = STARTUP.read_or_default(fields, out);
+    store.start_interval_ns = START_INTERVAL.read(fields, out);
+    store.failover_ns = FAILOVER.read_or_default(fields, out);
+    store.catch_up_ns = CATCH_UP.read_or_default(fields, out);
+    store.converges_ns = CONVERGES.read(fields, out);
+    if let Some(exercise) = store.maelstrom {
+        if store.recovery_ns == 0 {
+            store.recovery_ns = MAELSTROM_RECOVERY_NS;
+        }
+        if exercise.is_eventual() {
+            store.converges_ns.get_or_insert(MAELSTROM_CONVERGES_NS);
+        }
+    }
+    if let Some(entry) = CONSISTENCY.take(fields) {
+        consistency::read(entry, store, out);
+    }
+}
+
+/// Reports keys that do not work together.
+fn refuse_mixtures(fields: &mut Fields<'_>, store: &Description, out: &mut Diagnostics) {
+    let mut refuse = |key: &'static str, message: &str| {
+        if fields.has(key) {
+            fields.take(key).inspect(|entry| out.push(Diagnostic::new(entry.key_place.clone(), message)));
+        }
+    };
+    let has_shards = store
+        .status
+        .iter()
+        .flat_map(|question| &question.fields)
+        .any(|(field, _)| *field == StatusField::Group);
+    if has_shards || !store.roles.is_empty() {
+        refuse(TRACE.name, "a trace describes one Raft group, and this store has roles or shards");
+    }
+    if !store.roles.is_empty() || !store.services.is_empty() || store.image.is_some() {
+        refuse(MAELSTROM.name, "a Maelstrom program has no roles, services or image");
+    }
+}
