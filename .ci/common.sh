@@ -1,8 +1,6 @@
 # shellcheck shell=bash
 # The functions that .ci/run and .ci/slow share.
 
-# Everything is built once and thrown away.
-export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
 # No test is skipped for lack of a program or a device.
 export RAFTCHECK_TEST_ALL=1
 

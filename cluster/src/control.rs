@@ -18,8 +18,24 @@ use crate::stalls::{Stall, StalledPlace};
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
+use serde::{Deserialize, Serialize};
+
 use stores::action::ActionCall;
 pub use stores::error::ControlError;
+
+/// How often a node has exited after it had been added as a member, and before it first answered as one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewMemberExits {
+    pub node: NodeId,
+    pub count: u32,
+}
+
+impl std::fmt::Display for NewMemberExits {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let times = if self.count == 1 { "once".to_owned() } else { format!("{} times", self.count) };
+        write!(f, "After it had been added as a member, {} exited {times}", self.node)
+    }
+}
 
 /// Everything that a fault can do to a running cluster.
 pub trait ClusterControl: Send + Sync {
@@ -173,6 +189,9 @@ pub trait ClusterControl: Send + Sync {
 
     /// Says whether a node has left its cluster, or is leaving or joining it. Meanwhile each of its processes may exit by itself.
     fn set_outside(&self, _node: NodeId, _is_outside: bool) {}
+
+    /// Notes for the record of the run that a node has exited after it had been added as a member.
+    fn note_exits_of_new_member(&self, _exits: NewMemberExits) {}
 
     /// See [`Self::set_outside`]. Only the fault that takes such a node back should start it.
     fn is_outside(&self, _node: NodeId) -> bool {

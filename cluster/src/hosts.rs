@@ -11,9 +11,9 @@ use std::fs::{self, File};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::Mutex;
 
 use nix::sched::{CloneFlags, setns, unshare};
+use parking_lot::Mutex;
 
 use crate::links::Endpoint;
 use crate::netlink::route::{Mac, RouteSocket, VethEnd, index_of};

@@ -7,11 +7,12 @@
 //! and nothing is left. Outside of a sandbox, or on a host without such a directory, a path stays as it is.
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, OnceLock, PoisonError};
 use std::{fs, io};
 
 use nix::mount::{MsFlags, mount};
+use parking_lot::Mutex;
 use stores::described::is_plain_path;
 
 /// Directories that most hosts have, and leave empty.
@@ -34,7 +35,7 @@ pub(crate) fn is_in_sandbox() -> bool {
 
 /// The folders that [`folder`] was asked about inside the sandbox. The nodes must be able to reach them.
 pub(crate) fn store_folders() -> Vec<PathBuf> {
-    STORE_FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    STORE_FOLDERS.lock().clone()
 }
 
 /// The directory of a run. It is mounted at its second path, so that a node that resolves links finds no special character either.
@@ -48,7 +49,7 @@ pub(crate) fn directory(path: &Path) -> io::Result<PathBuf> {
 /// The folder of a store file. Its second path leads through a link, so that `..` means what it means in the first.
 pub fn folder(path: &Path) -> io::Result<PathBuf> {
     if is_in_sandbox() {
-        STORE_FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).push(path.to_owned());
+        STORE_FOLDERS.lock().push(path.to_owned());
     }
     let has_special_name = |part: &&Path| part.file_name().is_some_and(|name| !is_plain_path(name.as_ref()));
     let special = if path.is_dir() { path.ancestors().find(has_special_name) } else { None };
@@ -63,12 +64,12 @@ pub fn folder(path: &Path) -> io::Result<PathBuf> {
 /// Notes a second path that was made elsewhere, for [`of_user`].
 pub(crate) fn note(first: &Path, second: &Path) {
     let first = of_user(first);
-    MADE.lock().unwrap_or_else(PoisonError::into_inner).insert(0, (first, second.to_owned()));
+    MADE.lock().insert(0, (first, second.to_owned()));
 }
 
 /// A path as the user knows it, for messages. A second path exists only inside the sandbox.
 pub(crate) fn of_user(path: &Path) -> PathBuf {
-    let made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
+    let made = MADE.lock();
     let known = made.iter().find_map(|(first, second)| Some(first.join(path.strip_prefix(second).ok()?)));
     known.unwrap_or_else(|| path.to_owned())
 }
@@ -79,7 +80,7 @@ fn second_path(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::R
         return Ok(path.to_owned());
     }
     let Some(place) = PLACE.get_or_init(cover_an_empty_directory) else { return Ok(path.to_owned()) };
-    let mut made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut made = MADE.lock();
     if let Some((_, second)) = made.iter().find(|(first, _)| first == path) {
         return Ok(second.clone());
     }

@@ -4,8 +4,9 @@
 //! Invariant: a freeze is known before any reading of this clock that follows it. Without [`watch_for_freezes`], there are none.
 
 use std::ops::{Add, Range};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 const TICK: Duration = Duration::from_millis(25);
 /// A gap of this length between two ticks is a freeze.
@@ -36,7 +37,7 @@ impl Ticks {
 
 /// The ticks with all freezes until now, and that instant.
 fn ticks() -> (MutexGuard<'static, Ticks>, Instant) {
-    let mut ticks = TICKS.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut ticks = TICKS.lock();
     let now = Instant::now();
     ticks.look_for_freeze(now);
     (ticks, now)

@@ -1,9 +1,9 @@
 //! `timed.log` of a node: each line that it has printed with the time of its arrival, and what happened to it between them.
 //!
 //! A line is `SECONDS NODE KIND TEXT`, so `sort -n nodes/*/timed.log` merges all nodes.
-//! Invariant: this is a stored format. A reader passes over kinds that it does not know. A failed write never ends a run.
+//! Invariant: this is a stored format, and so are the texts of an [`ExitCause`] and a [`Loss`]. A reader passes over kinds that it does not know. A failed write never ends a run.
 
-use std::fmt::Display;
+use std::fmt::{self, Display};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
@@ -84,6 +84,101 @@ impl ExitCause {
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|cause| text.starts_with(cause.words()))
     }
+
+    /// The status in the text of such a line, if it has one.
+    pub fn status(text: &str) -> Option<&str> {
+        text.strip_prefix(Self::parse(text)?.words())?.strip_prefix(", ")
+    }
+}
+
+/// One thing that a power failure has lost, as a line of the kind [`LineKind::Lost`] records it. The paths are relative to the disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Loss<'a> {
+    Create(&'a str),
+    Remove(&'a str),
+    Rename {
+        from: &'a str,
+        to: &'a str,
+    },
+    Exchange(&'a str, &'a str),
+    /// All the content of a file.
+    Content {
+        path: &'a str,
+        bytes: u64,
+    },
+    /// A range of a file. `end` is its new size, if the file has become shorter.
+    Bytes {
+        path: &'a str,
+        from: u64,
+        to: u64,
+        end: Option<u64>,
+    },
+    /// The truncation of a file.
+    Cut {
+        path: &'a str,
+        from: u64,
+        to: u64,
+    },
+}
+
+impl Display for Loss<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Create(path) => write!(f, "create {path}"),
+            Self::Remove(path) => write!(f, "remove {path}"),
+            Self::Rename { from, to } => write!(f, "rename {from} -> {to}"),
+            Self::Exchange(one, other) => write!(f, "exchange {one} and {other}"),
+            Self::Content { path, bytes } => write!(f, "all {bytes} bytes of {path}"),
+            Self::Bytes { path, from, to, end: None } => write!(f, "bytes {from}..{to} of {path}"),
+            Self::Bytes { path, from, to, end: Some(end) } => {
+                write!(f, "bytes {from}..{to} of {path}, which ends at {end}")
+            }
+            Self::Cut { path, from, to } => write!(f, "the cut of {path} from {from} to {to} bytes"),
+        }
+    }
+}
+
+impl<'a> Loss<'a> {
+    /// Reads the text of such a line. `None` if it was cut off, or is of a later release.
+    pub fn parse(text: &'a str) -> Option<Self> {
+        let (verb, rest) = text.split_once(' ')?;
+        Some(match verb {
+            "create" => Self::Create(rest),
+            "remove" => Self::Remove(rest),
+            "rename" => rest.rsplit_once(" -> ").map(|(from, to)| Self::Rename { from, to })?,
+            "exchange" => rest.rsplit_once(" and ").map(|(one, other)| Self::Exchange(one, other))?,
+            "all" => {
+                let (bytes, path) = rest.split_once(" bytes of ")?;
+                Self::Content { path, bytes: bytes.parse().ok()? }
+            }
+            "bytes" => {
+                let (range, path) = rest.split_once(" of ")?;
+                let (from, to) = range.split_once("..")?;
+                let (path, end) = match path.rsplit_once(", which ends at ") {
+                    Some((path, end)) => (path, Some(end.parse().ok()?)),
+                    None => (path, None),
+                };
+                Self::Bytes { path, from: from.parse().ok()?, to: to.parse().ok()?, end }
+            }
+            _ => {
+                let (path, sizes) = text.strip_prefix("the cut of ")?.rsplit_once(" from ")?;
+                let (from, to) = sizes.strip_suffix(" bytes")?.split_once(" to ")?;
+                Self::Cut { path, from: from.parse().ok()?, to: to.parse().ok()? }
+            }
+        })
+    }
+
+    /// The one or two paths that it names.
+    pub fn paths(self) -> Vec<&'a str> {
+        match self {
+            Self::Rename { from: one, to: other } | Self::Exchange(one, other) => vec![one, other],
+            Self::Create(path)
+            | Self::Remove(path)
+            | Self::Content { path, .. }
+            | Self::Bytes { path, .. }
+            | Self::Cut { path, .. } => vec![path],
+        }
+    }
 }
 
 /// The time in nanoseconds, the kind and the text of a line without its line feed.
@@ -141,6 +236,27 @@ mod tests {
         let texts = ExitCause::ALL.map(|cause| cause.text("exit status: 1"));
         assert_eq!(texts, ["killed", "stopped, exit status: 1", "by itself, exit status: 1"]);
         assert_eq!(texts.map(|text| ExitCause::parse(&text)), ExitCause::ALL.map(Some));
+        assert_eq!(
+            ["killed", "by itself, signal: 6, x"].map(ExitCause::status),
+            [None, Some("signal: 6, x")]
+        );
+    }
+
+    #[test]
+    fn a_loss_is_read_as_it_was_written() {
+        for (text, loss) in [
+            ("create wal/a b", Loss::Create("wal/a b")),
+            ("remove log", Loss::Remove("log")),
+            ("rename a.tmp -> a", Loss::Rename { from: "a.tmp", to: "a" }),
+            ("exchange a and b", Loss::Exchange("a", "b")),
+            ("all 9 bytes of log", Loss::Content { path: "log", bytes: 9 }),
+            ("bytes 1..9 of log", Loss::Bytes { path: "log", from: 1, to: 9, end: None }),
+            ("bytes 1..9 of log, which ends at 4", Loss::Bytes { path: "log", from: 1, to: 9, end: Some(4) }),
+            ("the cut of log from 9 to 4 bytes", Loss::Cut { path: "log", from: 9, to: 4 }),
+        ] {
+            assert_eq!((loss.to_string().as_str(), Loss::parse(text)), (text, Some(loss)));
+        }
+        assert_eq!(Loss::parse("bytes 1.."), None);
     }
 
     #[test]

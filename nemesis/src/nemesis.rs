@@ -7,11 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::io::Write;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use cluster::control::{ClusterControl, ControlError, Link, LinkRule, ProcessState};
 use cluster::system::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::baseline::{Difference, verify_baseline};
 use crate::claims::{Claims, FaultId, stronger};
@@ -373,8 +374,7 @@ impl Nemesis {
     }
 
     fn faults(&self) -> MutexGuard<'_, ActiveFaults> {
-        // No code panics under this lock half-way through a change, so the content is sound in any case.
-        self.faults.lock().unwrap_or_else(PoisonError::into_inner)
+        self.faults.lock()
     }
 }
 

@@ -104,7 +104,7 @@ impl Selector {
                 let followers: Vec<NodeId> =
                     snapshot.followers().into_iter().filter(|id| eligible.contains(id)).collect();
                 one_of(&followers, rng)
-                    .ok_or_else(|| with_details("no free follower is known", &snapshot.obstacles()))
+                    .ok_or_else(|| format!("no free follower is known: {}", snapshot.obstacles()))
             }
             Selector::Any => {
                 one_of(&eligible, rng).ok_or_else(|| format!("no node is free: {}", snapshot.obstacles()))
@@ -133,16 +133,6 @@ impl Selector {
     }
 }
 
-/// The reason for skipping a fault, with details that a summary may leave out. Runs store it as one text.
-fn with_details(reason: &str, details: &str) -> String {
-    format!("{reason} ({details})")
-}
-
-/// The reason for skipping a fault, without its details.
-pub fn without_details(text: &str) -> &str {
-    text.split_once(" (").map_or(text, |(reason, _)| reason)
-}
-
 impl Limit {
     /// Reads the setting `limit`.
     pub fn read(params: &Params) -> Result<Self, String> {
@@ -162,10 +152,8 @@ impl Limit {
         let members = snapshot.members().count();
         let allowed = minority(members).max(1);
         (count > allowed).then(|| {
-            let reason = format!(
-                "{count} of {members} nodes would be down or paused at one time, and the limit is {allowed}"
-            );
-            with_details(&reason, &snapshot.obstacles())
+            let obstacles = snapshot.obstacles();
+            format!("{count} of {members} nodes would be down or paused at one time, and the limit is {allowed}: {obstacles}")
         })
     }
 }
@@ -268,11 +256,5 @@ mod tests {
             let message = node_named(wrong, 5).expect_err(wrong);
             assert!(message.contains("n1 to n5"), "{message}");
         }
-    }
-
-    #[test]
-    fn a_reason_is_read_without_its_details() {
-        assert_eq!(without_details(&with_details("no follower", "n1 is down (killed)")), "no follower");
-        assert_eq!(without_details("no leader"), "no leader");
     }
 }

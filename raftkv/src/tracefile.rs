@@ -8,7 +8,8 @@
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
-use std::sync::Mutex;
+
+use parking_lot::Mutex;
 
 use crate::raft::io::NodeId;
 use crate::raft::trace::RaftEvent;
@@ -38,7 +39,7 @@ impl TraceFile {
         if events.is_empty() {
             return Ok(());
         }
-        let mut state = self.state.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let mut state = self.state.lock();
         let State { file, lines } = &mut *state;
         lines.clear();
         for event in events {

@@ -21,7 +21,7 @@ use data::{NotYetFile, NumberFile, TextFile};
 pub use matching::{
     Affected, Heading, QueryResult, Share, StoreCatalogue, Understood, Wording, find, is_chinese, share_of,
 };
-use suite::{Bilingual, Language, SuiteFile};
+use suite::{Bilingual, Language, SuiteFile, localized};
 use util::exit::Failure;
 
 /// The files of the catalogue, by their paths from `suites/questions`.
@@ -256,7 +256,7 @@ impl CatalogueEntry {
 
 pub fn group_title(group: char, language: Language) -> &'static str {
     let found = GROUPS.iter().find(|(letter, ..)| *letter == group);
-    found.map_or("", |(_, zh, en)| if language == Language::Zh { zh } else { en })
+    found.map_or("", |(_, zh, en)| localized!(language, zh, en))
 }
 
 fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) -> Result<(), Failure> {

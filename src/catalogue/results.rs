@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 
 use checker::verdict::{Verdict, counted};
 use judge::Judged;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use util::exit::Exit;
 use util::files;
@@ -97,7 +97,7 @@ impl Results {
     /// the same time, also from other processes.
     pub fn keep(path: &Path, id: &str, result: EntryResult) -> io::Result<()> {
         static ONE_BY_ONE: Mutex<()> = Mutex::new(());
-        let _turn = ONE_BY_ONE.lock().unwrap_or_else(PoisonError::into_inner);
+        let _turn = ONE_BY_ONE.lock();
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
         // Where the file system has no locks, two processes at once may lose an entry.
         let folder = File::open(folder);

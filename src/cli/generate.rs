@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use checker::generate::{self, EdnWriter, Settings, Values};
 use checker::history::formats::Specification;
 use checker::history::jsonl;
+use checker::properties::names::LINEARIZABLE;
 use clap::ValueEnum;
 use report::terminal;
 use util::exit::{Exit, Failure};
@@ -157,7 +158,7 @@ fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Fai
         sink.write(&line);
         line.clear();
     });
-    finish(truth, sink, "linearizable", "operations")?;
+    finish(truth, sink, LINEARIZABLE, "operations")?;
     if format == Format::Edn && args.keys > 1 {
         terminal::note("note: its values are [key value], so judge it with --independent");
     }

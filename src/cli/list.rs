@@ -5,7 +5,9 @@ use std::io;
 
 use checker::params::Setting;
 use clap::ValueEnum;
+use clap::builder::PossibleValue;
 use report::Style;
+use report::document::Document;
 use report::terminal::fit;
 use script::expr::Function;
 use stores::registry::BUNDLED;
@@ -72,9 +74,6 @@ enum Topic {
     ExitCodes,
 }
 
-/// A longer name does not widen the column of all names.
-const NAME_MAX: usize = 24;
-
 struct Item {
     name: String,
     summary: String,
@@ -120,26 +119,26 @@ fn markdown(topic: Option<Topic>, vocabulary: &Vocabulary) -> Result<String, Fai
 
 /// One row for each topic, with the command that lists it.
 fn index() -> String {
-    let topics: Vec<_> = Topic::value_variants().iter().filter_map(Topic::to_possible_value).collect();
-    let width = topics.iter().map(|topic| topic.get_name().len()).max().unwrap_or(0);
-    let mut text = format!("{}\n", Style::of(&io::stdout()).bold("topics"));
-    for topic in &topics {
+    let row = |topic: PossibleValue| {
         let about = topic.get_help().map(ToString::to_string).unwrap_or_default();
-        let _ = writeln!(text, "  raftcheck list {:width$}  {about}.", topic.get_name());
-    }
-    fit(&(text + "\nAdd a NAME to see one entry in full: raftcheck list checks linearizable\n"))
+        (format!("raftcheck list {}", topic.get_name()), about + ".")
+    };
+    let rows = Topic::value_variants().iter().filter_map(Topic::to_possible_value).map(row);
+    listing("topics", rows, "Add a NAME to see one entry in full: raftcheck list checks linearizable")
 }
 
 fn overview(topic: Topic, vocabulary: &Vocabulary) -> Result<String, Failure> {
-    let style = Style::of(&io::stdout());
-    let items = items(topic, vocabulary)?;
-    let width =
-        items.iter().map(|item| item.name.len()).filter(|width| *width <= NAME_MAX).max().unwrap_or(0);
-    let mut text = format!("{}\n", style.bold(title(topic)));
-    for item in items {
-        let _ = writeln!(text, "  {:width$}  {}", item.name, item.summary);
-    }
-    Ok(fit(&(text + &see_also(topic))))
+    let rows = items(topic, vocabulary)?.into_iter().map(|item| (item.name, item.summary));
+    Ok(listing(title(topic), rows, &see_also(topic)))
+}
+
+/// A screen of names with their summaries.
+fn listing(title: &str, rows: impl Iterator<Item = (String, String)>, closing: &str) -> String {
+    let mut document = Document::default();
+    document.heading(1, title);
+    document.table(Vec::new(), rows.map(|(name, summary)| vec![name.into(), summary.into()]).collect());
+    document.paragraph(closing);
+    fit(&document.terminal(Style::of(&io::stdout())))
 }
 
 fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Failure> {
@@ -149,7 +148,7 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Fai
         Some(position) if matches!(topic, Topic::Suites | Topic::Stores) => {
             Ok(items.swap_remove(position).page)
         }
-        Some(position) => Ok(items.swap_remove(position).page + &see_also(topic)),
+        Some(position) => Ok(format!("{}\n{}\n", items.swap_remove(position).page, see_also(topic))),
         None => {
             let near = items.iter().max_by(|one, other| {
                 strsim::jaro_winkler(&one.name, name).total_cmp(&strsim::jaro_winkler(&other.name, name))
@@ -176,7 +175,7 @@ fn see_also(topic: Topic) -> String {
         Topic::Commands => "reference/commands.md",
         Topic::ExitCodes => "reference/exit-codes.md",
     };
-    format!("\nSee docs/{page}.\n")
+    format!("See docs/{page}.")
 }
 
 fn title(topic: Topic) -> &'static str {

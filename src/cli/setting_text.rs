@@ -2,8 +2,10 @@
 
 use checker::params::{Setting, SettingType};
 
+pub(super) const REQUIRED: &str = "must be given";
+
 pub(super) fn default(setting: &Setting) -> String {
-    setting.default.map_or_else(|| ", must be given".to_owned(), |default| format!(", default {default}"))
+    setting.default.map_or_else(|| format!(", {REQUIRED}"), |default| format!(", default {default}"))
 }
 
 /// Describes the values that a setting accepts.

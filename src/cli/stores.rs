@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use suite::{Problems, Vocabulary};
 use util::exit::{Exit, Failure};
 use util::shell;
@@ -56,7 +56,7 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
 fn warn_once(path: &Path, warnings: &Problems) {
     static WARNED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
     let file = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    if WARNED.lock().unwrap_or_else(PoisonError::into_inner).insert(file) {
+    if WARNED.lock().insert(file) {
         failure::print_problems(warnings);
     }
 }

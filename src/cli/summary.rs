@@ -10,6 +10,7 @@ use hunt::summary::Summary;
 use hunt::text::{Detail, known_findings};
 use judge::Judged;
 use report::ci;
+use report::document::Document;
 use suite::Language;
 use util::exit::{Exit, Failure};
 use util::stdout;
@@ -73,31 +74,32 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let of_part = if part_note.is_some() { Exit::Inconclusive } else { Exit::AsExpected };
     let exits = current().map(Summary::exit).chain(runs.iter().map(|run| run.exit)).chain([of_part]);
     let verdict = exits.fold(super::overview::verdict(&args.dir)?, Exit::worst);
-    stdout::print(&ci::verdict(verdict));
+    let mut document = ci::summary(verdict);
     for (hunt, summary) in &shown {
-        stdout::print(&section_of_hunt(hunt, summary.clone(), &record, args));
+        add_hunt(&mut document, hunt, summary.clone(), &record, args);
     }
     if !runs.is_empty() {
-        stdout::print(&ci::markdown(&runs, verdict));
+        ci::add_runs(&mut document, &runs, verdict);
     }
     if !kept_suites.is_empty() {
-        stdout::print(&ci::code_block(&kept_suites.text("ran")));
+        document.output(&kept_suites.text("ran"));
     }
     if !known.is_empty() {
-        stdout::print(&format!("Known findings:\n\n{}", ci::code_block(&known.join("\n"))));
+        document.paragraph("Known findings:");
+        document.output(&known.join("\n"));
     }
     for note in part_note.into_iter().chain(answers_note) {
-        stdout::print(&format!("{note}\n\n"));
+        document.paragraph(note);
     }
     if !left_out.is_empty() {
-        stdout::print(&format!(
-            "Not counted, because they have no readable result:\n\n{}",
-            ci::code_block(&unread)
-        ));
+        document.paragraph("Not counted, because they have no readable result:");
+        document.output(&unread);
     }
     if !earlier.is_empty() {
-        stdout::print(&ci::earlier(&earlier));
+        ci::add_earlier_runs(&mut document, &earlier);
     }
+    // A CI server may append another step's summary.
+    stdout::print(&(document.markdown() + "\n"));
     Ok(Exit::AsExpected)
 }
 
@@ -113,17 +115,23 @@ fn note_on_answers(answers: &[StoredRun]) -> Option<String> {
         .then(|| format!("Not counted: {runs} of `ask`, which neither pass nor fail.{violations}"))
 }
 
-fn section_of_hunt(hunt: &StoredResult, mut summary: Summary, record: &Record, args: &Args) -> String {
+fn add_hunt(
+    document: &mut Document,
+    hunt: &StoredResult,
+    mut summary: Summary,
+    record: &Record,
+    args: &Args,
+) {
     // The newest hunt lists the known findings.
     let own = Vec::from_iter(summary.findings.iter().flat_map(Finding::members).map(Finding::id));
     summary.earlier.retain(|review| args.all || !hunt.is_earlier() || own.contains(&review.id));
     let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
     let reminder = hunt.reminder(record).map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
-    format!(
-        "### {title}\n\n{}{}",
-        ci::code_block(&(summary.text(Detail::Short, Language::En) + &reminder)),
-        ci::folded("What the hunt has and has not tested", &summary.coverage_text(Language::En))
-    )
+    document.heading(3, title);
+    document.output(&(summary.text(Detail::Short, Language::En) + &reminder));
+    let mut coverage = Document::default();
+    coverage.output(&summary.coverage_text(Language::En));
+    document.folded("What the hunt has and has not tested", coverage);
 }
 
 /// The runs that count, and those that later runs have replaced.

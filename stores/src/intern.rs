@@ -5,13 +5,14 @@
 //! memory than the description has. Invariant: equal texts are kept once.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
+
+use parking_lot::Mutex;
 
 static TEXTS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 /// A copy of the text that lives for the rest of the process.
 pub fn text(text: &str) -> &'static str {
-    let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut texts = TEXTS.lock();
     if let Some(kept) = texts.get(text) {
         return kept;
     }

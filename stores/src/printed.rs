@@ -5,9 +5,10 @@
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use vocabulary::visible;
 
 /// How many bytes all client programs of a run may write to its log.
@@ -47,7 +48,7 @@ impl ClientLog {
 }
 
 fn log() -> MutexGuard<'static, ClientLog> {
-    LOG.lock().unwrap_or_else(PoisonError::into_inner)
+    LOG.lock()
 }
 
 /// Sends the standard error of client programs to this file, instead of the standard error of this process.
@@ -112,12 +113,12 @@ impl Printed {
     }
 
     fn lines(&self) -> MutexGuard<'_, Lines> {
-        self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.0.lock()
     }
 
     /// Waits for the end of the output. A process in the background may keep it open, so there is a limit.
     pub fn wait(&self, limit: Duration) {
-        drop(self.0.1.wait_timeout_while(self.lines(), limit, |lines| !lines.is_complete));
+        self.0.1.wait_while_for(&mut self.lines(), |lines| !lines.is_complete, limit);
     }
 
     pub(crate) fn is_complete(&self) -> bool {

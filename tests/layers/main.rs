@@ -232,6 +232,16 @@ fn steps_leave_their_process_faults_to_the_nemesis() {
     refuse("harness/recording/src/executor", &faults);
 }
 
+#[test]
+fn only_one_macro_chooses_a_language() {
+    let choices =
+        ["Language::Zh =>", "Language::En =>", "= Language::Zh", "= Language::En", "(Language::Zh, "];
+    refuse("src", &choices);
+    for name in HARNESS.iter().filter(|name| **name != "suite") {
+        refuse(&format!("harness/{name}/src"), &choices);
+    }
+}
+
 const IO_AND_CLOCKS: &[&str] =
     &["std::fs", "std::net", "std::process", "std::env", "Instant::now", "SystemTime", "std::io::std"];
 

@@ -75,6 +75,8 @@ class Machine:
     def grant_lease(self, key, lease):
         value, ttl = lease
         seconds = ttl / (1000 if has("ttl-in-ms") else 1) / (2 if has("halves-ttl") else 1)
+        if has("drops-short-leases") and ttl < 60:
+            seconds = 0
         self.values[key] = value
         self.deadlines[key] = math.floor(self.now + seconds) if has("whole-seconds") else self.now + seconds
         return OK, None

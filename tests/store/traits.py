@@ -88,6 +88,7 @@ BUGS = {
     "unsynced-version": "The node does not sync the contents of the file `version`, and raises an exception if they are lost.",
     # The answers to clients, in machine.py.
     "constant-reads": "Every read returns 7.",
+    "drops-short-leases": "A lease with a TTL below a minute expires at once.",
     "forgets": "An update is acknowledged and not applied.",
     "garbles": "An echo loses its last character.",
     "halves-ttl": "A lease expires after half of its TTL.",

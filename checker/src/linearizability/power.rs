@@ -114,9 +114,16 @@ impl Writers {
     fn new(steps: &[Step], values: usize) -> Self {
         let writes = || steps.iter().filter(|step| step.put != NONE);
         let mut ends = vec![0; values];
-        writes().for_each(|step| ends[step.put as usize] += 1);
+        for step in writes() {
+            ends[step.put as usize] += 1;
+        }
         let mut count = 0;
-        ends.iter_mut().for_each(|end| count += std::mem::replace(end, count));
+        // A prefix sum: each count becomes the number of writes before it.
+        for end in &mut ends {
+            let own = *end;
+            *end = count;
+            count += own;
+        }
         let mut instants = vec![(0, 0); count as usize];
         for step in writes() {
             let end = &mut ends[step.put as usize];

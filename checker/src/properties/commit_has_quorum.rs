@@ -21,7 +21,7 @@ use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, 
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "commit-has-quorum",
+    name: super::names::COMMIT_HAS_QUORUM,
     summary: "A leader commits an entry only after a majority of its configuration has acknowledged the entry in that term.",
     example: "checks: [commit-has-quorum]",
     settings: &[],

@@ -20,7 +20,7 @@ use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEnt
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "commit-monotonic",
+    name: super::names::COMMIT_MONOTONIC,
     summary: "A node's commit index never falls while it runs, and its applied entries never change.",
     example: "checks: [commit-monotonic]",
     settings: &[],

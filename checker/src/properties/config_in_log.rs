@@ -15,7 +15,7 @@ use crate::trace::{ConfigState, SnapshotState, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "config-in-log",
+    name: super::names::CONFIG_IN_LOG,
     summary: "A node gives a configuration up when its entry leaves the log.",
     example: "checks: [config-in-log]",
     settings: &[],

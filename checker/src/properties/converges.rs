@@ -22,7 +22,7 @@ use crate::verdict::{Budget, Verdict};
 pub(super) use counter::Increments;
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "converges",
+    name: super::names::CONVERGES,
     summary: "In the end, all replicas agree, and have every update that was acknowledged or seen.",
     example: "checks: [converges]",
     settings: &[],

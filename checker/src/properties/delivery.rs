@@ -14,7 +14,7 @@ use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict, counted};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "delivery",
+    name: super::names::DELIVERY,
     summary: "A queue delivers every acknowledged element, and no element that nobody put there.",
     example: "checks: [delivery]",
     settings: &[Setting {

@@ -16,7 +16,7 @@ use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "durable-before-ack",
+    name: super::names::DURABLE_BEFORE_ACK,
     summary: "An entry is durable on a node before the node acknowledges it, or counts its own copy as the leader.",
     example: "checks: [durable-before-ack]",
     settings: &[],

@@ -8,7 +8,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "echoes",
+    name: super::names::ECHOES,
     summary: "Every echo is answered with the value that was sent.",
     example: "checks: [echoes]",
     settings: &[],

@@ -18,7 +18,7 @@ use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "election-has-quorum",
+    name: super::names::ELECTION_HAS_QUORUM,
     summary: "A majority voted for each leader in its term.",
     example: "checks: [election-has-quorum]",
     settings: &[],

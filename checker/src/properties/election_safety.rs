@@ -16,7 +16,7 @@ use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "election-safety",
+    name: super::names::ELECTION_SAFETY,
     summary: "At most one node leads in any term.",
     example: "checks: [election-safety]",
     settings: &[],

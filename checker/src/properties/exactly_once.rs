@@ -21,7 +21,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "exactly-once",
+    name: super::names::EXACTLY_ONCE,
     summary: "No update takes effect twice.",
     example: "checks: [exactly-once]",
     settings: &[],

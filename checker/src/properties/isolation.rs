@@ -13,10 +13,10 @@ use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
 use crate::transactions::{self, Consistency, Isolation, Objects, Transactions};
-use crate::verdict::{Budget, Coverage, Verdict};
+use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "isolation",
+    name: super::names::ISOLATION,
     summary: "Transactions show no anomaly that their isolation level forbids, and no committed one is lost.",
     example: "checks: [isolation]",
     settings: &[Setting {
@@ -47,9 +47,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Err(lost) => return lost,
     };
     match anomalies(run, &all, objects, level, budget) {
-        Verdict::Holds(coverage) => {
-            Verdict::Holds(Coverage { unit: commits.qualify(&coverage.unit), ..coverage })
-        }
+        Verdict::Holds(coverage) => Verdict::Holds(commits.qualify(coverage)),
         Verdict::Violated(mut proof) => {
             // The report of a run shows evidence by time, not in the order of the cycle.
             sort::by_number(&mut proof.evidence, |evidence| evidence.start);

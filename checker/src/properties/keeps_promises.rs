@@ -18,7 +18,7 @@ use crate::trace::{Boot, PackedTrace, TraceEvent, TraceEventKind, TracedNode, Tr
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "keeps-promises",
+    name: super::names::KEEPS_PROMISES,
     summary: "A node keeps its vote and its acknowledged entries, and serves no leader of an earlier term.",
     example: "checks: [keeps-promises]",
     settings: &[],

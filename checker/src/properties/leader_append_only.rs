@@ -16,7 +16,7 @@ use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "leader-append-only",
+    name: super::names::LEADER_APPEND_ONLY,
     summary: "A leader never removes entries of its own log.",
     example: "checks: [leader-append-only]",
     settings: &[],

@@ -21,7 +21,7 @@ use crate::trace::{PackedTrace, TraceEvent, TraceEventKind, TracedEntry, TracedN
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "leader-completeness",
+    name: super::names::LEADER_COMPLETENESS,
     summary: "An entry that was committed in a term is in the log of every leader of a later term.",
     example: "checks: [leader-completeness]",
     settings: &[],

@@ -33,7 +33,7 @@ use crate::sort;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "lease-expiry",
+    name: super::names::LEASE_EXPIRY,
     summary: "A lease that is renewed in time never expires, and one that is not renewed does.",
     example: "checks: [lease-expiry]",
     settings: &[
@@ -185,11 +185,9 @@ pub fn judge_leases(
                 .to_owned(),
         );
     }
-    let unit = format!("leases; {} renewed, {} seen to expire", tally.renewed, tally.expired);
-    LeaseJudgement {
-        verdict: Verdict::Holds(Coverage { examined: tally.examined, unit, power: None }),
-        unchecked,
-    }
+    let remark = format!("{} renewed, {} seen to expire", tally.renewed, tally.expired);
+    let coverage = Coverage { examined: tally.examined, unit: "leases".to_owned(), power: None };
+    LeaseJudgement { verdict: Verdict::Holds(coverage.with_remarks([remark])), unchecked }
 }
 
 /// The leases about which the store has said anything after their grant.

@@ -19,7 +19,7 @@ use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, Trace
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "lease-overlap",
+    name: super::names::LEASE_OVERLAP,
     summary: "No node answers reads by its lease while another one leads a later term.",
     example: "checks: [lease-overlap]",
     settings: &[Setting {

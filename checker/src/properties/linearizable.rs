@@ -16,7 +16,7 @@ use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "linearizable",
+    name: super::names::LINEARIZABLE,
     summary: "Every operation seems to take effect at one instant between its call and its return.",
     example: "checks: [linearizable]",
     settings: &[Setting {

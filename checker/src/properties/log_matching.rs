@@ -20,7 +20,7 @@ use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "log-matching",
+    name: super::names::LOG_MATCHING,
     summary: "If two logs have an entry with the same index and term, they are equal up to that entry.",
     example: "checks: [log-matching]",
     settings: &[],

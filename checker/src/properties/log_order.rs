@@ -21,7 +21,7 @@ use calls::{LogCalls, Poll};
 use tail::Tail;
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "log-order",
+    name: super::names::LOG_ORDER,
     summary: "Each message of a log has one offset, polls skip no message, and none is lost.",
     example: "checks: [log-order]",
     settings: &[

@@ -34,7 +34,7 @@ pub(super) use counters::judge as of_counters;
 use overwritten::{Hidden, Timeline};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "lost-commits",
+    name: super::names::LOST_COMMITS,
     summary: "The final reads have every acknowledged or observed update, unless a later or concurrent update replaced it.",
     example: "checks: [lost-commits]",
     settings: &[Setting {
@@ -240,9 +240,8 @@ impl Tally {
             (self.not_sampled, format!("{} more were not read at the end", self.not_sampled)),
         ];
         let limits = limits.into_iter().filter(|(count, _)| *count > 0);
-        let unit =
-            limits.fold("acknowledged updates".to_owned(), |unit, (_, limit)| format!("{unit}; {limit}"));
-        Coverage { examined: self.examined, unit, power: None }
+        Coverage { examined: self.examined, unit: "acknowledged updates".to_owned(), power: None }
+            .with_remarks(limits.map(|(_, limit)| limit))
     }
 }
 

@@ -1,7 +1,7 @@
 //! The properties that a run is judged by, one file each, and their registry.
 //!
-//! Adding one is a file and a line in [`REGISTRY`]. Invariant: a property says "violated" only with the operations or
-//! events that prove it, "holds" only if it looked at everything that it needs, and "inconclusive" otherwise; what a
+//! Adding one is a file, its name in [`names`] and a line in [`REGISTRY`]. Invariant: a property says "violated" only with the
+//! operations or events that prove it, "holds" only if it looked at everything that it needs, and "inconclusive" otherwise; what a
 //! trace does not show is never guessed.
 
 mod anomalies;
@@ -32,6 +32,7 @@ mod log_order;
 mod lost_commits;
 mod monotonic_reads;
 mod mutual_exclusion;
+pub mod names;
 mod needs;
 mod quorum_overlap;
 mod read_after_write;

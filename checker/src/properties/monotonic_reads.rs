@@ -18,7 +18,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "monotonic-reads",
+    name: super::names::MONOTONIC_READS,
     summary: "After a client has seen a value, it never reads an older value of that key.",
     example: "checks: [monotonic-reads]",
     settings: &[],

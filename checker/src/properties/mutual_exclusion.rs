@@ -26,7 +26,7 @@ use crate::sort;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "mutual-exclusion",
+    name: super::names::MUTUAL_EXCLUSION,
     summary: "The tokens of a lock grow. No update of an earlier holder takes effect after an operation of a later holder.",
     example: "checks: [mutual-exclusion]",
     settings: &[],

@@ -18,7 +18,7 @@ use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "quorum-overlap",
+    name: super::names::QUORUM_OVERLAP,
     summary: "Any majority of a configuration shares a node with any majority of the one before it.",
     example: "checks: [quorum-overlap]",
     settings: &[],

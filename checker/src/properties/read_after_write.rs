@@ -15,7 +15,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "read-after-write",
+    name: super::names::READ_AFTER_WRITE,
     summary: "Every read shows all updates that were acknowledged before it began, and nothing that nobody wrote.",
     example: "checks: [read-after-write]",
     settings: &[],

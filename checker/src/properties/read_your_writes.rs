@@ -18,7 +18,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "read-your-writes",
+    name: super::names::READ_YOUR_WRITES,
     summary: "A client never reads a value that is older than its own last acknowledged write of that key.",
     example: "checks: [read-your-writes]",
     settings: &[],

@@ -17,7 +17,7 @@ use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "role-transitions",
+    name: super::names::ROLE_TRANSITIONS,
     summary: "A node changes its role only as Raft allows.",
     example: "checks: [role-transitions]",
     settings: &[],

@@ -18,7 +18,7 @@ use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "stale-read",
+    name: super::names::STALE_READ,
     summary: "No read returns a value that was replaced more than `max-age` before.",
     example: "checks: [stale-read]",
     settings: &[Setting {

@@ -18,7 +18,7 @@ use crate::trace::TraceEventKind;
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "state-hash-equal",
+    name: super::names::STATE_HASH_EQUAL,
     summary: "Replicas that applied entries up to the same index have the same state.",
     example: "checks: [state-hash-equal]",
     settings: &[],

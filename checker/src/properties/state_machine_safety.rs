@@ -18,7 +18,7 @@ use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, Trac
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "state-machine-safety",
+    name: super::names::STATE_MACHINE_SAFETY,
     summary: "No two nodes ever apply different entries at one index.",
     example: "checks: [state-machine-safety]",
     settings: &[],

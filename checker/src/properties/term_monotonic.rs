@@ -19,7 +19,7 @@ use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "term-monotonic",
+    name: super::names::TERM_MONOTONIC,
     summary: "A node's current term never falls, also across restarts.",
     example: "checks: [term-monotonic]",
     settings: &[],

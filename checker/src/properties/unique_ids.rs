@@ -10,7 +10,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "unique-ids",
+    name: super::names::UNIQUE_IDS,
     summary: "No generator answers the same id twice.",
     example: "checks: [unique-ids]",
     settings: &[],

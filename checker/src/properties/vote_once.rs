@@ -16,7 +16,7 @@ use crate::trace::{TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "vote-once",
+    name: super::names::VOTE_ONCE,
     summary: "A node votes for at most one candidate in a term, also across restarts.",
     example: "checks: [vote-once]",
     settings: &[],

@@ -17,7 +17,7 @@ use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
-    name: "watch-order",
+    name: super::names::WATCH_ORDER,
     summary: "The events of a watch come in order, once and without gaps, from the revision that was asked for.",
     example: "checks: [watch-order]",
     settings: &[],

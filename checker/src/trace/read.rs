@@ -5,8 +5,9 @@
 
 use std::io::{self, BufRead};
 use std::sync::mpsc::{self, Receiver, SyncSender};
-use std::sync::{Mutex, PoisonError};
 use std::thread::{Builder, Scope};
+
+use parking_lot::Mutex;
 
 use super::parse::TraceParser;
 use super::{PackedTrace, Trace, TraceBuilder, TraceError, TracedNode};
@@ -131,8 +132,7 @@ impl<'s> Feed<'s> {
         let (sender, receiver) = mpsc::sync_channel(AHEAD);
         let shared = std::sync::Arc::new(Mutex::new(Some(reader)));
         let theirs = shared.clone();
-        let take =
-            |shared: &Mutex<Option<Reader<'s>>>| shared.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let take = |shared: &Mutex<Option<Reader<'s>>>| shared.lock().take();
         let work = move || take(&theirs).into_iter().for_each(|reader| send_all(reader, &sender));
         match Builder::new().spawn_scoped(scope, work) {
             Ok(_) => Feed::Thread(receiver),

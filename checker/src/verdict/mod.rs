@@ -33,6 +33,30 @@ pub struct Coverage {
     pub power: Option<Power>,
 }
 
+impl Coverage {
+    /// Stands before each remark in `unit`. The struct is frozen, so the remarks cannot have a field of their own.
+    const REMARK_SEPARATOR: &str = "; ";
+
+    /// Adds remarks on the count, such as how many updates were not read at the end.
+    pub(crate) fn with_remarks(mut self, remarks: impl IntoIterator<Item = String>) -> Self {
+        for remark in remarks {
+            self.unit += Self::REMARK_SEPARATOR;
+            self.unit += &remark;
+        }
+        self
+    }
+
+    /// The unit without the remarks on the count.
+    pub fn bare_unit(&self) -> &str {
+        self.unit.split_once(Self::REMARK_SEPARATOR).map_or(&self.unit, |(unit, _)| unit)
+    }
+
+    /// Whether remarks on the count follow the unit.
+    pub fn has_remarks(&self) -> bool {
+        self.bare_unit().len() < self.unit.len()
+    }
+}
+
 /// How much a history could have shown: other answers that were tried in thought, and those of them that a cheap argument
 /// refutes. Few values, many calls at once and unknown outcomes make the share small, and then "holds" says little.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

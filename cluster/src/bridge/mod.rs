@@ -14,9 +14,9 @@ mod ruleset;
 
 use std::fs;
 use std::io;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use stores::error::ControlError;
 
 use crate::hosts::{Cable, Hosts, port_number};
@@ -94,8 +94,7 @@ impl Bridge {
     }
 
     fn lock(&self) -> MutexGuard<'_, Filter> {
-        // The last request is recorded only after the kernel has answered, so the state is valid after a panic too.
-        self.filter.lock().unwrap_or_else(PoisonError::into_inner)
+        self.filter.lock()
     }
 }
 

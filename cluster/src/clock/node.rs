@@ -4,10 +4,11 @@
 //! down before it comes. The clocks stay as they are when the node is started again, like those of a machine.
 
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use stores::error::ControlError;
 
 use super::duties::ClockDuties;
@@ -75,7 +76,7 @@ impl NodeClock {
         for clock in clocks {
             clock.page.set_run_speed(base[MONOTONIC].speed_after);
             clock.page.set_run_origin(base[WALL].boundary);
-            let mut current = clock.current.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut current = clock.current.lock();
             (current.base, current.records) = (base, base);
             clock.page.publish(&base);
         }
@@ -97,7 +98,7 @@ impl NodeClock {
         if *setting != ClockSetting::healed(family) {
             self.all_patched()?;
         }
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.current.lock();
         // A record knows one boundary, and the coarse clocks reach it late.
         if let Some(last) = current.instants[family as usize] {
             std::thread::sleep((last + COARSE_TICK).saturating_duration_since(Instant::now()));
@@ -133,7 +134,7 @@ impl NodeClock {
     /// Discards the offset and speed that the wall clocks had before their last change, once no reading needs
     /// them. They would otherwise apply again if the host's clock were set back.
     pub(crate) fn forget_before_wall(&self) {
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.current.lock();
         let last = current.instants[ClockFamily::Wall as usize];
         // Another change may have come since, and is seen to by its own caller.
         if last.is_some_and(|last| last + COARSE_TICK <= Instant::now()) {
@@ -147,7 +148,7 @@ impl NodeClock {
     /// The state of a family of clocks since the last change, which may be a fraction of a millisecond ahead: a caller that has made
     /// it sees its own change.
     pub fn state(&self, family: ClockFamily) -> ClockState {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let current = self.current.lock();
         let first = clocks(family)[0];
         let record = &current.records[first];
         let real = now(CLOCKS[first]).max(record.boundary);

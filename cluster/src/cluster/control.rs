@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use crate::control::NewMemberExits;
 use stores::action::ActionCall;
 use stores::error::ControlError;
 
@@ -189,6 +190,10 @@ impl ClusterControl for Cluster {
         if let Some(process) = host.running() {
             process.set_may_exit(is_outside);
         }
+    }
+
+    fn note_exits_of_new_member(&self, exits: NewMemberExits) {
+        self.exits_of_new_members.lock().push(exits);
     }
 
     fn is_outside(&self, node: NodeId) -> bool {

@@ -4,8 +4,8 @@
 //! by the time it is disarmed.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use stores::error::ControlError;
@@ -81,7 +81,7 @@ impl Cluster {
         let injector = Injector { cluster, armed: armed.clone(), arrivals, entries, erred: Vec::new() };
         let (sender, hits) = oneshot::channel();
         spawn::task(async move { drop(sender.send(injector.run().await)) });
-        self.armed_points.lock().unwrap_or_else(PoisonError::into_inner).push((armed.clone(), hits));
+        self.armed_points.lock().push((armed.clone(), hits));
         Ok(())
     }
 
@@ -104,7 +104,7 @@ impl Cluster {
     pub(super) async fn disarm(&self, armed: &ArmedCrashPoint) -> Vec<CrashPointHit> {
         self.points.iter().for_each(|registry| registry.remove_armed(armed));
         let set = {
-            let mut armed_points = self.armed_points.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut armed_points = self.armed_points.lock();
             armed_points.iter().position(|(set, _)| set == armed).map(|at| armed_points.remove(at))
         };
         match set {
@@ -114,7 +114,7 @@ impl Cluster {
     }
 
     pub(super) fn disarm_all(&self) {
-        for (armed, _) in self.armed_points.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+        for (armed, _) in self.armed_points.lock().drain(..) {
             self.points.iter().for_each(|registry| registry.remove_armed(&armed));
         }
     }

@@ -3,10 +3,11 @@
 //! Invariant: the deaths include no signal of ours, and no first process, whose exit is the exit of the node.
 
 use std::os::unix::process::ExitStatusExt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 
 use nix::sys::signal::Signal;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
 use super::node::NodeHost;
@@ -65,8 +66,7 @@ impl Deaths {
     }
 
     fn lock(&self) -> MutexGuard<'_, DeathLog> {
-        // A panic cannot leave a list half changed.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

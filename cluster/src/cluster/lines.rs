@@ -6,8 +6,10 @@
 //! A log file is still read after the store has renamed or removed it.
 
 use std::io;
-use std::sync::{Arc, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
+
+use parking_lot::MutexGuard;
 
 use super::Cluster;
 use super::log_files::{DataDirectory, LogFiles, NodeState};
@@ -90,7 +92,7 @@ impl StreamLines {
 
 impl NodeHost {
     pub(super) fn tail(&self) -> MutexGuard<'_, LogTail> {
-        self.tail.lock().unwrap_or_else(PoisonError::into_inner)
+        self.tail.lock()
     }
 
     fn life(&self, starts: u64) -> Option<Life> {

@@ -2,8 +2,10 @@
 //!
 //! Invariant: the event loop never waits for a timed log to be copied.
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
+
+use parking_lot::Mutex;
 
 use super::Cluster;
 use super::node::NodeHost;
@@ -43,11 +45,11 @@ impl LogKeeper {
     /// Shortens the logs that are too long.
     pub(super) async fn shorten(&self) {
         let logs = Arc::clone(&self.0);
-        if logs.try_lock().is_ok_and(|logs| !logs.iter().any(LimitedLog::is_too_long)) {
+        if logs.try_lock().is_some_and(|logs| !logs.iter().any(LimitedLog::is_too_long)) {
             return;
         }
         let work = move || {
-            let mut logs = logs.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut logs = logs.lock();
             logs.iter_mut().filter(|log| log.is_too_long()).try_for_each(LimitedLog::shorten_in_use)
         };
         if let Ok(Err(error)) = tokio::task::spawn_blocking(work).await {

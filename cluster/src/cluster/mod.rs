@@ -28,10 +28,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use nix::mount::{MntFlags, umount2};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use stores::error::ControlError;
 use stores::node_directory::{DataLocation, SHARED};
@@ -41,6 +42,7 @@ use tokio::task::JoinHandle;
 
 use crate::client::Client;
 use crate::clock::{NodeClock, RawClock};
+use crate::control::NewMemberExits;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
@@ -233,6 +235,7 @@ pub struct Cluster {
     members: Vec<(NodeId, IpAddr)>,
     programs: Programs,
     exits: Reporter,
+    exits_of_new_members: parking_lot::Mutex<Vec<NewMemberExits>>,
     /// `None` if crash points are not watched.
     points: Option<Arc<CrashPointRegistry>>,
     /// Whether the changes of files are among those points.
@@ -414,6 +417,7 @@ impl Cluster {
         Ok(Self {
             system,
             tasks,
+            exits_of_new_members: Default::default(),
             logs,
             nodes,
             network,
@@ -622,6 +626,11 @@ impl Cluster {
         position
             .and_then(|position| self.nodes.get(position))
             .ok_or_else(|| ControlError::Unsupported(format!("there is no node {node}")))
+    }
+
+    /// The members that a fault had to start more than once after adding them.
+    pub fn exits_of_new_members(&self) -> Vec<NewMemberExits> {
+        self.exits_of_new_members.lock().clone()
     }
 }
 

@@ -7,11 +7,12 @@ use std::io;
 use std::net::IpAddr;
 use std::ops::Range;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use nix::mount::{MsFlags, mount};
+use parking_lot::{Mutex, MutexGuard};
 use stores::assertion_files::AssertionGuard;
 use stores::node_directory::{self, DataLocation};
 
@@ -218,15 +219,15 @@ impl NodeHost {
     }
 
     pub(super) fn identity(&self) -> MutexGuard<'_, StartIdentity> {
-        self.identity.lock().unwrap_or_else(PoisonError::into_inner)
+        self.identity.lock()
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, Option<Arc<NodeProcess>>> {
-        self.process.lock().unwrap_or_else(PoisonError::into_inner)
+        self.process.lock()
     }
 
     pub(super) fn set_assertion_guard(&self, guard: Option<AssertionGuard>) {
-        *self.assertions.lock().unwrap_or_else(PoisonError::into_inner) = guard;
+        *self.assertions.lock() = guard;
     }
 
     /// The process, unless all of it is gone.
@@ -274,20 +275,20 @@ impl NodeHost {
 
     /// Notes that the disk has had this fault from `since` on, with the number of errors that it had returned before.
     pub(super) fn note_disk(&self, fault: DiskFault, since: Instant, errors: u64) {
-        let mut blame = self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut blame = self.disk_blame.lock();
         blame.note(fault.gives_errors(), since, errors);
     }
 
     /// How many of its disk's errors, beyond those that it started with, may explain an exit of the process now.
     pub(super) fn disk_errors_to_blame(&self, first: u64) -> u64 {
-        let mut blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut blame = *self.disk_blame.lock();
         self.own_disk().and_then(Disk::last_late_error).into_iter().for_each(|at| blame.note_late_error(at));
         blame.errors(Instant::now(), self.disk_errors(), first)
     }
 
     /// Begins a life of its process, and returns the number of that life.
     pub(super) fn note_start(&self) -> usize {
-        let mut starts = self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut starts = self.printed_before.lock();
         starts.push(self.printed());
         starts.len() - 1
     }
@@ -295,7 +296,7 @@ impl NodeHost {
     /// The files with the node's standard output and standard error, each with the range of bytes that one
     /// life of its process has printed. A `life` of `None` means the latest one.
     fn streams(&self, life: Option<usize>) -> [(&Path, Range<u64>); 2] {
-        let starts = self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let starts = self.printed_before.lock();
         let life = life.unwrap_or(starts.len().saturating_sub(1));
         let [out, err] = starts.get(life).copied().unwrap_or_default();
         let [out_end, err_end] = starts.get(life + 1).copied().unwrap_or_else(|| self.printed());

@@ -27,15 +27,10 @@ pub struct UnreachedData {
     pub paths: Vec<String>,
 }
 
-impl UnreachedData {
-    /// The words by which a stored reason is known to be about such data.
-    pub const PHRASE: &str = "keeps data outside `{data}`";
-}
-
 impl std::fmt::Display for UnreachedData {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let paths = self.paths.join(", ").replace(char::is_control, "?");
-        write!(f, "{} {}, in {paths}", self.node, Self::PHRASE)
+        write!(f, "{} keeps data outside `{{data}}`, in {paths}", self.node)
     }
 }
 

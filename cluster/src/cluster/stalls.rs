@@ -2,8 +2,9 @@
 //!
 //! Invariant: a fault whose places are not all there changes nothing, and says which names come closest.
 
-use std::sync::{Arc, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::MutexGuard;
 use stores::error::ControlError;
 
 use super::{Cluster, functions};
@@ -72,7 +73,7 @@ impl Cluster {
     }
 
     fn stallings(&self) -> MutexGuard<'_, Vec<Arc<Stalling>>> {
-        self.stallings.lock().unwrap_or_else(PoisonError::into_inner)
+        self.stallings.lock()
     }
 }
 

@@ -27,7 +27,8 @@ impl Drop for FailPendingIo<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::{Arc, Mutex};
+    use parking_lot::Mutex;
+    use std::sync::Arc;
     use std::time::UNIX_EPOCH;
 
     use rand::SeedableRng;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use super::content::{FileContent, Lost};
 use super::names::NameChange;
+use crate::timed_log::Loss;
 
 /// How many losses the proof of a fault names. `timed.log` has all.
 const IN_PROOF: usize = 3;
@@ -19,29 +20,32 @@ pub(super) fn of_names(transaction: &[NameChange], paths: &Paths) -> Option<Stri
         directory.join(&change.name).display().to_string()
     };
     Some(match transaction {
-        [one] if one.to.is_some() => format!("create {}", path(one)),
-        [one] => format!("remove {}", path(one)),
-        [from, to] if from.to.is_none() => format!("rename {} -> {}", path(from), path(to)),
-        [one, other] => format!("exchange {} and {}", path(one), path(other)),
+        [one] if one.to.is_some() => Loss::Create(&path(one)).to_string(),
+        [one] => Loss::Remove(&path(one)).to_string(),
+        [from, to] if from.to.is_none() => Loss::Rename { from: &path(from), to: &path(to) }.to_string(),
+        [one, other] => Loss::Exchange(&path(one), &path(other)).to_string(),
         _ => return None,
     })
 }
 
 /// How a file differs from what its program last saw. `None` if it does not.
 pub(super) fn of_file(path: &std::path::Path, seen: &FileContent, left: &FileContent) -> Option<String> {
-    let path = path.display();
+    let path = &*path.to_string_lossy();
     let had = seen.size();
     let has = left.size();
     if has == 0 && had > 0 {
-        return Some(format!("all {had} bytes of {path}"));
+        return Some(Loss::Content { path, bytes: had }.to_string());
     }
     let changed = seen.differing(left, had.min(has));
-    let from = changed.as_ref().map_or(has, |range| range.start);
-    match changed {
-        _ if has < had => Some(format!("bytes {from}..{had} of {path}, which ends at {has}")),
-        _ if has > had => Some(format!("the cut of {path} from {has} to {had} bytes")),
-        range => range.map(|range| format!("bytes {}..{} of {path}", range.start, range.end)),
-    }
+    let loss = if has < had {
+        Loss::Bytes { path, from: changed.map_or(has, |range| range.start), to: had, end: Some(has) }
+    } else if has > had {
+        Loss::Cut { path, from: has, to: had }
+    } else {
+        let range = changed?;
+        Loss::Bytes { path, from: range.start, to: range.end, end: None }
+    };
+    Some(loss.to_string())
 }
 
 pub(super) fn proof(lost: Lost, losses: &[String]) -> String {

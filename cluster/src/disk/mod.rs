@@ -57,9 +57,10 @@ use std::fs;
 use std::io::{self, Write};
 use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
+use parking_lot::{Mutex, MutexGuard};
 use rand::{Rng, RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
@@ -269,7 +270,7 @@ impl Disk {
     }
 
     fn set_up(&self) -> MutexGuard<'_, Option<SystemTime>> {
-        self.set_up.lock().unwrap_or_else(PoisonError::into_inner)
+        self.set_up.lock()
     }
 
     /// The entries of a directory, or of `{data}` for `None`. All `peek` methods bypass the disk's faults.
@@ -340,7 +341,7 @@ impl Disk {
     pub(crate) fn remember(&self) {
         let now = Instant::now();
         let store = lock(&self.core).store.clone();
-        let mut past = self.past.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut past = self.past.lock();
         past.retain(|(at, _)| now.duration_since(*at) < REMEMBER_FOR);
         past.push_back((now, store));
     }
@@ -428,7 +429,7 @@ impl Disk {
     }
 
     fn roll_back(&self, store: &mut DiskStore, reach: Reach, age: Duration) -> Result<String, DiskEditError> {
-        let mut past = self.past.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut past = self.past.lock();
         let now = Instant::now();
         let position = past.iter().rposition(|(at, _)| now.duration_since(*at) >= age);
         let position = position
@@ -475,7 +476,7 @@ impl Disk {
     }
 
     fn server(&self) -> MutexGuard<'_, Option<Server>> {
-        self.server.lock().unwrap_or_else(PoisonError::into_inner)
+        self.server.lock()
     }
 }
 

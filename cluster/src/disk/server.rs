@@ -11,7 +11,7 @@ use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -20,6 +20,7 @@ use nix::fcntl::OFlag;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::poll::{PollFd, PollFlags, poll};
 use nix::unistd::pipe2;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::polling::Polling;
 use super::serve::Core;
@@ -33,8 +34,7 @@ const DEVICE: &str = "/dev/fuse";
 pub(super) type Shared = Arc<Mutex<Core>>;
 
 pub(super) fn lock(core: &Shared) -> MutexGuard<'_, Core> {
-    // A panic in the middle of a change ends the thread; what is left is still the best copy there is.
-    core.lock().unwrap_or_else(PoisonError::into_inner)
+    core.lock()
 }
 
 /// Opens `/dev/fuse` for a new mount.

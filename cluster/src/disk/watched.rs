@@ -10,9 +10,10 @@
 
 use std::io;
 use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use stores::node_directory::DataLocation;
@@ -79,8 +80,7 @@ impl WatchedDirectory {
     }
 
     fn locked(&self) -> MutexGuard<'_, WatchState> {
-        // A panic can leave no more than a count or a sync behind.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

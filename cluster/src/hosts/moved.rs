@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::net::Ipv4Addr;
-use std::sync::PoisonError;
 
 use super::{CLIENTS, CLIENTS_MAC, CONTROL, Hosts, INTERFACE, PREFIX, ids, node_address, node_mac};
 use crate::netlink::nftables::{DESTINATION, NftBatch, NftComparison, NftTable, Nftables, REGISTER};
@@ -35,13 +34,13 @@ fn address_after(old: Ipv4Addr) -> Ipv4Addr {
 impl Hosts {
     /// The address that the host of a node has now.
     pub(crate) fn address(&self, node: NodeId) -> Ipv4Addr {
-        self.moved.lock().unwrap_or_else(PoisonError::into_inner).address(node)
+        self.moved.lock().address(node)
     }
 
     /// Gives the host of a node a new address, and returns it. If the kernel has no NAT, nothing is changed.
     pub(crate) fn change_address(&self, node: NodeId) -> io::Result<Ipv4Addr> {
         let host = self.node(node).ok_or(io::ErrorKind::NotFound)?;
-        let mut moved = self.moved.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut moved = self.moved.lock();
         let old = moved.address(node);
         let new = address_after(old);
         let mut after = moved.clone();

@@ -12,10 +12,11 @@ mod throttle;
 pub(crate) mod values;
 
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::process::NodeProcess;
+use parking_lot::{Mutex, MutexGuard};
 use soft::Lowered;
 use throttle::Throttle;
 pub use values::{Duty, LimitState, Limits};
@@ -97,8 +98,7 @@ impl HostLimits {
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<Applied>> {
-        // A panic cannot leave a plain option half changed.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

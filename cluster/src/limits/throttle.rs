@@ -10,9 +10,11 @@
 //! idle machine a low priority starves no process.
 
 use std::io;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::Duty;
 use crate::process::{NodeProcess, ThrottleState};
@@ -106,13 +108,13 @@ impl Shared {
     /// Waits for this duration, or until the throttling is over.
     fn wait(&self, long: Duration) -> Phase {
         let going = |state: &mut State| state.phase == Phase::Going;
-        let waited = self.wake.wait_timeout_while(self.lock(), long, going);
-        waited.unwrap_or_else(PoisonError::into_inner).0.phase
+        let mut state = self.lock();
+        self.wake.wait_while_for(&mut state, going, long);
+        state.phase
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        // Plain numbers, valid after a panic too.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

@@ -18,12 +18,13 @@ use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, setns, unshare};
 use nix::unistd::{chdir, chroot, fchdir};
+use parking_lot::Mutex;
 
 use crate::clock::NodeClock;
 use crate::hosts::{on_thread, own_namespace};
@@ -119,7 +120,7 @@ impl Machine {
 
     /// Gives it the host name of this node. A twin has the name of its original, as a cloned virtual machine has.
     pub(crate) fn set_name(&self, name: NodeId) {
-        let mut state = locked(&self.state);
+        let mut state = self.state.lock();
         if state.name != name {
             *state = State { name, boot: None };
         }
@@ -127,7 +128,7 @@ impl Machine {
 
     /// Makes the name that had the address `old` resolve to `new`, also for the programs that are running.
     pub(crate) fn replace_address(&self, old: IpAddr, new: IpAddr) -> io::Result<()> {
-        let state = locked(&self.state);
+        let state = self.state.lock();
         self.site.table.replace_address(old, new);
         let Some(boot) = &state.boot else { return Ok(()) };
         on_thread(|| {
@@ -139,7 +140,7 @@ impl Machine {
 
     /// Discards all that a kernel keeps in memory: `/dev/shm`, System V objects and POSIX message queues. The node must be down.
     pub(crate) fn reboot(&self) -> io::Result<()> {
-        locked(&self.state).boot = None;
+        self.state.lock().boot = None;
         self.ipc.clear(&self.site.staging)
     }
 
@@ -174,14 +175,14 @@ impl Machine {
 
     /// Brings `/proc/uptime` up to date with the machine's clocks.
     pub(crate) fn refresh_uptime(&self) {
-        if let (Some(clock), Some(file)) = (&self.clock, locked(&self.uptime).as_ref()) {
+        if let (Some(clock), Some(file)) = (&self.clock, self.uptime.lock().as_ref()) {
             // The text never gets shorter, and its page exists already.
             let _ = file.write_all_at(uptime_text(clock.uptime()).as_bytes(), 0);
         }
     }
 
     fn booted(&self) -> io::Result<Arc<Boot>> {
-        let mut state = locked(&self.state);
+        let mut state = self.state.lock();
         if let Some(boot) = &state.boot {
             return Ok(Arc::clone(boot));
         }
@@ -203,7 +204,7 @@ impl Machine {
         if let Some(clock) = &self.clock
             && FileCover::new(UPTIME, uptime_text(clock.uptime()), staging)?.mount()?
         {
-            *locked(&self.uptime) = Some(OpenOptions::new().write(true).open(UPTIME)?);
+            *self.uptime.lock() = Some(OpenOptions::new().write(true).open(UPTIME)?);
         }
         Ok(Boot {
             mounts: own_namespace("mnt")?,
@@ -267,8 +268,4 @@ fn set_propagation(kind: MsFlags) -> io::Result<()> {
 
 fn open_directory(path: impl AsRef<Path>) -> io::Result<File> {
     OpenOptions::new().read(true).custom_flags(libc::O_PATH | libc::O_DIRECTORY).open(path)
-}
-
-fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
-    shared.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -8,10 +8,10 @@ use std::io;
 use std::net::IpAddr;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::cover::FileCover;
 use crate::system::NodeId;
@@ -54,7 +54,7 @@ impl HostTable {
     }
 
     fn hosts(&self) -> MutexGuard<'_, Vec<(NodeId, IpAddr)>> {
-        self.hosts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.hosts.lock()
     }
 
     /// Changes an address for the machines that boot from now on.

@@ -11,11 +11,11 @@ use std::os::fd::AsRawFd;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::Mutex;
 
 use nix::mount::{MsFlags, mount};
+use parking_lot::Mutex;
 
-use super::{locked, open_directory};
+use super::open_directory;
 
 const DIRECTORY: &str = "/dev/shm";
 /// The variables that say where programs and libraries are.
@@ -119,12 +119,12 @@ impl SharedMemory {
 
     /// The entries of the host that these paths need, and that are not shown yet.
     pub(super) fn missing(&self, paths: Vec<PathBuf>) -> BTreeSet<OsString> {
-        &entries_with(&self.place, &paths) - &*locked(&self.shown)
+        &entries_with(&self.place, &paths) - &*self.shown.lock()
     }
 
     /// Shows these entries of the host. Call this in the namespace of the machine.
     pub(super) fn show(&self, entries: BTreeSet<OsString>) -> io::Result<()> {
-        let mut shown = locked(&self.shown);
+        let mut shown = self.shown.lock();
         for entry in &entries - &*shown {
             let source = Path::new("/proc/self/fd").join(self.covered.as_raw_fd().to_string()).join(&entry);
             let target = self.place.join(&entry);

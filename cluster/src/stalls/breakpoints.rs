@@ -54,7 +54,9 @@ impl Breakpoints {
         let (id, _) = process::owners(thread).ok_or(NoImage::Absent)?;
         if !self.processes.get(&id).is_some_and(Process::is_alive) {
             let process = Process::new(crate::procfs::live_thread(thread), self.tracer)?;
-            process.images.iter().for_each(|image| self.set_all(image));
+            for image in &process.images {
+                self.set_all(image);
+            }
             self.processes.retain(|_, other| other.is_alive());
             self.processes.insert(id, process);
         }
@@ -63,11 +65,14 @@ impl Breakpoints {
 
     pub(super) fn identify(&mut self, thread: i32, address: u64) -> Trap {
         let Ok(process) = self.process(thread) else { return Trap::Foreign };
+        // The loader may have mapped new libraries. They get their breakpoints before this thread goes on.
         if let Some(exit) = process.after_hook(address) {
             let before = Vec::from_iter(process.images.iter().map(|image| image.file));
             for image in process.look(thread) {
                 self.set_all(&image);
-                self.coverage.iter().for_each(|coverage| coverage.note_loaded(image.file, &before));
+                if let Some(coverage) = &self.coverage {
+                    coverage.note_loaded(image.file, &before);
+                }
             }
             return Trap::Loader(exit);
         }
@@ -83,8 +88,10 @@ impl Breakpoints {
     fn set_all(&mut self, image: &Image) {
         self.set_for_stalls(image);
         self.set_for_watches(image);
-        for address in self.coverage.clone().iter().flat_map(|coverage| coverage.open_entries(image)) {
-            self.set(image, address);
+        if let Some(coverage) = self.coverage.clone() {
+            for address in coverage.open_entries(image) {
+                self.set(image, address);
+            }
         }
     }
 
@@ -94,8 +101,13 @@ impl Breakpoints {
             return 0;
         };
         let sites = stalling.sites_in(image.file, &image.program);
-        let wanted = sites.iter().filter(|placed| stalling.schedule().wants(&placed.place));
-        let count = wanted.filter(|placed| self.set(image, placed.site.address)).count();
+        let mut count = 0;
+        for placed in sites.iter() {
+            let is_wanted = stalling.schedule().wants(&placed.place);
+            if is_wanted && self.set(image, placed.site.address) {
+                count += 1;
+            }
+        }
         self.had_aimed_ones |= count > 0;
         count
     }
@@ -111,9 +123,12 @@ impl Breakpoints {
     /// Sets a breakpoint, and returns whether one of ours is at that address afterwards.
     fn set(&mut self, image: &Image, address: u64) -> bool {
         let site = (image.file, address);
+        // A forked process may have inherited the breakpoint. At an unknown site, it would not be ours.
         let is_there =
             image.set_breakpoint(address) || (self.known.contains(&site) && image.has_breakpoint(address));
-        self.known.extend(is_there.then_some(site));
+        if is_there {
+            self.known.insert(site);
+        }
         is_there
     }
 
@@ -121,7 +136,8 @@ impl Breakpoints {
     pub(super) fn stalled_site(&self, image: &Image, address: u64) -> Option<(Arc<Stalling>, PlacedSite)> {
         let stalling = self.stalling.as_ref().filter(|stalling| stalling.has_breakpoints())?;
         let sites = stalling.sites_in(image.file, &image.program);
-        Some((Arc::clone(stalling), sites.iter().find(|placed| placed.site.address == address)?.clone()))
+        let placed = sites.iter().find(|placed| placed.site.address == address)?;
+        Some((Arc::clone(stalling), placed.clone()))
     }
 
     pub(super) fn watches_at(&self, image: &Image, address: u64) -> Vec<Arc<EntryWatch>> {

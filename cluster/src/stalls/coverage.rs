@@ -3,8 +3,9 @@
 //! Invariant: a function counts as reached only if a thread has stood in it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use super::image::{FileId, Image};
@@ -43,7 +44,11 @@ impl FunctionCoverage {
         let mut new = Vec::new();
         for (name, theirs) in other.0 {
             let FunctionGroup { reached, unreached } = self.0.entry(name).or_default();
-            new.extend(theirs.reached.into_iter().filter(|function| reached.insert(function.clone())));
+            for function in theirs.reached {
+                if reached.insert(function.clone()) {
+                    new.push(function);
+                }
+            }
             unreached.extend(theirs.unreached);
             unreached.retain(|function| !reached.contains(function));
         }
@@ -131,11 +136,15 @@ impl CoverageWatch {
 
     /// This file was loaded while the cluster served.
     pub(super) fn note_server(&self, file: FileId) {
-        self.files().entry(file).and_modify(|file| file.is_of_server = true);
+        if let Some(file) = self.files().get_mut(&file) {
+            file.is_of_server = true;
+        }
     }
 
     pub(super) fn note_loaded(&self, file: FileId, by: &[FileId]) {
-        self.files().entry(file).and_modify(|file| file.loaded_by.extend(by));
+        if let Some(file) = self.files().get_mut(&file) {
+            file.loaded_by.extend(by);
+        }
     }
 
     pub(crate) fn had_breakpoints(&self) -> bool {
@@ -154,7 +163,8 @@ impl CoverageWatch {
             };
             for WatchedFunction { group, name, is_reached, .. } in file.functions.iter().filter(is_used) {
                 let group = of_file.0.entry(group.clone()).or_default();
-                if *is_reached { &mut group.reached } else { &mut group.unreached }.insert(name.clone());
+                let names = if *is_reached { &mut group.reached } else { &mut group.unreached };
+                names.insert(name.clone());
             }
             all.add(of_file);
         }
@@ -173,12 +183,18 @@ impl CoverageWatch {
             let group = group.unwrap_or(&image.name);
             let is_known = self.earlier.0.get(group).is_some_and(|group| group.reached.contains(name));
             let library = function.library().map(str::to_owned);
-            file.used_libraries.extend(library.clone().filter(|_| is_known));
-            let entries = if is_known { Vec::new() } else { image.program.entries(function) };
+            if is_known {
+                // The function gets no breakpoint, so this run would not notice that its library is used.
+                if let Some(library) = library {
+                    file.used_libraries.insert(library);
+                }
+                continue;
+            }
+            let entries = image.program.entries(function);
             if !entries.is_empty() {
-                entries
-                    .iter()
-                    .for_each(|entry| file.by_entry.entry(*entry).or_default().push(file.functions.len()));
+                for entry in entries.iter() {
+                    file.by_entry.entry(*entry).or_default().push(file.functions.len());
+                }
                 let (group, name) = (group.to_owned(), name.to_owned());
                 file.functions.push(WatchedFunction { group, name, library, entries, is_reached: false });
             }
@@ -187,8 +203,7 @@ impl CoverageWatch {
     }
 
     fn files(&self) -> MutexGuard<'_, HashMap<FileId, WatchedFile>> {
-        // A panic can leave no more than a flag behind.
-        self.files.lock().unwrap_or_else(PoisonError::into_inner)
+        self.files.lock()
     }
 }
 

@@ -4,7 +4,9 @@
 
 use std::collections::HashMap;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use super::hold::Hold;
 use super::image::{FileId, Image};
@@ -40,7 +42,7 @@ impl EntryWatch {
     pub(super) fn entries_in(&self, image: &Image) -> Arc<[u64]> {
         let program = &image.program;
         let find = || program.named(&self.function).flat_map(|function| program.entries(function)).collect();
-        let mut known = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.entries.lock();
         Arc::clone(known.entry(image.file).or_insert_with(find))
     }
 

@@ -41,9 +41,11 @@ impl Hold {
     }
 
     fn end(&self, with_stop: bool) {
-        let Some(stops) = self.stops.upgrade().filter(|_| !self.is_over.swap(true, Ordering::SeqCst)) else {
+        let Some(stops) = self.stops.upgrade() else { return };
+        // A pause ends a hold early, and the drop must not resume the thread a second time.
+        if self.is_over.swap(true, Ordering::SeqCst) {
             return;
-        };
+        }
         if with_stop {
             // SAFETY: this only sends a signal. The number is that of the thread, because it still waits.
             unsafe { libc::syscall(libc::SYS_tkill, self.thread, libc::SIGSTOP) };

@@ -75,6 +75,9 @@ impl Image {
     /// The address in the process, and the byte of the file.
     fn site(&self, address: u64) -> Option<(u64, u8)> {
         let at = address.wrapping_add(self.bias);
-        self.in_file(at).and(self.program.byte_at(address)).map(|original| (at, original))
+        // Only the executable memory of this file may be changed.
+        self.in_file(at)?;
+        let original = self.program.byte_at(address)?;
+        Some((at, original))
     }
 }

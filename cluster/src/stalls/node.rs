@@ -6,8 +6,10 @@
 use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::breakpoints::{Breakpoints, Trap};
 use super::coverage::CoverageWatch;
@@ -145,7 +147,9 @@ impl NodeStalls {
     /// Tells the coverage that these processes are servers.
     pub(crate) fn note_servers(&self, processes: &[i32]) -> Armed {
         self.state().in_each_image(processes, |breakpoints, image| {
-            breakpoints.coverage.iter().for_each(|coverage| coverage.note_server(image.file));
+            if let Some(coverage) = &breakpoints.coverage {
+                coverage.note_server(image.file);
+            }
             0
         })
     }
@@ -153,7 +157,9 @@ impl NodeStalls {
     /// The node is being paused. Its threads at breakpoints stay where they are, but no longer keep the pause waiting.
     pub(crate) fn stop_held_threads(&self) {
         let held = std::mem::take(&mut self.state().life.held);
-        held.iter().filter_map(Weak::upgrade).for_each(|hold| hold.end_with_stop());
+        for hold in held.iter().filter_map(Weak::upgrade) {
+            hold.end_with_stop();
+        }
     }
 
     pub(super) fn active(&self) -> Option<Arc<Stalling>> {
@@ -178,13 +184,15 @@ impl NodeStalls {
             ));
         }
         let has_aimed_ones = state.breakpoints.had_aimed_ones;
-        let cause = match () {
-            () if !has_aimed_ones && state.breakpoints.coverage.is_none() => return,
-            () if state.life.got_trap || status.signal() == Some(libc::SIGTRAP) => "after it had got SIGTRAP",
-            () if has_aimed_ones && !state.life.was_stalled && !state.has_entered => {
-                "before any of its threads was held"
-            }
-            () => return,
+        if !has_aimed_ones && state.breakpoints.coverage.is_none() {
+            return;
+        }
+        let cause = if state.life.got_trap || status.signal() == Some(libc::SIGTRAP) {
+            "after it had got SIGTRAP"
+        } else if has_aimed_ones && !state.life.was_stalled && !state.has_entered {
+            "before any of its threads was held"
+        } else {
+            return;
         };
         state.doubt.get_or_insert(format!(
             "{} failed {cause}, so raftcheck's breakpoints may be the cause. If its program checks its own code or handles \
@@ -202,7 +210,8 @@ impl NodeStalls {
         let mut tasks: Vec<(Instant, Task)> = Vec::new();
         let mut calls = CallStaller::default();
         loop {
-            match stops.wait(tasks.iter().map(|(due, _)| *due).min()) {
+            let next_due = tasks.iter().map(|(due, _)| *due).min();
+            match stops.wait(next_due) {
                 Waited::Stop(Stop::Executed { process }) => {
                     if self.means().breakpoints {
                         self.state().breakpoints.executed(process);
@@ -221,11 +230,11 @@ impl NodeStalls {
             }
             let now = Instant::now();
             let due = Vec::from_iter(tasks.extract_if(.., |(due, _)| *due <= now));
-            tasks.extend(
-                due.into_iter()
-                    .filter_map(|(_, task)| self.carry_out(task, stops))
-                    .map(|task| (now + ENTRY_REST, task)),
-            );
+            for (_, task) in due {
+                if let Some(unfinished) = self.carry_out(task, stops) {
+                    tasks.push((now + ENTRY_REST, unfinished));
+                }
+            }
         }
     }
 
@@ -271,13 +280,15 @@ impl NodeStalls {
             }
         };
         let (at, hold) = (Instant::now(), Hold::new(thread, in_process, Arc::downgrade(stops)));
-        // Of the threads that have come to a breakpoint together, only the first one is held.
+        // Of the threads that have come to a breakpoint together, only the first one is held. The others go
+        // on as soon as `hold` is dropped.
         if !image.remove_breakpoint(address) {
             return Vec::new();
         }
         state.breakpoints.note_reached(image.file, address);
         state.life.held.retain(|other| other.strong_count() > 0);
         state.life.held.push(Arc::downgrade(&hold));
+        // The thread goes on when the last holder of `hold` drops it. A stall holds it until its time is over.
         let mut tasks = Vec::new();
         if let Some((stalling, PlacedSite { place, place_kind, site })) =
             state.breakpoints.stalled_site(&image, address)
@@ -292,23 +303,31 @@ impl NodeStalls {
                 at,
             };
             let Decision { resume, again } = stalling.schedule().decide(&arrival);
+            debug_assert!(
+                again.is_none_or(|again| again >= resume),
+                "a site rests at least until its stall is over"
+            );
             state.life.was_stalled |= resume > at;
             tasks.push((resume, Task::EndStall(Arc::clone(&hold))));
-            tasks.extend(again.map(|due| (due, Task::StallAgain(Arc::clone(&image), address, stalling))));
+            if let Some(due) = again {
+                tasks.push((due, Task::StallAgain(Arc::clone(&image), address, stalling)));
+            }
         }
+        // A step that waits for this function holds the thread until it has injected its faults.
         let watches = state.breakpoints.watches_at(&image, address);
         state.has_entered |= !watches.is_empty();
         drop(state);
         if !watches.is_empty() {
             tasks.push((at + ENTRY_REST, Task::WatchAgain(image, address, hold.departure())));
-            watches.iter().for_each(|watch| watch.report(self.node, &hold));
+            for watch in &watches {
+                watch.report(self.node, &hold);
+            }
         }
         tasks
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // A panic cannot leave a map half changed.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 
@@ -316,7 +335,9 @@ impl State {
     /// Tells the tracer whether system calls are of interest now.
     fn ask_for_calls(&self) {
         let wants_calls = self.breakpoints.stalling.as_ref().is_some_and(|active| active.has_system_calls());
-        self.life.stops.upgrade().iter().for_each(|stops| stops.report_calls(wants_calls));
+        if let Some(stops) = self.life.stops.upgrade() {
+            stops.report_calls(wants_calls);
+        }
     }
 
     /// `set` returns how many breakpoints an image has.
@@ -328,7 +349,9 @@ impl State {
                 Err(NoImage::Absent) => continue,
                 Err(why) => (Vec::new(), Some(why)),
             };
-            armed.obstacles.extend(obstacle.map(|why| why.to_string()));
+            if let Some(why) = obstacle {
+                armed.obstacles.push(why.to_string());
+            }
             for image in images {
                 armed.breakpoints += set(&mut self.breakpoints, &image);
                 armed.programs.push(Arc::clone(&image.program));

@@ -8,7 +8,9 @@ use std::fs::{self, File};
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
+
+use parking_lot::Mutex;
 
 use super::image::{FileId, Image, Memory};
 use crate::code::{FileRole, LoaderHook, NoFunctions, Program, role_of};
@@ -59,10 +61,13 @@ pub(super) fn owners(thread: i32) -> Option<(i32, i32)> {
 
 impl Process {
     pub(super) fn new(thread: i32, tracer: Option<i32>) -> Result<Self, NoImage> {
-        let (file, anchor) =
-            loaded(thread).filter(|(file, _)| !is_helper(thread, *file)).ok_or(NoImage::Absent)?;
+        let (file, anchor) = loaded(thread).ok_or(NoImage::Absent)?;
+        if is_helper(thread, file) {
+            return Err(NoImage::Absent);
+        }
         let name = file_name(&program_path(thread));
-        if Some(owners(thread).ok_or(NoImage::Absent)?.1) != tracer {
+        let (_, traced_by) = owners(thread).ok_or(NoImage::Absent)?;
+        if Some(traced_by) != tracer {
             return Err(NoImage::Untraced(name));
         }
         let memory = File::options().read(true).write(true).open(format!("/proc/{thread}/mem"));
@@ -112,9 +117,10 @@ impl Process {
         let mut new = Vec::new();
         for (path, Mapping { start, code }) in &mappings {
             let (role, name, reachable) = (role_of(path, &paths), file_name(path), reachable(path));
-            let Some(file) = (role != FileRole::Other).then(|| file_id(&reachable)).flatten() else {
+            if role == FileRole::Other {
                 continue;
-            };
+            }
+            let Some(file) = file_id(&reachable) else { continue };
             if role == FileRole::Loader {
                 self.set_hook(*start, &reachable);
             }
@@ -130,12 +136,15 @@ impl Process {
                     let known = before
                         .iter()
                         .find(|image| (image.file, image.bias, &image.code) == (file, bias, code));
-                    let image = known.cloned().unwrap_or_else(|| {
+                    // An unchanged image keeps its `Arc`, because pending tasks recognise it by that pointer.
+                    if let Some(image) = known {
+                        self.images.push(Arc::clone(image));
+                    } else {
                         let (memory, code) = (Arc::clone(&self.memory), code.clone());
-                        Arc::new(Image { file, name, program, memory, bias, code })
-                    });
-                    new.extend(known.is_none().then(|| Arc::clone(&image)));
-                    self.images.push(image);
+                        let image = Arc::new(Image { file, name, program, memory, bias, code });
+                        new.push(Arc::clone(&image));
+                        self.images.push(image);
+                    }
                 }
                 Err(why) if role == FileRole::Program => self.obstacle = Some(NoImage::Unnamed(name, why)),
                 Err(_) => {}
@@ -174,7 +183,12 @@ fn fields(line: &str) -> Option<(Range<u64>, &str, u64, &str)> {
     let number = |text| u64::from_str_radix(text, 16).ok();
     let mut fields = line.split(' ');
     let (start, end) = fields.next()?.split_once('-')?;
-    Some((number(start)?..number(end)?, fields.next()?, number(fields.next()?)?, &line[line.find('/')?..]))
+    let range = number(start)?..number(end)?;
+    let access = fields.next()?;
+    let offset = number(fields.next()?)?;
+    // The path may contain spaces, so it is the whole rest of the line.
+    let path = &line[line.find('/')?..];
+    Some((range, access, offset, path))
 }
 
 fn program_path(thread: i32) -> String {
@@ -218,7 +232,7 @@ fn is_interpreter(path: &str) -> bool {
 fn read_once(file: FileId, path: &str) -> Result<Arc<Program>, NoFunctions> {
     type Known = HashMap<FileId, Result<Arc<Program>, NoFunctions>>;
     static KNOWN: LazyLock<Mutex<Known>> = LazyLock::new(Mutex::default);
-    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut known = KNOWN.lock();
     if let Some(program) = known.get(&file) {
         return program.clone();
     }

@@ -111,6 +111,7 @@ impl Draw {
             self.ranks.entry(place.to_owned()).or_insert_with(|| rank(1.0));
             return Err(Decision { resume: at, again: Some(survey_end) });
         }
+        // The first arrival after the survey settles which of the frequent places are taken.
         let chosen = self.chosen.get_or_insert_with(|| {
             let mut frequent = Vec::from_iter(&self.ranks);
             frequent.sort_by(|one, other| other.1.total_cmp(one.1));
@@ -120,8 +121,11 @@ impl Draw {
         if self.rare < RARE_PLACES && !self.ranks.contains_key(place) {
             let rank = rank(RARE_WEIGHT);
             self.ranks.insert(place.to_owned(), rank);
-            self.rare += usize::from(rank >= self.rank_to_beat && chosen.insert(place.to_owned()));
+            if rank >= self.rank_to_beat && chosen.insert(place.to_owned()) {
+                self.rare += 1;
+            }
         }
+        debug_assert!(chosen.len() <= FREQUENT_PLACES + RARE_PLACES, "only a few places are drawn");
         if chosen.contains(place) { Ok(()) } else { Err(Decision { resume: at, again: None }) }
     }
 }
@@ -144,10 +148,14 @@ impl Schedule {
 
     pub(super) fn decide(&mut self, arrival: &Arrival<'_>) -> Decision {
         let Arrival { node, place, site, kind, line, at, .. } = *arrival;
-        if let Some(Err(passed)) = self.draw.as_mut().map(|draw| draw.admit(arrival, &mut self.random)) {
+        if let Some(draw) = &mut self.draw
+            && let Err(passed) = draw.admit(arrival, &mut self.random)
+        {
             return passed;
         }
-        if let Some((until, _)) = self.rests.get(&(node, site)).filter(|(until, _)| at < *until) {
+        if let Some((until, _)) = self.rests.get(&(node, site))
+            && at < *until
+        {
             return Decision { resume: at, again: Some(*until) };
         }
         let first = || StalledPlace { place: place.to_owned(), lines: Vec::new(), count: 0, first: at };
@@ -155,8 +163,10 @@ impl Schedule {
         stalled.count += 1;
         if let Some(line) = line.filter(|line| stalled.lines.iter().all(|known| known != line)) {
             stalled.lines.push(line.to_owned());
+            // Shorter texts come first, so that line 9 of a file comes before its line 10.
             stalled.lines.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
         }
+        // The more sites of this node have stalled recently, the longer this one rests.
         self.rests.retain(|_, (until, _)| at.saturating_duration_since(*until) < self.longest * RECENT);
         let others = self.rests.iter().filter(|((of, other), _)| *of == node && *other != site);
         let sites = 1.0 + others.map(|(_, (_, kind))| weight(*kind)).sum::<f64>() / weight(kind);
@@ -166,8 +176,10 @@ impl Schedule {
         let spread = if is_rare { RARE_SPREAD } else { SPREAD };
         let length = self.longest.div_f64(spread.powf(self.random.random()));
         let rest = length.mul_f64(REST * sites * self.random.random_range(0.5..1.5));
-        self.rests.insert((node, site), (at + length + rest, kind));
-        Decision { resume: at + length, again: Some(at + length + rest) }
+        let resume = at + length;
+        let rest_end = resume + rest;
+        self.rests.insert((node, site), (rest_end, kind));
+        Decision { resume, again: Some(rest_end) }
     }
 
     pub(super) fn stalled(&self) -> Vec<StalledPlace> {

@@ -1,10 +1,11 @@
 //! One fault that stalls threads: its description, and its sites in each program.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use parking_lot::{Mutex, MutexGuard};
 use rand::SeedableRng;
 use rand::seq::SliceRandom;
 use rand_chacha::ChaCha12Rng;
@@ -108,7 +109,7 @@ impl Stalling {
 
     /// Frees the memory of a fault that is over. Only its counts are still needed.
     pub(crate) fn forget_sites(&self) {
-        self.sites.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        self.sites.lock().clear();
     }
 
     pub(super) fn has_breakpoints(&self) -> bool {
@@ -120,12 +121,11 @@ impl Stalling {
     }
 
     pub(super) fn schedule(&self) -> MutexGuard<'_, Schedule> {
-        // A panic can leave no more than a count behind.
-        self.schedule.lock().unwrap_or_else(PoisonError::into_inner)
+        self.schedule.lock()
     }
 
     pub(super) fn sites_in(&self, file: FileId, program: &Program) -> Arc<[PlacedSite]> {
-        let mut known = self.sites.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.sites.lock();
         let sites = known.entry(file).or_insert_with(|| self.choose_sites(program).into());
         self.is_in_stripped_file.fetch_or(program.is_stripped() && !sites.is_empty(), Ordering::Relaxed);
         Arc::clone(sites)

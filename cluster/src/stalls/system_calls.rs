@@ -77,13 +77,18 @@ impl CallStaller {
         if self.stalling.as_ref().is_none_or(|last| !Arc::ptr_eq(last, &stalling)) {
             *self = Self { stalling: Some(Arc::clone(&stalling)), ..Self::default() };
         }
-        let (name, at) = (CALLS.get(usize::from(mark).checked_sub(1)?)?.0, Instant::now());
+        let position = usize::from(mark).checked_sub(1)?;
+        let &(name, _) = CALLS.get(position)?;
+        let at = Instant::now();
         if self.rests.get(name).is_some_and(|until| until.is_none_or(|until| at < until)) {
             return None;
         }
         let place = format!("{PREFIX}{name}");
         let places = &stalling.stall.places;
-        if !(places.contains(&place) || (places.is_empty() && self.lacks_breakpoints(node, thread))) {
+        // Without named places, calls are stalled only in programs that breakpoints cannot reach in full.
+        let is_wanted =
+            if places.is_empty() { self.lacks_breakpoints(node, thread) } else { places.contains(&place) };
+        if !is_wanted {
             return None;
         }
         let kind = SiteKind::NearLockOrWrite;
@@ -111,7 +116,9 @@ impl CallStaller {
         }
         let is_native = node.is_native(thread);
         // A shell may still become the native program by an exec, so only a yes is remembered.
-        self.native_threads.extend((is_native == Some(true)).then_some(thread));
+        if is_native == Some(true) {
+            self.native_threads.insert(thread);
+        }
         is_native == Some(false)
     }
 }

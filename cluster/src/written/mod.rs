@@ -11,10 +11,11 @@ use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
 use std::os::fd::AsRawFd;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::SystemTime;
 
 use nix::sys::statvfs::{FsFlags, statvfs};
+use parking_lot::{Mutex, MutexGuard};
 
 use file::{FileUse, NodeUse};
 pub(crate) use paths::DataPaths;
@@ -210,7 +211,6 @@ impl WrittenFiles {
     }
 
     fn locked(&self) -> MutexGuard<'_, State> {
-        // A panic can leave no more than a flag behind.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

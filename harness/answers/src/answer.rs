@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 use suite::scenario::WorstCase;
-use suite::{Bilingual, Language};
+use suite::{Bilingual, Language, localized};
 use util::exit::Exit;
 
 use crate::rows::Row;
@@ -36,10 +36,7 @@ impl Verdict {
             Verdict::Unsafe => ("不安全", "unsafe"),
             Verdict::NotTested => ("未测试", "not tested"),
         };
-        match language {
-            Language::Zh => zh,
-            Language::En => en,
-        }
+        localized!(language, zh, en)
     }
 
     /// A higher number is worse. A row that was not tested has none.
@@ -330,11 +327,10 @@ impl Answer {
 
     /// The checks `never` and `assertions`, if they are violated, in an answer of any release.
     pub(crate) fn complaints(&self) -> Vec<&str> {
-        const OLD_NOTE: &str = "The store itself reported an error (`";
         if let Some(checks) = &self.complaints {
             return checks.iter().map(String::as_str).collect();
         }
-        self.notes.iter().filter_map(|note| note.en.strip_prefix(OLD_NOTE)?.split('`').next()).collect()
+        self.notes.iter().filter_map(|note| rundir::older_releases::complaint(&note.en)).collect()
     }
 
     /// The exit code that this row alone would give.

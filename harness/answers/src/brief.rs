@@ -2,12 +2,12 @@
 //!
 //! Invariant: a wait of the scenario or of the harness is never shown as the length of an outage.
 
+use checker::properties::names::LINEARIZABLE;
 use checker::verdict::counted;
 use judge::Recovery;
-use suite::Language;
+use suite::{Language, localized};
 
 use crate::answer::{Answer, Data, Numbers, Outage, RunResult, Service, Speed, Verdict};
-use crate::observation::LINEARIZABLE;
 
 /// A busy host causes shorter pauses by itself, so they are not called an outage.
 pub(crate) const OUTAGE_MS_MIN: u64 = 500;
@@ -44,7 +44,7 @@ impl Answer {
         }
         parts.extend(self.brief_recovery(numbers, language));
         parts.extend(self.brief_notes.iter().map(|note| note.text(language).to_owned()));
-        parts.join(if language == Language::Zh { "，" } else { ", " })
+        parts.join(&localized!(language, "，", ", "))
     }
 
     /// An answer of an older release has only the lengths of its outages.

@@ -105,7 +105,7 @@ pub(crate) fn find_failover(
 ) -> Result<Measurement, Failure> {
     // The rows judge what a failover does to the data. These runs only time it.
     let suite = Suite { name: failover::SUITE_NAME.to_owned(), checks: Vec::new(), ..control };
-    let demands = rundir::plan::Demands { is_question: true, ..Default::default() };
+    let demands = rundir::plan::Demands::question();
     let run = RunRequest { version, demands, ..RunRequest::new(&suite, "", "", runs::random_seed()) };
     let found = failover::Request::new(runner, run, out).find(cache)?;
     if runner.interrupt().is_requested() {

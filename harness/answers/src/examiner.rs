@@ -3,17 +3,17 @@
 //! Invariant: a row is compared with a control run of the same workload and cluster size. `series.rs` decides how often it is run.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use checker::params::Param;
 use judge::{JudgeLimits, Judged, Judgement};
+use parking_lot::{Mutex, MutexGuard};
 use rundir::layout::RunDir;
 use rundir::plan::Demands;
 use runs::failover::{self, Cache};
 use runs::{RunRequest, Runner};
 use suite::scenario::{Case, ClusterSize, Fitted};
-use suite::{Bilingual, Language, Suite};
+use suite::{Bilingual, Language, Suite, localized};
 use util::exit::{Exit, Failure};
 
 use crate::NS_PER_MS;
@@ -163,11 +163,8 @@ impl Examiner {
     }
 
     fn attempt(&self, row: &Row, fitted: &Fitted, control: &Control, seed: u64) -> Result<Answer, Failure> {
-        // An operator wants to know whether a restart helps.
-        let restarts =
-            Demands { confirmed_outage: true, restart_of_silent_nodes: true, ..Demands::default() };
         let judgement =
-            self.bench.run(&fitted.suite, row.text, self.bench.subject.command(row), seed, restarts)?;
+            self.bench.run(&fitted.suite, row.text, self.bench.subject.command(row), seed, Demands::row())?;
         self.bench.saved().write(&self.bench.out, &self.bench.runner);
         let directory = &judgement.judged.directory;
         let mut answer = Answer {
@@ -204,7 +201,7 @@ impl Examiner {
 
 impl Bench {
     fn saved(&self) -> MutexGuard<'_, Saved> {
-        self.saved.lock().unwrap_or_else(PoisonError::into_inner)
+        self.saved.lock()
     }
 
     /// The control run for the workload and the cluster of this suite.
@@ -223,7 +220,7 @@ impl Bench {
         }
         intensify(&mut suite);
         let judgement =
-            self.run(&suite, rows::control()?.text, String::new(), runs::random_seed(), Demands::default())?;
+            self.run(&suite, rows::control()?.text, String::new(), runs::random_seed(), Demands::control())?;
         remove_data(&judgement.judged.directory);
         let control = control_of(&judgement)?;
         saved.controls.push(control.clone());
@@ -245,7 +242,7 @@ impl Bench {
         let request = RunRequest {
             version: &self.store.version,
             overrides: &self.subject.sets,
-            demands: Demands { every_node: true, is_question: true, ..demands },
+            demands,
             ..RunRequest::new(suite, text, command, seed)
         };
         let judged = self.runner.execute(&request, &self.out, &report::Silent)?;
@@ -336,16 +333,22 @@ fn has_own_violation(answer: &Answer, control: &Control) -> bool {
 fn limits(fitted: &Fitted) -> Vec<Bilingual> {
     let mut notes = Vec::new();
     if fitted.hits_any_node {
-        notes.push(Bilingual {
-            zh: "存储文件没有 `leader`，所以故障作用于任意一个节点。".to_owned(),
-            en: "The store file has no `leader`, so the fault hit an arbitrary node.".to_owned(),
-        });
+        notes.push(Bilingual::new(|language| {
+            localized!(
+                language,
+                "存储文件没有 `leader`，所以故障作用于任意一个节点。",
+                "The store file has no `leader`, so the fault hit an arbitrary node."
+            )
+        }));
     }
     if fitted.suite.system.facts().converges_ns.is_some() {
-        notes.push(Bilingual {
-            zh: "该存储只承诺最终一致，所以允许读到旧值。".to_owned(),
-            en: "The store promises only eventual consistency, so stale reads are allowed.".to_owned(),
-        });
+        notes.push(Bilingual::new(|language| {
+            localized!(
+                language,
+                "该存储只承诺最终一致，所以允许读到旧值。",
+                "The store promises only eventual consistency, so stale reads are allowed."
+            )
+        }));
     }
     notes.extend(judge::weaker_promise(&fitted.suite));
     notes

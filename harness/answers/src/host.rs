@@ -6,8 +6,8 @@
 use judge::NotTested;
 use rundir::Lack;
 use runs::Runner;
-use suite::Language;
 use suite::scenario::Case;
+use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
 use crate::answer::Answer;

@@ -50,14 +50,14 @@ fn by_kind(mut spans: Vec<&FaultSpan>) -> Vec<(Nanos, String)> {
     while let Some(&first) = spans.first() {
         let mut alike: Vec<&FaultSpan> = Vec::new();
         for span in spans.extract_if(.., |span| span.kind == first.kind) {
-            if alike.iter().all(|known| target(known) != target(span)) {
+            if alike.iter().all(|known| known.bare_target != span.bare_target) {
                 alike.push(span);
             }
         }
-        let mut targets = vec![target(first)];
+        let mut targets = vec![first.bare_target.clone()];
         for pair in alike.windows(2) {
             let then = if pair[1].start.saturating_sub(pair[0].start) > AT_ONCE_NS { "then " } else { "" };
-            targets.push(format!("{then}{}", target(pair[1])));
+            targets.push(format!("{then}{}", pair[1].bare_target));
         }
         let more = match targets.len().saturating_sub(TARGETS_MAX) {
             0 => String::new(),
@@ -74,10 +74,6 @@ fn by_kind(mut spans: Vec<&FaultSpan>) -> Vec<(Nanos, String)> {
         lines.push((first.start, format!("{}{colon} {}{more}{effect}", first.kind, targets.join(", "))));
     }
     lines
-}
-
-fn target(span: &FaultSpan) -> String {
-    rundir::bare_target(&span.kind, &span.target)
 }
 
 fn begins_with_node(target: &str) -> bool {

@@ -4,9 +4,6 @@
 //! once without any fault, and then turns each row into an [`Answer`]. Invariant: no scenario expects an outcome. A verdict comes
 //! only from the files of a judged run, by the rules in `verdict.rs`.
 
-#[macro_use]
-extern crate judge;
-
 mod answer;
 mod brief;
 mod calibration;

@@ -5,6 +5,7 @@
 use std::path::Path;
 
 use checker::history::Recording;
+use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, LOST_COMMITS, STALE_READ};
 use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
@@ -20,12 +21,6 @@ use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
 
-pub(crate) const LOST_COMMITS: &str = "lost-commits";
-pub(crate) const STALE_READ: &str = "stale-read";
-pub(crate) const LINEARIZABLE: &str = "linearizable";
-const CONVERGES: &str = "converges";
-/// A violation of this check means that a node is stuck, not that an answer was wrong.
-const COMMIT_ADVANCES: &str = "commit-advances";
 /// The checks that only relay a store's own complaints. A store may rightly complain about the very error
 /// that was injected.
 const COMPLAINTS: [&str; 2] = ["assertions", "never"];

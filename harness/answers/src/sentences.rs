@@ -4,8 +4,8 @@
 //! of calls is in English only.
 
 use report::terminal::shorten;
-use suite::Language;
 use suite::scenario::WorstCase;
+use suite::{Language, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{
@@ -122,10 +122,7 @@ impl Answer {
 
 impl Violation {
     fn proof_in(&self, language: Language) -> String {
-        match (language, &self.proof_zh) {
-            (Language::Zh, Some(proof)) => clause(proof),
-            _ => clause(&self.proof),
-        }
+        clause(localized!(language, self.proof_zh.as_ref().unwrap_or(&self.proof), &self.proof))
     }
 }
 
@@ -172,7 +169,7 @@ impl Calibration {
 }
 
 fn join(sentences: [String; 2], language: Language) -> String {
-    sentences.join(if language == Language::Zh { "" } else { " " }).trim().to_owned()
+    sentences.join(&localized!(language, "", " ")).trim().to_owned()
 }
 
 fn with_full_stop(text: &str, language: Language) -> String {
@@ -230,10 +227,8 @@ fn staleness(numbers: &Numbers, language: Language) -> String {
 fn availability(service: &Service, language: Language) -> String {
     let is_outage = |outage: &Outage| outage.ms >= OUTAGE_MS_MIN;
     let pause = duration(service.outages().map(|outage| outage.ms).max().unwrap_or(0), language);
-    let [writes, reads, both] = match language {
-        Language::Zh => ["写入", "读取", "读写"],
-        Language::En => ["Writes", "Reads", "Writes and reads"],
-    };
+    let [writes, reads, both] =
+        localized!(language, ["写入", "读取", "读写"], ["Writes", "Reads", "Writes and reads"]);
     let of_kind = |calls: &str, outage: Option<Outage>| match outage {
         None => String::new(),
         Some(outage) if is_outage(&outage) => unavailability(calls, outage, language),

@@ -3,15 +3,18 @@
 //! Invariant: `unsafe` needs a counterexample of a check that the control run does not explain, and never depends on a time limit.
 //! The limit for a stall is the same for every store, so a longer outage never has the better verdict.
 
-use suite::Bilingual;
+use checker::properties::names::{
+    LINEARIZABLE, LOST_COMMITS, MONOTONIC_READS, READ_AFTER_WRITE, READ_YOUR_WRITES, STALE_READ,
+};
 use suite::scenario::{FaultModel, Majority, Situation};
+use suite::{Bilingual, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{Answer, Data, Service, Stall, Verdict, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
-use crate::observation::{LINEARIZABLE, LOST_COMMITS, Observation, STALE_READ};
-use judge::{Covered, READ_AFTER_WRITE, Recovery, clause};
+use crate::observation::Observation;
+use judge::{Covered, Recovery, clause};
 
 /// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
 const STALENESS_FACTOR: u64 = 3;
@@ -21,7 +24,7 @@ const STALENESS_PERCENT_OF_FAILOVER: u64 = 45;
 
 /// The checks that a single stale read may violate.
 const STALENESS_CHECKS: [&str; 5] =
-    [STALE_READ, "read-your-writes", "monotonic-reads", LINEARIZABLE, READ_AFTER_WRITE];
+    [STALE_READ, READ_YOUR_WRITES, MONOTONIC_READS, LINEARIZABLE, READ_AFTER_WRITE];
 /// The checks that a stale read violates, but other wrong answers violate too.
 const BROAD_CHECKS: [&str; 2] = [LINEARIZABLE, READ_AFTER_WRITE];
 
@@ -72,7 +75,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     }
     if let Some(unsynced) = &seen.unsynced {
         answer.notes.push(without_sync(unsynced));
-        answer.brief_notes.push(Bilingual { zh: "没有 sync".to_owned(), en: "no sync".to_owned() });
+        answer.brief_notes.push(Bilingual::new(|language| localized!(language, "没有 sync", "no sync")));
     }
     answer.notes.extend(seen.complaints.iter().map(complaint));
     answer.notes.extend((seen.frozen_ms > 0).then(|| note_on_freeze(seen.frozen_ms)));
@@ -96,33 +99,36 @@ fn without_harm(_: &Covered, stall: Option<Stall>, answer: &Answer) -> Verdict {
 
 fn without_sync(UnsyncedWrites { nodes, writes, .. }: &UnsyncedWrites) -> Bilingual {
     let counted = checker::verdict::counted(*writes, "writes");
-    Bilingual {
-        zh: format!(
-            "存储确认了 {writes} 个写入，而 {nodes} 没有做任何 sync，所以不受这个故障影响。没有 sync 的写入在断电时可能丢失。"
-        ),
-        en: format!(
+    Bilingual::new(|language| {
+        localized!(
+            language,
+            "存储确认了 {writes} 个写入，而 {nodes} 没有做任何 sync，所以不受这个故障影响。没有 sync 的写入在断电时可能丢失。",
             "The store acknowledged {counted} without a sync at {nodes}, so this fault cannot affect it. \
              A power failure can lose writes that were not synced."
-        ),
-    }
+        )
+    })
 }
 
 fn note_on_freeze(ms: u64) -> Bilingual {
-    Bilingual {
-        zh: format!("raftcheck 自己的客户端停顿了 {ms} ms，所以这些时间可能有同样大的误差。"),
-        en: format!(
+    Bilingual::new(|language| {
+        localized!(
+            language,
+            "raftcheck 自己的客户端停顿了 {ms} ms，所以这些时间可能有同样大的误差。",
             "raftcheck's own clients were frozen for {ms} ms, so these times may be off by that much."
-        ),
-    }
+        )
+    })
 }
 
 fn complaint(violation: &Violation) -> Bilingual {
     let check = &violation.check;
     let proof = clause(&violation.proof);
-    Bilingual {
-        zh: format!("存储自己报告了错误（`{check}`）：{proof}"),
-        en: format!("The store itself reported an error (`{check}`): {proof}"),
-    }
+    Bilingual::new(|language| {
+        localized!(
+            language,
+            "存储自己报告了错误（`{check}`）：{proof}",
+            "The store itself reported an error (`{check}`): {proof}"
+        )
+    })
 }
 
 /// Sorts the violations into those that the fault has caused, and those that the store shows anyway.
@@ -152,10 +158,13 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
         } else {
             // A node that was robbed of its data cannot help breaking the rules of Raft. Only harm to clients counts then.
             let check = &violation.check;
-            answer.notes.push(Bilingual {
-                zh: format!("节点违反了 `{check}`，这是这种故障的直接后果。"),
-                en: format!("The nodes violated `{check}`, which this fault forces on them."),
-            });
+            answer.notes.push(Bilingual::new(|language| {
+                localized!(
+                    language,
+                    "节点违反了 `{check}`，这是这种故障的直接后果。",
+                    "The nodes violated `{check}`, which this fault forces on them."
+                )
+            }));
         }
     }
     answer.violations.sort_by_key(rank);

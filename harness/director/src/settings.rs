@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use checker::properties::names::LOST_COMMITS;
 use events::moment::Moment;
 use nemesis::schedule::Planned;
 use rundir::plan::{Plan, moment_of};
@@ -131,7 +132,7 @@ fn cues_of_steps(faults: &FaultPlan, plan: &Plan) -> VecDeque<Cue> {
 fn final_reads(suite: &Suite, store: &StoreFacts) -> FinalReadMode {
     // The checks of other workloads know no registers.
     let kind = workloads::find(&suite.workload.kind);
-    let is_key_value = kind.is_none_or(|kind| kind.checks.contains(&"lost-commits"));
+    let is_key_value = kind.is_none_or(|kind| kind.checks.contains(&LOST_COMMITS));
     match suite.convergence_ns() {
         Some(_) => FinalReadMode::AtEachNode(store.serving(suite.system.nodes).len()),
         None if store.has_registers && is_key_value => FinalReadMode::WithWrites,

@@ -26,6 +26,9 @@ pub struct ExercisedTotals {
     pub counting: u64,
     /// The episodes that have a verdict and have tested nothing, counted by reason.
     pub vacuous: BTreeMap<String, u64>,
+    /// The first of those reasons that is about data which the disk faults did not reach. Older results do not have it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unreached_data: Option<String>,
     /// Answered calls.
     pub calls: u64,
     /// How many calls of each function have succeeded, in the episodes without a violation.
@@ -122,6 +125,7 @@ impl ExercisedTotals {
         self.leader_changes =
             self.leader_changes.into_iter().chain(other.leader_changes).reduce(u64::saturating_add);
         add_counts(&mut self.vacuous, other.vacuous);
+        self.unreached_data = self.unreached_data.take().or(other.unreached_data);
         for (kind, Skipped { count, why }) in other.skipped {
             let mine = self.skipped.entry(kind).or_insert(Skipped { count: 0, why });
             mine.count = mine.count.saturating_add(count);

@@ -208,7 +208,7 @@ pub fn has_left_sound_files(judged: &Judged) -> bool {
     judged.exit == Exit::AsExpected
         && judged.checks.iter().any(|check| check.name == AUDIT)
         && judged.exercised.audit.as_ref().is_some_and(|audit| !audit.unaudited.values().any(is_unwell))
-        && super::run_files::record(judged).is_some_and(|record| record.damaged.is_empty())
+        && runs::run_files::record(judged).is_some_and(|record| record.damaged.is_empty())
 }
 
 /// The run without faults that shows whether the store starts from these files.

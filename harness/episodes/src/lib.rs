@@ -1,4 +1,4 @@
-//! Draws and runs the episodes of a hunt. An *episode* is a short suite with drawn `faults: steps`.
+//! Draws the episodes of a hunt. An *episode* is a short suite with drawn `faults: steps`.
 //!
 //! Invariant: every episode is the text of an ordinary suite, and goes through the ordinary reader and judge. Nothing here decides a
 //! verdict, and nothing here knows a bug.
@@ -19,7 +19,6 @@ pub mod method;
 pub mod optional_fault;
 pub mod options;
 pub mod profile;
-pub mod run_pool;
 pub mod scope;
 pub mod situations;
 pub mod store;
@@ -29,6 +28,3 @@ pub mod subject;
 mod tests;
 pub mod topic;
 pub mod value_sizes;
-pub mod workers;
-
-pub use runs::{load, run_files};

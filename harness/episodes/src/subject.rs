@@ -17,7 +17,7 @@ use super::exercised::{DRAWN_EPISODES_MIN, Needs};
 use super::optional_fault::OptionalFault;
 use super::store::Store;
 use super::value_sizes::ValueRange;
-use super::{fault_patterns, load, profile};
+use super::{fault_patterns, profile};
 
 const SECOND: u64 = 1_000_000_000;
 /// The name of the program that a rolling upgrade begins with.
@@ -256,7 +256,7 @@ impl Subject {
 
     /// How many episodes fit side by side on this machine.
     pub fn usual_jobs(suite: &Suite) -> usize {
-        (load::cores() * suite.system.facts().search.jobs_per_core).min(USUAL_JOBS_MAX)
+        (runs::load::cores() * suite.system.facts().search.jobs_per_core).min(USUAL_JOBS_MAX)
     }
 
     /// Leaves these faults and actions out of every episode.

@@ -8,6 +8,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
+use checker::properties::names::{COMMIT_MONOTONIC, ELECTION_SAFETY, TERM_MONOTONIC, VOTE_ONCE};
 use checker::verdict::{Counterexample, Coverage, Evidence, Verdict};
 use stores::logs::{LineMatch, LogEvent, LoggedEvent};
 use stores::system::{NodeId, Role, StoreFacts};
@@ -27,12 +28,10 @@ const SEVERAL_GROUPS: &str =
 /// Judges the check of this name. `None` if it is none of these.
 pub fn judge(check: &str, facts: &StoreFacts, reports: Reports<'_>) -> Option<Verdict> {
     let (examined, unit) = match check {
-        "election-safety" => (one_leader(&Groups::new(facts, reports), reports), "terms with a leader"),
-        "vote-once" => (one_vote(&Groups::new(facts, reports), reports), "votes"),
-        "term-monotonic" => {
-            (never_falls("term", reports, |report| own_term(report, facts)), "reported terms")
-        }
-        "commit-monotonic" => {
+        ELECTION_SAFETY => (one_leader(&Groups::new(facts, reports), reports), "terms with a leader"),
+        VOTE_ONCE => (one_vote(&Groups::new(facts, reports), reports), "votes"),
+        TERM_MONOTONIC => (never_falls("term", reports, |report| own_term(report, facts)), "reported terms"),
+        COMMIT_MONOTONIC => {
             (never_falls("commit index", reports, |report| commit(report, facts)), "reported commit indexes")
         }
         _ => return None,

@@ -3,9 +3,9 @@
 //! A moment is evidence for aiming, and never for a verdict.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 use checker::params::{Param, Params};
+use parking_lot::Mutex;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use stores::system::{NodeId, StoreFacts};
 
@@ -127,7 +127,7 @@ impl<'de> Deserialize<'de> for Moment {
 /// Keeps each name once for the life of the program, so that a moment stays a plain value.
 fn interned(name: String) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut names = NAMES.lock();
     let name = names.get(name.as_str()).copied().unwrap_or_else(|| name.leak());
     names.insert(name);
     name

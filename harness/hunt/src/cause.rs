@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::params::{Param, Params};
+use checker::params::Param;
+use checker::properties::names;
 use checker::verdict::{Counterexample, Verdict};
-use episodes::run_files;
 use episodes::subject::{FaultSource, Subject};
 use judge::store_message::StoreMessage;
 use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage};
@@ -15,27 +15,29 @@ use nemesis::traits::{self, FaultClass};
 use rundir::audit::AuditRecord;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Silence, Stage};
+use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, RunRecord, Silence};
+use runs::run_files;
 use serde::{Deserialize, Serialize};
 use shrink::class_of;
-use suite::FaultUse;
+use suite::{FaultUse, Language};
 
 use super::severity::Severity;
+use crate::text::faults::FaultsBefore;
 
 /// One lost write or old value fails any of these, so they have one symptom.
 const VALUE_CHECKS: [&str; 9] = [
     judge::AUDIT,
-    "linearizable",
-    judge::READ_AFTER_WRITE,
-    "lost-commits",
-    "stale-read",
-    "monotonic-reads",
-    "read-your-writes",
-    "exactly-once",
-    "converges",
+    names::LINEARIZABLE,
+    names::READ_AFTER_WRITE,
+    names::LOST_COMMITS,
+    names::STALE_READ,
+    names::MONOTONIC_READS,
+    names::READ_YOUR_WRITES,
+    names::EXACTLY_ONCE,
+    names::CONVERGES,
 ];
 /// The checks of values that a stale read violates, although nothing is lost.
-const STALE_CHECKS: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
+const STALE_CHECKS: [&str; 3] = [names::STALE_READ, names::MONOTONIC_READS, names::READ_YOUR_WRITES];
 pub(super) const WRONG_VALUE: &str = "wrong-value";
 /// The symptom of a cluster that does not come up after a fault in its first start.
 pub(super) const NEVER_FORMS: &str = "never-forms";
@@ -62,12 +64,12 @@ pub(super) fn rests_on_unconfirmed_outage(violated: &[&Check], record: &RunRecor
 
 /// Whether a stale read is enough to violate this check.
 pub(super) fn is_read_check(name: &str) -> bool {
-    name == "linearizable" || name == judge::READ_AFTER_WRITE || STALE_CHECKS.contains(&name)
+    name == names::LINEARIZABLE || name == names::READ_AFTER_WRITE || STALE_CHECKS.contains(&name)
 }
 
 /// The checks that prove lasting damage, which no stale read explains. The worst comes first.
 pub(super) const DAMAGE_CHECKS: [(&str, Anomaly); 2] =
-    [("lost-commits", Anomaly::LostWrite), (judge::AUDIT, Anomaly::WrongReplica)];
+    [(names::LOST_COMMITS, Anomaly::LostWrite), (judge::AUDIT, Anomaly::WrongReplica)];
 
 /// The kind of a wrong value. A lost write causes stale reads too, so it comes later in the order and wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -121,6 +123,9 @@ pub struct Cause {
     /// The classes of the faults before the violation of the example, each with a phrase for people. A varied setting is a class too.
     #[serde(rename = "events")]
     pub fault_classes: BTreeMap<String, String>,
+    /// The same phrases in Chinese. Results of older releases have none.
+    #[serde(default, rename = "events_zh", skip_serializing_if = "BTreeMap::is_empty")]
+    pub fault_classes_in_chinese: BTreeMap<String, String>,
     /// The classes that all occurrences have in common. They are a part of the id.
     pub needs: BTreeSet<String>,
     /// The fault classes in `needs` without which the finding's suite has passed. The title names no others.
@@ -189,27 +194,13 @@ pub(super) fn violated_checks(judged: &Judged) -> Vec<&Check> {
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct TimedFault {
-    nodes: usize,
-    class: String,
-    phrase: String,
-    /// " on 2 nodes at once", or empty for one node.
-    extent: String,
-    kind: String,
-    is_graceful: bool,
-}
-
-/// Names each kind of fault of a class once, such as "a kill, and a stop with SIGTERM". `timed` is sorted by the number of nodes, so
-/// the fault on the most nodes stands for its kind.
-fn phrases_by_class(timed: Vec<TimedFault>) -> BTreeMap<String, String> {
-    let mut kinds: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
-    for TimedFault { class, phrase, extent, .. } in timed {
-        kinds.entry(class).or_default().insert(phrase, extent);
-    }
-    let joined = |phrases: BTreeMap<String, String>| {
-        Vec::from_iter(phrases.into_iter().map(|(phrase, extent)| phrase + &extent)).join(", and ")
-    };
-    kinds.into_iter().map(|(class, phrases)| (class, joined(phrases))).collect()
+pub(super) struct TimedFault {
+    pub(super) nodes: usize,
+    pub(super) class: String,
+    /// The kind of the fault in English.
+    pub(super) phrase: String,
+    pub(super) kind: String,
+    pub(super) is_graceful: bool,
 }
 
 fn has_only_graceful_stops(timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> bool {
@@ -264,23 +255,26 @@ impl FailedRun<'_> {
             violated.iter().find(|check| check.name == NODES_STAY_UP && severity != Severity::WrongAnswer);
         let check = *exit.or(violated.first())?;
         let Verdict::Violated(found) = &check.verdict else { return None };
+        // Only faults before this time can be its cause.
         let first_exit = if exit.is_some() { self.record.unexpected_exits.first() } else { None };
-        let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
+        let violated_at = judge::first_violation(std::slice::from_ref(check));
+        let until = first_exit.map(|exit| exit.at).or(violated_at).unwrap_or(u64::MAX);
         let mut spans = run_files::fault_spans(self.judged);
-        spans.retain(|span| span.may_have_caused(until.unwrap_or(u64::MAX)));
+        spans.retain(|span| span.may_have_caused(until));
         let injections = self.suspects(&spans, check, found, first_exit);
         let last = injections.first();
-        let stalled =
-            self.record.stalled_places.iter().filter(|(_, first)| **first <= until.unwrap_or(u64::MAX));
+        let stalled = self.record.stalled_places.iter().filter(|(_, first)| **first <= until);
         let stalled_places: Vec<String> = stalled.map(|(place, _)| place.clone()).collect();
+        // A stall that has held no thread is no fault.
         let mut timed = self.timed_faults(&spans);
         timed.retain(|fault| fault.class != FaultClass::STALL.id || !stalled_places.is_empty());
         let faults = (timed.len() + injections.len()) as u64;
         let trigger = self.trigger(&timed, &injections);
-        let stop_became_kill =
-            self.record.first_kill_after_sigterm.is_some_and(|at| at <= until.unwrap_or(u64::MAX));
+        let stop_became_kill = self.record.first_kill_after_sigterm.is_some_and(|at| at <= until);
         let is_after_graceful_stops = !stop_became_kill && has_only_graceful_stops(&timed, &injections);
-        let fault_classes = self.fault_classes(timed, &injections, &stalled_places, check);
+        let before = self.faults_before(check, &timed, &injections, &stalled_places);
+        let fault_classes = before.phrases(Language::En);
+        // A distinctive symptom identifies its bug without the faults that led to it.
         let (symptom, is_distinctive) = match check.name.as_str() {
             name if is_value_check(name) => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
@@ -297,6 +291,7 @@ impl FailedRun<'_> {
             is_distinctive,
             needs: fault_classes.keys().cloned().collect(),
             fault_classes,
+            fault_classes_in_chinese: before.phrases(Language::Zh),
             faults,
             is_after_graceful_stops,
             anomaly: None,
@@ -338,7 +333,8 @@ impl FailedRun<'_> {
             .map(|exit| exit.node.clone())
             .or(unready)
             .or(absent.map(|silent| silent.node.to_string()));
-        // That is the last injection at the node that failed.
+        // The likeliest culprit is the last injection at the node that failed. The sort is stable, so the
+        // later injections stay in front.
         injections.reverse();
         injections.sort_by_key(|injection| {
             victim
@@ -355,41 +351,23 @@ impl FailedRun<'_> {
         injections
     }
 
-    /// The id of each class of faults that came before a violation, with a phrase for it.
-    fn fault_classes(
-        &self,
-        timed: Vec<TimedFault>,
-        injections: &[&CrashPointHitRecord],
-        stalled_places: &[String],
+    fn faults_before<'f>(
+        &'f self,
         check: &Check,
-    ) -> BTreeMap<String, String> {
-        let among = if injections.len() > 1 {
-            format!(" (one of {} injections)", injections.len())
-        } else {
-            String::new()
-        };
-        let mut fault_classes = phrases_by_class(timed);
-        if let Some(injection) = injections.first() {
-            let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
-            let before =
-                fault_classes.get(&class).map(|phrase| format!("{phrase}, and ")).unwrap_or_default();
-            fault_classes.insert(class, format!("{before}{}{among}", self.injection_phrase(injection)));
+        timed: &'f [TimedFault],
+        injections: &'f [&'f CrashPointHitRecord],
+        stalled_places: &'f [String],
+    ) -> FaultsBefore<'f> {
+        // Only the audit reads what earlier episodes have written.
+        let audit = self.judged.exercised.audit.as_ref().filter(|_| check.name == judge::AUDIT);
+        FaultsBefore {
+            timed,
+            injections,
+            stalled_places,
+            earlier: audit.map(|audit| &audit.earlier_faults),
+            settings: self.subject.varied_in(&self.plan.suite).collect(),
+            cluster_size: self.plan.suite.system.nodes.into(),
         }
-        if let Some(phrase) = fault_classes.get_mut(FaultClass::STALL.id) {
-            *phrase = format!("stalls of threads in `{}`", stalled_places.join("`, `"));
-        }
-        if check.name == judge::AUDIT {
-            for (class, phrase) in self.judged.exercised.audit.iter().flat_map(|audit| &audit.earlier_faults)
-            {
-                fault_classes
-                    .entry(class.clone())
-                    .or_insert_with(|| format!("{phrase} in an earlier episode"));
-            }
-        }
-        for setting in self.subject.varied_in(&self.plan.suite) {
-            fault_classes.insert(setting.clone(), format!("`{setting}`"));
-        }
-        fault_classes
     }
 
     fn trigger(&self, timed: &[TimedFault], injections: &[&CrashPointHitRecord]) -> Option<Trigger> {
@@ -436,7 +414,9 @@ impl FailedRun<'_> {
             let target = ledger.iter().find(|entry| entry.id.0 == id).map(|entry| &entry.target);
             let mut settings = self.plan.fault(id).map(|fault| fault.params.clone()).unwrap_or_default();
             // The faults of a scenario are not in the plan, and the class of an action is its name.
-            if let Some(Target::Acted(action)) = target.filter(|_| settings.0.is_empty()) {
+            if settings.0.is_empty()
+                && let Some(Target::Acted(action)) = target
+            {
                 settings.0.insert("name".to_owned(), Param::Text(action.name.clone()));
             }
             let used = FaultUse { fault: span.kind.clone(), weight: 1, settings };
@@ -445,35 +425,12 @@ impl FailedRun<'_> {
             }
             let nodes = target.map_or(0, Target::processes_at_once);
             let is_graceful = traits::is_graceful(&used.fault, &used.settings);
-            let (phrase, extent) = (traits::phrase(&used.fault, &used.settings), self.at_once(nodes));
+            let phrase = traits::phrase(&used.fault, &used.settings);
             let class = class_of(&used);
-            faults.push(TimedFault { nodes, class, phrase, extent, kind: used.fault, is_graceful });
+            faults.push(TimedFault { nodes, class, phrase, kind: used.fault, is_graceful });
         }
         faults.sort();
         faults
-    }
-
-    fn injection_phrase(&self, injection: &CrashPointHitRecord) -> String {
-        let stage = match injection.stage {
-            Stage::FirstStart => ", in the first start",
-            Stage::Recovery => ", during a recovery",
-            Stage::Run => "",
-        };
-        let side = if injection.how == CrashEffect::Error { "at" } else { injection.side.word() };
-        format!(
-            "{}{} {side} `{}`{stage}",
-            injection.how.event(&injection.point),
-            self.at_once(injection.nodes.len()),
-            injection.point
-        )
-    }
-
-    fn at_once(&self, nodes: usize) -> String {
-        match nodes {
-            0 | 1 => String::new(),
-            _ if nodes >= self.plan.suite.system.nodes.into() => " on all nodes at once".to_owned(),
-            _ => format!(" on {nodes} nodes at once"),
-        }
     }
 }
 
@@ -540,31 +497,5 @@ impl Cause {
             return None;
         }
         Some(self.message.as_deref().unwrap_or(&self.symptom))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_kind_of_fault_of_a_class_is_named_once() {
-        let fault = |class: &str, phrase: &str, extent: &str| TimedFault {
-            nodes: 1,
-            class: class.to_owned(),
-            phrase: phrase.to_owned(),
-            extent: extent.to_owned(),
-            kind: String::new(),
-            is_graceful: false,
-        };
-        let phrases = phrases_by_class(vec![
-            fault("kill", "a kill", ""),
-            fault("kill", "a stop with SIGTERM", ""),
-            fault("pause", "a pause", ""),
-            fault("pause", "a pause", ""),
-            fault("kill", "a kill", " on all nodes at once"),
-        ]);
-        assert_eq!(phrases["kill"], "a kill on all nodes at once, and a stop with SIGTERM");
-        assert_eq!(phrases["pause"], "a pause");
     }
 }

@@ -22,6 +22,7 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
             findings.push(occurrence);
             continue;
         };
+        // Of the findings that explain it, the first one with the same anomaly is preferred.
         let known =
             findings.iter_mut().enumerate().filter_map(|(at, finding)| Some((at, finding.cause.as_mut()?)));
         let best = known
@@ -37,10 +38,8 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
             *position == at && *run == occurrence.directory && *anomaly != cause.anomaly
         };
         let is_worse = cause.anomaly > known.anomaly;
-        known.add(&Cause {
-            count: if counted.iter().any(is_counted) { 0 } else { cause.count },
-            ..cause.clone()
-        });
+        let count = if counted.iter().any(is_counted) { 0 } else { cause.count };
+        known.add(&Cause { count, ..cause.clone() });
         counted.push((at, occurrence.directory.clone(), cause.anomaly));
         if is_worse {
             worse_examples.insert(at, occurrence);
@@ -86,10 +85,9 @@ pub(super) fn possible_examples(occurrences: &[Finding]) -> Vec<&Finding> {
     possible.sort_by_key(|finding| rank_as_example(finding));
     let mut kinds = BTreeSet::new();
     possible.retain(|&finding| {
-        finding.cause.as_ref().filter(|cause| !cause.is_distinctive).is_some_and(|cause| {
-            let classes = Vec::from_iter(cause.fault_classes.keys());
-            kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads))
-        })
+        let Some(cause) = &finding.cause else { return false };
+        let classes = Vec::from_iter(cause.fault_classes.keys());
+        !cause.is_distinctive && kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads))
     });
     possible
 }
@@ -113,6 +111,7 @@ impl Finding {
                 && (all.is_seen_without_stalls() || run.has_come_without_stalls),
             damage: run.damage,
             fault_classes: run.fault_classes,
+            fault_classes_in_chinese: run.fault_classes_in_chinese,
             faults: run.faults,
             point: run.point,
             suspects: run.suspects,
@@ -218,7 +217,7 @@ impl Cause {
                 self.proven_needs.as_ref().is_some_and(|proven| proven.contains(FaultClass::STALL.id));
             self.needs
                 .retain(|class| other.needs.contains(class) || (is_race && class == FaultClass::STALL.id));
-            if let Some((mine, theirs)) = self.proven_needs.as_mut().zip(other.proven_needs.as_ref()) {
+            if let (Some(mine), Some(theirs)) = (&mut self.proven_needs, &other.proven_needs) {
                 mine.extend(theirs.iter().filter(|class| *class != FaultClass::STALL.id).cloned());
             }
             self.name();

@@ -39,7 +39,10 @@ fn of_message(message: &str, location: Option<&str>) -> String {
     if readable.is_empty() {
         readable.push_str(WITHOUT_WORDS);
     }
-    format!("{readable}-{}", short_hash(&format!("{message}\n{}", location.unwrap_or_default())))
+    let hash = short_hash(&format!("{message}\n{}", location.unwrap_or_default()));
+    let id = format!("{readable}-{hash}");
+    debug_assert_eq!(readable_part(&id), Some(readable.as_str()), "the id of a message ends in a hash");
+    id
 }
 
 /// Eight hex digits that are the same in every release.
@@ -55,6 +58,11 @@ impl Cause {
             Some(message) => self.with_needs(of_message(message, self.location.as_deref())),
             None => self.old_id(),
         };
+        debug_assert!(
+            self.id.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'+')),
+            "an id can name a file: {}",
+            self.id
+        );
     }
 
     /// Takes over what the hunt that kept this suite has learned, if this is the finding of that `id`. A suite may have more faults

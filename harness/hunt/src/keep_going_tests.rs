@@ -31,6 +31,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         former: None,
         is_distinctive,
         fault_classes: classes.iter().map(|class| ((*class).to_owned(), String::new())).collect(),
+        fault_classes_in_chinese: Default::default(),
         needs: classes.iter().map(|class| (*class).to_owned()).collect(),
         faults: classes.len() as u64,
         is_after_graceful_stops: false,

@@ -71,12 +71,13 @@ pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<S
     };
     let subject = &newest.summary.subject;
     let parts: Vec<&StoredResult> = results.iter().filter(|result| !result.is_earlier()).collect();
-    let foreign = parts.iter().filter(|result| result.summary.subject != *subject).map(
-        |StoredResult { file, summary, .. }| {
-            format!("{}: it is about {}, and the others are about {subject}", file.display(), summary.subject)
-        },
-    );
-    let foreign: Vec<String> = foreign.collect();
+    let mut foreign = Vec::new();
+    for part in &parts {
+        let (file, other) = (part.file.display(), &part.summary.subject);
+        if other != subject {
+            foreign.push(format!("{file}: it is about {other}, and the others are about {subject}"));
+        }
+    }
     if !foreign.is_empty() {
         return Err(foreign);
     }
@@ -96,7 +97,9 @@ pub fn merge(results: &[StoredResult], record: &Record) -> Result<Summary, Vec<S
                 all.remarks.push(format!("the episodes of {} are not counted: {why}", result.file.display()));
             }
         }
-        all.remarks.extend(result.reminder(record));
+        if let Some(reminder) = result.reminder(record) {
+            all.remarks.push(reminder);
+        }
     }
     all.earlier = record.reviews(Some(subject));
     all.deduplicate();

@@ -22,7 +22,7 @@ impl FailedRun<'_> {
     /// The occurrences in a run that has gone on past a known violation, which must not hide the others. Violations with different
     /// symptoms count apart if a fault came between them. A crash or an outage explains whatever is less severe.
     pub(super) fn separate_occurrences(&self, after_seconds: f64) -> Vec<Finding> {
-        let spans = episodes::run_files::fault_spans(self.judged);
+        let spans = runs::run_files::fault_spans(self.judged);
         let faults_before = |check: &Check| {
             let until = shrink::replay::time_of(check, Some(self.record)).unwrap_or(u64::MAX);
             spans.iter().filter(|span| span.may_have_caused(until)).count()
@@ -39,6 +39,7 @@ impl FailedRun<'_> {
                     || faults_before(check) == faults_before(worst)
             };
             let together = Vec::from_iter(rest.extract_if(.., belongs));
+            debug_assert!(!together.is_empty(), "each pass takes the worst violation that is left");
             // The caller confirms an outage only if that is the worst violation of the run.
             if all.is_empty() || !rests_on_unconfirmed_outage(&together, self.record) {
                 all.extend(self.occurrences_of(together, after_seconds));
@@ -50,7 +51,7 @@ impl FailedRun<'_> {
     fn occurrences_of(&self, violated: Vec<&Check>, after_seconds: f64) -> Vec<Finding> {
         let times = violated.iter().map(|check| shrink::replay::time_of(check, Some(self.record)));
         let until = times.map(|time| time.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
-        let spans = episodes::run_files::fault_spans(self.judged);
+        let spans = runs::run_files::fault_spans(self.judged);
         let finding = Finding {
             required: Some(Required::from_violations(&violated, self.judged, &spans, until)),
             violated: violated.iter().filter_map(|check| sentence(check)).collect(),
@@ -65,11 +66,14 @@ impl FailedRun<'_> {
         let mut all: Vec<Finding> =
             causes.into_iter().map(|cause| Finding { cause: Some(cause), ..finding.clone() }).collect();
         let exits = &self.record.unexpected_exits;
+        // The speed cannot make a node refuse its own files, so such a crash needs no runs at 1x.
         if all[0].main_check() == Some(judge::NODES_STAY_UP)
             && !exits.is_empty()
             && exits.iter().all(is_refusal_of_own_files)
         {
-            all.iter_mut().for_each(|occurrence| occurrence.true_speed = None);
+            for occurrence in all.iter_mut() {
+                occurrence.true_speed = None;
+            }
         }
         if let Some(cause) = later_loss {
             let mut loss = Finding { cause: Some(cause), ..finding };

@@ -195,11 +195,7 @@ fn text(summary: &Summary) -> String {
 impl StoredResult {
     /// Reads a result. `Err` says what is wrong with the file.
     pub fn read(file: &Path) -> Result<Self, String> {
-        let name = file.display().to_string();
-        let without_name = |failure: Failure| {
-            failure.message.trim_start_matches(&name).trim_start_matches([':', ' ']).to_owned()
-        };
-        let text = yaml::encoding::read(file).map_err(without_name)?;
+        let text = yaml::encoding::read_unnamed(file).map_err(|error| error.to_string())?;
         let no_result = |error| format!("this is no result of a hunt: {error}");
         let json: serde_json::Value = serde_json::from_str(&text).map_err(no_result)?;
         if json["format"].as_u64().is_some_and(|format| format > FORMAT.into()) {
@@ -209,10 +205,9 @@ impl StoredResult {
         let accepted = summary.kept_going.iter_mut().flat_map(|part| &mut part.accepted);
         for finding in summary.findings.iter_mut().chain(accepted) {
             finding.moved_to = beside(file, &finding.directory);
-            finding
-                .also
-                .iter_mut()
-                .for_each(|duplicate| duplicate.moved_to = beside(file, &duplicate.directory));
+            for duplicate in &mut finding.also {
+                duplicate.moved_to = beside(file, &duplicate.directory);
+            }
         }
         for exception in &mut summary.exceptions {
             if let Some(here) = beside(file, &exception.directory) {

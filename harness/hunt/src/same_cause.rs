@@ -12,6 +12,7 @@ use super::severity::Severity;
 
 /// `findings` come with the worst first. Each joins the first one before it that has the same cause.
 pub(super) fn merge(findings: Vec<Finding>) -> Vec<Finding> {
+    debug_assert!(findings.iter().all(|finding| finding.also.is_empty()), "merged findings are split first");
     let mut merged: Vec<Finding> = Vec::new();
     for finding in findings {
         match merged.iter_mut().find(|known| has_same_cause(known, &finding)) {

@@ -78,6 +78,7 @@ mod tests {
         let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
         let check = Check { name: check.to_owned(), ..judge::check_of_exit(&suite) };
         let exit = |node: &&str| ExitRecord {
+            is_by_signal: None,
             node: (*node).to_owned(),
             at: 1,
             status: String::new(),

@@ -6,10 +6,11 @@ use std::time::Duration;
 use episodes::coverage::Coverage;
 use episodes::grown::Reuse;
 use episodes::subject::{FaultSource, Subject};
-use episodes::workers::Run;
-use episodes::{calibration, fault_patterns, run_pool};
+use episodes::{calibration, fault_patterns};
 use judge::Judged;
 use rundir::Lack;
+use runs::run_pool;
+use runs::workers::Run;
 use suite::{FaultPlan, Suite};
 use util::exit::{Exit, Failure};
 use util::files::shown;
@@ -90,8 +91,12 @@ impl State {
     /// Sorts the occurrences into findings anew.
     pub(super) fn regroup(&mut self) {
         self.summary.findings = dedup::findings_of(self.occurrences.clone());
+        // Only the findings show that reads are stale without any fault. That changes what the losses prove,
+        // so the occurrences are then grouped a second time.
         if self.has_stale_reads() {
-            self.occurrences.iter_mut().for_each(Finding::separate_from_stale_reads);
+            for occurrence in &mut self.occurrences {
+                occurrence.separate_from_stale_reads();
+            }
             self.summary.findings = dedup::findings_of(self.occurrences.clone());
         }
     }
@@ -108,6 +113,7 @@ impl State {
     pub(super) fn change_occurrence(&mut self, investigation: usize, change: impl FnOnce(&mut Finding)) {
         if let Some(occurrence) = self.occurrence_of(investigation) {
             change(occurrence);
+            debug_assert_eq!(occurrence.investigation, Some(investigation), "the investigation stays");
             self.regroup();
         }
     }
@@ -121,6 +127,7 @@ impl State {
 
     /// Forgets the sped-up occurrences of a finding that is blamed on the speed. Their episodes have tested nothing.
     pub(super) fn retract(&mut self, blamed: &Finding) {
+        debug_assert!(!self.is_confirmed(blamed), "a finding that came at 1x is never retracted");
         let is_blamed =
             |occurrence: &mut Finding| occurrence.true_speed.is_some() && blamed.has_occurrence(occurrence);
         for occurrence in self.occurrences.extract_if(.., is_blamed) {

@@ -9,6 +9,7 @@ use episodes::scope::Scope;
 use report::kept::KeptTally;
 use rundir::functions::FunctionCoverage;
 use serde::{Deserialize, Serialize};
+use suite::Bilingual;
 use util::exit::Exit;
 
 use super::exceptions::SurvivedException;
@@ -96,6 +97,9 @@ pub struct Summary {
     /// What did not fit into the time, each with the command that finishes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_work: Vec<String>,
+    /// The Chinese for each of those lines. Results of older releases have none.
+    #[serde(default, rename = "unfinished_work_zh", skip_serializing_if = "BTreeMap::is_empty")]
+    pub unfinished_work_in_chinese: BTreeMap<String, String>,
     /// The run directories of the episodes in `unfinished_work`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_runs: Vec<String>,
@@ -274,9 +278,15 @@ impl Summary {
         add_new(&mut self.remarks, other.remarks);
         self.kept_suites.add(&other.kept_suites);
         add_new(&mut self.unfinished_work, other.unfinished_work);
+        self.unfinished_work_in_chinese.extend(other.unfinished_work_in_chinese);
         self.unfinished_runs.extend(other.unfinished_runs);
         self.spare_runs.extend(other.spare_runs);
         self.has_unconfirmed_outage |= other.has_unconfirmed_outage;
+    }
+
+    pub(crate) fn add_unfinished_work(&mut self, Bilingual { zh, en }: Bilingual) {
+        self.unfinished_work.push(en.clone());
+        self.unfinished_work_in_chinese.insert(en, zh);
     }
 
     /// Adds the findings that it does not have yet.

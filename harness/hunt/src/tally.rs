@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use episodes::exercised::{self, ExercisedTotals, Needs, Skipped};
-use episodes::run_files;
 use episodes::scope::Scope;
 use episodes::situations::observed::Reached;
 use episodes::subject::FaultSource;
 use events::moment::Moment;
 use judge::{CallSuccess, Check, Judged, Required};
 use rundir::{FaultOutcome, Intervention, Phase, RepairCause, RunRecord, without_numbers};
+use runs::run_files;
 use suite::Suite;
 use util::exit::Exit;
 use util::files::shown;
@@ -42,11 +42,32 @@ impl Finished<'_> {
         summary.calls += self.judged.calls.ok;
         summary.leaks.add_episode(self.judged);
         for name in self.record.into_iter().flat_map(reached_moments) {
-            summary.reached.entry(name.to_owned()).and_modify(|count| *count += 1);
+            // The result lists only the moments that the subject has.
+            if let Some(count) = summary.reached.get_mut(name) {
+                *count += 1;
+            }
         }
         for (message, is_reached) in &self.judged.exercised.assertions {
             *summary.assertions.entry(message.clone()).or_default() += u64::from(*is_reached);
         }
+        self.add_logged_lines(summary);
+        self.add_interventions(summary);
+        self.count_evidence(&mut exercised, &mut summary.scope);
+        for span in run_files::fault_spans(self.judged) {
+            match span.outcome {
+                FaultOutcome::Installed { .. } => *summary.faults.entry(span.kind).or_default() += 1,
+                FaultOutcome::Skipped { why } => {
+                    summary.faults.entry(span.kind.clone()).or_default();
+                    exercised.skipped.entry(span.kind).or_insert(Skipped { count: 0, why }).count += 1;
+                }
+                _ => {}
+            }
+        }
+        summary.exercised.get_or_insert_default().add(exercised);
+    }
+
+    /// Lines that differ only in their numbers count as one.
+    fn add_logged_lines(&self, summary: &mut Summary) {
         for line in &self.judged.exercised.logged {
             let shape = without_numbers(line);
             let known = summary.logged.keys().find(|known| without_numbers(known) == shape).cloned();
@@ -59,6 +80,9 @@ impl Finished<'_> {
                 *summary.logged.entry(line).or_default() += 1;
             }
         }
+    }
+
+    fn add_interventions(&self, summary: &mut Summary) {
         for intervention in self.record.iter().flat_map(|record| &record.interventions) {
             let remark = match intervention {
                 Intervention::Restart { .. } => {
@@ -78,18 +102,6 @@ impl Finished<'_> {
                 summary.remarks.push(remark.to_owned());
             }
         }
-        self.count_evidence(&mut exercised, &mut summary.scope);
-        for span in run_files::fault_spans(self.judged) {
-            match span.outcome {
-                FaultOutcome::Installed { .. } => *summary.faults.entry(span.kind).or_default() += 1,
-                FaultOutcome::Skipped { why } => {
-                    summary.faults.entry(span.kind.clone()).or_default();
-                    exercised.skipped.entry(span.kind).or_insert(Skipped { count: 0, why }).count += 1;
-                }
-                _ => {}
-            }
-        }
-        summary.exercised.get_or_insert_default().add(exercised);
     }
 
     fn exercised(&self) -> ExercisedTotals {
@@ -126,8 +138,15 @@ impl Finished<'_> {
             Ok(covered) => scope.add_pass(self.suite, exercised, &covered),
             // The suite of a fixed bug says nothing about how well the hunt went.
             Err(_) if self.is_retest && exercised.missed_aim().is_some() => return,
-            Err(_) if !had_fault => return totals.vacuous.extend([("no fault was injected".to_owned(), 1)]),
-            Err(omission) => return totals.vacuous.extend([(omission.to_string(), 1)]),
+            Err(_) if !had_fault => {
+                totals.vacuous.insert("no fault was injected".to_owned(), 1);
+                return;
+            }
+            Err(omission) => {
+                totals.vacuous.insert(omission.to_string(), 1);
+                totals.unreached_data.clone_from(&exercised.unreached_data);
+                return;
+            }
         }
         scope.add_pairs(self.reached);
         totals.counting = u64::from(!self.is_measurement);
@@ -148,8 +167,11 @@ impl Finished<'_> {
 
 /// The names of the moments of a run. Its record has the moment `leader` only if a step has waited for it.
 fn reached_moments(record: &RunRecord) -> BTreeSet<&str> {
-    let had_leader = record.leaders.as_ref().is_some_and(|leaders| !leaders.is_empty());
-    record.moments.keys().map(String::as_str).chain(had_leader.then(|| Moment::Leader.name())).collect()
+    let mut names: BTreeSet<&str> = record.moments.keys().map(String::as_str).collect();
+    if record.leaders.as_ref().is_some_and(|leaders| !leaders.is_empty()) {
+        names.insert(Moment::Leader.name());
+    }
+    names
 }
 
 #[cfg(test)]

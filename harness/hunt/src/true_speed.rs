@@ -4,12 +4,13 @@
 //! passed, and it either needs no fault or comes in every run at the higher speed. Any other one may just be rare.
 
 use checker::verdict::counted;
-use episodes::run_pool::{self, Rate};
-use episodes::workers::{Job, Workers};
+use episodes::strategy::Strategy;
 use judge::{Check, Expected, Judged, RECOVERS, Required};
 use nemesis::traits::FaultClass;
-use rundir::plan::{Demands, Plan};
+use rundir::plan::Plan;
 use rundir::{ExitRecord, Phase};
+use runs::run_pool::{self, Rate};
+use runs::workers::{Job, Workers};
 use serde::{Deserialize, Serialize};
 use shrink::replay::Recorded;
 use suite::Suite;
@@ -46,7 +47,7 @@ pub(super) enum SpeedVerdict {
 
 /// The runs that try one finding at 1x.
 pub(super) struct SpeedCheck<'a, 'w> {
-    workers: &'a Workers<'w>,
+    workers: &'a Workers<'w, Strategy>,
     recorded: Recorded,
     check: &'a str,
     had_faults: bool,
@@ -54,7 +55,7 @@ pub(super) struct SpeedCheck<'a, 'w> {
 }
 
 impl<'a, 'w> SpeedCheck<'a, 'w> {
-    pub(super) fn new(finding: &'a Finding, workers: &'a Workers<'w>) -> Result<Self, Failure> {
+    pub(super) fn new(finding: &'a Finding, workers: &'a Workers<'w, Strategy>) -> Result<Self, Failure> {
         let check = finding.violated.first().map_or("", |(check, _)| check);
         let recorded = Recorded::read(finding.directory())?;
         let needs_stall = finding.cause.as_ref().is_some_and(|cause| cause.is_proven(FaultClass::STALL.id));
@@ -81,7 +82,9 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
                 return Ok(SpeedVerdict::Stands(slow));
             }
         }
-        if !self.had_faults || self.count(&fault_free, 1, &|_| false).await?.failed > 0 {
+        // A violation that needs no fault is blamed on the speed if its runs at 1x pass.
+        let needs_no_fault = !self.had_faults || self.count(&fault_free, 1, &|_| false).await?.failed > 0;
+        if needs_no_fault {
             let slow = self.at_true_speed(fault_free, FEW_RUNS).await?;
             let is_blamed = slow.runs > 0 && slow.failed == 0;
             return Ok(if is_blamed { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) });
@@ -90,6 +93,7 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
         if slow.failed > 0 || (slow.runs as usize) < FEW_RUNS {
             return Ok(SpeedVerdict::Stands(slow));
         }
+        // The passes at 1x may be luck, unless the violation comes in every run at the higher speed.
         let fast = self.count(&self.with_faults(), FEW_RUNS, &|rate| rate.failed < rate.runs).await?;
         let always_fails = fast.failed as usize == FEW_RUNS;
         Ok(if always_fails { SpeedVerdict::Blamed(slow) } else { SpeedVerdict::Stands(slow) })
@@ -128,7 +132,7 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
             plan.suite.duration_ns = self.duration_ns();
             // A part of a run cannot gather the evidence that was demanded of the whole.
             plan.suite.thresholds.clear();
-            plan.demands = Demands { every_fault: false, leader_change: false, ..plan.demands };
+            plan.demands = plan.demands.of_part();
         }
         plan
     }
@@ -155,19 +159,21 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
             Job::drawing(move || Ok((run_pool::plan(suite, seed)?, text)))
         };
         let has_failed = |runs: &[Judged]| self.rate(&Required::default(), runs).failed > 0;
-        Ok(has_failed(&self.workers.repeat(FEW_RUNS, job, has_failed).await?))
+        Ok(has_failed(&self.workers.repeat(Strategy::Findings, FEW_RUNS, job, has_failed).await?))
     }
 
     async fn count(&self, plan: &Plan, runs: usize, enough: &dyn Fn(&Rate) -> bool) -> Result<Rate, Failure> {
-        // A rate does not depend on what would have ended an outage.
-        let plan = Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
+        let plan = Plan { demands: plan.demands.of_repetition(), ..plan.clone() };
         let job = |_| {
             let name = self.check.to_owned();
             Job::new(plan.clone(), self.recorded.text.clone())
                 .ending_at(move |check| check.name == name && check.is_violated())
         };
         let required = self.required(&plan.suite);
-        let runs = self.workers.repeat(runs, job, |runs| enough(&self.rate(&required, runs))).await?;
+        let runs = self
+            .workers
+            .repeat(Strategy::Findings, runs, job, |runs| enough(&self.rate(&required, runs)))
+            .await?;
         Ok(self.rate(&required, &runs))
     }
 
@@ -238,8 +244,15 @@ mod tests {
             ("the WAL was written in the future", true, false),
         ] {
             let (node, status, last) = Default::default();
-            let exit =
-                ExitRecord { node, at: 0, status, last, words: Some(words.to_owned()), is_failed_start };
+            let exit = ExitRecord {
+                node,
+                at: 0,
+                status,
+                is_by_signal: None,
+                last,
+                words: Some(words.to_owned()),
+                is_failed_start,
+            };
             assert_eq!(is_refusal_of_own_files(&exit), expected, "{words}");
         }
     }

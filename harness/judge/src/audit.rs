@@ -84,15 +84,12 @@ pub(super) struct JudgedAudit {
 }
 
 pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> JudgedAudit {
+    let Some(run) = &recorded.record else { return JudgedAudit::default() };
     // A run that was cut off, or did not recover, says so. That explains why nothing was read.
-    let run = recorded.record.as_ref().filter(|run| recorded.is_whole() && run.has_recovered());
-    let (Some(run), Some(_)) = (run, &plan.suite.audit) else { return JudgedAudit::default() };
-    let check = |verdict| Check {
-        name: AUDIT.to_owned(),
-        expected: expected(AUDIT, &plan.suite),
-        took_ms: 0,
-        verdict,
-    };
+    if plan.suite.audit.is_none() || !recorded.is_whole() || !run.has_recovered() {
+        return JudgedAudit::default();
+    }
+    let check = |verdict| Check::new(AUDIT, expected(AUDIT, &plan.suite), verdict);
     let record = match AuditRecord::read(dir.path()) {
         Ok(record) => record,
         Err(error) => {
@@ -130,14 +127,13 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     if let Some(round) = rules::lasting_digest_difference(record) {
         return Ok(different_digests(record, round));
     }
-    if let Some(wrong) = record
-        .removal
-        .as_ref()
-        .and_then(members::violation)
-        .or_else(|| missing_members::violation(&record.members))
-    {
+    if let Some(wrong) = record.removal.as_ref().and_then(members::violation) {
         return Ok(wrong);
     }
+    if let Some(wrong) = missing_members::violation(&record.members) {
+        return Ok(wrong);
+    }
+    // No violation is proven. A pass also needs enough replicas that have answered rightly.
     if rules::do_most_replicas_lag(record) {
         return Err(
             "most replicas lack acknowledged writes, and may have lost them or only lag. Give them more time with \
@@ -148,7 +144,8 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
         return Err("a replica did not answer for all keys within the time of `catch-up` or `converges`");
     }
     let settled = record.readings.iter().filter(|reading| Answers::new(record, reading).are_right());
-    match settled.flat_map(|reading| &reading.reads).filter(|read| record.is_right(read)).count() as u64 {
+    let right_reads = settled.flat_map(|reading| &reading.reads).filter(|read| record.is_right(read));
+    match right_reads.count() as u64 {
         0 if record.keys.is_empty() => Err("the store acknowledged none of its writes"),
         0 => Err("no replica answered its reads, or caught up in time"),
         examined => {
@@ -163,6 +160,7 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
     let who = reading.replica.map_or_else(|| "a replica".to_owned(), |replica| replica.node.to_string());
     let when = if known.is_inherited() { " in an earlier run" } else { "" };
     let dispute = record.unknown_outcomes.disputes.get(&last.key);
+    // The summary says what is wrong, how much of the replica is, and why that is no lag.
     let wrong = match (&last.found, dispute) {
         (_, Some(Dispute { reference, read, .. })) => format!(
             "{who} has {} in the key {name}, and {reference} has {}. The last call for that key has an unknown outcome, but the \
@@ -195,6 +193,7 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         why_no_lag(proof),
         if may_be_repaired { REPAIR_HINT } else { "" },
     );
+    // The evidence is the update, the first and the last wrong read, and the read that rules out a lag.
     let outcome = match dispute {
         Some(_) => ", outcome unknown".to_owned(),
         None => known.node.map(|node| format!(", acknowledged by {node}")).unwrap_or_default(),
@@ -211,9 +210,9 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         what: format!("read {name} -> {}", answer(read)),
     };
     let mut evidence = vec![change, of_read(first), of_read(last)];
-    evidence.extend(
-        dispute.map(|dispute| Evidence { who: dispute.reference.to_string(), ..of_read(&dispute.read) }),
-    );
+    if let Some(dispute) = dispute {
+        evidence.push(Evidence { who: dispute.reference.to_string(), ..of_read(&dispute.read) });
+    }
     if let Proof::Rewrite(shown) = proof {
         evidence.push(of_read(shown));
     }
@@ -291,11 +290,14 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
             unaudited.extend(round.digests.keys().map(|node| (*node, Gap::NoAnswer)));
         }
     }
-    let different =
-        rules::lasting_digest_difference(record).into_iter().flat_map(|round| round.digests.keys());
-    audited.extend(different.map(|node| (*node, ReadMethod::Digest)));
-    let replicas = record.readings.iter().filter_map(|reading| reading.replica);
-    audited.extend(replicas.map(|replica| (replica.node, replica.method)));
+    let different_round = rules::lasting_digest_difference(record);
+    if let Some(round) = different_round {
+        audited.extend(round.digests.keys().map(|node| (*node, ReadMethod::Digest)));
+    }
+    // The method by which a replica was read replaces its digest, and a gap overrides both.
+    for replica in record.readings.iter().filter_map(|reading| reading.replica) {
+        audited.insert(replica.node, replica.method);
+    }
     audited.retain(|node, _| !unaudited.contains_key(node));
     let reads = record.readings.iter().flat_map(|reading| &reading.reads);
     let read: BTreeMap<u64, Nanos> =
@@ -303,7 +305,12 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
     let newest_read = |hit: Nanos| read.values().copied().filter(|end| *end <= hit).max().unwrap_or(0);
     let may_be_old_damage = match rules::first_error(record) {
         Some((_, error)) => error.key.is_inherited(),
-        None => rules::lasting_digest_difference(record).is_some(),
+        // A digest names no key, so it does not show when the damage was done.
+        None => different_round.is_some(),
+    };
+    let member_lists = match &record.removal {
+        Some(removal) if members::doubt(removal).is_none() => removal.lists.len() as u64,
+        _ => 0,
     };
     AuditCoverage {
         keys: record.keys.len() as u64,
@@ -314,11 +321,7 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
         earlier_faults: if may_be_old_damage { record.earlier_faults.clone() } else { BTreeMap::new() },
         audited,
         unaudited,
-        member_lists: record
-            .removal
-            .as_ref()
-            .filter(|removal| members::doubt(removal).is_none())
-            .map_or(0, |removal| removal.lists.len() as u64),
+        member_lists,
         disputed_keys: record.unknown_outcomes.disputes.len() as u64,
         unknown_keys: record.unknown_outcomes.compared,
         blind_hits: hits.iter().copied().filter(|hit| hides_loss(history, newest_read(*hit), *hit)).collect(),
@@ -353,18 +356,19 @@ fn remarks(coverage: &AuditCoverage) -> Vec<Omission> {
 }
 
 fn unchecked_parts(record: &AuditRecord) -> impl Iterator<Item = Omission> {
-    let digests = record.digest_failure.as_ref();
-    let digests =
-        digests.map(|why| format!("not checked: the digests of the replicas, because {}", visible(why)));
+    let mut reasons = Vec::new();
+    if let Some(why) = &record.digest_failure {
+        reasons.push(format!("not checked: the digests of the replicas, because {}", visible(why)));
+    }
     let undecided = Vec::from_iter(record.unknown_outcomes.undecided.iter().copied());
-    let unknown = (!undecided.is_empty() && !rules::has_violation(record)).then(|| {
-        format!(
+    if !undecided.is_empty() && !rules::has_violation(record) {
+        reasons.push(format!(
             "not checked: whether the replicas agree on the writes and deletes of unknown outcome. The answers of {} are \
              missing, or differ in a way that a lag may explain",
             list(&undecided)
-        )
-    });
-    digests.into_iter().chain(unknown).map(|why| Omission::unjudged(Item::PartOfCheck(AUDIT.to_owned()), why))
+        ));
+    }
+    reasons.into_iter().map(|why| Omission::unjudged(Item::PartOfCheck(AUDIT.to_owned()), why))
 }
 
 #[cfg(test)]

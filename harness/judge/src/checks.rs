@@ -5,6 +5,7 @@
 
 use std::time::{Duration, Instant};
 
+use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LOST_COMMITS};
 use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
@@ -14,7 +15,7 @@ use suite::{CheckUse, Suite};
 use super::evidence::RecordedRun;
 use super::judged::Check;
 use super::limits::JudgeLimits;
-use super::{CONVERGES, expected, leases, proof, reported, undecided};
+use super::{expected, leases, proof, reported, undecided};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
 pub(super) fn judge(
@@ -25,63 +26,63 @@ pub(super) fn judge(
 ) -> Vec<Check> {
     let begun = Instant::now();
     let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
-    // The rest is for what is made of it.
+    // Reading may use two thirds of the memory. The rest is left for the checks.
     let reading = Budget { expired: &expired, memory_bytes: limits.memory / 3 * 2 };
     let facts = suite.system.facts();
     let is_reported = |check: &CheckUse| reported::decides(&check.check, &facts);
     let is_of_trace =
         |check: &CheckUse| properties::find(&check.check).is_some_and(of_trace) && !is_reported(check);
-    let mut checks: Vec<Option<Check>> = Vec::new();
 
+    // This has one slot for each check of the suite, so that the two passes keep the suite's order.
+    let mut of_traces: Vec<Option<Check>> = Vec::new();
     let trace = recorded.read_traces(dir, &reading);
     let allowance = Allowance { expired: &expired, limits, held: trace.bytes() };
     for check in &suite.checks {
-        checks.push(is_of_trace(check).then(|| property(check, suite, recorded, &trace, &allowance)));
+        of_traces.push(is_of_trace(check).then(|| property(check, suite, recorded, &trace, &allowance)));
     }
     drop(trace);
 
     recorded.read_history(dir, &reading);
     let trace = PackedTrace::default();
     let allowance = Allowance { held: recorded.history.bytes(), ..allowance };
-    let judged = checks.into_iter().zip(&suite.checks);
-    let of_reports = |check: &CheckUse| {
-        let begun = Instant::now();
-        let verdict = reported::verdict(check, &facts, dir, recorded)?;
-        Some(Check {
-            name: check.check.clone(),
-            expected: expected(&check.check, suite),
-            took_ms: begun.elapsed().as_millis() as u64,
-            verdict,
-        })
-    };
-    let rest = |check| {
-        if is_reported(check) {
-            of_reports(check)
+    let mut checks = Vec::new();
+    for (check, judged) in suite.checks.iter().zip(of_traces) {
+        if let Some(judged) = judged {
+            checks.push(judged);
+        } else if is_reported(check) {
+            let begun = Instant::now();
+            if let Some(verdict) = reported::verdict(check, &facts, dir, recorded) {
+                checks.push(timed(check, suite, begun, verdict));
+            }
         } else {
-            Some(property(check, suite, recorded, &trace, &allowance))
+            checks.push(property(check, suite, recorded, &trace, &allowance));
         }
-    };
-    let is_unasked =
-        recorded.assertions.are_made() && suite.checks.iter().all(|check| check.check != "assertions");
-    let assertions = is_unasked.then(|| Check {
-        name: "assertions".to_owned(),
-        expected: expected("assertions", suite),
-        took_ms: 0,
-        verdict: recorded.assertions.verdict(),
-    });
-    judged.filter_map(|(done, check)| done.or_else(|| rest(check))).chain(assertions).collect()
+    }
+
+    // The store's own assertions count even if the suite does not ask for them.
+    if recorded.assertions.are_made() && suite.checks.iter().all(|check| check.check != "assertions") {
+        checks.push(Check::new("assertions", expected("assertions", suite), recorded.assertions.verdict()));
+    }
+    checks
+}
+
+/// The result of a check whose judgement began at `begun`.
+fn timed(check: &CheckUse, suite: &Suite, begun: Instant, verdict: Verdict) -> Check {
+    let took_ms = begun.elapsed().as_millis() as u64;
+    Check { took_ms, ..Check::new(&check.check, expected(&check.check, suite), verdict) }
 }
 
 /// Whether the history of a run that is still going on shows a lost write. Its final reads begin at the event `from`. `None` if that
 /// cannot be told quickly and in little memory.
 pub fn shows_loss(suite: &Suite, dir: &RunDir, from: usize) -> Option<bool> {
-    const LOST_COMMITS: &str = "lost-commits";
     const HISTORY_BYTES_MAX: u64 = 8 << 20;
     const TIMEOUT: Duration = Duration::from_secs(10);
-    if !suite.checks.iter().any(|used| [LOST_COMMITS, "isolation"].contains(&used.check.as_str())) {
+    if !suite.checks.iter().any(|used| [LOST_COMMITS, ISOLATION].contains(&used.check.as_str())) {
         return Some(false);
     }
-    dir.file("history.jsonl").metadata().ok().filter(|history| history.len() <= HISTORY_BYTES_MAX)?;
+    if dir.file("history.jsonl").metadata().ok()?.len() > HISTORY_BYTES_MAX {
+        return None;
+    }
     let history = super::history_of(dir);
     let run = PackedRun { history: &history, final_reads_from: Some(from), trace: &PackedTrace::default() };
     let begun = Instant::now();
@@ -114,54 +115,40 @@ fn property(
     allowance: &Allowance<'_>,
 ) -> Check {
     let begun = Instant::now();
-    // A time that was asked for is one for all of them.
+    // An overall timeout is shared by all checks, and replaces their own timeouts.
     let expired = || match allowance.limits.timeout {
         Some(_) => (allowance.expired)(),
         None => begun.elapsed() > check.timeout(),
     };
     let budget =
         Budget { expired: &expired, memory_bytes: allowance.limits.memory.saturating_sub(allowance.held) };
-    let verdict = match properties::find(&check.check) {
-        None => undecided(format!("this raftcheck knows no property called {}", check.check)),
-        Some(kind) => {
-            let run = PackedRun {
-                history: &recorded.history,
-                final_reads_from: recorded.final_reads_from(),
-                trace,
-            };
-            let verdict = match suite.convergence_ns() {
-                Some(within_ns) if kind.name == CONVERGES => {
-                    properties::converges_within(&run, within_ns, &budget)
-                }
-                _ if kind.name == leases::LEASE_EXPIRY => {
-                    leases::judge(suite, check, recorded, &budget).verdict
-                }
-                _ => (kind.judge_packed)(&run, &check.settings, &budget),
-            };
-            match verdict {
-                // Incomplete evidence can still prove a violation. It can never prove that there is none.
-                Verdict::Violated(found) => Verdict::Violated(proof::restate(kind.name, found, recorded)),
-                Verdict::Inconclusive(cause) => {
-                    Verdict::Inconclusive(spent(kind.needs, recorded).cloned().unwrap_or(cause))
-                }
-                Verdict::Holds(coverage) => match missing(kind.needs, recorded) {
-                    Some(missing) => Verdict::Inconclusive(missing),
-                    // A user who names a check wants an answer, and a run with nothing to examine did not test it. Checks of
-                    // client operations have a threshold instead.
-                    None if coverage.examined == 0 && check.named && of_trace(kind) => {
-                        undecided(format!("there were no {}", coverage.unit))
-                    }
-                    None => Verdict::Holds(coverage),
-                },
-            }
-        }
+    let Some(kind) = properties::find(&check.check) else {
+        let verdict = undecided(format!("this raftcheck knows no property called {}", check.check));
+        return timed(check, suite, begun, verdict);
     };
-    Check {
-        name: check.check.clone(),
-        expected: expected(&check.check, suite),
-        took_ms: begun.elapsed().as_millis() as u64,
-        verdict,
-    }
+    let run = PackedRun { history: &recorded.history, final_reads_from: recorded.final_reads_from(), trace };
+    let verdict = match suite.convergence_ns() {
+        Some(within_ns) if kind.name == CONVERGES => properties::converges_within(&run, within_ns, &budget),
+        _ if kind.name == LEASE_EXPIRY => leases::judge(suite, check, recorded, &budget).verdict,
+        _ => (kind.judge_packed)(&run, &check.settings, &budget),
+    };
+    let verdict = match verdict {
+        // Incomplete evidence can still prove a violation. It can never prove that there is none.
+        Verdict::Violated(found) => Verdict::Violated(proof::restate(kind.name, found, recorded)),
+        Verdict::Inconclusive(cause) => {
+            Verdict::Inconclusive(spent(kind.needs, recorded).cloned().unwrap_or(cause))
+        }
+        Verdict::Holds(coverage) => match missing(kind.needs, recorded) {
+            Some(missing) => Verdict::Inconclusive(missing),
+            // A user who names a check wants an answer, and a run with nothing to examine did not test it.
+            // Checks of client operations have a threshold instead.
+            None if coverage.examined == 0 && check.named && of_trace(kind) => {
+                undecided(format!("there were no {}", coverage.unit))
+            }
+            None => Verdict::Holds(coverage),
+        },
+    };
+    timed(check, suite, begun, verdict)
 }
 
 /// The budget that ran out before the input of a property was read in full, if any did.
@@ -174,6 +161,11 @@ fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
 
 /// The evidence that a property needs and the run does not have, or that was not read.
 fn missing(needs: PropertyInput, recorded: &RecordedRun) -> Option<Cause> {
-    let damage = if needs == PropertyInput::Trace { recorded.trace_damage.as_ref() } else { None };
-    spent(needs, recorded).cloned().or_else(|| Some(Cause::Evidence { reason: damage?.clone() }))
+    if let Some(cause) = spent(needs, recorded) {
+        Some(cause.clone())
+    } else if needs == PropertyInput::Trace {
+        recorded.trace_damage.clone().map(|reason| Cause::Evidence { reason })
+    } else {
+        None
+    }
 }

@@ -48,7 +48,8 @@ pub struct RecordedRun {
     pub damage: Option<String>,
     /// Why the traces cannot be judged, if they cannot.
     pub trace_damage: Option<String>,
-    pub remarks: Vec<String>,
+    /// What has struck the readers of the files. Checks return their own remarks.
+    pub reading_remarks: Vec<String>,
 }
 
 #[derive(Default)]
@@ -95,11 +96,11 @@ impl RecordedRun {
 /// Reads what a run directory holds beside history and traces. Never fails: what cannot be read is said in the result.
 pub(super) fn read(dir: &RunDir) -> RecordedRun {
     let mut recorded =
-        RecordedRun { remarks: dir.later_release().into_iter().collect(), ..RecordedRun::default() };
+        RecordedRun { reading_remarks: dir.later_release().into_iter().collect(), ..RecordedRun::default() };
     match dir.record() {
         Ok(record) => recorded.record = Some(record),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            recorded.remarks.push("the recording process exited before the run did".to_owned());
+            recorded.reading_remarks.push("the recording process exited before the run did".to_owned());
         }
         Err(error) => recorded.damage = Some(error.to_string()),
     }
@@ -110,12 +111,14 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         let said = visible(said);
         let why = "because of what a fault did to its disk, memory or descriptors";
         recorded
-            .remarks
+            .reading_remarks
             .push(format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status));
     }
-    recorded.remarks.extend(recorded.require_no_freeze(0..u64::MAX).err());
+    if let Err(freeze) = recorded.require_no_freeze(0..u64::MAX) {
+        recorded.reading_remarks.push(freeze);
+    }
     recorded.faults = FaultsRecord::new(dir.fault_spans());
-    recorded.remarks.extend(recorded.faults.remarks());
+    recorded.reading_remarks.extend(recorded.faults.remarks());
     recorded.assertions = Assertions::read(dir);
     recorded.steps = dir.step_records();
     recorded.memory = Some(dir.file(MEMORY));

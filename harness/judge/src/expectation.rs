@@ -103,7 +103,10 @@ pub(super) fn result(
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let coverage = context.vacuous.map_or_else(|| missed(ThresholdMeaning::Coverage), first_line);
+    let coverage = match context.vacuous {
+        Some(reason) => first_line(reason),
+        None => missed(ThresholdMeaning::Coverage),
+    };
     if !coverage.is_empty() {
         return (Exit::Vacuous, format!("too little happened to say anything: {coverage}"));
     }
@@ -129,7 +132,7 @@ mod tests {
     use super::*;
 
     fn check(name: &str, expected: Expected, verdict: Verdict) -> Check {
-        Check { name: name.to_owned(), expected, took_ms: 0, verdict }
+        Check::new(name, expected, verdict)
     }
 
     fn holds() -> Verdict {

@@ -5,6 +5,7 @@
 use std::collections::HashSet;
 
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
+use checker::properties::names::{LINEARIZABLE, LOST_COMMITS, READ_AFTER_WRITE};
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
 use rundir::guests::{CommandRecord, GuestRecord};
@@ -26,11 +27,11 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
         remarks.push(format!("{} of the session did not come about", counted(guests.failed_steps, "steps")));
     }
     if guests.own_calls > 0
-        && checks.iter().any(|check| ["linearizable", super::READ_AFTER_WRITE].contains(&check.name.as_str()))
+        && checks.iter().any(|check| [LINEARIZABLE, READ_AFTER_WRITE].contains(&check.name.as_str()))
     {
         // The client of the store file may spell keys and values otherwise, so it does not read those of a guest.
         let is_unread = |check: &mut Check| {
-            check.name == "lost-commits"
+            check.name == LOST_COMMITS
                 && matches!(check.verdict, Verdict::Inconclusive(Cause::Evidence { .. }))
         };
         if checks.extract_if(.., is_unread).count() > 0 {
@@ -42,14 +43,11 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
     }
     if let Some(command) = &guests.command {
         let verdict = verdict(command);
-        checks.push(Check {
-            name: COMMAND.to_owned(),
-            expected: expected(COMMAND, suite),
-            took_ms: 0,
-            verdict,
-        });
-        let first_fault = recorded.faults.spans.first().map(|span| span.start);
-        if command.ended.zip(first_fault).is_some_and(|((ended, _), fault)| ended < fault) {
+        checks.push(Check::new(COMMAND, expected(COMMAND, suite), verdict));
+        if let Some((ended, _)) = command.ended
+            && let Some(first_fault) = recorded.faults.spans.first()
+            && ended < first_fault.start
+        {
             remarks.push("the command exited before the first fault".to_owned());
         }
         if guests.own_calls == 0 {
@@ -63,9 +61,11 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
 fn doubt(guests: &GuestRecord, history: &Recording, checks: &mut [Check]) -> Option<String> {
     let is_of_history =
         |check: &Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
-    let mut doubtful =
-        checks.iter_mut().filter(|check| check.is_violated() && is_of_history(check)).peekable();
-    doubtful.peek()?;
+    let doubtful: Vec<&mut Check> =
+        checks.iter_mut().filter(|check| check.is_violated() && is_of_history(check)).collect();
+    if doubtful.is_empty() {
+        return None;
+    }
     let unwritten = if guests.is_live { unwritten(history) } else { None };
     let Some((key, value)) = unwritten else {
         return Some(
@@ -76,7 +76,9 @@ fn doubt(guests: &GuestRecord, history: &Recording, checks: &mut [Check]) -> Opt
     };
     let why =
         format!("a read of {key} saw {value}, which no recorded call wrote. A program may have written it");
-    doubtful.for_each(|check| check.verdict = undecided(why.clone()));
+    for check in doubtful {
+        check.verdict = undecided(why.clone());
+    }
     None
 }
 

@@ -6,6 +6,7 @@
 //! another one later, and whether it does is what their suites ask.
 
 use checker::params::Param;
+use checker::properties::names;
 use suite::{CheckUse, Expect, Suite};
 
 use super::judged::{Check, Expected};
@@ -29,26 +30,34 @@ type Row = (&'static str, Implication, &'static [&'static str]);
 /// wrong while nothing is lost.
 const TABLE: &[Row] = &[
     // No order of the operations explains any of these.
-    ("stale-read", Implication::Certain, &["linearizable", "read-after-write"]),
-    ("monotonic-reads", Implication::Certain, &["linearizable"]),
-    ("exactly-once", Implication::Certain, &["linearizable"]),
-    ("lost-commits", Implication::Certain, &["linearizable"]),
-    ("read-after-write", Implication::Certain, &["linearizable"]),
+    (names::STALE_READ, Implication::Certain, &[names::LINEARIZABLE, names::READ_AFTER_WRITE]),
+    (names::MONOTONIC_READS, Implication::Certain, &[names::LINEARIZABLE]),
+    (names::EXACTLY_ONCE, Implication::Certain, &[names::LINEARIZABLE]),
+    (names::LOST_COMMITS, Implication::Certain, &[names::LINEARIZABLE]),
+    (names::READ_AFTER_WRITE, Implication::Certain, &[names::LINEARIZABLE]),
     // The client's own write had replaced what it reads.
-    ("read-your-writes", Implication::Certain, &["linearizable", "read-after-write", "stale-read"]),
+    (
+        names::READ_YOUR_WRITES,
+        Implication::Certain,
+        &[names::LINEARIZABLE, names::READ_AFTER_WRITE, names::STALE_READ],
+    ),
     // The ways in which an answer is wrong. The second is one of a client that knew better.
-    ("linearizable", Implication::Usual, &["stale-read"]),
-    ("read-after-write", Implication::Usual, &["stale-read"]),
-    ("read-after-write", Implication::UnlessNamed, &["read-your-writes", "exactly-once"]),
-    ("exactly-once", Implication::UnlessNamed, &["read-after-write"]),
-    ("linearizable", Implication::UnlessNamed, &["monotonic-reads", "read-your-writes", "exactly-once"]),
-    ("stale-read", Implication::UnlessNamed, &["monotonic-reads", "read-your-writes"]),
-    ("monotonic-reads", Implication::UnlessNamed, &["stale-read"]),
+    (names::LINEARIZABLE, Implication::Usual, &[names::STALE_READ]),
+    (names::READ_AFTER_WRITE, Implication::Usual, &[names::STALE_READ]),
+    (names::READ_AFTER_WRITE, Implication::UnlessNamed, &[names::READ_YOUR_WRITES, names::EXACTLY_ONCE]),
+    (names::EXACTLY_ONCE, Implication::UnlessNamed, &[names::READ_AFTER_WRITE]),
+    (
+        names::LINEARIZABLE,
+        Implication::UnlessNamed,
+        &[names::MONOTONIC_READS, names::READ_YOUR_WRITES, names::EXACTLY_ONCE],
+    ),
+    (names::STALE_READ, Implication::UnlessNamed, &[names::MONOTONIC_READS, names::READ_YOUR_WRITES]),
+    (names::MONOTONIC_READS, Implication::UnlessNamed, &[names::STALE_READ]),
     // After a loss, every read shows an older value.
     (
-        "lost-commits",
+        names::LOST_COMMITS,
         Implication::UnlessNamed,
-        &["read-after-write", "stale-read", "monotonic-reads", "read-your-writes"],
+        &[names::READ_AFTER_WRITE, names::STALE_READ, names::MONOTONIC_READS, names::READ_YOUR_WRITES],
     ),
 ];
 
@@ -61,11 +70,9 @@ pub(super) fn mark(checks: &mut [Check], suite: &Suite) {
         checks.iter().filter(|check| check.is_violated()).map(|check| check.name.clone()).collect();
     let implied = |name: &str| {
         TABLE.iter().any(|(first, implication, with)| {
-            let is_there = found.iter().any(|found| found == first) || proves(name, first);
-            with.contains(&name)
-                && expected.iter().any(|e| e == first)
-                && is_there
-                && holds(*implication, name, suite)
+            let is_expected = expected.iter().any(|expected| expected == first);
+            let is_shown = found.iter().any(|found| found == first) || proves(name, first);
+            with.contains(&name) && is_expected && is_shown && holds(*implication, name, suite)
         })
     };
     for check in checks.iter_mut().filter(|check| check.is_violated()) {
@@ -114,12 +121,7 @@ mod tests {
                 true => Verdict::Violated(Counterexample { summary, evidence }),
                 false => Verdict::Holds(Coverage::default()),
             };
-            Check {
-                name: used.check.clone(),
-                expected: crate::expected(&used.check, &suite),
-                took_ms: 0,
-                verdict,
-            }
+            Check::new(&used.check.clone(), crate::expected(&used.check, &suite), verdict)
         };
         let mut checks: Vec<Check> = suite.checks.iter().map(check).collect();
         mark(&mut checks, &suite);

@@ -78,6 +78,11 @@ impl Judged {
         serde_json::from_slice(bytes)
     }
 
+    /// The bare command of [`Self::reproduce`].
+    pub fn command(&self) -> &str {
+        self.reproduce.strip_prefix(rundir::layout::REPRODUCE_WITH).unwrap_or(&self.reproduce)
+    }
+
     /// Why the run could not be carried out, with the exit code for that.
     pub fn failure(&self) -> Option<Failure> {
         let exit = if self.exit == Exit::Usage { Exit::Usage } else { Exit::Harness };
@@ -111,9 +116,29 @@ pub struct Check {
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
     pub verdict: Verdict,
+    /// What was measured for a claim that holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub figure: Option<Figure>,
+}
+
+/// The measurement that a claim rests on.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Figure {
+    /// For `live`: the longest wait for an answer, or the time until a leader was elected.
+    WaitNs(u64),
+    /// For `stalls`: the longest time without an answer.
+    OutageNs(u64),
+    /// For `degrades`: how many times worse the run was than its control. There is none if only one of them has measured zero.
+    Factor(f64),
 }
 
 impl Check {
+    /// A check that took no time worth mentioning.
+    pub fn new(name: &str, expected: Expected, verdict: Verdict) -> Self {
+        Self { name: name.to_owned(), expected, took_ms: 0, verdict, figure: None }
+    }
+
     pub fn is_violated(&self) -> bool {
         matches!(self.verdict, Verdict::Violated(_))
     }

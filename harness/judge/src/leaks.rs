@@ -137,6 +137,7 @@ pub(super) fn check(suite: &Suite, recorded: &RecordedRun) -> Option<LeakCheck> 
     if series.len() <= CYCLES_MIN {
         return None;
     }
+    // The last cycle ends with the next fault, or when the run begins to settle.
     let settling = record.phases.iter().filter(|phase| phase.phase >= Phase::Settling).map(|phase| phase.at);
     let end = injected.iter().map(|span| span.start).chain(settling).filter(|at| *at > last_start).min();
     let writes = recorded.history.operations().filter(|call| workloads::is_write(call.op)).count() as u64;
@@ -236,6 +237,7 @@ impl<'a> Stretch<'a> {
         let is_same_life = |one: &Cycle, next: &Cycle, node: &str| {
             pid(one, node).is_some() && pid(one, node) == pid(next, node)
         };
+        // A life of a node is a series of cycles in which it has kept its process id.
         let names = all.first()?.nodes.keys().chain(all.last()?.nodes.keys());
         let lives = names.flat_map(|node| all.chunk_by(move |one, next| is_same_life(one, next, node)));
         let (first, cycles) = lives.max_by_key(|life| life.len())?.split_first()?;
@@ -313,6 +315,7 @@ impl Repetition {
     }
 
     fn leak(&self, resource: Resource, stretch: &Stretch<'_>) -> Option<Leak> {
+        debug_assert!(stretch.cycles.len() >= CYCLES_MIN, "each quarter needs cycles");
         // The least growth is one for every second cycle, or 1 MiB for each.
         let quarter = stretch.cycles.len() as u64 / 4;
         let step_min = if resource == Resource::Memory { quarter * MIB } else { quarter.div_ceil(2) };
@@ -335,13 +338,21 @@ impl Repetition {
         };
         let is_exhausted = matches!(resource, Resource::Descriptors | Resource::Sockets)
             && stretch.nodes.iter().any(|node| growth_of(&[*node]) >= EXHAUSTING_DESCRIPTORS);
-        let growth =
-            (stretch.steady_growth(count, step_min).filter(|_| stretch.grows_at_the_end(count, noise)))
-                .or_else(|| is_exhausted.then(|| growth_of(&stretch.nodes)))
-                .filter(|growth| *growth > explained)?;
-        if resource == Resource::Memory {
-            // A garbage-collected heap is reserved in advance and then fills up, and a mapped file is not allocated at all.
-            stretch.steady_growth(|lows| lows.allocated, step_min).filter(|growth| *growth > explained)?;
+        let growth = match stretch.steady_growth(count, step_min) {
+            Some(growth) if stretch.grows_at_the_end(count, noise) => growth,
+            // Growth that levels off is no leak, unless a node may have run out of descriptors.
+            _ if is_exhausted => growth_of(&stretch.nodes),
+            _ => return None,
+        };
+        if growth <= explained {
+            return None;
+        }
+        // A garbage-collected heap is reserved in advance and then fills up, and a mapped file is not
+        // allocated at all. So the allocated memory must grow as well.
+        if resource == Resource::Memory
+            && stretch.steady_growth(|lows| lows.allocated, step_min).is_none_or(|bytes| bytes <= explained)
+        {
+            return None;
         }
         let has_grown = |node: &&&str| growth_of(&[**node]) > noise;
         let [first, .., last] = stretch.quarters().map(|quarter| quarter[0].number);

@@ -1,5 +1,6 @@
 //! Tells `lease-expiry` what a history does not show: the faults of the run, and its changes of the leader.
 
+use checker::properties::names::LEASE_EXPIRY;
 use checker::properties::{self, Disturbances, LeaseJudgement, PackedRun};
 use checker::trace::PackedTrace;
 use checker::verdict::Budget;
@@ -9,8 +10,6 @@ use suite::{CheckUse, Suite};
 
 use super::evidence::RecordedRun;
 use super::limits::JudgeLimits;
-
-pub(super) const LEASE_EXPIRY: &str = "lease-expiry";
 
 pub(super) fn judge(
     suite: &Suite,

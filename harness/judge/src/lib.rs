@@ -55,7 +55,6 @@ pub mod store_message;
 
 use std::collections::BTreeSet;
 use std::io;
-use std::sync::{Mutex, PoisonError};
 
 pub use audit::{AuditCoverage, ReplicaDamage, rules as audit_rules};
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
@@ -64,7 +63,6 @@ pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
-pub use exercised::vacuity::UNUSED_DISKS;
 pub use exercised::{
     CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
     Skipped, clause,
@@ -72,10 +70,11 @@ pub use exercised::{
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
 pub use freezes::describe_freeze;
-pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
+pub use judged::{Check, Expected, FaultCounts, Figure, Judged, JudgedThreshold, ThresholdMeaning};
 pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
 pub use limits::{JudgeLimits, MemoryCeiling};
-pub use promise::{READ_AFTER_WRITE, read_after_write_note, weaker_promise};
+use parking_lot::Mutex;
+pub use promise::{read_after_write_note, weaker_promise};
 pub use recovery::{Recovery, is_outage_confirmed};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
@@ -92,8 +91,6 @@ pub const RECOVERS: &str = "recovers";
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
 /// The check that the command beside a run ends with exit code 0.
 pub const COMMAND: &str = "command";
-/// The check that compares the replicas at the end.
-const CONVERGES: &str = "converges";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {
@@ -126,7 +123,7 @@ const LONG_HISTORY: u64 = 64 << 20;
 /// Judges a run and writes `verdict.json`.
 pub fn judge(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let is_long = dir.file("history.jsonl").metadata().is_ok_and(|history| history.len() > LONG_HISTORY);
-    let _alone = is_long.then(|| LONG.lock().unwrap_or_else(PoisonError::into_inner));
+    let _alone = is_long.then(|| LONG.lock());
     let Judgement { mut judged, recorded, plan, room } = verdicts(dir, recorder, limits)?;
     if let Err(error) = judged.write(dir) {
         // A full disk must not hide what was found; it only keeps a run from passing.
@@ -153,36 +150,83 @@ pub fn checks_so_far(suite: &Suite, dir: &RunDir) -> Vec<Check> {
 /// The check that a run violates once a node has exited by itself.
 pub fn check_of_exit(suite: &Suite) -> Check {
     let verdict = violated(String::new(), Vec::new());
-    Check { name: NODES_STAY_UP.to_owned(), expected: expected(NODES_STAY_UP, suite), took_ms: 0, verdict }
+    Check::new(NODES_STAY_UP, expected(NODES_STAY_UP, suite), verdict)
+}
+
+/// What the files of a run show, before it is weighed against the way in which the run ended.
+struct Examination {
+    checks: Vec<Check>,
+    exercised: Exercised,
+    thresholds: Vec<JudgedThreshold>,
+    /// Why the clocks of the nodes could not be trusted. There are no checks then.
+    unscaled: Option<String>,
+    /// Why the harness may have made a node fail in another way. There are no checks then either.
+    doubt: Option<String>,
+    /// Why the run has tested too little for a pass.
+    vacuous: Option<String>,
+    remarks: Vec<String>,
+}
+
+/// Reads the traces and the history into `recorded`, and judges all checks and thresholds.
+fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &JudgeLimits) -> Examination {
+    let suite = &plan.suite;
+    // This reads the history, so it comes before everything else that looks at calls.
+    let mut checks = checks::judge(suite, dir, recorded, limits);
+    recorded.leaks = leaks::check(suite, recorded);
+    let recorded = &*recorded;
+    let mut remarks = recorded.reading_remarks.clone();
+    remarks.extend(remark_on_empty_plan(plan));
+    let mut audit = audit::judge(plan, dir, recorded);
+    checks.extend(audit.check.take());
+    checks.extend(claims::judge(suite, dir, recorded));
+    checks.extend(recovery::always(suite, recorded));
+    remarks.extend(guests::amend(suite, recorded, &mut checks));
+
+    let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
+    let doubt = recorded.record.as_ref().and_then(|record| doubt::of_run(record, &checks));
+    if unscaled.is_some() || doubt.is_some() {
+        // The harness has set the clocks of a node against its timers, has changed its code, or has given it
+        // too small a disk.
+        checks.clear();
+    }
+
+    // Coverage is derived only now, so that a dropped check does not count as tested.
+    let troubles = reported::troubles(suite, dir);
+    remarks.extend(remarks_on_nodes(suite, &troubles, recorded));
+    let logged =
+        troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
+    let exceptions = Exceptions::of_run(suite, dir, recorded);
+    let mut exercised =
+        Exercised { logged, exceptions, audit: audit.coverage, ..Exercised::new(plan, recorded, &checks) };
+    let unchecked = [unchecked::omissions(plan, dir, recorded, &checks), audit.unchecked].concat();
+    remarks.extend(exercised.add_unchecked(unchecked));
+    let vacuous = vacuity::vacuity(plan, recorded, &exercised)
+        .or_else(|| guests::vacuity(suite, recorded))
+        .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
+    remarks.extend(remarks_on_limits(plan, &checks, recorded));
+    implied::mark(&mut checks, suite);
+
+    let mut thresholds = measures::thresholds(suite, recorded);
+    // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix
+    // either.
+    if plan.demands.is_kept_suite
+        && let Some(why) = exercised.missed_aim()
+    {
+        thresholds.retain(|threshold| threshold.measure != "faults_installed");
+        remarks.push(format!("this run of a kept suite does not show that its bug is fixed: {why}"));
+    }
+    Examination { checks, exercised, thresholds, unscaled, doubt, vacuous, remarks }
 }
 
 fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let RecorderExit { failure, is_setup_error, unavailable, lack, killed_by_user } = recorder;
     let plan = dir.plan()?;
-    let mut recorded = evidence::read(dir);
     let suite = &plan.suite;
-    let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
-    let (mut checks, audit) = all_checks(&plan, dir, &mut recorded, limits);
-    let doubt = recorded.record.as_ref().and_then(|record| doubt::of_run(record, &checks));
-    if unscaled.is_some() || doubt.is_some() {
-        // The harness has set the clocks of a node against its timers, has changed its code, or has given it too small a disk.
-        checks.clear();
-    }
+    let mut recorded = evidence::read(dir);
+    let Examination { checks, exercised, thresholds, unscaled, doubt, vacuous, mut remarks } =
+        examine(&plan, dir, &mut recorded, limits);
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
     let unavailable = unavailable.or(unscaled);
-    let (logged, exceptions) = add_remarks_on_nodes(suite, dir, &mut recorded);
-    let mut exercised =
-        Exercised { logged, exceptions, audit: audit.coverage, ..Exercised::new(&plan, &recorded, &checks) };
-    let unchecked = [unchecked::omissions(&plan, dir, &recorded, &checks), audit.unchecked].concat();
-    recorded.remarks.extend(exercised.add_unchecked(unchecked));
-    let vacuous = vacuity::vacuity(&plan, &recorded, &exercised)
-        .or_else(|| guests::vacuity(suite, &recorded))
-        .or_else(|| unchecked::vacuity(&plan, dir, &recorded, &checks, &exercised));
-    add_remarks_on_limits(&plan, &checks, &mut recorded);
-    implied::mark(&mut checks, suite);
-    // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix either.
-    let missed_aim = exercised.missed_aim().filter(|_| plan.demands.is_kept_suite).map(Omission::to_string);
-    let thresholds = thresholds(suite, missed_aim.as_deref(), &mut recorded);
     let interrupted = interruption(&recorded, killed_by_user);
     // A run that the host does not allow leaves nothing to read. That is not a separate failure.
     let harness = match interrupted {
@@ -190,10 +234,12 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         _ if unavailable.is_some() => failure,
         _ => failure.or_else(|| damage(&recorded)),
     };
-    let missed =
-        recorded.record.as_ref().and_then(|record| Some(missed_in_words(&plan, record.missed.as_ref()?)));
-    let unread = add_remarks_on_budgets(&checks, limits, &mut recorded);
-    let unmeasured = measures::doubt(suite, &thresholds, unread, &recorded);
+    let missed_step = recorded.record.as_ref().and_then(|record| record.missed.as_ref());
+    let missed = missed_step.map(|step| missed_in_words(&plan, step));
+    let unread = unread_parts(&recorded);
+    let advice: BTreeSet<String> = checks.iter().filter_map(|check| limits.advice(&check.verdict)).collect();
+    remarks.extend(unread.iter().cloned().chain(advice));
+    let unmeasured = measures::doubt(suite, &thresholds, unread.into_iter().next(), &recorded);
     let context = RunContext {
         harness: harness.as_deref(),
         is_setup_error,
@@ -206,7 +252,17 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         do_calls_fail: vacuous.is_some() && exercised.call_success.failing().is_some(),
     };
     let (exit, mut headline) = expectation::result(&checks, &thresholds, context);
-    headline.extend((exit == Exit::AsExpected).then(|| caveats(&plan, &exercised, &recorded)));
+    debug_assert!(
+        exit == Exit::Differs || !checks.iter().any(Check::is_unexpected),
+        "a violation outranks everything"
+    );
+    debug_assert!(
+        exit != Exit::AsExpected || recorded.record.is_some() || checks.iter().any(Check::is_violated),
+        "a run without a record can prove a violation, but not a pass"
+    );
+    if exit == Exit::AsExpected {
+        headline += &caveats(&plan, &exercised, &recorded);
+    }
     let counts = recorded.history.counts().all();
     let mut judged = Judged {
         format: rundir::layout::FORMAT,
@@ -230,7 +286,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         lack,
         missed,
         steps: recorded.steps.clone(),
-        remarks: recorded.remarks.clone(),
+        remarks,
         reproduce: if plan.has_command() { plan.reproduce() } else { rundir::layout::reproduce(dir.path()) },
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
@@ -240,101 +296,67 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
 /// What qualifies a pass. It belongs in the headline, because a list of runs shows nothing else.
 fn caveats(plan: &Plan, exercised: &Exercised, recorded: &RecordedRun) -> String {
     let missed_stall = || exercised.omission_of(&Item::Fault(nemesis::faults::STALL_THREAD.to_owned()));
-    let missed_aim =
-        exercised.missed_aim().cloned().or_else(missed_stall).filter(|_| plan.demands.is_kept_suite);
-    let mut caveats = missed_aim.map(|why| format!(", but {why}")).unwrap_or_default();
+    let mut caveats = String::new();
+    if plan.demands.is_kept_suite
+        && let Some(why) = exercised.missed_aim().cloned().or_else(missed_stall)
+    {
+        caveats.push_str(&format!(", but {why}"));
+    }
     if recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
         caveats.push_str(", after the cluster was repaired");
     }
     caveats
 }
 
-/// The checks of the suite, of the audit, of its claims, and those of every run. The audit's check is among them.
-fn all_checks(
-    plan: &Plan,
-    dir: &RunDir,
-    recorded: &mut RecordedRun,
-    limits: &JudgeLimits,
-) -> (Vec<Check>, audit::JudgedAudit) {
-    if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
-        recorded.remarks.push(
-            "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned(),
-        );
-    }
-    let suite = &plan.suite;
-    let mut checks = checks::judge(suite, dir, recorded, limits);
-    let mut audit = audit::judge(plan, dir, recorded);
-    checks.extend(audit.check.take());
-    checks.extend(claims::judge(suite, dir, recorded));
-    checks.extend(recovery::always(suite, recorded));
-    let of_guests = guests::amend(suite, recorded, &mut checks);
-    recorded.remarks.extend(of_guests);
-    (checks, audit)
+fn remark_on_empty_plan(plan: &Plan) -> Option<String> {
+    let is_empty = plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps();
+    is_empty.then(|| {
+        "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned()
+    })
 }
 
-/// Remarks on the processes, their resources and their logs. Returns the alarming lines that nothing excuses, and the exceptions.
-fn add_remarks_on_nodes(
-    suite: &Suite,
-    dir: &RunDir,
-    recorded: &mut RecordedRun,
-) -> (Vec<String>, Exceptions) {
-    recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
-    recorded.remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
-    recorded.remarks.extend(audit::exits_of_new_member(&recorded.faults.spans));
-    recorded.leaks = leaks::check(suite, recorded);
-    recorded.remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
-    let troubles = reported::troubles(suite, dir);
-    recorded
-        .remarks
-        .extend(troubles.iter().map(reported::Trouble::remark).chain(recorded.assertions.remarks()));
-    let unexplained = troubles.into_iter().filter(|trouble| !trouble.is_excused);
-    (unexplained.map(|trouble| trouble.text).collect(), Exceptions::of_run(suite, dir, recorded))
+/// Remarks on the processes, their resources and their logs.
+fn remarks_on_nodes(suite: &Suite, troubles: &[reported::Trouble], recorded: &RecordedRun) -> Vec<String> {
+    let mut remarks = Vec::new();
+    if let Some(record) = &recorded.record {
+        remarks.extend(processes::remarks(suite, record));
+    }
+    remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
+    remarks.extend(audit::exits_of_new_member(recorded));
+    remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
+    remarks.extend(troubles.iter().map(reported::Trouble::remark));
+    remarks.extend(recorded.assertions.remarks());
+    remarks
 }
 
 /// Remarks on what the run has not tested, and on what its verdict takes for granted.
-fn add_remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &mut RecordedRun) {
+fn remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &RecordedRun) -> Vec<String> {
     let suite = &plan.suite;
-    recorded.remarks.extend(promise::remarks(suite, checks, recorded));
-    let untested = recovery::remarks(plan, recorded)
-        .into_iter()
-        .chain(vacuity::untested_faults(plan, recorded))
-        .chain(vacuity::unknown_reach(recorded))
-        .chain(reported::skipped_lines(recorded))
-        .chain(exercised::faults::idle_steps(plan, recorded))
-        .chain(exercised::faults::unreached_places(plan, recorded));
-    recorded.remarks.extend(untested);
+    let mut remarks = promise::remarks(suite, checks, recorded);
+    remarks.extend(recovery::remarks(plan, recorded));
+    remarks.extend(vacuity::untested_faults(plan, recorded));
+    remarks.extend(vacuity::unknown_reach(recorded));
+    remarks.extend(reported::skipped_lines(recorded));
+    remarks.extend(exercised::faults::idle_steps(plan, recorded));
+    remarks.extend(exercised::faults::unreached_places(plan, recorded));
     if suite.system.facts().has_stated_refusals {
-        recorded.remarks.extend(refusals::remarks(&recorded.history, recorded.final_reads_from()));
+        remarks.extend(refusals::remarks(&recorded.history, recorded.final_reads_from()));
     }
     if suite.system.speed > 1 {
         let speed = suite.system.speed;
         let seconds = lasted(recorded) as f64 / 1e9;
-        recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of wall-clock time", seconds / f64::from(speed)));
+        let real_seconds = seconds / f64::from(speed);
+        remarks.push(format!(
+            "time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {real_seconds:.1} s of wall-clock time"
+        ));
     }
+    remarks
 }
 
-/// Remarks on the budgets of time and memory that ran out. Returns the first reason why a part of the run was not read.
-fn add_remarks_on_budgets(
-    checks: &[Check],
-    limits: &JudgeLimits,
-    recorded: &mut RecordedRun,
-) -> Option<String> {
+/// The budgets of time and memory that ran out while the run was read.
+fn unread_parts(recorded: &RecordedRun) -> Vec<String> {
     let spent = [&recorded.trace_spent, &recorded.history_spent].into_iter().flatten();
-    let unread: Vec<String> = spent.map(|cause| format!("not all was read: {cause}")).collect();
-    let advice: BTreeSet<String> = checks.iter().filter_map(|check| limits.advice(&check.verdict)).collect();
-    recorded.remarks.extend(unread.iter().cloned().chain(advice));
-    unread.into_iter().next()
-}
-
-/// Judges the suite's thresholds. If a kept suite has missed the crash point or moment that it aims at, the
-/// threshold on installed faults is dropped.
-fn thresholds(suite: &Suite, missed_aim: Option<&str>, recorded: &mut RecordedRun) -> Vec<JudgedThreshold> {
-    let mut thresholds = measures::thresholds(suite, recorded);
-    if let Some(why) = missed_aim {
-        thresholds.retain(|threshold| threshold.measure != "faults_installed");
-        recorded.remarks.push(format!("this run of a kept suite does not show that its bug is fixed: {why}"));
-    }
-    thresholds
+    spent.map(|cause| format!("not all was read: {cause}")).collect()
 }
 
 /// How the user interrupted the run, if at all. A kill that came after the run had written its record does
@@ -365,9 +387,7 @@ fn lasted(recorded: &RecordedRun) -> u64 {
 
 /// Which step was missed, what was awaited, and the last view of every node.
 fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
-    // Plans of 0.1.0 name the file in their command only.
-    let named = |word: &&str| word.ends_with(".yaml") || word.ends_with(".yml");
-    let file = plan.file.as_deref().or_else(|| plan.command.split_whitespace().find(named));
+    let file = plan.file.as_deref().or_else(|| rundir::older_releases::suite_file(&plan.command));
     // A question that was asked by its name lies in the program.
     let place = file.map_or_else(
         || format!("line {} of the suite", missed.line),

@@ -116,8 +116,9 @@ fn ceilings() -> Vec<MemoryCeiling> {
     let groups = read(Path::new("/proc/self/cgroup")).unwrap_or_default();
     let mounts = read(Path::new("/proc/self/mountinfo")).unwrap_or_default();
     ceilings.extend(of_groups(&groups, &mounts, &read));
-    let host = read(Path::new("/proc/meminfo")).as_deref().and_then(total);
-    ceilings.extend(host.map(|bytes| MemoryCeiling { bytes, name: "the memory of this host".to_owned() }));
+    if let Some(bytes) = read(Path::new("/proc/meminfo")).as_deref().and_then(total) {
+        ceilings.push(MemoryCeiling { bytes, name: "the memory of this host".to_owned() });
+    }
     ceilings
 }
 
@@ -157,9 +158,11 @@ fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>)
         let directory = mount.join(below);
         for directory in directory.ancestors().take_while(|directory| directory.starts_with(&mount)) {
             for file in files {
-                let bytes = read(&directory.join(file)).and_then(|text| text.trim().parse().ok());
-                let name = || format!("{} of the control group {}", file, directory.display());
-                ceilings.extend(bytes.map(|bytes| MemoryCeiling { bytes, name: name() }));
+                // A group without a limit may have the word `max` here, which is no number.
+                if let Some(bytes) = read(&directory.join(file)).and_then(|text| text.trim().parse().ok()) {
+                    let name = format!("{file} of the control group {}", directory.display());
+                    ceilings.push(MemoryCeiling { bytes, name });
+                }
             }
         }
     }
@@ -175,8 +178,12 @@ fn hierarchy(mounts: &str, kind: &str) -> Option<(PathBuf, PathBuf)> {
         let is_kind = what.next() == Some(kind);
         let has_memory =
             kind == "cgroup2" || what.nth(1)?.split(',').any(|controller| controller == "memory");
+        if !is_kind || !has_memory {
+            return None;
+        }
         let mut place = place.split(' ').skip(3);
-        (is_kind && has_memory).then(|| Some((place.next()?.into(), place.next()?.into())))?
+        let (root, mount) = (place.next()?, place.next()?);
+        Some((PathBuf::from(root), PathBuf::from(mount)))
     })
 }
 

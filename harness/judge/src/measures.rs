@@ -83,7 +83,11 @@ pub(super) fn doubt(
         Vec::from_iter(suite.thresholds.iter().map(|threshold| deciding_freeze(threshold, recorded)));
     let has_certain_miss =
         judged.iter().zip(&freezes).any(|(threshold, freeze)| !threshold.kept && freeze.is_none());
-    freezes.into_iter().flatten().next().filter(|_| !has_certain_miss)
+    // One threshold that was missed regardless of any freeze decides the run.
+    if has_certain_miss {
+        return None;
+    }
+    freezes.into_iter().flatten().next()
 }
 
 /// Which way a measure is worse.

@@ -64,12 +64,13 @@ pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
 /// A hint to use `restart: always`, if the first unexpected exit looks deliberate.
 /// Some stores exit on purpose, for example without a majority at their start, and rely on systemd or Kubernetes to try again.
 fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
-    let may_be_on_purpose = |exit: &&ExitRecord| {
-        exit.status.starts_with("exit status")
-            && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal)
-    };
+    let exit = record.unexpected_exits.first()?;
+    let may_be_on_purpose =
+        exit.has_exit_code() && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal);
     let has_store_file = suite.system.facts().stated_port.is_some();
-    let exit = record.unexpected_exits.first().filter(may_be_on_purpose).filter(|_| has_store_file)?;
+    if !may_be_on_purpose || !has_store_file {
+        return None;
+    }
     Some(format!(
         "if {} exited on purpose and expects a supervisor, start it under `services` with `restart: always` in the store file",
         exit.node

@@ -1,12 +1,11 @@
 //! Says by which promise a run was judged, if its store file states a weaker one than linearizability.
 
+use checker::properties::names::READ_AFTER_WRITE;
 use stores::facts::Consistency;
-use suite::{BEYOND_READ_AFTER_WRITE, Bilingual, Suite};
+use suite::{BEYOND_READ_AFTER_WRITE, Bilingual, Suite, localized};
 
 use super::evidence::RecordedRun;
 use super::judged::Check;
-
-pub const READ_AFTER_WRITE: &str = Consistency::ReadAfterWrite.word();
 
 /// The sentence for a suite that holds its store to `read-after-write`, and not to linearizability.
 pub fn weaker_promise(suite: &Suite) -> Option<Bilingual> {
@@ -16,10 +15,13 @@ pub fn weaker_promise(suite: &Suite) -> Option<Bilingual> {
 }
 
 pub fn read_after_write_note() -> Bilingual {
-    Bilingual {
-        zh: "存储文件只承诺 `read-after-write`，所以没有检查线性一致性".to_owned(),
-        en: "The store file promises only `read-after-write`, so linearizability was not checked".to_owned(),
-    }
+    Bilingual::new(|language| {
+        localized!(
+            language,
+            "存储文件只承诺 `read-after-write`，所以没有检查线性一致性",
+            "The store file promises only `read-after-write`, so linearizability was not checked"
+        )
+    })
 }
 
 /// The promise, and what the reader of a violation should know about it.

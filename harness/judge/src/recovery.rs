@@ -92,14 +92,11 @@ pub fn is_outage_confirmed(record: &RunRecord) -> bool {
 /// The checks that every run is subject to.
 pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     let Some(record) = &recorded.record else { return Vec::new() };
-    let check = |name: &str, verdict| Check {
-        name: name.to_owned(),
-        expected: expected(name, suite),
-        took_ms: 0,
-        verdict,
-    };
+    let check = |name: &str, verdict| Check::new(name, expected(name, suite), verdict);
     let mut checks = Vec::new();
-    if let Some(healed) = record.healed_at().filter(|_| record.end == EndRecord::Complete) {
+    if record.end == EndRecord::Complete
+        && let Some(healed) = record.healed_at()
+    {
         checks.push(check(RECOVERS, after_healing(suite, recorded, record, healed)));
     }
     if let Some(Unformed { why, .. }) = &record.unformed {
@@ -141,10 +138,14 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
     };
     let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
     if !absent.is_empty() {
-        return busy_host(suite, record)
-            .map_or_else(|| absent_nodes::verdict(suite, record, &absent, healed), undecided);
+        return match busy_host(suite, record) {
+            Some(excuse) => undecided(excuse),
+            None => absent_nodes::verdict(suite, record, &absent, healed),
+        };
     }
-    if let Some(doubt) = absent_nodes::late_removal(record).filter(|_| suite.expect == Expect::Safe) {
+    if suite.expect == Expect::Safe
+        && let Some(doubt) = absent_nodes::late_removal(record)
+    {
         return undecided(doubt);
     }
     // A write that was first tried after a freeze does not show that the cluster was back in time.
@@ -183,7 +184,7 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
             seconds(waited_ns)
         ));
     }
-    let repair = record.repair().map_or("", |_| ". The `repair` of the store file did not help");
+    let repair = if record.repair().is_some() { ". The `repair` of the store file did not help" } else { "" };
     let remedies = format!("{repair}{}", record.outage.map(what_helped).unwrap_or_default());
     let Some(error) = &record.read_outage else {
         return not_recovered(suite, healed, &recorded.history, &remedies);
@@ -339,12 +340,19 @@ pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     }
     remarks.extend(absent_nodes::remarks(plan, record));
     // The time for recovery passes in wall-clock time. A permanent fault or an intervention delays its start.
-    let healed = record.healed_at().filter(|_| plan.permanent.is_none() && record.interventions.is_empty());
-    remarks.extend(record.returns.iter().filter_map(|returned| {
-        let absent_ns = returned.absent_until.checked_sub(healed?)?;
-        (absent_ns > suite.quiesce_ns.saturating_mul(suite.system.speed.into()))
-            .then(|| format!("{} came back only {} after the healing", returned.node, seconds(absent_ns)))
-    }));
+    if plan.permanent.is_none()
+        && record.interventions.is_empty()
+        && let Some(healed) = record.healed_at()
+    {
+        let allowed_ns = suite.quiesce_ns.saturating_mul(suite.system.speed.into());
+        for returned in &record.returns {
+            let absent_ns = returned.absent_until.saturating_sub(healed);
+            if absent_ns > allowed_ns {
+                let (node, after) = (&returned.node, seconds(absent_ns));
+                remarks.push(format!("{node} came back only {after} after the healing"));
+            }
+        }
+    }
     remarks.extend(unread_nodes(plan, recorded));
     remarks
 }
@@ -356,18 +364,12 @@ fn unread_nodes(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
     if !plan.demands.every_node || suite.workload.kind == SCRIPTED || !recorded.is_whole() {
         return None;
     }
-    let mut unread: BTreeSet<String> = suite
-        .system
-        .facts()
-        .serving(suite.system.nodes)
-        .iter()
-        .skip(clients)
-        .map(NodeId::to_string)
-        .collect();
-    let mut answered = recorded.history.operations().filter(|call| call.acknowledged().is_some());
-    while !unread.is_empty()
-        && let Some(call) = answered.next()
-    {
+    let serving = suite.system.facts().serving(suite.system.nodes);
+    let mut unread: BTreeSet<String> = serving.iter().skip(clients).map(NodeId::to_string).collect();
+    for call in recorded.history.operations().filter(|call| call.acknowledged().is_some()) {
+        if unread.is_empty() {
+            break;
+        }
         if let Some(node) = call.node {
             unread.remove(node);
         }

@@ -21,7 +21,10 @@ pub(super) fn remarks(history: &Recording, final_reads_from: Option<usize>) -> V
 /// `None` unless most reads failed. The final reads count only if no read was ever answered, because followers may refuse them.
 fn of_reads(history: &Recording, final_reads_from: Option<usize>) -> Option<String> {
     let reads = || history.operations().filter(|call| !workloads::is_write(call.op));
-    let end = final_reads_from.filter(|_| reads().any(|call| call.reply().is_some())).unwrap_or(usize::MAX);
+    let end = match final_reads_from {
+        Some(from) if reads().any(|call| call.reply().is_some()) => from,
+        _ => usize::MAX,
+    };
     let (mut count, mut failed, mut last) = (0, 0, None);
     for call in reads().take_while(|call| call.invoked.index < end) {
         count += 1;
@@ -30,7 +33,10 @@ fn of_reads(history: &Recording, final_reads_from: Option<usize>) -> Option<Stri
             last = Some(why);
         }
     }
-    let why = last.filter(|_| 2 * failed > count)?;
+    if 2 * failed <= count {
+        return None;
+    }
+    let why = last?;
     Some(format!("{failed} of {count} reads failed, the last one with: {}", excerpt(why)))
 }
 
@@ -48,7 +54,10 @@ fn of_updates(history: &Recording) -> Option<String> {
     counts.sort_by_key(|(_, count)| Reverse(*count));
     let others: u64 = counts.iter().skip(KINDS_MAX).map(|(_, count)| count).sum();
     let named = counts.iter().take(KINDS_MAX).map(|(why, count)| format!("`{}` ({count})", visible(why)));
-    let parts: Vec<String> = named.chain((others > 0).then(|| format!("others ({others})"))).collect();
+    let mut parts: Vec<String> = named.collect();
+    if others > 0 {
+        parts.push(format!("others ({others})"));
+    }
     (!parts.is_empty()).then(|| {
         format!("these answers were taken as proof that an update had no effect: {}", parts.join(", "))
     })

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use checker::properties;
+use checker::properties::names::COMMIT_ADVANCES;
 use checker::verdict::{Coverage, Evidence, Verdict};
 use events::checks::{evidence, is_forbidden};
 use events::reported::{Report, Reported};
@@ -46,8 +47,8 @@ pub(super) fn verdict(
         "never" => never(dir, recorded),
         "assertions" => recorded.assertions.verdict(),
         // A node that a fault still keeps out need not catch up.
-        "commit-advances" if !recorded.faults.left.is_empty() => commit_advances(None),
-        "commit-advances" => commit_advances(recorded.record.as_ref()),
+        COMMIT_ADVANCES if !recorded.faults.left.is_empty() => commit_advances(None),
+        COMMIT_ADVANCES => commit_advances(recorded.record.as_ref()),
         name => events::checks::judge(name, facts, &|| Box::new(reports(dir)))?,
     };
     match verdict {
@@ -86,11 +87,8 @@ pub(super) fn skipped_lines(recorded: &RecordedRun) -> Option<String> {
 
 fn commit_advances(record: Option<&RunRecord>) -> Verdict {
     const UNIT: &str = "nodes that could be asked after the healing";
-    let Some((record, CatchUp { from, until, examined, standing })) =
-        record.and_then(|record| Some((record, record.catch_up.as_ref()?)))
-    else {
-        return holds(0, UNIT);
-    };
+    let Some(record) = record else { return holds(0, UNIT) };
+    let Some(CatchUp { from, until, examined, standing }) = &record.catch_up else { return holds(0, UNIT) };
     let is_member = |node| record.roster.as_ref().is_none_or(|roster| roster.state(node).is_member());
     let standing = Vec::from_iter(standing.iter().filter(|standing| is_member(standing.node)));
     let Some(first) = standing.first() else {

@@ -34,7 +34,10 @@ impl fmt::Display for Frame {
             (only, "") | ("", only) => f.write_str(only)?,
             (function, place) => write!(f, "{function} ({place})")?,
         }
-        self.code.iter().try_for_each(|code| write!(f, ": {code}"))
+        if let Some(code) = &self.code {
+            write!(f, ": {code}")?;
+        }
+        Ok(())
     }
 }
 

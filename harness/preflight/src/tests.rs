@@ -1,10 +1,11 @@
 //! The calls of a trial against stores in memory: correct ones that refuse or lag, and ones whose file has a mistake.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
+use parking_lot::Mutex;
 use stores::client::{Client, Completion};
 use stores::facts::Speaker;
 use stores::system::{BoxFuture, NodeId};
@@ -113,7 +114,7 @@ struct Node(u16, Arc<Mutex<Data>>, Twist);
 
 impl Client for Node {
     fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
-        let mut data = self.1.lock().unwrap();
+        let mut data = self.1.lock();
         let outcome = self.2(self.0, op, &mut data).unwrap_or_else(|| Outcome::Ok(data.apply(op)));
         Box::pin(async move { Completion { outcome, node: Some(NodeId(self.0)) } })
     }

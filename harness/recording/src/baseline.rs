@@ -32,6 +32,7 @@ impl Timeline {
         let Some(read) = self.state.served.example(None, CallKind::Read).cloned().or_else(own_read) else {
             return;
         };
+        debug_assert_eq!(CallKind::of(&read), CallKind::Read, "a write would falsify the history");
         let mut census = Census::new(self.prober.with_timeout_min(OP_TIMEOUT_MIN));
         let sender = self.sender.clone();
         state.task.spawn(async move {

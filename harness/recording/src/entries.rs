@@ -35,7 +35,9 @@ impl Entries {
     ) -> Result<(), String> {
         let nodes = [cluster.nodes(), cluster.spares()].concat();
         for &moment in moments {
-            if let Some(function) = moment.function().filter(|_| !self.watched.contains_key(&moment)) {
+            if !self.watched.contains_key(&moment)
+                && let Some(function) = moment.function()
+            {
                 let events = events.clone();
                 let report = move |entry| drop(events.send(Entered(moment, entry).into()));
                 let watched = cluster.watch_function(function, &nodes, report);

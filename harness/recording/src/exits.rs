@@ -152,15 +152,18 @@ impl Exits {
             node: node.clone(),
             at: now,
             status: status.clone(),
+            is_by_signal: Some(exited.status.code().is_none()),
             last,
             words,
             is_failed_start: exited.answered == Answered::Never,
         };
-        if repair.explains(exited.status, exited.answered) && !ended_of_a_fault(&exited) {
+        let is_of_fault = ended_of_a_fault(&exited);
+        if repair.explains(exited.status, exited.answered) && !is_of_fault {
             self.before_repair.push(record);
         } else if is_expected {
+            // Of the expected exits, only an unexplained refusal to start gets this far.
             self.refused_starts.push(record);
-        } else if ended_of_a_fault(&exited) {
+        } else if is_of_fault {
             self.excused.push(record);
         } else if self.cluster.is_damaged(exited.node) {
             self.after_damage.push(record);
@@ -232,6 +235,7 @@ impl Exits {
             is_crash: death.is_crash,
             is_excused: death.excused,
         };
+        // The store may list a removal only after the exit, so each update sorts all exits anew.
         let roster = self.members.roster();
         record.unexpected_exits.clear();
         record.exits_after_removal.clear();
@@ -247,6 +251,7 @@ impl Exits {
         record.exits_after_damage.clone_from(&self.after_damage);
         record.exits_before_repair.clone_from(&self.before_repair);
         record.refused_starts.clone_from(&self.refused_starts);
+        record.exits_of_new_members = Some(self.cluster.exits_of_new_members());
         record.first_kill_after_sigterm = self.first_kill_after_sigterm;
         record.deaths = self.cluster.process_deaths().into_iter().map(death).collect();
         record.may_lack_deaths = !self.cluster.sees_all_deaths();

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use checker::params::Params;
 use cluster::control::ClusterControl;
@@ -18,10 +18,11 @@ use nemesis::node_fault::{NodeFault, NodeFaultKind};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Effect, Target};
 use nemesis::target_selector::{TargetRequest, TargetSelector};
+use parking_lot::{Mutex, MutexGuard};
 use rand::Rng;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{FaultEvent, FaultLine, Nanos, RunEvent, bare_target};
+use rundir::{FaultEvent, FaultLine, Nanos, RunEvent};
 use stores::system::NodeId;
 
 use super::clock::RunClock;
@@ -42,11 +43,30 @@ pub(super) struct FaultRequest<'a, R> {
     pub(super) random: &'a mut R,
 }
 
-/// A fault with its target. Each notation of faults is decoded to this form.
-pub(super) struct AimedFault {
+/// How the lines of `faults.jsonl` name a fault.
+#[derive(Clone, Default)]
+struct FaultLabel {
     kind: String,
     /// The target in words.
     what: String,
+    /// The same without the words that only repeat the kind.
+    bare_target: String,
+}
+
+impl FaultLabel {
+    fn of_target(kind: &str, target: &Target) -> Self {
+        Self { kind: kind.to_owned(), what: target.describe(), bare_target: target.describe_after(kind) }
+    }
+
+    /// For a target that needs no more words than these.
+    fn new(kind: &str, what: String) -> Self {
+        Self { kind: kind.to_owned(), bare_target: what.clone(), what }
+    }
+}
+
+/// A fault with its target. Each notation of faults is decoded to this form.
+pub(super) struct AimedFault {
+    label: FaultLabel,
     pub(super) target: Target,
     fault: Box<dyn Fault>,
     /// Whether it may hit a node that another fault holds.
@@ -57,14 +77,13 @@ impl AimedFault {
     /// A fault whose target a step has named.
     pub(super) fn at(target: Target, kind: &str, what: String) -> Self {
         let fault = Box::new(Given(target.clone()));
-        Self { kind: kind.to_owned(), what, fault, target, may_overlap: false }
+        Self { label: FaultLabel::new(kind, what), fault, target, may_overlap: false }
     }
 
     /// A process fault of a node that a step has named.
     pub(super) fn at_node(fault: NodeFault) -> Self {
         Self {
-            kind: fault.kind.name().to_owned(),
-            what: fault.node.to_string(),
+            label: FaultLabel::new(fault.kind.name(), fault.node.to_string()),
             target: fault.target(),
             fault: Box::new(fault),
             may_overlap: true,
@@ -104,8 +123,8 @@ pub(super) struct FaultExecutor {
 
 struct Record {
     file: LineFile,
-    /// The kind of each fault so far, and its target in words.
-    known: BTreeMap<FaultId, (String, String)>,
+    /// Each fault so far.
+    known: BTreeMap<FaultId, FaultLabel>,
     /// The entries of the ledger for which nothing was injected. The record does not show them as faults.
     reserved: BTreeSet<FaultId>,
 }
@@ -160,22 +179,24 @@ impl FaultExecutor {
             hosts: self.hosts.into(),
             shard: &|node| self.control.shard(node),
         };
-        let mut selector = self.selector.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut selector = self.selector.lock();
         // A report gives all times by the clocks of the nodes, so it describes the same choice with the delays as they were written.
         let mut as_written = None;
         if settings != written {
+            // This choice works on copies, so it does not change the real one below.
             let request = TargetRequest { settings: &written, ..shot };
             as_written = selector.clone().aim(&request, &snapshot, &mut random.clone()).ok();
         }
         let (fault, chosen) = selector.aim(&shot, &snapshot, random)?;
+        // A replay keeps the recorded target, unless something now stands in the way at one of its nodes.
         let is_free =
             |target: &&Target| target.processes().iter().all(|node| snapshot.obstacle(*node).is_none());
         let target = recorded.filter(is_free).unwrap_or(&chosen).clone();
-        let what = match as_written {
-            Some((_, described)) if target == chosen => described.describe(),
-            _ => target.describe(),
+        let label = match as_written {
+            Some((_, described)) if target == chosen => FaultLabel::of_target(kind, &described),
+            _ => FaultLabel::of_target(kind, &target),
         };
-        Ok(AimedFault { kind: kind.to_owned(), what, target, fault, may_overlap: false })
+        Ok(AimedFault { label, target, fault, may_overlap: false })
     }
 
     /// A number for a fault that is in no plan. Begin the fault before the next `await`.
@@ -185,7 +206,7 @@ impl FaultExecutor {
 
     /// Records a fault that has found no target.
     pub(super) fn skip(&self, id: FaultId, kind: &str, why: String) -> Result {
-        self.record().known.insert(id, (kind.to_owned(), String::new()));
+        self.record().known.insert(id, FaultLabel::new(kind, String::new()));
         self.write(id, FaultEvent::Skipped { why })
     }
 
@@ -195,25 +216,24 @@ impl FaultExecutor {
         id: FaultId,
         aimed: AimedFault,
     ) -> impl Future<Output = Result<Injection>> + use<> {
-        let AimedFault { kind, what, target, fault, may_overlap } = aimed;
+        let AimedFault { label, target, fault, may_overlap } = aimed;
         let requested = self.clock.now();
         let this = Arc::clone(self);
         let begun = if may_overlap {
-            self.nemesis.begin_overlapping(id, &kind, target.clone())
+            self.nemesis.begin_overlapping(id, &label.kind, target.clone())
         } else {
-            self.nemesis.begin(id, &kind, target.clone())
+            self.nemesis.begin(id, &label.kind, target.clone())
         };
         if begun.is_ok() {
             self.members.begin_fault(&target);
         }
-        self.record().known.insert(id, (kind, what));
+        self.record().known.insert(id, label);
         async move {
-            let injection = match async {
-                begun?;
-                this.nemesis.inject(id, fault.as_ref()).await
-            }
-            .await
-            {
+            let injected = match begun {
+                Ok(()) => this.nemesis.inject(id, fault.as_ref()).await,
+                Err(error) => Err(error),
+            };
+            let injection = match injected {
                 Ok(injection) => injection,
                 Err(NemesisError::Conflict(why)) => Injection::Skipped(why),
                 // Healing undid it before its injection was begun.
@@ -229,7 +249,8 @@ impl FaultExecutor {
                 Injection::Skipped(why) => FaultEvent::Skipped { why },
                 Injection::Indeterminate(why) => FaultEvent::Indeterminate { why },
             };
-            this.write(id, event).map(|()| injection)
+            this.write(id, event)?;
+            Ok(injection)
         }
     }
 
@@ -253,7 +274,7 @@ impl FaultExecutor {
         let kill = NodeFault { node, kind: NodeFaultKind::Kill };
         self.nemesis.begin(id, kill.kind.name(), kill.target())?;
         let mut record = self.record();
-        record.known.insert(id, (kill.kind.name().to_owned(), node.to_string()));
+        record.known.insert(id, FaultLabel::new(kill.kind.name(), node.to_string()));
         record.reserved.insert(id);
         Ok(id)
     }
@@ -286,7 +307,8 @@ impl FaultExecutor {
             Err(NemesisError::Stuck(_, why) | NemesisError::Outstanding(_, why)) => FaultEvent::Stuck { why },
             Err(error) => return Err(error.into()),
         };
-        self.write(id, event.clone()).map(|()| Some(event))
+        self.write(id, event.clone())?;
+        Ok(Some(event))
     }
 
     /// Undoes everything. What stays broken, or different from an unharmed cluster, is an error of the harness. What the cluster
@@ -335,7 +357,7 @@ impl FaultExecutor {
             .active()
             .iter()
             .filter(|entry| !reserved.contains(&entry.id))
-            .map(|entry| format!("{} {}", entry.fault, bare_target(&entry.fault, &entry.target.describe())))
+            .map(|entry| format!("{} {}", entry.fault, entry.target.describe_after(&entry.fault)))
             .collect()
     }
 
@@ -344,14 +366,15 @@ impl FaultExecutor {
         if record.reserved.contains(&id) && matches!(event, FaultEvent::Undone { .. }) {
             return Ok(());
         }
-        let (fault, what) = record.known.get(&id).cloned().unwrap_or_default();
-        let line = FaultLine { t: self.clock.now(), id: id.0, fault, what, event };
+        let FaultLabel { kind: fault, what, bare_target } =
+            record.known.get(&id).cloned().unwrap_or_default();
+        let line = FaultLine { t: self.clock.now(), id: id.0, fault, what, target: Some(bare_target), event };
         record.file.json(&line)?;
         output::event(&RunEvent::Fault { at: line.t, text: line.text() });
         Ok(())
     }
 
     fn record(&self) -> MutexGuard<'_, Record> {
-        self.record.lock().unwrap_or_else(PoisonError::into_inner)
+        self.record.lock()
     }
 }

@@ -80,6 +80,7 @@ pub(super) fn after_failure(
                 node: node.to_string(),
                 at: clock.now(),
                 status: status.to_string(),
+                is_by_signal: Some(status.code().is_none()),
                 last: cluster.last_output(node),
                 words: cluster.exit_message(node),
                 is_failed_start: !cluster.was_ready(node),

@@ -176,7 +176,6 @@ async fn run(args: &Args, outside: u32) -> Result {
     let (sender, mut incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
     let clock = begin(&plan, &dir)?;
-
     let inherited = audit::inherit(&plan.suite, &dir)?;
     let options = cluster_options(&plan, &dir, &args.guests)?;
     if args.watch_loads == Some(Watch::OnlyHost) {
@@ -199,10 +198,13 @@ async fn run(args: &Args, outside: u32) -> Result {
     let guests = Guests::admit(&args.guests, &plan, &dir, &cluster, &sender)?;
     let mut timeline = timeline(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
     let auditor = Auditor::new(&plan, inherited, &timeline);
-    auditor.iter().for_each(|auditor| auditor.join(&mut timeline));
+    if let Some(auditor) = &auditor {
+        auditor.join(&mut timeline);
+    }
     let result = timeline.run().await;
-    let steps_written =
-        timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
+
+    // From here on, an error waits until the cluster is stopped and its files are saved.
+    let steps_written = write_steps_of_guests(&timeline);
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
     record.writes = auditor.as_deref().map(Auditor::steps).unwrap_or_default();
     let setup_error = match result {
@@ -217,18 +219,16 @@ async fn run(args: &Args, outside: u32) -> Result {
         written = dir.write_record(&record);
     }
     let has_recovered = is_complete && record.has_recovered();
-    let audit = if has_recovered {
-        examine_replicas(args, auditor.as_ref(), &mut probes, &mut record).await
-    } else {
-        None
-    };
-    let mut logs_read = Ok(());
+    let (mut audit, mut logs_read) = (None, Ok(()));
     // The probe of an outage restarts all nodes, so an exit after it says nothing about the faults of the run.
     if has_recovered {
+        audit = examine_replicas(args, auditor.as_ref(), &mut probes, &mut record).await;
         logs_read = probes.wait.finish(&mut record).await;
         written = dir.write_record(&record);
     }
-    written = written.and(audit.iter().try_for_each(|audit| audit.write(dir.path())));
+    if let Some(audit) = &audit {
+        written = written.and(audit.write(dir.path()));
+    }
     if let Some((coverage, at_start)) = coverage.zip(at_start) {
         written = written.and(write_coverage(&dir, &coverage, at_start));
     }
@@ -236,18 +236,24 @@ async fn run(args: &Args, outside: u32) -> Result {
         keep(&cluster, outside).await?;
     }
     cluster.stop_all(STOP_GRACE).await;
-    let saved =
-        cluster.save_disks().map_err(|error| failed(format!("cannot save the nodes' disks: {error}")));
+    let saved = cluster.save_disks();
     let end = result?;
-    setup_error.map_or(Ok(()), Err)?;
+    if let Some(error) = setup_error {
+        return Err(error);
+    }
     written?;
     steps_written?;
     logs_read?;
-    saved?;
+    saved.map_err(|error| failed(format!("cannot save the nodes' disks: {error}")))?;
     save_for_later_episodes(&plan, &dir, &cluster, audit.as_ref());
     warn_of_troubles(&cluster);
     output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
     Ok(())
+}
+
+fn write_steps_of_guests(timeline: &Timeline) -> Result {
+    let Some(guests) = &timeline.guests else { return Ok(()) };
+    guests.write_steps(timeline.clock.now(), &timeline.plan, &timeline.dir)
 }
 
 /// The audit and the test of the majority. They come after the other probes, because they may replace the leader.
@@ -398,7 +404,8 @@ async fn launch(
     limit: Duration,
 ) -> std::result::Result<(), StartError> {
     // After a fault the cluster also gets its time for recovery, so a busy host does not explain its silence.
-    let limit = limit + plan.first_start_faults().next().map_or(Duration::ZERO, |_| plan.suite.quiesce());
+    let has_faults = plan.first_start_faults().next().is_some();
+    let limit = if has_faults { limit + plan.suite.quiesce() } else { limit };
     let files = match &plan.copy {
         _ if plan.suite.start_files().is_some() => Some(dir.file(START_FILES)),
         Some(StartCopy::Use(folder)) => Some(folder.clone()),
@@ -493,18 +500,17 @@ fn timeline(
         Background::Nobody => LAST_CLIENT_TIMEOUT,
     };
     let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
+    // The logs and traces are followed only if a step waits for an event, or if the store file says how to read them.
     let cues = Cues::of(plan);
     let has_moments = is_live
         || cues.is_pending()
         || suite.script.as_ref().is_some_and(|script| !script.moments().is_empty());
-    let asked_for = match is_live {
-        true => EventKinds::of(EventKind::ALL),
-        false => suite.script.as_ref().map_or(EventKinds::NONE, Script::events),
+    let awaited = awaited_events(suite, is_live, has_moments);
+    let watch = if awaited.is_some() || !facts.roles.is_empty() {
+        Some(watch::NodeWatch::new(cluster.clone(), dir, &clock, awaited)?)
+    } else {
+        None
     };
-    let awaited = (has_moments || asked_for != EventKinds::NONE).then_some(asked_for);
-    let watch = (awaited.is_some() || !facts.roles.is_empty())
-        .then(|| watch::NodeWatch::new(cluster.clone(), dir, &clock, awaited))
-        .transpose()?;
     let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
         director = director.playing(script, &**cluster.system(), suite.system.nodes, suite.system.spares);
@@ -548,6 +554,17 @@ fn timeline(
         state: TimelineState::default(),
         timer_delay: TimerDelay::start(),
     })
+}
+
+/// The kinds of events that steps ask for. `None` if nothing waits for an event or for a moment.
+fn awaited_events(suite: &Suite, is_live: bool, has_moments: bool) -> Option<EventKinds> {
+    let kinds = if is_live {
+        // Any later step may ask for any kind.
+        EventKinds::of(EventKind::ALL)
+    } else {
+        suite.script.as_ref().map_or(EventKinds::NONE, Script::events)
+    };
+    (has_moments || kinds != EventKinds::NONE).then_some(kinds)
 }
 
 /// Builds the workload that generates the clients' requests.

@@ -19,7 +19,7 @@ pub(super) async fn watch_start(
     cluster: &Cluster,
     launch: impl Future<Output = Result<(), StartError>>,
 ) -> Result<(), StartError> {
-    let list = watch.and_then(|_| loads::watch(&dir.file(FILE), dir.path()).ok().flatten());
+    let list = if watch.is_some() { loads::watch(&dir.file(FILE), dir.path()).ok().flatten() } else { None };
     let complete = match list {
         Some(list) if watch != Some(Watch::Nodes) && has_loaded_client(list, cluster).await => Some(list),
         _ => None,
@@ -28,7 +28,9 @@ pub(super) async fn watch_start(
         return Ok(());
     }
     launch.await?;
-    if let Some(Err(error)) = complete.map(LoadWatch::mark_ready) {
+    if let Some(list) = complete
+        && let Err(error) = list.mark_ready()
+    {
         tracing::warn!("the list of loaded files is incomplete: {error}");
     }
     Ok(())
@@ -36,6 +38,9 @@ pub(super) async fn watch_start(
 
 async fn has_loaded_client(list: &LoadWatch, cluster: &Cluster) -> bool {
     let Some(client) = cluster.system().client_command() else { return true };
-    let loaded = list.load_client(&client, CLIENT_START_LIMIT).await;
-    loaded.inspect_err(|error| tracing::info!("the code of the client program is unknown: {error}")).is_ok()
+    if let Err(error) = list.load_client(&client, CLIENT_START_LIMIT).await {
+        tracing::info!("the code of the client program is unknown: {error}");
+        return false;
+    }
+    true
 }

@@ -3,13 +3,14 @@
 //! Invariant: nothing here decides what a fact means. The [`Roster`] does.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ProcessState};
 use director::player::{Action, ActionStatus};
 use nemesis::target::Target;
+use parking_lot::{Mutex, MutexGuard};
 use rundir::Nanos;
 use rundir::roster::{ListedMembers, MemberFact, Roster};
 use stores::described::Keeps;
@@ -194,7 +195,9 @@ impl MemberLog {
     async fn leader_among(&self, nodes: &[NodeId]) -> Option<(NodeId, View)> {
         let mut views = Vec::new();
         for &node in nodes.iter().filter(|node| self.cluster.process(**node) == ProcessState::Running) {
-            views.extend(self.cluster.look(node, ANSWER_TIMEOUT).await.map(|view| (node, view)));
+            if let Some(view) = self.cluster.look(node, ANSWER_TIMEOUT).await {
+                views.push((node, view));
+            }
         }
         let leader = cluster::view::leader(views.iter().map(|(node, view)| (*node, view)))?;
         views.into_iter().find(|(node, _)| *node == leader)
@@ -209,24 +212,27 @@ impl MemberLog {
         }
         let mut lists = Vec::new();
         for among in groups.into_values() {
-            let mut asked = among.clone();
-            asked.retain(|node| self.cluster.process(*node) == ProcessState::Running);
-            let mut needed = among.len() / 2 + 1;
-            if let Some((leader, _)) = self.leader_among(&among).await {
-                (asked, needed) = (vec![leader], 1);
-            } else if among.iter().any(|node| self.store.serves(*node))
-                && self.store.leader_question.is_some()
-            {
+            let mut running = among.clone();
+            running.retain(|node| self.cluster.process(*node) == ProcessState::Running);
+            let reports_leader =
+                among.iter().any(|node| self.store.serves(*node)) && self.store.leader_question.is_some();
+            let (asked, needed) = match self.leader_among(&among).await {
+                Some((leader, _)) => (vec![leader], 1),
                 // A restarted node may list the first members until a leader has told it what is committed.
-                continue;
-            }
+                None if reports_leader => continue,
+                None => (running, among.len() / 2 + 1),
+            };
             let mut answers = Vec::new();
             for &node in &asked {
-                answers.extend(self.list_of(node, &among).await);
+                if let Some(list) = self.list_of(node, &among).await {
+                    answers.push(list);
+                }
             }
             let is_common =
                 |list: &&ListedMembers| answers.iter().filter(|other| other == list).count() >= needed;
-            lists.extend(answers.iter().find(is_common).cloned());
+            if let Some(list) = answers.iter().find(is_common) {
+                lists.push(list.clone());
+            }
         }
         lists
     }
@@ -295,6 +301,6 @@ impl MemberLog {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }

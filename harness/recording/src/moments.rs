@@ -66,11 +66,9 @@ impl Timeline {
     }
 
     pub(super) fn next_watch(&self) -> Nanos {
-        if !self
-            .watch
-            .as_ref()
-            .is_some_and(|watch| watch.records_reports() || self.in_phase(Phase::Faults).is_some())
-        {
+        let Some(watch) = &self.watch else { return Nanos::MAX };
+        // Outside of the fault phase no moment counts, so only the reports are worth reading.
+        if !watch.records_reports() && self.in_phase(Phase::Faults).is_none() {
             return Nanos::MAX;
         }
         self.state.last_watch + self.clock.span(self.watch_interval() * self.poll_factor())
@@ -110,12 +108,15 @@ impl Timeline {
         };
         let events = new.iter().filter(is_asked_for).map(|followed| followed.event.clone()).collect();
         let mut end = self.notify_scenario(now, ScriptEvent::Happened { events })?;
-        new.iter().for_each(|followed| self.state.election.follow(&followed.event));
+        for followed in new.iter() {
+            self.state.election.follow(&followed.event);
+        }
         end = end.or(self.infer_moments()?);
         for (moment, event) in new.iter().filter_map(|followed| Some((followed.moment()?, &followed.event))) {
             self.update_view(moment, event);
             end = end.or(self.moment(moment, event.node, event.at)?);
         }
+        // No event is needed for this moment: it has come whenever the views show a leader.
         if self.director.awaited().any(|moment| moment == Moment::Leader)
             && self.leader().is_some()
             && let Some(leader) = self.leader_in_turn()
@@ -132,12 +133,9 @@ impl Timeline {
         let group =
             |node| (self.facts.role_of(node).map(|role| &role.name), self.cluster.system().shard(node));
         let groups = BTreeSet::from_iter(snapshot.leaders().into_iter().map(group));
-        let turn = self
-            .moments
-            .as_ref()?
-            .get(&Moment::Leader)
-            .map_or(0, |count| *count)
-            .wrapping_add(self.plan.seed);
+        // The seed decides which group has the first turn.
+        let turns_so_far = self.moments.as_ref()?.get(&Moment::Leader).copied().unwrap_or(0);
+        let turn = turns_so_far.wrapping_add(self.plan.seed);
         let chosen = groups.iter().nth(turn as usize % groups.len().max(1))?;
         snapshot.nodes.retain(|node| group(node.id) == *chosen);
         snapshot.leader()

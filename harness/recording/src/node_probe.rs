@@ -92,13 +92,12 @@ impl<'a> NodeProbe<'a> {
                 self.state.absent_until.insert(node, asked_at);
             }
             let roster = self.fresh_roster().await;
+            let is_no_member = |node: NodeId| {
+                roster.state(node) == MemberState::RemovedByStore && !roster.was_listed_at_healing(node)
+            };
             let has_time = |(node, absent): (&NodeId, &Absent)| match absent.how {
                 Absence::Down => false,
-                _ if roster.state(*node) == MemberState::RemovedByStore
-                    && !roster.was_listed_at_healing(*node) =>
-                {
-                    false
-                }
+                _ if is_no_member(*node) => false,
                 Absence::NotReady if self.restarted.contains(node) => begun.elapsed() < timeout_of_start,
                 _ => begun.elapsed() < timeout,
             };
@@ -124,8 +123,9 @@ impl<'a> NodeProbe<'a> {
         let mut absent = BTreeMap::new();
         for &node in nodes {
             // A node whose own replica is broken may still pass calls on, so this is asked in any case.
-            if is_first || self.state.absent.contains_key(&node) {
-                absent.extend(self.unready(node).await.map(|how| (node, how)));
+            let is_in_doubt = is_first || self.state.absent.contains_key(&node);
+            if is_in_doubt && let Some(how) = self.unready(node).await {
+                absent.insert(node, how);
             }
         }
         let roster = self.members.roster();
@@ -135,7 +135,9 @@ impl<'a> NodeProbe<'a> {
                 && !(absent.contains_key(node) || roster.is_removed(*node) || roster.is_learner(*node))
         };
         let callable = Vec::from_iter(self.cluster.nodes().into_iter().filter(is_callable));
-        if absent.values().chain(self.state.absent.values()).any(|absent| absent.how != Absence::Down) {
+        let awaits_running_node =
+            absent.values().chain(self.state.absent.values()).any(|absent| absent.how != Absence::Down);
+        if awaits_running_node {
             // An idle cluster may elect its leader, or bring a node up to date, only when it is used.
             for kind in [CallKind::Read, CallKind::Write] {
                 if let Some(op) = self.example(None, kind) {
@@ -148,8 +150,11 @@ impl<'a> NodeProbe<'a> {
             absent.extend(self.shortfall(baseline, &asked, &callable, &roster).await);
         }
         for node in asked {
-            if !absent.contains_key(&node) {
-                absent.extend(self.lone_refusal(node, &callable).await.map(|how| (node, how)));
+            if absent.contains_key(&node) {
+                continue;
+            }
+            if let Some(how) = self.lone_refusal(node, &callable).await {
+                absent.insert(node, how);
             }
         }
         absent
@@ -174,15 +179,18 @@ impl<'a> NodeProbe<'a> {
     async fn view(&self, node: NodeId) -> Option<View> {
         let view = self.cluster.observe(node, READY_TIMEOUT).await;
         let is_sure = !self.facts.is_ready_a_command || (view.is_some() && !self.restarted.contains(&node));
-        match self.cluster.spec(node).filter(|_| !is_sure) {
-            Some(spec) => self.cluster.system().observe_fresh(&spec, READY_TIMEOUT).await,
-            None => view,
+        if !is_sure && let Some(spec) = self.cluster.spec(node) {
+            return self.cluster.system().observe_fresh(&spec, READY_TIMEOUT).await;
         }
+        view
     }
 
     /// A call that the probe may repeat.
     fn example(&self, node: Option<NodeId>, kind: CallKind) -> Option<&'a Op> {
-        self.served.example(node, kind).filter(|_| self.may_write || kind == CallKind::Read)
+        if kind == CallKind::Write && !self.may_write {
+            return None;
+        }
+        self.served.example(node, kind)
     }
 
     fn has_served(&self, node: NodeId, kind: CallKind) -> bool {
@@ -191,6 +199,7 @@ impl<'a> NodeProbe<'a> {
 
     /// Calls these nodes at one instant, and remembers who has served.
     async fn call(&mut self, nodes: &[NodeId], op: &Op) -> Answers {
+        debug_assert!(self.may_write || CallKind::of(op) == CallKind::Read, "this probe may only read");
         let answers = self.census.take(nodes, op).await;
         for (&node, answer) in &answers {
             if answer.is_ok() {
@@ -217,7 +226,7 @@ impl<'a> NodeProbe<'a> {
             return BTreeMap::new();
         }
         let answers = self.call(callable, &baseline.read).await;
-        let now = answers.values().filter(|answer| answer.is_ok()).count();
+        let serving = answers.values().filter(|answer| answer.is_ok()).count();
         let mut refusing = Vec::from_iter(callable.iter().copied().filter(|node| answers[node].is_err()));
         refusing.retain(|node| !is_cleared(self, *node));
         let has_no_role = |node: NodeId| {
@@ -231,7 +240,9 @@ impl<'a> NodeProbe<'a> {
             let Err(answer) = &answers[&node] else { continue };
             // An instant in which nobody serves, as during an election, neither clears nor blames a node.
             let how = match self.state.absent.get(&node) {
-                _ if now > 0 => Absence::FewerServe { before: baseline.count.serving.len(), now },
+                _ if serving > 0 => {
+                    Absence::FewerServe { before: baseline.count.serving.len(), now: serving }
+                }
                 Some(Absent { how: how @ Absence::FewerServe { .. }, .. }) => how.clone(),
                 _ => Absence::Refuses,
             };
@@ -244,6 +255,7 @@ impl<'a> NodeProbe<'a> {
     /// A call that this node has served before and now refuses, while other nodes serve it. One other node may be the leader, so it
     /// is enough only if both took writes side by side before the faults. Reads are left to the count from then, if there is one.
     async fn lone_refusal(&mut self, node: NodeId, callable: &[NodeId]) -> Option<Absent> {
+        debug_assert!(callable.contains(&node), "the node is called together with the others");
         if callable.len() < 3 || self.state.leaders.contains(&node) {
             return None;
         }
@@ -256,11 +268,10 @@ impl<'a> NodeProbe<'a> {
                     callable.iter().any(|&other| other != node && self.served.example(other, kind).is_some())
                 }
             };
-            let Some(op) =
-                self.example(Some(node), kind).filter(|_| is_tried && !self.has_served(node, kind))
-            else {
+            if !is_tried || self.has_served(node, kind) {
                 continue;
-            };
+            }
+            let Some(op) = self.example(Some(node), kind) else { continue };
             let answers = self.call(callable, op).await;
             let Err(answer) = &answers[&node] else { continue };
             let serving = Vec::from_iter(callable.iter().copied().filter(|other| answers[other].is_ok()));
@@ -303,7 +314,8 @@ fn suspects(
         refusing.iter().partition(|node| is_excused(**node));
     if due.len() > allowed {
         let without_role = Vec::from_iter(due.iter().copied().filter(|node| has_no_role(*node)));
-        suspects.extend(if without_role.len() >= due.len() - allowed { without_role } else { due });
+        let excess = due.len() - allowed;
+        suspects.extend(if without_role.len() >= excess { without_role } else { due });
     }
     suspects
 }

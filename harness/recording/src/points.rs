@@ -10,12 +10,14 @@ use super::error::{RecordingError, Result};
 /// A run that only wants to learn the points does without them where the host refuses.
 pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
     let is_needed = plan.watches_files();
-    match (is_needed || plan.demands.crash_points).then(cluster::disk::watched::trial) {
-        Some(Ok(_)) => Ok(CrashPoints::Watched),
-        Some(Err(why)) if is_needed => Err(RecordingError::Lacks(Lack::Other, why)),
-        _ if plan.strikes_at_files() => Ok(CrashPoints::AtFunctions),
-        _ => Ok(CrashPoints::Unwatched),
+    if is_needed || plan.demands.crash_points {
+        match cluster::disk::watched::trial() {
+            Ok(_) => return Ok(CrashPoints::Watched),
+            Err(why) if is_needed => return Err(RecordingError::Lacks(Lack::Other, why)),
+            Err(_) => {}
+        }
     }
+    if plan.strikes_at_files() { Ok(CrashPoints::AtFunctions) } else { Ok(CrashPoints::Unwatched) }
 }
 
 /// In a live session, any later step may touch the files.

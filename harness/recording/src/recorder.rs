@@ -32,6 +32,7 @@ impl LineFile {
     /// Appends the one line, with its line feed, that `write` puts into the buffer.
     pub fn line(&mut self, write: impl FnOnce(&mut String)) -> io::Result<()> {
         write(&mut self.buffer);
+        debug_assert!(self.buffer.is_empty() || self.buffer.ends_with('\n'), "the buffer holds whole lines");
         if self.buffer.len() >= BUFFER { self.flush() } else { Ok(()) }
     }
 
@@ -74,6 +75,7 @@ pub struct HistoryFile {
     lines: LineFile,
     writer: Writer,
     events: usize,
+    last_time: u64,
     /// Whether the buffer holds an invocation.
     has_invocation: bool,
 }
@@ -83,10 +85,12 @@ impl HistoryFile {
         let mut lines = LineFile::create(path)?;
         let writer = Writer::new();
         lines.line(|buffer| writer.header(buffer))?;
-        Ok(Self { lines, writer, events: 0, has_invocation: false })
+        Ok(Self { lines, writer, events: 0, last_time: 0, has_invocation: false })
     }
 
     pub fn event(&mut self, event: &Event) -> io::Result<()> {
+        debug_assert!(event.time >= self.last_time, "the history is in the order of time");
+        self.last_time = event.time;
         self.events += 1;
         self.has_invocation |= matches!(event.body, EventBody::Invoke(_));
         self.lines.line(|buffer| self.writer.event(event, buffer))

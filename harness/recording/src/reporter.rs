@@ -38,6 +38,7 @@ pub struct Reporter {
     /// The fresh view that each node was last asked for.
     awaited: BTreeMap<NodeId, oneshot::Receiver<FreshView>>,
     readers: BTreeMap<NodeId, Arc<LogReader>>,
+    /// The number of lines of trouble at each node. The `never` lines without an excuse count under `true`.
     trouble: BTreeMap<(NodeId, bool), u32>,
     /// The last status of each node, and whether it was reported twice.
     last: BTreeMap<NodeId, (Report, bool)>,
@@ -53,12 +54,10 @@ impl Reporter {
         for host in cluster.nodes().into_iter().chain(cluster.spares()) {
             let (role, rules) = facts.role_of(host).map_or(("", &nothing), |role| (&role.name, &role.logs));
             if !of_roles.contains_key(role) {
-                of_roles.insert(
-                    role,
-                    Arc::new(LogReader::new(rules).map_err(|why| format!("a pattern of `logs`: {why}"))?),
-                );
+                let reader = LogReader::new(rules).map_err(|why| format!("a pattern of `logs`: {why}"))?;
+                of_roles.insert(role, Arc::new(reader));
             }
-            readers.extend(of_roles.get(role).map(|reader| (host, Arc::clone(reader))));
+            readers.insert(host, Arc::clone(&of_roles[role]));
             cluster.follow_logs(host, &rules.files);
         }
         Ok(Self {
@@ -79,18 +78,18 @@ impl Reporter {
             findings.retain(|finding| !matches!(finding, LineMatch::Event(_)));
         }
         findings.retain(|finding| {
-            let count = self
-                .trouble
-                .entry((line.node, *finding == LineMatch::Never && !line.is_excused))
-                .or_default();
-            let is_event = matches!(finding, LineMatch::Event(_));
-            *count = count.saturating_add(u32::from(!is_event));
-            is_event || *count <= TROUBLE_MAX
+            if matches!(finding, LineMatch::Event(_)) {
+                return true;
+            }
+            let is_forbidden = *finding == LineMatch::Never && !line.is_excused;
+            let count = self.trouble.entry((line.node, is_forbidden)).or_default();
+            *count = count.saturating_add(1);
+            *count <= TROUBLE_MAX
         });
         let report = |finding| {
             let text = without_colours(line.text.trim_ascii());
-            let (text, most) = match self.readers.get(&line.node).and_then(|reader| reader.find_never(&text))
-            {
+            let never_start = self.readers.get(&line.node).and_then(|reader| reader.find_never(&text));
+            let (text, most) = match never_start {
                 _ if finding != LineMatch::Never => (&text[..], TEXT_BYTES_MAX),
                 // The beginning of such a long line would not show what was matched.
                 Some(start) if start >= NEVER_BYTES_MAX => (&text[start..], TEXT_BYTES_MAX),
@@ -148,10 +147,11 @@ impl Reporter {
     /// The report of a status, unless the last two said the same.
     fn unless_known(&mut self, report: Report) -> Option<Report> {
         let node = report.node;
-        let same =
-            self.last.get(&node).filter(|(last, _)| (last.life, &last.what) == (report.life, &report.what));
-        let (is_known, is_confirmed) = same.map_or((false, false), |(_, is_confirmed)| (true, *is_confirmed));
-        self.last.insert(node, (report.clone(), is_known));
-        (!is_confirmed).then_some(report)
+        let (is_same, was_reported_twice) = match self.last.get(&node) {
+            Some((last, twice)) if last.life == report.life && last.what == report.what => (true, *twice),
+            _ => (false, false),
+        };
+        self.last.insert(node, (report.clone(), is_same));
+        if was_reported_twice { None } else { Some(report) }
     }
 }

@@ -101,19 +101,27 @@ impl Timeline {
         };
         // The first clients are at home at these nodes, in this order.
         let serving = self.facts.serving(suite.system.nodes);
+        debug_assert!(
+            self.homes.iter().zip(&serving).all(|(home, node)| home == node),
+            "the first clients are at home at the serving nodes"
+        );
         let mut asked = Vec::from_iter(serving.iter().copied().enumerate().filter(is_asked));
         if is_sample && asked.len() < 2 {
             asked.clear();
         }
+        // The workload may have fewer clients than there are nodes to ask.
         let needed = asked.last().map_or(0, |(client, _)| client + 1);
         for &home in serving.iter().take(needed).skip(self.homes.len()) {
-            self.clients
-                .push(with_fresh_keys(self.cluster.connect(home, self.op_timeout), self.earlier_runs));
+            let client = self.cluster.connect(home, self.op_timeout);
+            self.clients.push(with_fresh_keys(client, self.earlier_runs));
             self.homes.push(home);
         }
+        debug_assert_eq!(self.clients.len(), self.homes.len(), "each client has a home");
         // A client program would have to be started again, which takes too long for a sample.
         if !(is_sample && self.facts.speaker == Speaker::Program) {
-            asked.iter().for_each(|(client, node)| self.pin(*client, *node));
+            for (client, node) in asked.iter() {
+                self.pin(*client, *node);
+            }
         }
         let clients = asked.into_iter().map(|(client, _)| client).collect();
         self.handle_at(now, DirectorEvent::Readers(Readers { clients, is_sample }))

@@ -131,19 +131,24 @@ impl Timeline {
                 Ok(())
             }
             ScriptCommand::Log(line) => {
-                self.guests.iter_mut().for_each(|guests| guests.note_step(&line));
+                if let Some(guests) = &mut self.guests {
+                    guests.note_step(&line);
+                }
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
-                self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.step_log.json(&line)?))
+                if let Some(scripted) = &mut self.scripted {
+                    scripted.step_log.json(&line)?;
+                }
+                Ok(())
             }
         }
     }
 
     /// Takes note that a node was seen running, which ends the fault of a step that had taken it down.
     pub(super) fn seen_running(&self, node: NodeId) {
-        let Some(scripted) = self.scripted.as_ref().filter(|scripted| scripted.executor.holds_down(node))
-        else {
+        let Some(scripted) = &self.scripted else { return };
+        if !scripted.executor.holds_down(node) {
             return;
-        };
+        }
         let executor = scripted.executor.clone();
         self.spawn(async move {
             Incoming::Fault(executor.release_restarted(node).await.map(|()| FaultReport::Nothing))
@@ -180,12 +185,14 @@ impl Timeline {
         call: StepCall,
         completion: Completion,
     ) -> Result<Option<RunEnd>> {
+        debug_assert!(call.invoked <= now, "a call is stamped before its completion");
         let phase = self.phase();
         self.state.served.note(&call.op, call.invoked, &completion, phase);
         let outcome = completion.outcome;
         let ends = match call.attempt {
             Attempt::Only => true,
             Attempt::First => !matches!(outcome, Outcome::Unknown(_)),
+            // A failure says nothing about the earlier attempts, which may still have taken effect.
             Attempt::Later => matches!(outcome, Outcome::Ok(_)),
         };
         if ends {
@@ -194,8 +201,10 @@ impl Timeline {
             self.record(&Event { time: now, process: call.process, node, body })?;
         }
         let has_written = workloads::is_write(&call.op) && matches!(outcome, Outcome::Ok(_));
-        let writer = if has_written { completion.node } else { None };
-        let end = writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?;
+        let mut end = None;
+        if has_written && let Some(actor) = completion.node {
+            end = self.moment(Moment::Write, actor, now)?;
+        }
         Ok(end.or(self.notify_scenario(now, ScriptEvent::Ended { number: call.number, outcome })?))
     }
 

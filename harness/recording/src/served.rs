@@ -62,7 +62,10 @@ impl Served {
             return;
         }
         // A node that takes no writes may still answer that the condition of one is not met.
-        if let Some(node) = completion.node.filter(|_| is_plain_write && !self.is_disturbed) {
+        if is_plain_write
+            && !self.is_disturbed
+            && let Some(node) = completion.node
+        {
             self.writers.note(op.key(), node);
         }
         for node in [None, completion.node] {
@@ -90,8 +93,9 @@ impl Served {
     /// The error of the final reads, if the cluster has answered reads before the healing and none since. If it has never answered
     /// one, the store file is more likely to be wrong than the store.
     pub(super) fn read_outage(&self, healed: Nanos) -> Option<String> {
-        self.example(None, CallKind::Read)?;
-        self.final_read_error.clone().filter(|_| !self.since(healed, None, CallKind::Read))
+        let has_ever_read = self.example(None, CallKind::Read).is_some();
+        let has_read_since = self.since(healed, None, CallKind::Read);
+        if has_ever_read && !has_read_since { self.final_read_error.clone() } else { None }
     }
 }
 

@@ -208,8 +208,15 @@ impl Timeline {
         let flushed = self.history.flush();
         let now = self.clock.now();
         self.cluster.include_open_lines();
-        let read = self.watch.iter_mut().try_for_each(|watch| watch.read_logs(now));
-        result.and_then(|end| read.and(Ok(flushed.map(|()| end)?)))
+        let read = match &mut self.watch {
+            Some(watch) => watch.read_logs(now),
+            None => Ok(()),
+        };
+        // The errors have waited until here, so that a run that fails still keeps its history and its logs.
+        let end = result?;
+        flushed?;
+        read?;
+        Ok(end)
     }
 
     /// The record of a run that has ended like this.
@@ -278,7 +285,7 @@ impl Timeline {
             calls: self.director.calls(),
             events,
             exits: self.exits,
-            logs: Ok(self.watch.filter(|_| self.state.recovered_after.is_some())),
+            logs: Ok(if self.state.recovered_after.is_some() { self.watch } else { None }),
             is_interrupted: false,
         };
         PostRunProbes {
@@ -360,7 +367,9 @@ impl Timeline {
 
     fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>> {
         // A condition may compare a line with the next event.
-        if let Some(watch) = self.watch.as_mut().filter(|watch| watch.is_asked_for(EventKind::Log)) {
+        if let Some(watch) = &mut self.watch
+            && watch.is_asked_for(EventKind::Log)
+        {
             watch.read_logs(self.clock.now())?;
         }
         let now = self.clock.now();
@@ -373,53 +382,16 @@ impl Timeline {
                 self.take_report(now, report?)
             }
             Incoming::Entered(entered) => self.entered(entered, now),
-            Incoming::Observed { node, asked, life, mut view, process } => {
-                if self.state.asked.get(&node) == Some(&asked) {
-                    self.state.asked.remove(&node);
-                }
-                if process == ProcessState::Running {
-                    self.seen_running(node);
-                }
-                if let Some(view) = &view {
-                    self.note_view(now, node, view, asked);
-                    self.watch.iter_mut().try_for_each(|watch| watch.viewed(node, view, life, now))?;
-                }
-                // For steps, `leader` is that of the nodes that clients call.
-                if let Some(view) = view.as_mut()
-                    && !self.facts.serves(node)
-                {
-                    (view.role, view.leader) = (None, None);
-                }
-                if let Some(shard) = self.cluster.shard(node)
-                    && let Some(end) = self.notify_scenario(now, ScriptEvent::Shard { node, shard })?
-                {
-                    return Ok(Some(end));
-                }
-                let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
-                if let Some(end) = self.notify_scenario(now, event)? {
-                    return Ok(Some(end));
-                }
-                if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
+            Incoming::Observed { node, asked, life, view, process } => {
+                self.observed(now, node, asked, life, view, process)
             }
-            Incoming::Exited(exited) => {
-                self.exits.note(now, exited, self.repair_stage());
-                self.state.ready_since.remove(&exited.node);
-                self.watch_majority(now);
-                // After a quick restart, its last view would still be fresh, and faults would take it for the leader.
-                if let Some((view, _)) = self.state.views.get_mut(&exited.node) {
-                    view.role = None;
-                }
-                self.bring_back(exited);
-                self.watch.iter_mut().try_for_each(|watch| watch.exited(&exited, now))?;
-                let process = self.cluster.process(exited.node);
-                self.notify_scenario(now, ScriptEvent::Process { node: exited.node, process })
-            }
+            Incoming::Exited(exited) => self.exited(now, exited),
             Incoming::Preloaded => self.handle_at(now, DirectorEvent::Prepared),
             Incoming::Written => self.handle_at(now, DirectorEvent::Written),
-            Incoming::Counted(baseline) => match self.note_baseline(baseline) {
-                true => self.handle_at(now, DirectorEvent::Prepared),
-                false => Ok(None),
-            },
+            Incoming::Counted(baseline) => {
+                let was_awaited = self.note_baseline(baseline);
+                if was_awaited { self.handle_at(now, DirectorEvent::Prepared) } else { Ok(None) }
+            }
             Incoming::Intervened(intervention) => self.intervened(now, intervention),
             Incoming::FinalReadsJudged { shows_loss } => {
                 self.await_readers(shows_loss);
@@ -432,6 +404,62 @@ impl Timeline {
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
             Incoming::TimeIsUp => self.handle_at(now, DirectorEvent::TimeIsUp),
         }
+    }
+
+    /// Handles the end of a status request. `view` is `None` if the node has not answered.
+    fn observed(
+        &mut self,
+        now: Nanos,
+        node: NodeId,
+        asked: Instant,
+        life: Option<Life>,
+        mut view: Option<Box<View>>,
+        process: ProcessState,
+    ) -> Result<Option<RunEnd>> {
+        if self.state.asked.get(&node) == Some(&asked) {
+            self.state.asked.remove(&node);
+        }
+        if process == ProcessState::Running {
+            self.seen_running(node);
+        }
+        if let Some(view) = &view {
+            self.note_view(now, node, view, asked);
+            if let Some(watch) = &mut self.watch {
+                watch.viewed(node, view, life, now)?;
+            }
+        }
+        // For steps, `leader` is that of the nodes that clients call.
+        if let Some(view) = view.as_mut()
+            && !self.facts.serves(node)
+        {
+            (view.role, view.leader) = (None, None);
+        }
+        if let Some(shard) = self.cluster.shard(node)
+            && let Some(end) = self.notify_scenario(now, ScriptEvent::Shard { node, shard })?
+        {
+            return Ok(Some(end));
+        }
+        let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
+        if let Some(end) = self.notify_scenario(now, event)? {
+            return Ok(Some(end));
+        }
+        if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
+    }
+
+    fn exited(&mut self, now: Nanos, exited: NodeExited) -> Result<Option<RunEnd>> {
+        self.exits.note(now, exited, self.repair_stage());
+        self.state.ready_since.remove(&exited.node);
+        self.watch_majority(now);
+        // After a quick restart, its last view would still be fresh, and faults would take it for the leader.
+        if let Some((view, _)) = self.state.views.get_mut(&exited.node) {
+            view.role = None;
+        }
+        self.bring_back(exited);
+        if let Some(watch) = &mut self.watch {
+            watch.exited(&exited, now)?;
+        }
+        let process = self.cluster.process(exited.node);
+        self.notify_scenario(now, ScriptEvent::Process { node: exited.node, process })
     }
 
     /// Records the end of a call of the workload.
@@ -450,7 +478,9 @@ impl Timeline {
         }
         self.state.open_calls -= 1;
         self.state.last_completion = now;
-        let (invoked, phase) = (self.state.called.get(&client).copied().unwrap_or(now), self.phase());
+        let invoked = self.state.called.get(&client).copied().unwrap_or(now);
+        debug_assert!(invoked <= now, "a call is stamped before its completion");
+        let phase = self.phase();
         self.state.served.note(&op, invoked, &completion, phase);
         let outcome = completion.outcome;
         if matches!(outcome, Outcome::Ok(_)) {
@@ -462,16 +492,21 @@ impl Timeline {
         let writer = if has_written { completion.node } else { None };
         let body = EventBody::Complete(outcome.clone());
         self.record(&Event { time: now, process, node, body })?;
-        if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
+        if phase == Phase::WarmUp {
             self.state.warm_up_errors.note(&op, &outcome);
+            // Waiting does not end a permanent error. After a crash point, though, the error may be a
+            // finding, so the warm-up gets all of its time.
             if self.state.warm_up_errors.are_steadily(Outlook::Lasting)
                 && self.cluster.crash_point_hits().is_empty()
             {
                 return Ok(Some(RunEnd::NeverWarm));
             }
         }
-        let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
-        Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
+        let mut end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
+        if let Some(actor) = writer {
+            end = end.or(self.moment(Moment::Write, actor, now)?);
+        }
+        Ok(end)
     }
 
     /// Spawns work beside the loop, and sends its result to the loop. Once the run is over, nobody listens.
@@ -501,19 +536,21 @@ impl Timeline {
     }
 
     fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>> {
-        if matches!(
+        let changes_cluster = matches!(
             action,
             DirectorCommand::Inject { .. }
                 | DirectorCommand::Script(ScriptCommand::Execute { .. })
                 | DirectorCommand::Heal
-        ) {
+        );
+        if changes_cluster {
             self.close_baseline();
         }
         match action {
             DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
             DirectorCommand::Intervene => return self.intervene(now),
             DirectorCommand::ChooseReaders => {
-                self.look_for_loss(self.state.phases.last().map_or(0, |reads| reads.events))?
+                let first_read = self.state.phases.last().map_or(0, |reads| reads.events);
+                self.look_for_loss(first_read)?;
             }
             DirectorCommand::Inject { id, actor } => return self.inject(now, id, actor),
             DirectorCommand::Undo { id } => self.undo(id),
@@ -524,25 +561,31 @@ impl Timeline {
             }
             DirectorCommand::Heal => self.heal(),
             DirectorCommand::Script(command) => self.step_command(command)?,
-            DirectorCommand::Enter(phase) => {
-                if phase == Phase::Faults {
-                    self.cluster.end_first_start();
-                    self.plan.first_start_faults().for_each(|fault| self.undo(fault.id.0));
-                }
-                if phase > Phase::Faults {
-                    self.state.entries.end();
-                }
-                if phase == Phase::Recovery {
-                    self.timer_delay.reset();
-                    self.members.note_healing();
-                }
-                self.audit.enter(phase);
-                self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
-                output::event(&RunEvent::Phase { at: now, phase });
-            }
+            DirectorCommand::Enter(phase) => self.enter_phase(now, phase),
             DirectorCommand::Stop(end) => return Ok(Some(end)),
         }
         Ok(None)
+    }
+
+    fn enter_phase(&mut self, now: Nanos, phase: Phase) {
+        if phase == Phase::Faults {
+            // The faults of the first start end with the warm-up.
+            self.cluster.end_first_start();
+            for fault in self.plan.first_start_faults() {
+                self.undo(fault.id.0);
+            }
+        }
+        if phase > Phase::Faults {
+            // Only the moments of the fault phase count, so no thread has to stop at a function any more.
+            self.state.entries.end();
+        }
+        if phase == Phase::Recovery {
+            self.timer_delay.reset();
+            self.members.note_healing();
+        }
+        self.audit.enter(phase);
+        self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
+        output::event(&RunEvent::Phase { at: now, phase });
     }
 
     pub(super) fn phase(&self) -> Phase {

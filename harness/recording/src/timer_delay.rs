@@ -3,9 +3,10 @@
 //! The clients and the packet switch run in this process. On a host that gives it too little processor time, calls time out and
 //! messages come late, and a correct store can miss its deadline for recovery.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use rundir::Nanos;
 
 const INTERVAL: Duration = Duration::from_millis(25);
@@ -60,7 +61,7 @@ async fn count_ticks(ticks: Weak<Mutex<Ticks>>) {
 }
 
 fn lock(ticks: &Mutex<Ticks>) -> MutexGuard<'_, Ticks> {
-    ticks.lock().unwrap_or_else(PoisonError::into_inner)
+    ticks.lock()
 }
 
 #[cfg(test)]

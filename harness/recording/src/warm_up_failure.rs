@@ -47,8 +47,11 @@ impl CallErrors {
         let outlook = advice.map_or(Outlook::MayPass, |(outlook, _)| outlook);
         if !is_redirect(words) {
             let now = Instant::now();
-            let before = self.steady.take().filter(|(steady, _)| *steady == outlook);
-            self.steady = Some((outlook, before.map_or(now, |(_, times)| times.start)..now));
+            let since = match &self.steady {
+                Some((steady, times)) if *steady == outlook => times.start,
+                _ => now,
+            };
+            self.steady = Some((outlook, since..now));
         }
         let code = obstacle::code_of(words);
         let name = format!("{code}{}", rundir::without_numbers(&excerpt(&words[code.len()..])));

@@ -60,27 +60,23 @@ impl NodeWatch {
         let facts = cluster.system().facts();
         let kinds = asked_for.unwrap_or_default();
         let details = if kinds == EventKinds::NONE { Details::Dropped } else { Details::Kept };
-        let follows_traces = asked_for.is_some() && facts.events.traced != EventKinds::NONE;
-        let mut hosts = Vec::new();
-        if follows_traces {
-            hosts.extend(cluster.nodes());
-            hosts.extend(cluster.spares());
+        let (mut reports, mut sources_file) = (None, None);
+        if !facts.roles.is_empty() {
+            reports = Some(LineFile::create(&dir.file(rundir::REPORTS))?);
+            sources_file = Some(LineFile::create(&dir.file(USED_SOURCES))?);
         }
-        let trace = |host| {
-            Some((
-                GrowingFile::at(cluster.spec(host)?.trace_file),
-                TraceLines::new(host, clock.started().clock_origin, clock.speed(), details),
-            ))
-        };
-        let reports =
-            (!facts.roles.is_empty()).then(|| LineFile::create(&dir.file(rundir::REPORTS))).transpose()?;
-        let sources_file =
-            reports.is_some().then(|| LineFile::create(&dir.file(USED_SOURCES))).transpose()?;
-        let reporter = (reports.is_some() || kinds.has(EventKind::Log))
-            .then(|| Reporter::new(cluster.clone()))
-            .transpose()
-            .map_err(failed)?;
-        let traces = hosts.into_iter().filter_map(trace).collect();
+        let mut reporter = None;
+        if reports.is_some() || kinds.has(EventKind::Log) {
+            reporter = Some(Reporter::new(cluster.clone()).map_err(failed)?);
+        }
+        let mut traces = Vec::new();
+        if asked_for.is_some() && facts.events.traced != EventKinds::NONE {
+            for host in cluster.nodes().into_iter().chain(cluster.spares()) {
+                let Some(spec) = cluster.spec(host) else { continue };
+                let lines = TraceLines::new(host, clock.started().clock_origin, clock.speed(), details);
+                traces.push((GrowingFile::at(spec.trace_file), lines));
+            }
+        }
         let (log_lines, groups, views, new, follower) = Default::default();
         Ok(Self {
             cluster,
@@ -120,7 +116,10 @@ impl NodeWatch {
     }
 
     fn record(&mut self, report: &Report) -> Result {
-        Ok(self.reports.as_mut().map_or(Ok(()), |file| file.json(report))?)
+        if let Some(file) = &mut self.reports {
+            file.json(report)?;
+        }
+        Ok(())
     }
 
     /// Records the first time that a source delivers something at a node. The judge names the sources that never did.
@@ -178,8 +177,12 @@ impl NodeWatch {
         let mut grown = self.views.grown(node, view, at);
         grown.retain(|event| event.kind().is_some_and(|kind| self.store_events.reported.has(kind)));
         self.add_untraced(change.into_iter().chain(grown));
-        let report = self.reporter.as_mut().and_then(|reporter| reporter.of_view(node, view, life, at));
-        report.map_or(Ok(()), |report| self.record(&report))
+        if let Some(reporter) = &mut self.reporter
+            && let Some(report) = reporter.of_view(node, view, life, at)
+        {
+            self.record(&report)?;
+        }
+        Ok(())
     }
 
     pub(super) fn exited(&mut self, exited: &NodeExited, at: Nanos) -> Result {
@@ -198,7 +201,9 @@ impl NodeWatch {
     fn new_lines(&mut self) -> Result<Vec<PrintedLine>> {
         let lines = if self.reporter.is_some() { self.cluster.new_lines() } else { Vec::new() };
         self.log_lines += lines.len() as u64;
-        lines.iter().try_for_each(|line| self.note_source_of_line(line))?;
+        for line in &lines {
+            self.note_source_of_line(line)?;
+        }
         Ok(lines)
     }
 
@@ -214,8 +219,8 @@ impl NodeWatch {
     /// Reads the logs after the history is closed. Only `never` lines count then: the audit causes elections of its own.
     pub(super) fn read_never_lines(&mut self, now: Nanos) -> Result {
         for line in self.new_lines()? {
-            let reports = self.reporter.as_mut().map(|reporter| reporter.of_line(&line, now));
-            for report in reports.into_iter().flatten().filter(events::checks::is_forbidden) {
+            let Some(reporter) = &mut self.reporter else { continue };
+            for report in reporter.of_line(&line, now).into_iter().filter(events::checks::is_forbidden) {
                 self.record(&report)?;
             }
         }
@@ -229,30 +234,36 @@ impl NodeWatch {
                 let text = String::from_utf8_lossy(line.text.trim_ascii_end()).into_owned();
                 self.new.push(NodeEvent::new(now, line.node, Source::Log, Happening::Line(text)));
             }
-            for report in
-                self.reporter.as_mut().map(|reporter| reporter.of_line(&line, now)).unwrap_or_default()
-            {
+            let Some(reporter) = &mut self.reporter else { continue };
+            for report in reporter.of_line(&line, now) {
                 self.record(&report)?;
-                let mut event = report.event();
-                if let Some((event, name)) =
-                    event.as_mut().zip(report.logged().and_then(|(event, _)| event.group.as_ref()))
-                {
-                    event.group = self.group(name);
-                }
-                self.add_untraced(event);
-                if report.logged().is_some_and(|(event, _)| self.asked_for.has(event.ev.kind())) {
-                    self.new.extend(report.named_event());
-                }
+                self.add_events_of_line(&report);
             }
         }
         Ok(())
     }
 
+    fn add_events_of_line(&mut self, report: &Report) {
+        let Some((logged, _)) = report.logged() else { return };
+        if let Some(mut event) = report.event() {
+            if let Some(name) = &logged.group {
+                event.group = self.group(name);
+            }
+            self.add_untraced([event]);
+        }
+        if self.asked_for.has(logged.ev.kind())
+            && let Some(event) = report.named_event()
+        {
+            self.new.push(event);
+        }
+    }
+
+    /// The number of the group with this name. A new name gets the next number.
     fn group(&mut self, name: &str) -> Group {
-        let place = self.groups.iter().position(|known| known == name).unwrap_or_else(|| {
+        let place = self.groups.iter().position(|known| known == name).unwrap_or(self.groups.len());
+        if place == self.groups.len() {
             self.groups.push(name.to_owned());
-            self.groups.len() - 1
-        });
+        }
         Group(u16::try_from(place + 1).unwrap_or(u16::MAX))
     }
 
@@ -287,9 +298,13 @@ impl GrowingFile {
         let Some(file) = &mut self.file else { return };
         let known = self.rest.len();
         let _ = file.read_to_end(&mut self.rest);
-        let Some(end) = self.rest[known..].iter().rposition(|byte| *byte == b'\n') else { return };
-        self.rest[..known + end].split(|byte| *byte == b'\n').for_each(hear);
-        self.rest.drain(..=known + end);
+        // The bytes from before have no line feed, so only the new ones are searched.
+        let Some(offset) = self.rest[known..].iter().rposition(|byte| *byte == b'\n') else { return };
+        let last_line_feed = known + offset;
+        for line in self.rest[..last_line_feed].split(|byte| *byte == b'\n') {
+            hear(line);
+        }
+        self.rest.drain(..=last_line_feed);
     }
 }
 

@@ -8,6 +8,7 @@ use judge::Judged;
 use util::exit::Exit;
 use util::job_log;
 
+use super::document::{Document, Text};
 use super::{cut, word};
 
 /// GitHub drops a summary of more than 1 MiB. These bounds keep it below that.
@@ -16,44 +17,34 @@ const PROOF_CHARACTERS: usize = 8_000;
 /// GitHub keeps only this many UTF-16 units of an annotation.
 const ANNOTATION_UNITS: usize = 4_096;
 
-/// The heading of a whole summary, which gives its verdict.
-pub fn verdict(exit: Exit) -> String {
-    format!("## raftcheck: {}\n\n", word(exit))
+/// Begins a summary with its verdict.
+pub fn summary(exit: Exit) -> Document {
+    let mut summary = Document::default();
+    summary.heading(2, format!("raftcheck: {}", word(exit)));
+    summary
 }
 
-/// A code block that stays closed until the reader clicks its title. An empty text gives no block.
-pub fn folded(title: &'static str, text: &str) -> String {
-    if text.is_empty() {
-        return String::new();
-    }
-    format!("<details><summary>{title}</summary>\n\n{}</details>\n\n", code_block(text))
-}
-
-/// The count of the runs, and the proof of each unexpected result. `beside` is the worst of the other results of the same summary.
-pub fn markdown(runs: &[Judged], beside: Exit) -> String {
+/// Adds the count of the runs, and the proof of each unexpected result. `beside` is the worst of the other results of the summary.
+pub fn add_runs(summary: &mut Document, runs: &[Judged], beside: Exit) {
     let (passed, mut others): (Vec<&Judged>, Vec<&Judged>) =
         runs.iter().partition(|run| run.exit == Exit::AsExpected);
     others.sort_by_key(|run| run.exit != Exit::Differs);
-    let mut text =
-        format!("### raftcheck: {} of {} as expected\n\n", passed.len(), counted(runs.len() as u64, "runs"));
+    summary.heading(
+        3,
+        format!("raftcheck: {} of {} as expected", passed.len(), counted(runs.len() as u64, "runs")),
+    );
     for run in others.iter().take(RUNS_SHOWN) {
-        text += &format!("**{}**\n\n{}", word(run.exit), code_block(&proof(run)));
+        summary.paragraph(Text::strong(word(run.exit)));
+        summary.output(&proof(run));
     }
     if !passed.is_empty() {
-        let lines: String = passed.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect();
-        let heading =
-            if others.is_empty() && beside == Exit::AsExpected { "**PASS**" } else { "As expected:" };
-        text += &format!("{heading}\n\n{}", code_block(&lines));
+        let is_pass = others.is_empty() && beside == Exit::AsExpected;
+        summary.paragraph(if is_pass { Text::strong("PASS") } else { "As expected:".into() });
+        summary.output(&headlines(&passed));
     }
     if others.len().max(passed.len()) > RUNS_SHOWN {
-        text += "The run directories have the other runs.\n";
+        summary.paragraph("The run directories have the other runs.");
     }
-    text
-}
-
-/// A block that shows a text as it is.
-pub fn code_block(text: &str) -> String {
-    text.trim_end().split(['\n', '\r']).map(|line| format!("    {line}\n")).chain(["\n".to_owned()]).collect()
 }
 
 /// The line that makes GitHub show an unexpected result, at a file of the repository if one is given.
@@ -82,15 +73,18 @@ fn fitting(text: &str) -> String {
 }
 
 /// Names the runs that later ones have replaced, so that a failure among them is not lost from sight.
-pub fn earlier(runs: &[Judged]) -> String {
+pub fn add_earlier_runs(summary: &mut Document, runs: &[Judged]) {
     let others: Vec<&Judged> = runs.iter().filter(|run| run.exit != Exit::AsExpected).collect();
-    let text = format!(
-        "Not counted: {} of the same commands, {} of them not as expected. `--all` counts them.\n\n",
+    summary.paragraph(format!(
+        "Not counted: {} of the same commands, {} of them not as expected. `--all` counts them.",
         counted(runs.len() as u64, "earlier runs"),
         others.len()
-    );
-    let lines: String = others.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect();
-    if lines.is_empty() { text } else { text + &code_block(&lines) }
+    ));
+    summary.output(&headlines(&others));
+}
+
+fn headlines(runs: &[&Judged]) -> String {
+    runs.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect()
 }
 
 fn headline(run: &Judged) -> String {

@@ -171,7 +171,7 @@ mod tests {
         let summary = format!("read k -> {} was never written", "<p>".repeat(1 << 20));
         let verdict = Verdict::Violated(checker::verdict::Counterexample { summary, evidence: Vec::new() });
         let expected = judge::Expected::Holds;
-        run.checks.push(judge::Check { name: "linearizable".to_owned(), expected, took_ms: 0, verdict });
+        run.checks.push(judge::Check::new("linearizable", expected, verdict));
         let annotation = crate::ci::annotation(&run, None).unwrap();
         for report in [annotation, text(&[run], &[]).unwrap()] {
             assert!(report.len() < 8_000 && report.contains("was never written"), "{} bytes", report.len());

@@ -2,6 +2,7 @@
 
 pub mod ci;
 pub mod cut;
+pub mod document;
 pub mod explain;
 pub mod html;
 mod human;

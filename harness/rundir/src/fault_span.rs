@@ -21,6 +21,8 @@ pub struct FaultSpan {
     pub kind: String,
     /// The target in words: "n1 | n2 n3".
     pub target: String,
+    /// The target without the words that only repeat the kind: "n2" for a `pause` of "n2 paused".
+    pub bare_target: String,
     pub start: Nanos,
     pub outcome: FaultOutcome,
     pub undone: Option<UndoneFault>,
@@ -106,6 +108,7 @@ impl FaultSpan {
             id: Some(line.id),
             kind: line.fault.clone(),
             target: line.what.clone(),
+            bare_target: line.bare_target(),
             start,
             outcome,
             undone: None,
@@ -115,10 +118,12 @@ impl FaultSpan {
 
     fn at_crash_point(injection: &CrashPointHitRecord) -> Self {
         let CrashPointHitRecord { at, point, nodes, how, side, .. } = injection;
+        let target = format!("{}: {} {} `{point}`", stores::ids::list(nodes), how.event(point), side.word());
         Self {
             id: None,
             kind: CRASH_AT.to_owned(),
-            target: format!("{}: {} {} `{point}`", stores::ids::list(nodes), how.event(point), side.word()),
+            bare_target: target.clone(),
+            target,
             start: *at,
             outcome: FaultOutcome::CrashPoint(injection.clone()),
             undone: None,
@@ -171,7 +176,7 @@ mod tests {
     use crate::{CrashEffect, PhaseRecord, Side, Stage};
 
     fn line(t: Nanos, id: u64, event: FaultEvent) -> FaultLine {
-        FaultLine { t, id, fault: "kill".to_owned(), what: "n1".to_owned(), event }
+        FaultLine { t, id, fault: "kill".to_owned(), what: "n1".to_owned(), target: None, event }
     }
 
     fn installed(requested: Nanos) -> FaultEvent {

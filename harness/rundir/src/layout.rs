@@ -246,9 +246,12 @@ pub fn path_as_text<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error
     to.serialize_str(&path.to_string_lossy())
 }
 
+/// Stands before the command in the `reproduce` of a verdict. Scripts look for it, so it is a part of the format.
+pub const REPRODUCE_WITH: &str = "REPRODUCE WITH: ";
+
 /// The line that shows how to run the plan of a run directory again, from any folder.
 pub fn reproduce(run: &Path) -> String {
-    format!("REPRODUCE WITH: raftcheck replay {}", shell::path(run))
+    format!("{REPRODUCE_WITH}raftcheck replay {}", shell::path(run))
 }
 
 /// The link to the newest run of a suite.

@@ -10,6 +10,7 @@ pub mod guests;
 pub mod layout;
 pub mod loads;
 pub mod log_tail;
+pub mod older_releases;
 pub mod plan;
 mod recovery;
 pub mod roster;
@@ -22,6 +23,7 @@ use std::path::{Path, PathBuf};
 
 use checker::history::Op;
 pub use cluster::cluster::{FilledDisk, UnreachedData};
+pub use cluster::control::NewMemberExits;
 use cluster::crash_message::Alarm;
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
 pub use cluster::usage::ResourceUsage;
@@ -88,6 +90,9 @@ pub struct RunRecord {
     /// The exits of nodes that waited for the operator's repair, or that the repair has stopped. Nor are these a violation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exits_before_repair: Vec<ExitRecord>,
+    /// The members that a fault had to start more than once after adding them. Older runs have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exits_of_new_members: Option<Vec<NewMemberExits>>,
     /// When a stop with SIGTERM first turned into a kill.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_kill_after_sigterm: Option<Nanos>,
@@ -281,6 +286,7 @@ impl RunRecord {
             exits_after_damage: Vec::new(),
             exits_after_removal: Vec::new(),
             exits_before_repair: Vec::new(),
+            exits_of_new_members: None,
             first_kill_after_sigterm: None,
             recovered_after: None,
             read_outage: None,
@@ -389,6 +395,9 @@ pub struct ExitRecord {
     /// When, in nanoseconds since the start of the run.
     pub at: u64,
     pub status: String,
+    /// Whether the process died by a signal, and so has no exit code. Older runs have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_by_signal: Option<bool>,
     /// The last lines that it printed.
     pub last: String,
     /// The one line that says best why it exited.
@@ -403,6 +412,12 @@ impl ExitRecord {
     /// How the node exited: "crashed (exit status: 1)".
     pub fn summary(&self) -> String {
         format!("crashed ({})", self.status)
+    }
+
+    /// Whether the process called `exit`, and did not die by a signal.
+    pub fn has_exit_code(&self) -> bool {
+        self.is_by_signal
+            .map_or_else(|| older_releases::is_exit_code(&self.status), |is_by_signal| !is_by_signal)
     }
 
     /// The lines of `last` as the node printed them.
@@ -429,25 +444,22 @@ pub struct FaultLine {
     pub fault: String,
     /// The target of the fault.
     pub what: String,
+    /// The target without the words that only repeat the kind: "n2" for a `pause` of "n2 paused". Older runs have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub target: Option<String>,
     #[serde(flatten)]
     pub event: FaultEvent,
 }
 
-/// The target of a fault, without the words that only repeat its kind: the target "n2 paused" of a `pause` is "n2".
-pub fn bare_target(kind: &str, target: &str) -> String {
-    let repeated_kind = format!(": {}", kind.replace('-', " "));
-    match (kind, target.split_once(&repeated_kind)) {
-        (_, Some((nodes, rest))) if rest.is_empty() || rest.starts_with(',') => format!("{nodes}{rest}"),
-        ("kill" | "stop", _) => target.trim_end_matches(" down").to_owned(),
-        ("pause", _) => target.trim_end_matches(" paused").to_owned(),
-        _ => target.to_owned(),
-    }
-}
-
 impl FaultLine {
+    /// The target in the words that follow the kind of the fault.
+    pub(crate) fn bare_target(&self) -> String {
+        self.target.clone().unwrap_or_else(|| older_releases::bare_target(&self.fault, &self.what))
+    }
+
     /// One line for people.
     pub fn text(&self) -> String {
-        let head = format!("{} {}", self.fault, bare_target(&self.fault, &self.what));
+        let head = format!("{} {}", self.fault, self.bare_target());
         match &self.event {
             FaultEvent::Installed { proof, .. } => format!("{head}: installed, {proof}"),
             FaultEvent::Skipped { why } => format!("{}: skipped, {why}", self.fault),

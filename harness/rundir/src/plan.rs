@@ -110,6 +110,68 @@ pub struct Demands {
     pub polls_seldom: bool,
 }
 
+impl Demands {
+    /// A run whose outage is a verdict, as in `up`.
+    pub fn verdict() -> Self {
+        Self { confirmed_outage: true, ..Self::default() }
+    }
+
+    /// The run of a suite in `raftcheck run`, which must not pass without evidence.
+    pub fn gate(needs_leader_change: bool) -> Self {
+        Self { every_node: true, every_fault: true, leader_change: needs_leader_change, ..Self::verdict() }
+    }
+
+    /// Like [`Self::gate`], for a suite that a hunt has kept. It has all faults of its episode, also those that were skipped then.
+    pub fn gate_of_kept_suite(needs_leader_change: bool) -> Self {
+        Self { every_fault: false, is_kept_suite: true, ..Self::gate(needs_leader_change) }
+    }
+
+    /// A kept suite that runs to show whether its bug is fixed.
+    pub fn retest() -> Self {
+        Self { is_kept_suite: true, ..Self::verdict() }
+    }
+
+    /// An episode of a hunt that has the faults of the user's suite.
+    pub fn written_episode() -> Self {
+        Self { every_fault: true, ..Self::verdict() }
+    }
+
+    /// An episode whose faults the hunt has drawn from its patterns.
+    pub fn drawn_episode(lists_crash_points: bool) -> Self {
+        Self { may_lack_audit: true, crash_points: lists_crash_points, ..Self::verdict() }
+    }
+
+    /// A run that measures a time or a failure rate. Neither depends on what would have ended an outage.
+    pub fn measurement(lists_crash_points: bool) -> Self {
+        Self { crash_points: lists_crash_points, ..Self::default() }
+    }
+
+    /// A run of `ask` or `profile`.
+    pub fn question() -> Self {
+        Self { is_question: true, ..Self::default() }
+    }
+
+    /// The run without faults that the rows of a question are compared with.
+    pub fn control() -> Self {
+        Self { every_node: true, ..Self::question() }
+    }
+
+    /// A row of a question about any store. An operator wants to know whether a restart helps.
+    pub fn row() -> Self {
+        Self { confirmed_outage: true, restart_of_silent_nodes: true, ..Self::control() }
+    }
+
+    /// For a part of this run, which cannot gather the evidence that was demanded of the whole.
+    pub fn of_part(self) -> Self {
+        Self { every_fault: false, leader_change: false, ..self }
+    }
+
+    /// For a repetition that only counts outages, whatever would have ended them.
+    pub fn of_repetition(self) -> Self {
+        Self { confirmed_outage: false, ..self }
+    }
+}
+
 /// Whether the packets on the network are written down.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -178,7 +240,7 @@ impl Plan {
             faults,
             streams,
             packets: Packets::default(),
-            demands: Demands { confirmed_outage: true, ..Demands::default() },
+            demands: Demands::verdict(),
             copy: None,
             save_files_to: None,
             covered_functions: None,
@@ -292,7 +354,7 @@ impl Plan {
     pub fn reproduce(&self) -> String {
         let sets: String = self.overrides.iter().map(|set| format!(" --set {}", shell::quote(set))).collect();
         let beside = self.beside.as_ref().map(|words| format!(" -- {words}")).unwrap_or_default();
-        format!("REPRODUCE WITH: {} --seed {}{sets}{beside}", self.command, self.seed)
+        format!("{}{} --seed {}{sets}{beside}", crate::layout::REPRODUCE_WITH, self.command, self.seed)
     }
 }
 

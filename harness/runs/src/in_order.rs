@@ -5,7 +5,9 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError, mpsc};
+use std::sync::mpsc;
+
+use parking_lot::Mutex;
 
 use crate::Runner;
 
@@ -30,19 +32,14 @@ impl Runner {
         let results: Mutex<Vec<Option<T>>> = Mutex::default();
         let work_and_keep = |at: usize, say: &dyn Fn(String)| {
             let result = work(at, &items[at], say);
-            let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut results = results.lock();
             if results.len() <= at {
                 results.resize_with(at + 1, || None);
             }
             results[at] = Some(result);
         };
         self.side_by_side(jobs, items.len(), &work_and_keep, &mut hear);
-        results
-            .into_inner()
-            .unwrap_or_else(PoisonError::into_inner)
-            .into_iter()
-            .map_while(|result| result)
-            .collect()
+        results.into_inner().into_iter().map_while(|result| result).collect()
     }
 
     /// This is not generic, so that the threads and the channel are compiled once for all callers.

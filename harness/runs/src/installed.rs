@@ -12,11 +12,11 @@ mod named_files;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use checker::history::visible;
 pub use fingerprint::LateCode;
+use parking_lot::Mutex;
 use report::terminal;
 use stores::system::{HostCommand, Purpose, Unavailable};
 use suite::Suite;
@@ -116,7 +116,7 @@ impl Runner {
             );
             Err(ProbeError::Mistake(Unavailable { what, fix }))
         };
-        let mut builds = self.builds.results.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut builds = self.builds.results.lock();
         builds.entry((command.folder.clone(), command.words.clone())).or_insert_with(run).clone()
     }
 

@@ -6,12 +6,13 @@
 
 use std::collections::BTreeMap;
 use std::mem::MaybeUninit;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use nix::libc;
 use nix::sys::signal::{SigHandler, SigSet, Signal, kill, signal};
 use nix::unistd::Pid;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Ends the runs of a [`crate::Runner`], from any thread. Its clones end the same runs.
 #[derive(Clone, Debug, Default)]
@@ -92,7 +93,7 @@ impl Interrupt {
     }
 
     fn children(&self) -> MutexGuard<'_, BTreeMap<i32, Signal>> {
-        self.0.children.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.children.lock()
     }
 }
 

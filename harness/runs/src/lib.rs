@@ -25,19 +25,22 @@ mod node_names;
 pub mod part;
 mod resolved;
 pub mod run_files;
+pub mod run_pool;
 mod session;
 mod store_match;
 mod supervision;
+pub mod workers;
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 
 pub use installed::LateCode;
 use interrupt::Interrupt;
 use judge::{ControlRun, Judged};
+use parking_lot::Mutex;
 use report::Reporter;
 pub use resolved::{FILE as RESOLVED, is_unchanged as is_resolved_unchanged};
 use rundir::Lack;

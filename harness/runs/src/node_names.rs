@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
 use std::{fs, io};
 
 use judge::Judged;
+use parking_lot::Mutex;
 use report::terminal;
 use rundir::plan::Plan;
 use util::files::named;
@@ -25,7 +25,7 @@ impl NodeNames {
             _ => return run(plan),
         };
         let key = (store.folder.clone(), store.name.clone());
-        let known = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = || self.0.lock();
         let is_known = known().contains(&key);
         if !is_known {
             let judged = run(plan)?;

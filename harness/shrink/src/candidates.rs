@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use checker::verdict::counted;
-use episodes::run_pool::Rate;
-use episodes::workers::task;
+use runs::run_pool::Rate;
+use runs::workers::task;
 use util::exit::{Exit, Failure};
 
 use super::draft::Draft;

@@ -8,13 +8,13 @@ use std::{fs, io};
 
 use checker::params::Param;
 use episodes::fault_patterns::{WITHIN_FAILOVERS, round};
-use episodes::run_files;
 use judge::{Check, JudgeLimits, Judged, NODES_STAY_UP, Required};
 use nemesis::target::Target;
 use rundir::audit::START_FILES;
 use rundir::layout::RunDir;
-use rundir::plan::{Demands, Plan};
+use rundir::plan::Plan;
 use rundir::{EndRecord, Phase, RunRecord};
+use runs::run_files;
 use suite::Suite;
 use util::files::named;
 
@@ -114,7 +114,7 @@ impl Recorded {
         plan.suite.duration_ns = duration_ns;
         // A part of a run cannot gather the evidence that was demanded of the whole.
         plan.suite.thresholds.retain(|bound| bound.measure == "ops_ok" && bound.value <= 1.0);
-        plan.demands = Demands { every_fault: false, leader_change: false, ..plan.demands };
+        plan.demands = plan.demands.of_part();
         Some(plan)
     }
 

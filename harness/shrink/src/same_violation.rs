@@ -3,14 +3,14 @@
 use std::cell::RefCell;
 use std::path::Path;
 
-use episodes::run_pool::{self, Rate};
 use episodes::store::Store;
-use episodes::workers::{Job, Run};
 use judge::store_message::StoreMessage;
 use judge::{Judged, NODES_STAY_UP, RECOVERS, Required};
 use rundir::RunRecord;
 use rundir::layout::RunDir;
 use rundir::plan::Demands;
+use runs::run_pool::{self, Rate};
+use runs::workers::{Job, Run};
 use suite::Suite;
 use util::exit::Failure;
 
@@ -85,9 +85,7 @@ impl Sought for SameViolation<'_> {
         suite.checks.iter_mut().for_each(|check| check.timeout_ns = check.timeout_ns.min(CHECK_NS));
         let has_kills = faults::uses(&suite).any(|used| kills::is_kill(&used.fault));
         let mut plan = run_pool::plan(Suite { name: "shrink".to_owned(), ..suite }, runs::random_seed())?;
-        // A rate does not depend on what would have ended an outage.
-        plan.demands =
-            Demands { crash_points: has_kills && purpose == Purpose::Search, ..Demands::default() };
+        plan.demands = Demands::measurement(has_kills && purpose == Purpose::Search);
         let (name, ends_at_exit) = (self.check.clone(), self.ends_at_exit);
         Ok(Job::new(plan, text).ending_at(move |check| {
             check.is_violated() && (check.name == name || (ends_at_exit && check.name == NODES_STAY_UP))

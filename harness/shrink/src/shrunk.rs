@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use episodes::run_pool::Rate;
+use runs::run_pool::Rate;
 use serde::Serialize;
 
 use super::draft::Draft;

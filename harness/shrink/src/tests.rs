@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use checker::params::Param;
-use episodes::run_pool::Rate;
+use runs::run_pool::Rate;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
@@ -116,7 +116,7 @@ fn shrunk(
 /// Simulated trials advance their clock themselves, so polling is enough.
 pub(crate) fn complete<T>(work: impl Future<Output = T>) -> T {
     let mut work = std::pin::pin!(work);
-    std::iter::repeat_with(|| episodes::workers::task::poll(work.as_mut())).flatten().next().unwrap()
+    std::iter::repeat_with(|| runs::workers::task::poll(work.as_mut())).flatten().next().unwrap()
 }
 
 const MANY_FAULTS: &str =

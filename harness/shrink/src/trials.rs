@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use episodes::run_pool::Rate;
 use episodes::strategy::Strategy;
-use episodes::workers::{Job, Run, Running, Workers};
+use runs::run_pool::Rate;
+use runs::workers::{Job, Run, Running, Workers};
 use util::exit::{Exit, Failure};
 
 use super::draft::Draft;
@@ -66,17 +66,17 @@ pub trait Sought {
 
 /// Trials on the workers that are offered to the work on findings.
 pub struct WorkerTrials<'w, 'a> {
-    workers: &'w Workers<'a>,
+    workers: &'w Workers<'a, Strategy>,
     sought: &'w dyn Sought,
     start: Duration,
-    open: Vec<(usize, Running<'w, 'a>)>,
+    open: Vec<(usize, Running<'w, 'a, Strategy>)>,
     /// The drafts that have failed.
     with_example: Vec<usize>,
 }
 
 impl<'w, 'a> WorkerTrials<'w, 'a> {
     /// Creates trials whose elapsed time counts from `start` on the clock of the workers.
-    pub fn new(workers: &'w Workers<'a>, sought: &'w dyn Sought, start: Duration) -> Self {
+    pub fn new(workers: &'w Workers<'a, Strategy>, sought: &'w dyn Sought, start: Duration) -> Self {
         Self { workers, sought, start, open: Vec::new(), with_example: Vec::new() }
     }
 }

@@ -13,6 +13,7 @@ mod decode;
 mod entries;
 mod fit;
 mod lacks;
+mod language;
 pub mod live;
 mod model;
 mod naming;
@@ -42,12 +43,13 @@ pub use entries::{
     RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry, WorseDirection,
 };
 pub use fit::takes_leader_out;
+pub use language::{Bilingual, Language};
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
 };
 pub use programs::{ProgramUse, find as find_program};
-pub use question::{Bilingual, Language, Question};
+pub use question::Question;
 pub use registries::{measures, vocabulary};
 pub use schema::schema;
 pub use storefile::{

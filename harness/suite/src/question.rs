@@ -4,32 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A text in both languages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Bilingual {
-    pub zh: String,
-    pub en: String,
-}
-
-/// The languages of the catalogue and of results.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Language {
-    /// Chinese.
-    Zh,
-    /// English.
-    En,
-}
-
-impl Language {
-    /// The one of two texts that is in this language.
-    pub fn pick<'t>(self, zh: &'t str, en: &'t str) -> &'t str {
-        match self {
-            Self::Zh => zh,
-            Self::En => en,
-        }
-    }
-}
+use crate::language::Bilingual;
 
 /// The question that a suite answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,10 +20,4 @@ pub struct Question {
     pub why: Bilingual,
     /// Where one can read about it.
     pub sources: Vec<String>,
-}
-
-impl Bilingual {
-    pub fn text(&self, language: Language) -> &str {
-        language.pick(&self.zh, &self.en)
-    }
 }

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::sync::LazyLock;
 
+use checker::properties::names::COMMIT_ADVANCES;
 use checker::properties::{self, PropertyKind};
 use nemesis::fault::FaultKind;
 use script::expr::Function;
@@ -123,7 +124,7 @@ fn check(kind: &PropertyKind) -> CheckEntry {
 /// The checks that only reports can decide: name, summary, and what a store file needs for it.
 const OF_REPORTS: [(&str, &str, &str); 3] = [
     (
-        "commit-advances",
+        COMMIT_ADVANCES,
         "After the healing, the commit index of no node stands still while its group goes on.",
         "`commit` in its `status`",
     ),

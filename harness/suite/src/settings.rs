@@ -11,7 +11,7 @@ use util::suggest;
 
 pub(super) use yaml::words::{malformed, word};
 
-use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
 use super::fields::{Fields, items, scalar};
 use super::scalars;
 use super::tree::{self, YamlNode, YamlValue};
@@ -223,7 +223,9 @@ fn groups(node: &YamlNode, name: &str, scope: &Scope, out: &mut Diagnostics) -> 
     let YamlValue::List(lists) = &node.value else {
         let message = format!("`{name}` is a list of lists of nodes, not {}", node.kind());
         out.push(
-            Diagnostic::new(node.place.clone(), message).help("write for example `[[n1, n2], [n3, n4, n5]]`"),
+            Diagnostic::new(node.place.clone(), message)
+                .expected(ExpectedKind::List)
+                .help("write for example `[[n1, n2], [n3, n4, n5]]`"),
         );
         return None;
     };
@@ -232,7 +234,11 @@ fn groups(node: &YamlNode, name: &str, scope: &Scope, out: &mut Diagnostics) -> 
         let mut seen: BTreeMap<&str, &SourceSpan> = BTreeMap::new();
         let YamlValue::List(members) = &list.value else {
             let message = format!("a group is a list of nodes, not {}", list.kind());
-            out.push(Diagnostic::new(list.place.clone(), message).help("write for example `[n1, n2]`"));
+            out.push(
+                Diagnostic::new(list.place.clone(), message)
+                    .expected(ExpectedKind::List)
+                    .help("write for example `[n1, n2]`"),
+            );
             continue;
         };
         if members.is_empty() {

@@ -4,7 +4,8 @@
 //! its pipe loses nothing. Everything that a command prints goes through here.
 
 use std::io::{self, ErrorKind, Write};
-use std::sync::{Mutex, PoisonError};
+
+use parking_lot::Mutex;
 
 /// The first write that failed.
 static LOST: Mutex<Option<io::Error>> = Mutex::new(None);
@@ -24,16 +25,12 @@ pub fn note(written: io::Result<()>) {
     if let Err(error) = written
         && !matches!(error.kind(), ErrorKind::BrokenPipe | ErrorKind::Interrupted)
     {
-        lost().get_or_insert(error);
+        LOST.lock().get_or_insert(error);
     }
 }
 
 /// Writes out what is left, and returns whether anything was lost since the start.
 pub fn finish() -> io::Result<()> {
     note(io::stdout().lock().flush());
-    lost().take().map_or(Ok(()), Err)
-}
-
-fn lost() -> std::sync::MutexGuard<'static, Option<io::Error>> {
-    LOST.lock().unwrap_or_else(PoisonError::into_inner)
+    LOST.lock().take().map_or(Ok(()), Err)
 }

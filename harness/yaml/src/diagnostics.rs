@@ -53,6 +53,16 @@ pub struct Diagnostic {
     pub help: Vec<String>,
     /// What the store would need, if the suite itself is right.
     pub lacks: Vec<StoreLack>,
+    /// What the reader has expected, if the mistake is the kind of the value. Braces that were meant as text make such mistakes.
+    pub expected: Option<ExpectedKind>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExpectedKind {
+    Scalar,
+    List,
+    /// A map with a key that this one lacks.
+    OtherMap,
 }
 
 /// Why a store cannot do what a suite asks for.
@@ -73,7 +83,13 @@ impl Diagnostic {
             also: Vec::new(),
             help: Vec::new(),
             lacks: Vec::new(),
+            expected: None,
         }
+    }
+
+    pub fn expected(mut self, kind: ExpectedKind) -> Self {
+        self.expected = Some(kind);
+        self
     }
 
     /// Records what the store lacks, for callers that need it as data.

@@ -28,12 +28,36 @@ pub fn text(bytes: &[u8], out: &mut Diagnostics) -> String {
 
 /// The text of a file of any length that a user may have saved. The error names the file, and the line of any damage.
 pub fn read(file: &Path) -> Result<String, Failure> {
-    let bytes = std::fs::read(file).map_err(|error| Failure::usage(files::named(file, error)))?;
+    read_unnamed(file).map_err(|error| match error {
+        ReadError::Io(error) => Failure::usage(files::named(file, error)),
+        ReadError::Damaged { .. } => Failure::usage(format!("{}:{error}", file.display())),
+    })
+}
+
+/// Why a file has no text.
+#[derive(Debug)]
+pub enum ReadError {
+    Io(std::io::Error),
+    Damaged { line: usize, damage: String },
+}
+
+impl std::fmt::Display for ReadError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Io(error) => error.fmt(f),
+            Self::Damaged { line, damage } => write!(f, "{line}: {damage}. Save it as UTF-8"),
+        }
+    }
+}
+
+/// Like [`read`], for a caller that names the file itself.
+pub fn read_unnamed(file: &Path) -> Result<String, ReadError> {
+    let bytes = std::fs::read(file).map_err(ReadError::Io)?;
     let mut damage = Diagnostics::default();
     let text = decode(&bytes, &mut damage);
     let Some(first) = damage.first() else { return Ok(text) };
     let line = text[..first.place.range.start].matches('\n').count() + 1;
-    Err(Failure::usage(format!("{}:{line}: {}. Save it as UTF-8", file.display(), first.message)))
+    Err(ReadError::Damaged { line, damage: first.message.clone() })
 }
 
 fn decode(bytes: &[u8], out: &mut Diagnostics) -> String {

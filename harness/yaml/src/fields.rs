@@ -5,7 +5,7 @@
 
 use util::suggest;
 
-use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
 use super::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};
 
 /// The entries of one map while it is read.
@@ -87,7 +87,9 @@ impl<'n> Fields<'n> {
             if !self.entries.iter().any(|entry| misspelt(&entry)) {
                 let message = format!("{} has no `{name}`", self.owner);
                 out.push(
-                    Diagnostic::new(self.place.clone(), message).help(format!("add for example `{example}`")),
+                    Diagnostic::new(self.place.clone(), message)
+                        .expected(ExpectedKind::OtherMap)
+                        .help(format!("add for example `{example}`")),
                 );
             }
         }
@@ -116,7 +118,7 @@ pub fn scalar<'n>(node: &'n YamlNode, expected: &str, out: &mut Diagnostics) -> 
         YamlValue::Scalar(scalar) => Some(scalar),
         _ => {
             let message = format!("expected {expected}, not {}", node.kind());
-            out.push(Diagnostic::new(node.place.clone(), message));
+            out.push(Diagnostic::new(node.place.clone(), message).expected(ExpectedKind::Scalar));
             None
         }
     }

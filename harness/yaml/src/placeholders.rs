@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use super::diagnostics::{Diagnostic, SourceSpan, SourceText};
+use super::diagnostics::{Diagnostic, ExpectedKind, SourceSpan, SourceText};
 
 /// How many placeholders of a line are examined. Each costs a reading of the whole file.
 const CANDIDATES_MAX: usize = 16;
@@ -35,12 +35,12 @@ pub(crate) fn culprit(
 pub(crate) fn explain(found: &mut Diagnostic, source: &str) {
     let Some(text) = source.get(found.place.range.clone()) else { return };
     let is_meant_as_text = placeholders(text)
-        .any(|placeholder| placeholder.len() == text.len() || found.message.ends_with("text, not a map"));
+        .any(|placeholder| placeholder.len() == text.len() || found.expected == Some(ExpectedKind::Scalar));
     if found.place.origin == SourceText::File
         && is_meant_as_text
         && text.starts_with('{')
         && source[..found.place.range.start].trim_end().ends_with([':', ',', '[', '-'])
-        && (found.message.ends_with("not a map") || found.message.contains(" has no `"))
+        && found.expected.is_some()
     {
         found.help.insert(0, help(text));
     }

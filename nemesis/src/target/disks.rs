@@ -35,6 +35,12 @@ impl Family for FaultyDisks {
         format!("{}: {}", list(&self.nodes), in_words(&self.trouble))
     }
 
+    fn describe_after(&self, fault: &str) -> String {
+        let is_only_full =
+            self.trouble.full && DiskFault { full: false, ..self.trouble } == DiskFault::default();
+        if fault == "disk-full" && is_only_full { list(&self.nodes) } else { self.describe() }
+    }
+
     fn processes(&self) -> &[NodeId] {
         &self.nodes
     }

@@ -53,6 +53,15 @@ impl Family for DiskEdited {
         format!("{}: {}", list(&self.nodes), edit_in_words(&self.edit))
     }
 
+    fn describe_after(&self, fault: &str) -> String {
+        match &self.edit {
+            DiskEdit::PowerFailure { survival } if fault == "power-failure" => {
+                format!("{}{}", list(&self.nodes), survivors(survival))
+            }
+            _ => self.describe(),
+        }
+    }
+
     fn processes(&self) -> &[NodeId] {
         &self.nodes
     }
@@ -116,15 +125,18 @@ fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, ControlError>>
     Injection::Indeterminate(failed.join("; "))
 }
 
+/// What a power failure spares, as the end of its description.
+fn survivors(survival: &Survival) -> &'static str {
+    match survival {
+        Survival::Nothing => "",
+        Survival::Some { keep_ppm: 1_000_000, torn_ppm: 0 } => ", all unsynced data survives",
+        Survival::Some { .. } => ", some unsynced data survives",
+    }
+}
+
 fn edit_in_words(edit: &DiskEdit) -> String {
     match edit {
-        DiskEdit::PowerFailure { survival: Survival::Nothing } => "power failure".to_owned(),
-        DiskEdit::PowerFailure { survival: Survival::Some { keep_ppm: 1_000_000, torn_ppm: 0 } } => {
-            "power failure, all unsynced data survives".to_owned()
-        }
-        DiskEdit::PowerFailure { survival: Survival::Some { .. } } => {
-            "power failure, some unsynced data survives".to_owned()
-        }
+        DiskEdit::PowerFailure { survival } => format!("power failure{}", survivors(survival)),
         DiskEdit::Rollback { age_ms } => format!("disk rolled back by {age_ms} ms"),
         DiskEdit::FlipBits { bits } => format!("{bits} bits of the disk flipped"),
         DiskEdit::Truncate { bytes } => format!("a file {bytes} bytes shorter"),

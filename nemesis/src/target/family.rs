@@ -15,6 +15,11 @@ pub(crate) trait Family: Sync {
     /// One line for the status and the report.
     fn describe(&self) -> String;
 
+    /// That line without the words that would only repeat this name of its fault.
+    fn describe_after(&self, _fault: &str) -> String {
+        self.describe()
+    }
+
     /// The nodes whose processes the fault holds. No other fault may hold them meanwhile.
     fn processes(&self) -> &[NodeId] {
         &[]

@@ -205,6 +205,11 @@ impl Target {
     pub fn describe(&self) -> String {
         self.family().describe()
     }
+
+    /// That line without the words that would only repeat this name of its fault: a `pause` is of "n2", and not of "n2 paused".
+    pub fn describe_after(&self, fault: &str) -> String {
+        self.family().describe_after(fault)
+    }
 }
 
 /// Undoes a fault from its target alone. A second call changes nothing.

@@ -25,6 +25,10 @@ impl Family for Down {
         format!("{} down", list(&self.0))
     }
 
+    fn describe_after(&self, fault: &str) -> String {
+        if matches!(fault, "kill" | "stop") { list(&self.0) } else { self.describe() }
+    }
+
     fn processes(&self) -> &[NodeId] {
         &self.0
     }
@@ -45,6 +49,10 @@ impl Family for Down {
 impl Family for Paused {
     fn describe(&self) -> String {
         format!("{} paused", list(&self.0))
+    }
+
+    fn describe_after(&self, fault: &str) -> String {
+        if fault == "pause" { list(&self.0) } else { self.describe() }
     }
 
     fn processes(&self) -> &[NodeId] {

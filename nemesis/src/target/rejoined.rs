@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
+use cluster::control::{ClusterControl, ControlError, NewMemberExits, NodeSignal, ProcessState};
 use cluster::edit::DataEdit;
 use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::running_clock::RunningInstant;
@@ -28,20 +28,14 @@ const RETRY_LIMIT: Duration = Duration::from_secs(10);
 /// How long a removal waits for a leader before it is skipped. One that is busy may miss a request for its view.
 const LEADER_LIMIT: Duration = Duration::from_secs(2);
 const INTERVAL: Duration = Duration::from_millis(100);
-/// The beginning of the last sentence in the report of a join, if the new member has exited.
-const EXITS: &str = "After it had been added as a member, ";
 
-/// The sentence about the exits of a new member, if the report of a fault has one.
-pub fn exits_of_new_member(report: &str) -> Option<&str> {
-    report.rfind(EXITS).map(|start| &report[start..])
-}
-
-fn with_exits(report: String, node: NodeId, exits: u32) -> String {
-    match exits {
-        0 => report,
-        1 => format!("{report}. {EXITS}{node} exited once"),
-        _ => format!("{report}. {EXITS}{node} exited {exits} times"),
+/// Adds the exits of a new member to the report of its join, and to the record of the run.
+fn report_exits(report: String, exits: NewMemberExits, control: &dyn ClusterControl) -> String {
+    if exits.count == 0 {
+        return report;
     }
+    control.note_exits_of_new_member(exits);
+    format!("{report}. {exits}")
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -213,7 +207,8 @@ impl Rejoined {
         let mut last = "no leader lists the members".to_owned();
         control.set_outside(node, true);
         // A process from before the addition may still obey its removal, so its exit is not counted.
-        let (mut is_added, mut was_started_as_member, mut exits) = (false, false, 0);
+        let (mut is_added, mut was_started_as_member) = (false, false);
+        let mut exits = NewMemberExits { node, count: 0 };
         loop {
             let mut may_start = !self.how.is_empty;
             if let Some((leader, members)) = self.leader(control).await {
@@ -224,7 +219,7 @@ impl Rejoined {
                 if answers && (is_voter || (is_learner && part == MemberRole::Learner)) {
                     control.set_outside(node, false);
                     let role = if is_voter { "voter" } else { "learner" };
-                    return Ok(with_exits(format!("{node} is a {role}, says {leader}"), node, exits));
+                    return Ok(report_exits(format!("{node} is a {role}, says {leader}"), exits, control));
                 }
                 let first = if self.how.has_learners { MemberRole::Learner } else { MemberRole::Voter };
                 let change = if is_voter || is_learner {
@@ -241,12 +236,12 @@ impl Rejoined {
                 last = answer.unwrap_or_else(|why| why);
             }
             if may_start && control.process(node) == ProcessState::Down {
-                exits += u32::from(was_started_as_member);
+                exits.count += u32::from(was_started_as_member);
                 was_started_as_member = is_added;
                 control.start(node).await.map_err(|error| format!("{node}: {error}"))?;
             }
             if RunningInstant::now() >= deadline {
-                return Err(with_exits(format!("{node} has not become a member; {last}"), node, exits));
+                return Err(report_exits(format!("{node} has not become a member; {last}"), exits, control));
             }
             sleep(INTERVAL).await;
         }
@@ -259,19 +254,4 @@ async fn order(leader: NodeId, change: MemberChange, control: &dyn ClusterContro
         .await
         .map(|answer| format!("{leader}: {answer}"))
         .map_err(|error| format!("{leader}: {error}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_exits_of_a_new_member_are_found_in_its_report() {
-        let report = |exits| with_exits("n2 is a voter, says n1".to_owned(), NodeId(2), exits);
-        assert_eq!(exits_of_new_member(&report(0)), None);
-        assert_eq!(
-            exits_of_new_member(&report(3)),
-            Some("After it had been added as a member, n2 exited 3 times")
-        );
-    }
 }

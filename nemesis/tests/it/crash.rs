@@ -1,7 +1,7 @@
 //! The harness dies at any point of a run; a new one reads the ledger and brings the cluster back to its baseline.
 
 use std::io::{self, Write};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster::system::NodeId;
 use nemesis::baseline::verify_baseline;
@@ -11,6 +11,7 @@ use nemesis::ledger::{Ledger, LedgerEntry};
 use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::Target;
+use parking_lot::Mutex;
 
 use crate::model::{Death, Model};
 use crate::params::fault;
@@ -28,13 +29,13 @@ impl File {
     }
 
     fn content(&self) -> Vec<u8> {
-        self.content.lock().expect("no test panics under this lock").clone()
+        self.content.lock().clone()
     }
 }
 
 impl Write for File {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let mut content = self.content.lock().expect("no test panics under this lock");
+        let mut content = self.content.lock();
         let taken = bytes.len().min(self.room - content.len());
         content.extend_from_slice(&bytes[..taken]);
         if taken == 0 { Err(io::ErrorKind::StorageFull.into()) } else { Ok(taken) }

@@ -355,7 +355,7 @@ fn what_cannot_be_chosen_is_skipped_with_the_reason() {
     assert_eq!(why("pause: { target: n3 }"), "n3 is already paused by fault 4");
     assert_eq!(
         why("stop: { target: any }"),
-        "4 of 5 nodes would be down or paused at one time, and the limit is 2 (n1 is down, n2 is down, n3 is already paused by fault 4)"
+        "4 of 5 nodes would be down or paused at one time, and the limit is 2: n1 is down, n2 is down, n3 is already paused by fault 4"
     );
     assert!(why("kill: { target: majority }").starts_with("3 nodes are wanted and 2 of 5 are free"));
     assert!(matches!(choose("stop: { limit: none }", &model, held.clone(), 1), TargetChoice::Target(_)));

@@ -1,7 +1,6 @@
 //! A cluster in memory that implements `ClusterControl`, with a few scripted ways to misbehave.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, ClockState, TRUE_SPEED_PPM};
@@ -18,6 +17,7 @@ use cluster::view::Membership;
 use nemesis::baseline::all_links;
 use nemesis::claims::Claims;
 use nemesis::snapshot::ClusterSnapshot;
+use parking_lot::{Mutex, MutexGuard};
 
 /// The cluster.
 pub(crate) struct Model {
@@ -94,7 +94,7 @@ impl Model {
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no test panics under this lock")
+        self.state.lock()
     }
 
     /// One frame on every link.

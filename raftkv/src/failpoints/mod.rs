@@ -13,7 +13,8 @@ mod points;
 pub(crate) mod steps;
 
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 pub use plan::{At, FailpointPlan, PointAction};
 pub use points::Point;
@@ -168,7 +169,7 @@ impl Registry {
         let mut state = self.lock();
         state.held.push(held.clone());
         while state.plans.iter().any(|armed| armed.number == number) {
-            state = self.released.wait(state).unwrap_or_else(PoisonError::into_inner);
+            self.released.wait(&mut state);
         }
         if let Some(position) = state.held.iter().position(|other| *other == held) {
             state.held.remove(position);
@@ -183,7 +184,7 @@ impl Registry {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

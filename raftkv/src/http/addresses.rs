@@ -8,7 +8,9 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use crate::raft::io::NodeId;
 
@@ -37,7 +39,7 @@ impl AddressBook {
         self.lock().get(&node).map(|&address| SocketAddr::new(address, self.port))
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, BTreeMap<NodeId, IpAddr>> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> parking_lot::MutexGuard<'_, BTreeMap<NodeId, IpAddr>> {
+        self.known.lock()
     }
 }

@@ -15,9 +15,11 @@
 
 use std::collections::VecDeque;
 use std::fmt;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::{Backlog, Deliver, size};
 use crate::raft::io::NodeId;
@@ -320,8 +322,7 @@ impl Gate {
     }
 
     fn lock(&self) -> MutexGuard<'_, Contents> {
-        // Nothing panics half-way through a change.
-        self.0.contents.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.contents.lock()
     }
 }
 

@@ -18,8 +18,9 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use crate::datadir::{self, DataDirError};
@@ -121,7 +122,7 @@ impl KnownPeers {
     /// Stores a new incarnation on disk, and only then in memory. On a full disk it is kept in memory alone.
     /// Blocks for the write.
     pub(super) fn remember(&self, node: NodeId, now: Incarnation) -> Result<IncarnationStore, String> {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = self.writing.lock();
         // Another connection may have come first, also that of a copy.
         match self.judge(node, &now) {
             PeerAdmission::New => {}
@@ -142,7 +143,7 @@ impl KnownPeers {
 
     /// Writes down all that are known. Blocks for the disk.
     pub(super) fn write_again(&self) -> IncarnationStore {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = self.writing.lock();
         let known = self.lock().clone();
         if self.write(&known).is_ok() { IncarnationStore::OnDisk } else { IncarnationStore::InMemory }
     }
@@ -153,7 +154,7 @@ impl KnownPeers {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, Incarnation>> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+        self.known.lock()
     }
 }
 

@@ -3,8 +3,9 @@
 use std::collections::HashSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use super::directory::SaveStep;
@@ -169,13 +170,13 @@ fn crashes(write: &str) -> (HashSet<String>, HashSet<String>) {
             let kept = if synced.contains(&path) { bytes } else { Vec::new() };
             fs::write(unpowered.path().join(&name), kept).unwrap();
         }
-        let mut seen = seen.lock().unwrap();
+        let mut seen = seen.lock();
         seen.0.insert(found(killed.path(), &Rules::default()));
         seen.1.insert(found(unpowered.path(), &Rules::default()));
     }));
     directory.write(take(2000, SnapshotSessions::Kept), state("b").frozen()).unwrap();
     directory.watch = None;
-    let outcomes = outcomes.lock().unwrap();
+    let outcomes = outcomes.lock();
     outcomes.clone()
 }
 

@@ -8,9 +8,9 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Stdio};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
 /// The variable that carries a node's arguments, separated by line feeds.
@@ -25,7 +25,7 @@ const BY_ORDER: &str = "--control --rule election_timer=manual --rule election_t
 /// No test starts a process while this is held. Until its `exec`, a child shares the sockets and file locks of all tests.
 pub(crate) fn without_forks() -> MutexGuard<'static, ()> {
     static FORKS: Mutex<()> = Mutex::new(());
-    FORKS.lock().unwrap_or_else(PoisonError::into_inner)
+    FORKS.lock()
 }
 
 /// How many addresses a cluster has at its disposal.

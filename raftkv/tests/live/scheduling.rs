@@ -30,13 +30,11 @@ fn burst_of_reads(cluster: &Cluster) {
 }
 
 #[test]
-#[ignore = "a measurement: it needs 4,000 requests a second, and the default scheduling policy"]
-fn manual_a_node_waits_for_its_turn_only_while_it_is_under_load() {
-    assert_eq!(
-        policy(0),
-        libc::SCHED_OTHER,
-        "the tests run under a chosen scheduling policy, and a node keeps that"
-    );
+#[ignore = "slow: only an optimised node is sure to serve 4,000 requests a second"]
+fn a_node_waits_for_its_turn_only_while_it_is_under_load() {
+    if policy(0) != libc::SCHED_OTHER {
+        return testkit::unsupported("the tests run under a chosen scheduling policy, and a node keeps that");
+    }
     let cluster = Cluster::started(1, "");
     assert_eq!(cluster.ask("PUT", "/kv/x", &[], "1").status, 200);
     let node = cluster.process_id(1);

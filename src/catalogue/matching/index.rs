@@ -2,8 +2,8 @@
 //!
 //! Invariant: nothing is parsed or built at the start. The tables are searched where they lie in the program. `write.rs` makes them.
 
-use suite::Language;
 use suite::scenario::TargetRole;
+use suite::{Language, localized};
 
 use super::share::Share;
 use super::terms::{fingerprint, rarity, terms, word};
@@ -50,7 +50,7 @@ impl Heading {
     }
 
     pub fn question(&self, language: Language) -> &'static str {
-        if language == Language::Zh { self.zh } else { self.en }
+        localized!(language, self.zh, self.en)
     }
 }
 

@@ -5,7 +5,7 @@
 
 use checker::history::visible;
 use report::terminal::print;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::Failure;
 
 use super::scope::Scope;
@@ -36,8 +36,8 @@ pub(super) fn walk(
     });
     let troubles: Vec<Item<'_>> = troubles.collect();
     let command = |name: &str| args.command(&format!("--browse {name}"));
-    let title = language.pick("什么坏了？", "What broke?");
-    let Some(at) = step(title, &troubles, path.first(), &command, language)? else { return Ok(Vec::new()) };
+    let title = localized!(language, "什么坏了？", "What broke?");
+    let Some(at) = step(&title, &troubles, path.first(), &command, language)? else { return Ok(Vec::new()) };
     let trouble = &menus.troubles[at];
     let wishes = trouble.wishes.iter().map(|wish| Item {
         name: &wish.name,
@@ -45,9 +45,9 @@ pub(super) fn walk(
         has_questions: has_questions(wish),
     });
     let wishes: Vec<Item<'_>> = wishes.collect();
-    let title = language.pick("你想知道什么？", "What do you want to know?");
+    let title = localized!(language, "你想知道什么？", "What do you want to know?");
     let command = |name: &str| command(&format!("{} {name}", trouble.name));
-    let Some(at) = step(title, &wishes, path.get(1), &command, language)? else { return Ok(Vec::new()) };
+    let Some(at) = step(&title, &wishes, path.get(1), &command, language)? else { return Ok(Vec::new()) };
     let questions = scope.offered(&trouble.wishes[at].questions);
     print(&pick::list(wishes[at].title, &questions, args, scope, language));
     Ok(pick::choose(&questions, language))
@@ -69,9 +69,10 @@ fn step(
         if items[at].has_questions {
             return Ok(Some(at));
         }
-        print(language.pick(
+        print(&localized!(
+            language,
             "这一项里没有可以在这个存储上实测的问题。\n\n",
-            "No question of this menu can be measured on this store.\n\n",
+            "No question of this menu can be measured on this store.\n\n"
         ));
     }
     let line = |(number, Item { name, title, .. }): (usize, &Item<'_>)| match pick::is_possible() {
@@ -80,6 +81,6 @@ fn step(
     };
     let lines: String = (1..).zip(shown.iter().map(|at| &items[*at])).map(line).collect();
     print(&format!("{title}\n\n{lines}\n"));
-    let prompt = language.pick("输入序号；直接回车退出：", "Type a number, or only Enter to leave: ");
-    Ok(pick::numbers(prompt, shown.len()).first().map(|at| shown[*at]))
+    let prompt = localized!(language, "输入序号；直接回车退出：", "Type a number, or only Enter to leave: ");
+    Ok(pick::numbers(&prompt, shown.len()).first().map(|at| shown[*at]))
 }

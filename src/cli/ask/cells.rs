@@ -141,7 +141,7 @@ impl<'a> CellRunner<'a> {
             |(cell, judged): &&(String, Judged)| suite.control() == Some(cell) && judged.seed == seed;
         let run = RunRequest {
             version: &version,
-            demands: rundir::plan::Demands { is_question: true, ..Default::default() },
+            demands: rundir::plan::Demands::question(),
             control: controls.iter().find(is_control).map(|(_, judged)| judged),
             ..RunRequest::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
         };

@@ -3,7 +3,7 @@
 //! Invariant: a question that is not clear starts no run, and counts as unanswered. Only the user picks among candidates.
 
 use report::terminal::print;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
@@ -101,7 +101,7 @@ fn pick_among(
         }
         print(&pick::closest_first(candidates, args, scope, language)?);
         let others = args.command(if args.names_store() { "--list" } else { "--browse" });
-        print(&format!("{}{others}\n", language.pick("都不是？试试：", "If none fits: ")));
+        print(&format!("{}{others}\n", localized!(language, "都不是？试试：", "If none fits: ")));
         picked = pick::choose(candidates, language);
     }
     if candidates.is_empty() {

@@ -25,7 +25,7 @@ use choose::Chosen;
 pub(super) use measured::subject;
 use report::terminal::{busy, note, print};
 use scope::Scope;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 use util::shell;
 
@@ -146,13 +146,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if chosen.names.is_empty() {
         return Ok(Exit::AsExpected);
     }
-    let _busy = busy(language.pick("正在读取问题", "reading the questions"));
+    let _busy = busy(&localized!(language, "正在读取问题", "reading the questions"));
     let catalogue = Catalogue::part(&chosen.names.iter().map(String::as_str).collect::<Vec<_>>())?;
     let entries = entries(args, &catalogue, &chosen);
     check_arguments(args, &entries)?;
     interrupt::watch()?;
-    let opening = if args.query.is_empty() { "" } else { language.pick("理解为：", "Understood as: ") };
-    let (mut exit, mut results) = answer(args, &catalogue, &entries, opening, language);
+    let opening = if args.query.is_empty() {
+        String::new()
+    } else {
+        localized!(language, "理解为：", "Understood as: ")
+    };
+    let (mut exit, mut results) = answer(args, &catalogue, &entries, &opening, language);
     let outcome = measured::on_bundled_node(args, &entries, language)?;
     exit = exit.worst(outcome.exit);
     if args.is_json() {
@@ -205,8 +209,8 @@ fn demonstrate(
         note(&format!("note: no run shows this answer: {failure}"));
         return Ok((Exit::AsExpected, Results::default()));
     }
-    let opening = language.pick("\n用运行来演示：", "\nA run shows it: ");
-    let (exit, results) = answer(args, &catalogue, &entries, opening, language);
+    let opening = localized!(language, "\n用运行来演示：", "\nA run shows it: ");
+    let (exit, results) = answer(args, &catalogue, &entries, &opening, language);
     // The words are the answer. A run that decides nothing does not take it back.
     Ok((if matches!(exit, Exit::Differs | Exit::Interrupted) { exit } else { Exit::AsExpected }, results))
 }

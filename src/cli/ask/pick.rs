@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
 
 use report::terminal::print;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::Failure;
 use util::stdout;
 
@@ -54,25 +54,27 @@ pub(super) fn closest_first(
     language: Language,
 ) -> Result<String, Failure> {
     let Some((closest, others)) = candidates.split_first() else { return Ok(String::new()) };
-    let title = language.pick(
+    let title = localized!(
+        language,
         "不能确定你问的是哪个问题。最接近的是：",
-        "It is not clear which question you mean. This is the closest one:",
+        "It is not clear which question you mean. This is the closest one:"
     );
-    let mut text = list(title, &[*closest], args, scope, language);
+    let mut text = list(&title, &[*closest], args, scope, language);
     let catalogue = Catalogue::part(&[closest.id])?;
     if let Some(answer) = catalogue.entry(closest.id).and_then(|entry| catalogue.general_answer(entry)) {
         let label = match args.names_store() {
-            true => language.pick(
+            true => localized!(
+                language,
                 "它的一般答案（没有在你的存储上实测）：",
-                "Its general answer, not measured on your store: ",
+                "Its general answer, not measured on your store: "
             ),
-            false => language.pick("它的简答（没有运行）：", "Its short answer, without a run: "),
+            false => localized!(language, "它的简答（没有运行）：", "Its short answer, without a run: "),
         };
         text += &prose(&format!("{label}{}", first_paragraph(answer.text(language))));
         text.push('\n');
     }
     if !others.is_empty() {
-        let title = language.pick("也可能是：", "You may also mean:");
+        let title = localized!(language, "也可能是：", "You may also mean:");
         let _ = writeln!(text, "{title}\n\n{}", numbered(2, others, args, scope, language));
     }
     Ok(text)
@@ -88,11 +90,12 @@ pub(super) fn unanswered_part(
     if candidates.is_empty() {
         return String::new();
     }
-    let title = language.pick(
+    let title = localized!(
+        language,
         "\n问题的另一部分还没有作答。可能是：",
-        "\nAnother part of your question has no answer yet. It may be one of these:",
+        "\nAnother part of your question has no answer yet. It may be one of these:"
     );
-    list(title, candidates, args, scope, language)
+    list(&title, candidates, args, scope, language)
 }
 
 /// Whether somebody sits at a terminal.
@@ -102,11 +105,12 @@ pub(super) fn is_possible() -> bool {
 
 /// Lets the user choose questions of a [`list`].
 pub(super) fn choose(questions: &[&'static Heading], language: Language) -> Vec<&'static Heading> {
-    let prompt = language.pick(
+    let prompt = localized!(
+        language,
         "输入一个或几个序号；直接回车表示都不是：",
-        "Type one or more numbers, or only Enter for none: ",
+        "Type one or more numbers, or only Enter for none: "
     );
-    numbers(prompt, questions.len()).into_iter().map(|at| questions[at]).collect()
+    numbers(&prompt, questions.len()).into_iter().map(|at| questions[at]).collect()
 }
 
 /// The positions that the user types on a terminal. Elsewhere, nothing is chosen.

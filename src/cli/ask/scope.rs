@@ -2,8 +2,8 @@
 //!
 //! Invariant: a question of a store is offered under the title of its scenario, which is also what "Understood as" prints.
 
-use suite::Language;
 use suite::scenario::TargetRole;
+use suite::{Language, localized};
 
 use crate::catalogue::black_box::Mismatch;
 use crate::catalogue::{Heading, QueryResult, StoreCatalogue, find};
@@ -44,25 +44,23 @@ impl<'a> Scope<'a> {
     }
 
     /// Why the closest question does not answer the query, if its rows contradict it.
-    pub(super) fn objection(
-        self,
-        closest: &Heading,
-        query: &str,
-        language: Language,
-    ) -> Option<&'static str> {
+    pub(super) fn objection(self, closest: &Heading, query: &str, language: Language) -> Option<String> {
         let Scope::Store(store) = self else { return None };
         Some(match store.mismatch(closest.id, query)? {
-            Mismatch::Role(TargetRole::Follower) => language.pick(
+            Mismatch::Role(TargetRole::Follower) => localized!(
+                language,
                 "你问的是 follower，而最接近的实验把故障注入 leader。",
-                "You ask about a follower, but the closest experiment injects its fault into the leader.",
+                "You ask about a follower, but the closest experiment injects its fault into the leader."
             ),
-            Mismatch::Role(TargetRole::Leader) => language.pick(
+            Mismatch::Role(TargetRole::Leader) => localized!(
+                language,
                 "你问的是 leader，而最接近的实验把故障注入 follower。",
-                "You ask about the leader, but the closest experiment injects its fault into a follower.",
+                "You ask about the leader, but the closest experiment injects its fault into a follower."
             ),
-            Mismatch::Count => language.pick(
+            Mismatch::Count => localized!(
+                language,
                 "最接近的实验中，发生故障的节点数与你问的不同。",
-                "The closest experiment injects its fault into another number of nodes than you ask about.",
+                "The closest experiment injects its fault into another number of nodes than you ask about."
             ),
         })
     }

@@ -2,35 +2,37 @@
 //!
 //! Invariant: a sentence says no more than the claim or the check that it comes from.
 
+use checker::properties::names;
 use suite::{
     Behaviour, Claim, ClaimedEvent, Degrades, Expect, Factor, Language, Liveness, ProgressKind, Suite, When,
+    localized,
 };
 
 use super::figures::Figures;
 
 /// The damage that a violated check means. The order is that of importance to a user of the store.
 const DAMAGE: &[(&str, &str, &str)] = &[
-    ("lost-commits", "已确认的写丢了", "An acknowledged write is gone"),
-    ("exactly-once", "一个写生效了两次", "A write took effect twice"),
-    ("mutual-exclusion", "两个客户端同时持锁", "Two clients acted under one lock"),
-    ("lease-expiry", "租约没有按时过期", "A lease expired too early, or not at all"),
-    ("read-your-writes", "客户端读不到自己的写", "A client missed its own write"),
-    ("monotonic-reads", "客户端读到了更旧的值", "A client went back in time"),
-    ("stale-read", "客户端读到旧值", "A client read an old value"),
-    ("read-after-write", "客户端得到错误的结果", "A client got a wrong answer"),
-    ("linearizable", "客户端得到错误的结果", "A client got a wrong answer"),
+    (names::LOST_COMMITS, "已确认的写丢了", "An acknowledged write is gone"),
+    (names::EXACTLY_ONCE, "一个写生效了两次", "A write took effect twice"),
+    (names::MUTUAL_EXCLUSION, "两个客户端同时持锁", "Two clients acted under one lock"),
+    (names::LEASE_EXPIRY, "租约没有按时过期", "A lease expired too early, or not at all"),
+    (names::READ_YOUR_WRITES, "客户端读不到自己的写", "A client missed its own write"),
+    (names::MONOTONIC_READS, "客户端读到了更旧的值", "A client went back in time"),
+    (names::STALE_READ, "客户端读到旧值", "A client read an old value"),
+    (names::READ_AFTER_WRITE, "客户端得到错误的结果", "A client got a wrong answer"),
+    (names::LINEARIZABLE, "客户端得到错误的结果", "A client got a wrong answer"),
 ];
 /// The cause of the damage, by the violated check of the nodes.
 const CAUSES: &[(&str, &str, &str)] = &[
-    ("vote-once", "一个节点投了两票", "A node voted twice"),
-    ("election-safety", "一个 term 有两个 leader", "A term had two leaders"),
-    ("quorum-overlap", "两个多数派不相交", "Two majorities did not meet"),
-    ("commit-has-quorum", "没有多数派就提交了", "A commit had no majority"),
-    ("leader-completeness", "leader 缺少已提交的日志", "A leader lacked a committed entry"),
-    ("log-matching", "日志分叉了", "The logs diverged"),
-    ("state-machine-safety", "副本应用了不同的日志", "Replicas applied different entries"),
-    ("state-hash-equal", "副本的状态不同", "The states of replicas differ"),
-    ("commit-monotonic", "提交被撤回", "A commit was taken back"),
+    (names::VOTE_ONCE, "一个节点投了两票", "A node voted twice"),
+    (names::ELECTION_SAFETY, "一个 term 有两个 leader", "A term had two leaders"),
+    (names::QUORUM_OVERLAP, "两个多数派不相交", "Two majorities did not meet"),
+    (names::COMMIT_HAS_QUORUM, "没有多数派就提交了", "A commit had no majority"),
+    (names::LEADER_COMPLETENESS, "leader 缺少已提交的日志", "A leader lacked a committed entry"),
+    (names::LOG_MATCHING, "日志分叉了", "The logs diverged"),
+    (names::STATE_MACHINE_SAFETY, "副本应用了不同的日志", "Replicas applied different entries"),
+    (names::STATE_HASH_EQUAL, "副本的状态不同", "The states of replicas differ"),
+    (names::COMMIT_MONOTONIC, "提交被撤回", "A commit was taken back"),
 ];
 const MEASURES: &[(&str, &str, &str)] = &[
     ("latency.p50", "延迟的中位数", "the median latency"),
@@ -60,11 +62,11 @@ impl Mark {
         }
     }
 
-    pub(in crate::cli) fn word(self, language: Language) -> &'static str {
+    pub(in crate::cli) fn word(self, language: Language) -> String {
         match self {
-            Mark::Safe => language.pick("安全", "safe"),
-            Mark::Stalls => language.pick("停滞", "stalls"),
-            Mark::Unsafe => language.pick("不安全", "unsafe"),
+            Mark::Safe => localized!(language, "安全", "safe"),
+            Mark::Stalls => localized!(language, "停滞", "stalls"),
+            Mark::Unsafe => localized!(language, "不安全", "unsafe"),
         }
     }
 }
@@ -87,28 +89,36 @@ pub(in crate::cli) fn outcome(
     language: Language,
 ) -> String {
     let mut sentences: Vec<String> = match &suite.expect {
-        Expect::Safe => vec![language.pick("没有发现错误", "No error was found").to_owned()],
+        Expect::Safe => vec![localized!(language, "没有发现错误", "No error was found")],
         Expect::Shows(claims) => shown(suite, claims, figures, situation, language),
         Expect::Violates(_) => {
-            telling(violated).map(|(_, zh, en)| language.pick(zh, en).to_owned()).collect()
+            telling(violated).map(|(_, zh, en)| localized!(language, zh, en).to_string()).collect()
         }
     };
     if sentences.is_empty() {
-        let opening = language.pick("这些检查发现了错误：", "These checks found an error: ");
+        let opening = localized!(language, "这些检查发现了错误：", "These checks found an error: ");
         sentences.push(format!("{opening}{}", violated.join(", ")));
     }
     sentences.dedup();
-    sentences.iter().map(|text| sentence(text, language)).collect::<Vec<_>>().join(language.pick("", " "))
+    sentences
+        .iter()
+        .map(|text| sentence(text, language))
+        .collect::<Vec<_>>()
+        .join(&localized!(language, "", " "))
 }
 
 /// A text with a full stop, and with a capital letter unless it begins with a name such as `n1` or `commitIndex`.
 pub(in crate::cli) fn sentence(text: &str, language: Language) -> String {
+    localized!(language, "{text}。", capitalized(text) + ".")
+}
+
+fn capitalized(text: &str) -> String {
     let mut text = text.to_owned();
     let first = text.split([' ', ',', '-', '\'']).next().unwrap_or_default();
-    if language == Language::En && !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase()) {
+    if !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase()) {
         text[..1].make_ascii_uppercase();
     }
-    text + language.pick("。", ".")
+    text
 }
 
 /// The claims in the order of the steps. Two of them may say the opposite about different parts of the run, so "later" parts them.
@@ -138,7 +148,8 @@ fn shown(
         .collect();
     told.sort_by_key(|(line, _)| *line);
     let is_later = |at: usize| at > 0 && told[at - 1].0.is_some() && told[at - 1].0 < told[at].0;
-    let opening = |at| if is_later(at) { language.pick("之后，", "later, ") } else { "" };
+    let opening =
+        |at| if is_later(at) { localized!(language, "之后，", "later, ") } else { String::new() };
     told.iter().enumerate().map(|(at, (_, text))| format!("{}{text}", opening(at))).collect()
 }
 
@@ -156,48 +167,61 @@ fn begin(suite: &Suite, label: Option<&str>) -> Option<usize> {
 /// "1.2 s", "350 毫秒".
 fn time(ns: u64, language: Language) -> String {
     match ns {
-        0 => language.pick("不到 1 毫秒", "less than 1 ms").to_owned(),
-        1..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, language.pick("毫秒", "ms")),
-        _ => format!("{} {}", ns as f64 / 1e9, language.pick("秒", "s")),
+        0 => localized!(language, "不到 1 毫秒", "less than 1 ms"),
+        1..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, localized!(language, "毫秒", "ms")),
+        _ => format!("{} {}", ns as f64 / 1e9, localized!(language, "秒", "s")),
     }
 }
 
 fn live(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> String {
+    let time = time(measured_ns.unwrap_or(claim.bound_ns), language);
     let text = match (claim.of, measured_ns) {
-        (ProgressKind::Writes, None) => {
-            language.pick("写入能够成功，中断不超过 {}", "writes succeed, with no gap of more than {}")
-        }
-        (ProgressKind::Writes, Some(_)) => {
-            language.pick("写入能够成功，最长中断 {}", "writes succeed, and the longest gap is {}")
-        }
-        (ProgressKind::Reads, None) => {
-            language.pick("读能得到回答，中断不超过 {}", "reads get answers, with no gap of more than {}")
-        }
-        (ProgressKind::Reads, Some(_)) => {
-            language.pick("读能得到回答，最长中断 {}", "reads get answers, and the longest gap is {}")
-        }
+        (ProgressKind::Writes, None) => localized!(
+            language,
+            "写入能够成功，中断不超过 {time}",
+            "writes succeed, with no gap of more than {time}"
+        ),
+        (ProgressKind::Writes, Some(_)) => localized!(
+            language,
+            "写入能够成功，最长中断 {time}",
+            "writes succeed, and the longest gap is {time}"
+        ),
+        (ProgressKind::Reads, None) => localized!(
+            language,
+            "读能得到回答，中断不超过 {time}",
+            "reads get answers, with no gap of more than {time}"
+        ),
+        (ProgressKind::Reads, Some(_)) => localized!(
+            language,
+            "读能得到回答，最长中断 {time}",
+            "reads get answers, and the longest gap is {time}"
+        ),
         (ProgressKind::Elections, None) => {
-            language.pick("{}之内选出了 leader", "a leader is elected within {}")
+            localized!(language, "{time}之内选出了 leader", "a leader is elected within {time}")
         }
         (ProgressKind::Elections, Some(_)) => {
-            language.pick("{}之后选出了 leader", "a leader is elected after {}")
+            localized!(language, "{time}之后选出了 leader", "a leader is elected after {time}")
         }
     };
     // Chinese has a space before a digit, but not before a word.
-    text.replace("{}", &time(measured_ns.unwrap_or(claim.bound_ns), language)).replace(" 不到", "不到")
+    text.replace(" 不到", "不到")
 }
 
 fn stalls(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> String {
-    let text = match claim.of {
-        ProgressKind::Writes => language.pick("{}没有写入成功", "no write succeeds for {}"),
-        ProgressKind::Reads => language.pick("{}没有读得到回答", "no read gets an answer for {}"),
-        ProgressKind::Elections => language.pick("{}选不出 leader", "no leader is elected for {}"),
+    let time = time(measured_ns.unwrap_or(claim.bound_ns), language);
+    let time = match measured_ns {
+        Some(_) => localized!(language, "连续 {time}", "{time}"),
+        None => localized!(language, "至少 {time}", "at least {time}"),
     };
-    let (opening, ns) = match measured_ns {
-        Some(ns) => (language.pick("连续 ", ""), ns),
-        None => (language.pick("至少 ", "at least "), claim.bound_ns),
-    };
-    text.replace("{}", &format!("{opening}{}", time(ns, language)))
+    match claim.of {
+        ProgressKind::Writes => localized!(language, "{time}没有写入成功", "no write succeeds for {time}"),
+        ProgressKind::Reads => {
+            localized!(language, "{time}没有读得到回答", "no read gets an answer for {time}")
+        }
+        ProgressKind::Elections => {
+            localized!(language, "{time}选不出 leader", "no leader is elected for {time}")
+        }
+    }
 }
 
 fn behaviour(claim: &Behaviour, language: Language) -> String {
@@ -219,27 +243,22 @@ fn behaviour(claim: &Behaviour, language: Language) -> String {
         }
         ClaimedEvent::Exits => ("自行退出", "stops by itself", "does not stop by itself"),
     };
-    let text = match (language, claim.node.as_deref(), claim.when) {
-        (Language::Zh, Some(node), When::Occurs) => format!("节点 {node} {zh}"),
-        (Language::Zh, Some(node), When::Never) => format!("节点 {node} 没有{zh}"),
-        (Language::Zh, None, When::Occurs) => format!("有节点{zh}"),
-        (Language::Zh, None, When::Never) => format!("没有节点{zh}"),
-        (Language::En, Some(node), When::Occurs) => format!("node {node} {does}"),
-        (Language::En, Some(node), When::Never) => format!("node {node} {does_not}"),
-        (Language::En, None, When::Occurs) => format!("a node {does}"),
-        (Language::En, None, When::Never) => format!("no node {does}"),
+    let text = match (claim.node.as_deref(), claim.when) {
+        (Some(node), When::Occurs) => localized!(language, "节点 {node} {zh}", "node {node} {does}"),
+        (Some(node), When::Never) => localized!(language, "节点 {node} 没有{zh}", "node {node} {does_not}"),
+        (None, When::Occurs) => localized!(language, "有节点{zh}", "a node {does}"),
+        (None, When::Never) => localized!(language, "没有节点{zh}", "no node {does}"),
     };
-    match (claim.term, language) {
-        (None, _) => text,
-        (Some(term), Language::Zh) => format!("在 term {term}，{text}"),
-        (Some(term), Language::En) => format!("{text} in term {term}"),
+    match claim.term {
+        None => text,
+        Some(term) => localized!(language, "在 term {term}，{text}", "{text} in term {term}"),
     }
 }
 
 fn degrades(claim: &Degrades, measured: Option<f64>, control: &str, language: Language) -> String {
     let name = format!("{}.{}", claim.measure, claim.aggregate);
     let known = MEASURES.iter().find(|(known, ..)| *known == name);
-    let what = known.map_or(name.as_str(), |(_, zh, en)| language.pick(zh, en));
+    let what = known.map_or(name.as_str(), |(_, zh, en)| localized!(language, zh, en));
     let (factor, is_floor) = match claim.factor {
         Factor::AtLeast(factor) => (factor, true),
         Factor::AtMost(factor) => (factor, false),
@@ -248,24 +267,25 @@ fn degrades(claim: &Degrades, measured: Option<f64>, control: &str, language: La
     // Less throughput is worse, and more of anything else.
     let is_rate = claim.measure == "throughput";
     let bound = if measured.is_some() {
-        ""
+        String::new()
     } else if is_floor == is_rate {
-        language.pick("至多", "at most ")
+        localized!(language, "至多", "at most ")
     } else {
-        language.pick("至少", "at least ")
+        localized!(language, "至少", "at least ")
     };
     let (size, unit) = match is_rate {
-        true => ((100.0 / factor).round(), language.pick("%", " % of")),
-        false => (factor, language.pick(" 倍", " times")),
+        true => ((100.0 / factor).round(), localized!(language, "%", " % of")),
+        false => (factor, localized!(language, " 倍", " times")),
     };
-    match (language, &claim.node) {
-        (Language::Zh, None) => format!("{what}{bound}是“{control}”时的 {size}{unit}"),
-        (Language::Zh, Some(node)) => format!("节点 {node} 的{what}{bound}是“{control}”时的 {size}{unit}"),
-        (Language::En, None) => format!("{what} is {bound}{size}{unit} that with \"{control}\""),
-        (Language::En, Some(node)) => {
-            format!("{what} of node {node} is {bound}{size}{unit} that with \"{control}\"")
-        }
-    }
+    let what = match &claim.node {
+        None => what.to_owned(),
+        Some(node) => localized!(language, "节点 {node} 的{what}", "{what} of node {node}"),
+    };
+    localized!(
+        language,
+        "{what}{bound}是“{control}”时的 {size}{unit}",
+        "{what} is {bound}{size}{unit} that with \"{control}\""
+    )
 }
 
 #[cfg(test)]

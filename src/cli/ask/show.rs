@@ -7,7 +7,7 @@ use std::path::Path;
 use checker::history::visible;
 use checker::verdict::counted;
 use report::{Style, terminal};
-use suite::{Bilingual, Language};
+use suite::{Bilingual, Language, localized};
 
 use super::sources;
 use crate::catalogue::results::Results;
@@ -61,39 +61,42 @@ pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
     }
     let missing = unwritten.entries().filter(|entry| Heading::of(&entry.id).is_none()).count();
     if missing > 0 {
-        let what = language.pick("个问题还没有套件。", "questions have no suite yet.");
+        let what = localized!(language, "个问题还没有套件。", "questions have no suite yet.");
         let _ = writeln!(text, "\n{missing} {what}");
     }
     format!("{text}\n{}", ways(language))
 }
 
 /// The ways to a question.
-pub(super) fn ways(language: Language) -> &'static str {
-    language.pick(
+pub(super) fn ways(language: Language) -> String {
+    localized!(
+        language,
         "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n\
          在自己的存储上实测：raftcheck ask --store my-kv.yaml 两台机器断电会怎样\n",
         "Ask in your own words: raftcheck ask three of five servers are down\n\
          Find a question by menus: raftcheck ask --browse\nAll questions: raftcheck ask --list\n\
-         Measure it on your store: raftcheck ask --store my-kv.yaml what if two nodes lose power\n",
+         Measure it on your store: raftcheck ask --store my-kv.yaml what if two nodes lose power\n"
     )
 }
 
 /// The error for a query that the catalogue has nothing on.
 pub(super) fn nothing_fits(browse_command: &str, language: Language) -> String {
-    let text = language.pick(
+    let text = localized!(
+        language,
         "没有合适的问题。这里的问题都是关于 Raft 和多副本存储的。按菜单查找：",
-        "nothing fits this question. The catalogue is about Raft and replicated stores. Find a question by menus: ",
+        "nothing fits this question. The catalogue is about Raft and replicated stores. Find a question by menus: "
     );
     format!("{text}{browse_command}")
 }
 
 /// The error for an unknown name, with the questions that have similar ones.
 pub(super) fn nearest(query: &str, near: &[&Heading], list_command: &str, language: Language) -> String {
-    let what = language.pick(
+    let what = localized!(
+        language,
         "没有这个问题；最接近的是：",
-        "nothing fits, there is no such question; the nearest names are:",
+        "nothing fits, there is no such question; the nearest names are:"
     );
-    let all = language.pick("全部问题：", "all questions: ");
+    let all = localized!(language, "全部问题：", "all questions: ");
     format!("`{}`: {what}{}\n{all}{list_command}", visible(query), listed(near, language))
 }
 
@@ -108,14 +111,18 @@ pub(super) fn question(opening: &str, entry: &CatalogueEntry, query: &str, langu
     let _ = writeln!(text, "{}", style.faint(&format!("raftcheck ask {}", entry.id)));
     // The entry may have other numbers than the query.
     let about = Heading::of(&entry.id).and_then(|heading| heading.share);
-    text += match share_of(query).filter(|share| about == Some(*share)) {
+    text += &match share_of(query).filter(|share| about == Some(*share)) {
         Some(Share::Few) => {
-            language.pick("按你给的数字，多数派还在。\n", "With your numbers, a majority is left.\n")
+            localized!(language, "按你给的数字，多数派还在。\n", "With your numbers, a majority is left.\n")
         }
         Some(Share::Most) => {
-            language.pick("按你给的数字，已经没有多数派。\n", "With your numbers, no majority is left.\n")
+            localized!(
+                language,
+                "按你给的数字，已经没有多数派。\n",
+                "With your numbers, no majority is left.\n"
+            )
         }
-        Some(Share::Untold) | None => "",
+        Some(Share::Untold) | None => String::new(),
     };
     if let Some(question) = entry.runs().and_then(|runs| runs.suite.question.as_ref()) {
         let _ = writeln!(text, "\n{}", prose(question.answer.text(language)));
@@ -126,7 +133,7 @@ pub(super) fn question(opening: &str, entry: &CatalogueEntry, query: &str, langu
 pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> String {
     let mut text = format!("\n{}", prose(answer.text(language)));
     if !see.is_empty() {
-        let _ = writeln!(text, "\n{}{}", language.pick("参见：", "See also: "), see.join(", "));
+        let _ = writeln!(text, "\n{}{}", localized!(language, "参见：", "See also: "), see.join(", "));
     }
     text
 }
@@ -136,7 +143,7 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     let mut text = format!(
         "{}\n\n{}\n",
         catalogue.brief_answer(&entry.id).map_or("", |answer| answer.text(language)),
-        language.pick("还没有套件用运行来验证它。", "No suite shows this by a run yet.")
+        localized!(language, "还没有套件用运行来验证它。", "No suite shows this by a run yet.")
     );
     let numbers = entry.asked.iter().filter_map(|number| catalogue.number(number));
     let mut others: Vec<&str> = numbers
@@ -147,14 +154,14 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     others.sort_unstable();
     others.dedup();
     if !others.is_empty() {
-        let _ = writeln!(text, "{}: {}", language.pick("参见", "see"), others.join(", "));
+        let _ = writeln!(text, "{}: {}", localized!(language, "参见", "see"), others.join(", "));
     }
     text
 }
 
 /// The way to the pages of the runs in a folder.
 pub(super) fn pages(folder: &Path, language: Language) -> String {
-    let opening = language.pick("每次运行的页面: ", "A page for each run: ");
+    let opening = localized!(language, "每次运行的页面: ", "A page for each run: ");
     format!("\n{opening}raftcheck report {}\n", util::shell::path(folder))
 }
 
@@ -166,7 +173,7 @@ pub(super) fn why(runs: &Runs, language: Language) -> String {
         let _ = writeln!(text, "{}", style().faint(&sources::line(&question.sources, language)));
     }
     for (title, url) in sources::links(&question.sources, language) {
-        let link = format!("{title}{}{url}", language.pick("：", ": "));
+        let link = format!("{title}{}{url}", localized!(language, "：", ": "));
         let _ = writeln!(text, "{}", style().faint(&link));
     }
     text + "\n"
@@ -180,23 +187,18 @@ pub(super) fn summary(results: &Results, runs: u64, language: Language) -> Strin
         let good = cells().filter(|cell| cell.as_expected == cell.runs).count();
         let seconds: f64 = cells().map(|cell| cell.seconds_mean * cell.runs as f64).sum();
         let (entries, all) = (results.entries.len(), cells().count() as u64);
-        let _ = match language {
-            Language::Zh => {
-                writeln!(text, "{entries} 个问题的 {all} 种情形中，{good} 种符合预期，用时 {seconds:.0} 秒。")
-            }
-            Language::En => {
-                writeln!(
-                    text,
-                    "{good} of {} of {entries} questions as expected, in {seconds:.0} s",
-                    counted(all, "cells")
-                )
-            }
-        };
+        let cells = counted(all, "cells");
+        text += &localized!(
+            language,
+            "{entries} 个问题的 {all} 种情形中，{good} 种符合预期，用时 {seconds:.0} 秒。\n",
+            "{good} of {cells} of {entries} questions as expected, in {seconds:.0} s\n"
+        );
     }
     if runs == 1 && !results.entries.is_empty() {
-        let luck = language.pick(
+        let luck = localized!(
+            language,
             "每种情形只运行了一次，也可能是运气：--runs 20 会显示这种结果出现的次数。",
-            "One run may be luck: --runs 20 shows how often it ends like this.",
+            "One run may be luck: --runs 20 shows how often it ends like this."
         );
         let _ = writeln!(text, "{luck}");
     }

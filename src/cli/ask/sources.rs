@@ -3,7 +3,7 @@
 //! A suite cites the two texts on Raft briefly, as in "paper 5.2" or "derived from thesis 3.8". Readers get
 //! their names and links. Other sources are printed as the suite has them.
 
-use suite::Language;
+use suite::{Language, localized};
 
 const DERIVED: &str = "derived from ";
 
@@ -37,24 +37,30 @@ impl RaftText {
 /// The sources on one line.
 pub(in crate::cli) fn line(sources: &[String], language: Language) -> String {
     let named: Vec<String> = sources.iter().map(|source| citation(source, language)).collect();
-    format!("{}{}", language.pick("来源：", "Sources: "), named.join(language.pick("；", "; ")))
+    format!(
+        "{}{}",
+        localized!(language, "来源：", "Sources: "),
+        named.join(&localized!(language, "；", "; "))
+    )
 }
 
 fn citation(source: &str, language: Language) -> String {
     let cited = RAFT_TEXTS.iter().find_map(|text| Some((text, text.sections(source)?)));
     let Some((text, sections)) = cited else { return source.to_owned() };
-    let opening = if source.starts_with(DERIVED) { language.pick("推导自 ", DERIVED) } else { "" };
-    let sections = match language {
-        Language::Zh => sections.replace(" and ", "、").replace("figure ", "图 "),
-        Language::En => sections.to_owned(),
+    let opening = if source.starts_with(DERIVED) {
+        localized!(language, "推导自 ", "{DERIVED}")
+    } else {
+        String::new()
     };
-    format!("{opening}{} {sections}", language.pick(text.zh, text.en))
+    let sections =
+        localized!(language, sections.replace(" and ", "、").replace("figure ", "图 "), "{sections}");
+    format!("{opening}{} {sections}", localized!(language, text.zh, text.en))
 }
 
 /// The name and the URL of each text on Raft that these sources cite.
 pub(in crate::cli) fn links(sources: &[String], language: Language) -> Vec<(&'static str, &'static str)> {
     let cited = RAFT_TEXTS.iter().filter(|text| sources.iter().any(|source| text.sections(source).is_some()));
-    cited.map(|text| (language.pick(text.zh, text.en), text.url)).collect()
+    cited.map(|text| (localized!(language, text.zh, text.en), text.url)).collect()
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use judge::Judged;
 use report::terminal::columns;
 use report::{Style, html};
 use rundir::layout::RunDir;
-use suite::{Language, Suite};
+use suite::{Language, Suite, localized};
 use util::exit::Exit;
 
 use super::cells::FinishedCell;
@@ -30,14 +30,17 @@ pub(super) fn cell(
     let (style, result) = (Style::of(&std::io::stdout()), cell.result);
     let (mark, mut lines) = match cell.exit {
         Exit::AsExpected => (mark(cell.suite, style, language), shown(cell, situation, language)),
-        Exit::Differs => (style.bad(language.pick("与预期不符", "NOT AS EXPECTED")), reasons(cell)),
-        _ => (style.warn(language.pick("没有结论", "NO VERDICT")), reasons(cell)),
+        Exit::Differs => (style.bad(&localized!(language, "与预期不符", "NOT AS EXPECTED")), reasons(cell)),
+        _ => (style.warn(&localized!(language, "没有结论", "NO VERDICT")), reasons(cell)),
     };
     let (good, all) = (result.as_expected, result.runs);
-    lines.extend((all > 1).then(|| match language {
-        Language::Zh => format!("{all} 次运行中有 {good} 次符合预期。"),
-        Language::En => format!("{good} of {all} runs came out as expected."),
-    }));
+    if all > 1 {
+        lines.push(localized!(
+            language,
+            "{all} 次运行中有 {good} 次符合预期。",
+            "{good} of {all} runs came out as expected."
+        ));
+    }
     // A path seldom fits a terminal, and cannot be broken. There, one line below the cells leads to all pages.
     let shows_page = cell.exit != Exit::AsExpected || !std::io::stdout().is_terminal();
     if shows_page && let Some(run) = cell.run {
@@ -55,9 +58,8 @@ pub(super) fn cell(
 /// The expectation of each cell, for a dry run.
 pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, language: Language) -> String {
     let style = Style::of(&std::io::stdout());
-    let mut text = language
-        .pick("没有运行。预期的结果是：\n", "Nothing was run. These results are expected:\n")
-        .to_owned();
+    let mut text =
+        localized!(language, "没有运行。预期的结果是：\n", "Nothing was run. These results are expected:\n");
     for suite in suites {
         let cell = suite.cell.as_deref();
         let cell = cell.map(|cell| {
@@ -75,7 +77,7 @@ pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, lan
 fn mark(suite: &Suite, style: Style, language: Language) -> String {
     let mark = Mark::of(&suite.expect);
     let word = mark.word(language);
-    let padded = format!("{word}{}", " ".repeat(MARK_WIDTH.saturating_sub(columns(word))));
+    let padded = format!("{word}{}", " ".repeat(MARK_WIDTH.saturating_sub(columns(&word))));
     match mark {
         Mark::Safe => style.good(&padded),
         Mark::Stalls => style.warn(&padded),
@@ -88,12 +90,10 @@ fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: 
     let checks = cell.run.iter().flat_map(|run| &run.checks);
     let violated: Vec<&str> =
         checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
-    let figures = cell.run.map(|run| Figures::new(cell.suite.expect.claims(), run)).unwrap_or_default();
+    let figures = cell.run.map(Figures::new).unwrap_or_default();
     let mut lines = vec![outcome(cell.suite, &violated, figures, situation, language)];
     if cell.result.runs > 1 && figures != Figures::default() {
-        lines.push(
-            language.pick("这些数字来自第一次运行。", "These figures are from the first run.").to_owned(),
-        );
+        lines.push(localized!(language, "这些数字来自第一次运行。", "These figures are from the first run."));
     }
     lines.extend(telling(&violated).filter_map(|(name, ..)| proof(cell.run?, name, language)));
     lines
@@ -103,13 +103,12 @@ fn proof(run: &Judged, name: &str, language: Language) -> Option<String> {
     let Verdict::Violated(found) = &run.checks.iter().find(|check| check.name == name)?.verdict else {
         return None;
     };
-    match language {
-        Language::En => Some(format!("Proof: {}.", found.summary.trim_end_matches('.'))),
-        Language::Zh => {
-            let history = judge::history_of(&RunDir::open(&run.directory).ok()?);
-            Some(format!("证据：{}。", judge::proof::in_chinese(name, found, &history)?))
-        }
-    }
+    let proof = localized!(
+        language,
+        judge::proof::in_chinese(name, found, &judge::history_of(&RunDir::open(&run.directory).ok()?))?,
+        found.summary.trim_end_matches('.').to_owned()
+    );
+    Some(localized!(language, "证据：{proof}。", "Proof: {proof}."))
 }
 
 /// Why a cell did not come out as expected, and how to see that again.

@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use runs::run_pool::{self, RunPool};
+use runs::workers::{Capacity, Processes};
+
 use super::halves::Half;
 use crate::cli::{amount, stores};
 use crate::episodes::options::SearchOptions;
-use crate::episodes::run_pool::{self, RunPool};
 use crate::episodes::subject::Subject;
-use crate::episodes::workers::{Capacity, Processes};
 use crate::exit::{Exit, Failure};
 use crate::hunt::finding::Finding;
 use crate::hunt::search::Search;

@@ -141,10 +141,10 @@ fn leftovers(out: &Path, pages: &BTreeMap<String, String>) -> io::Result<Vec<Pat
     let mut found = Vec::new();
     for language in page::LANGUAGES {
         let folder = page::folder(language);
-        let list = match fs::read_dir(out.join(folder)) {
+        let list = match fs::read_dir(out.join(&folder)) {
             Ok(list) => list,
             Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
-            Err(error) => return Err(named(&out.join(folder), error)),
+            Err(error) => return Err(named(&out.join(&folder), error)),
         };
         for entry in list {
             let entry = entry?;

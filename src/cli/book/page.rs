@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use suite::{Expect, Language, Suite};
+use suite::{Expect, Language, Suite, localized};
 
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
@@ -17,11 +17,8 @@ pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 const GENERATED: &str =
     "<!-- Written by `raftcheck book` from the suites and from results.json. Do not edit. -->\n";
 
-pub(super) fn folder(language: Language) -> &'static str {
-    match language {
-        Language::Zh => "zh",
-        Language::En => "en",
-    }
+pub(super) fn folder(language: Language) -> String {
+    localized!(language, "zh", "en")
 }
 
 /// The file name of the page of a group.
@@ -70,8 +67,8 @@ pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
 
 /// All questions as they were found, by number, with what answers each.
 pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
-    let title = language.pick("按编号", "By number");
-    let heads = language.pick("| 编号 | 问题 | 回答 |", "| number | question | answered by |");
+    let title = localized!(language, "按编号", "By number");
+    let heads = localized!(language, "| 编号 | 问题 | 回答 |", "| number | question | answered by |");
     let mut text = format!("{GENERATED}# {title}\n\n{heads}\n|---|---|---|\n");
     for (number, question) in catalogue.numbers() {
         let links: Vec<String> = question
@@ -89,7 +86,7 @@ pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
 fn link(entry: &CatalogueEntry, language: Language) -> String {
     match entry.group {
         Some(_) => format!("[{}]({})", entry.id, place(entry)),
-        None => format!("{} ({})", entry.id, language.pick("还没有", "not yet")),
+        None => format!("{} ({})", entry.id, localized!(language, "还没有", "not yet")),
     }
 }
 
@@ -129,11 +126,15 @@ fn cited_texts(entries: &[&CatalogueEntry], language: Language) -> String {
     let cited: Vec<String> = questions.flat_map(|question| question.sources.iter().cloned()).collect();
     let links: Vec<String> =
         sources::links(&cited, language).iter().map(|(title, url)| format!("[{title}]({url})")).collect();
-    match language {
-        _ if links.is_empty() => String::new(),
-        Language::Zh => format!("本页的回答引用了 {}的章节。\n\n", links.join("和 ")),
-        Language::En => format!("These answers cite sections of the {}.\n\n", links.join(" and the ")),
+    if links.is_empty() {
+        return String::new();
     }
+    let links = links.join(&localized!(language, "和 ", " and the "));
+    localized!(
+        language,
+        "本页的回答引用了 {links}的章节。\n\n",
+        "These answers cite sections of the {links}.\n\n"
+    )
 }
 
 fn line(text: &str) -> String {
@@ -151,7 +152,7 @@ fn one(
         EntryAnswer::Words { text: answer, see, .. } => {
             let _ = writeln!(text, "{}", answer.text(language).trim_end());
             if !see.is_empty() {
-                let _ = writeln!(text, "\n{}: {}", language.pick("参见", "See"), see.join(", "));
+                let _ = writeln!(text, "\n{}: {}", localized!(language, "参见", "See"), see.join(", "));
             }
         }
         EntryAnswer::NotYet => {}
@@ -174,24 +175,29 @@ fn answered(
     }
     match result {
         None => {
-            let _ = writeln!(text, "{}\n", language.pick("还没有运行过。", "It was not run yet."));
+            let _ = writeln!(text, "{}\n", localized!(language, "还没有运行过。", "It was not run yet."));
         }
         Some(result) => {
             let is_current = result.digest == digest(runs.text);
             if !is_current {
-                let changed =
-                    language.pick("这个套件在运行之后改动过。", "The suite was changed after this run.");
+                let changed = localized!(
+                    language,
+                    "这个套件在运行之后改动过。",
+                    "The suite was changed after this run."
+                );
                 let _ = writeln!(text, "{changed}\n");
             }
             let suites = if is_current { runs.suite.suites.as_slice() } else { &[] };
             let situation = |cell: &str| catalogue.situation(&entry.id, cell, language);
             text.push_str(&table(suites, &result.cells, &situation, language));
             // The checks write their evidence in English.
-            text.push_str(&match language {
-                Language::Zh => format!("[各次运行的证据（英文）](../en/{})\n\n", place(entry)),
-                Language::En => result.cells.iter().map(evidence).collect(),
-            });
-            let made = language.pick("运行环境", "Run with");
+            let english_page = place(entry);
+            text.push_str(&localized!(
+                language,
+                "[各次运行的证据（英文）](../en/{english_page})\n\n",
+                result.cells.iter().map(evidence).collect()
+            ));
+            let made = localized!(language, "运行环境", "Run with");
             let _ = writeln!(text, "{made}: raftcheck {}, {}.\n", result.raftcheck, result.host);
         }
     }
@@ -212,9 +218,10 @@ fn table(
     situation: &dyn Fn(&str) -> String,
     language: Language,
 ) -> String {
-    let heads = language.pick(
+    let heads = localized!(
+        language,
         "| 情形 | 结果 | 符合预期的运行 | 秒（中位数） |",
-        "| situation | result | runs as expected | seconds (median) |",
+        "| situation | result | runs as expected | seconds (median) |"
     );
     let mut text = format!("{heads}\n|---|---|---|---|\n");
     for cell in cells {
@@ -256,7 +263,7 @@ fn result(
         expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
     let mark = sentence(&format!("**{}**", Mark::of(&suite.expect).word(language)), language);
     let shown = outcome(suite, &violated, Figures::default(), situation, language);
-    format!("{mark}{}{shown}", language.pick("", " "))
+    format!("{mark}{}{shown}", localized!(language, "", " "))
 }
 
 fn evidence(cell: &CellResult) -> String {

@@ -3,6 +3,7 @@
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
+use checker::properties::names::LINEARIZABLE;
 use checker::transactions::{Fate, Objects, RecordedTransactions};
 use checker::verdict::Verdict;
 use judge::Judgement;
@@ -52,7 +53,7 @@ pub(super) fn of_operations(
         origin: LineMapping { added: operations.added, first_line: operations.first_line },
         room: operations.room,
     };
-    let mut explanation = explain::explain("linearizable", operations.verdict, &context);
+    let mut explanation = explain::explain(LINEARIZABLE, operations.verdict, &context);
     let drawn = display
         .html
         .is_some()

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
+use checker::properties::names::LINEARIZABLE;
 use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted, render, render_since};
 use report::{Style, explain, terminal};
 use serde_json::json;
@@ -15,7 +16,7 @@ use super::options::Options;
 use crate::cli::OutputFormat;
 
 /// The name of the checked property, which is the same as in suites.
-pub(super) const PROPERTY: &str = "linearizable";
+pub(super) const PROPERTY: &str = LINEARIZABLE;
 
 /// Why a history without a violation says nothing.
 pub(super) const NOTHING_READ: &str =

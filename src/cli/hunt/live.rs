@@ -11,10 +11,9 @@ use hunt::finding::Finding;
 use hunt::id::covers;
 use hunt::lifecycle::FindingState;
 use hunt::summary::Summary;
-use judge::localized;
 use report::Style;
 use report::terminal::{self, Busy, note};
-use suite::Language;
+use suite::{Language, localized};
 use util::shell;
 
 use crate::cli::{finding, overview};
@@ -48,7 +47,7 @@ impl<'a> LiveView<'a> {
         Self {
             out,
             end,
-            status: terminal::busy(language.pick("正在搜索", "hunting")),
+            status: terminal::busy(&localized!(language, "正在搜索", "hunting")),
             next_log: now + FIRST_LOG_AFTER,
             next_page: now,
             has_named_page: false,
@@ -70,9 +69,7 @@ impl<'a> LiveView<'a> {
         let mut parts = [vec![left], summary.progress(language)].concat();
         match step {
             // The hunt ends with its finding, so only the time of the reducer is left.
-            Some(step) if summary.kept_going.is_none() && !summary.findings.is_empty() => {
-                parts = step.split(", ").map(str::to_owned).collect()
-            }
+            Some(step) if summary.kept_going.is_none() && !summary.findings.is_empty() => parts = vec![step],
             Some(step) if summary.findings.is_empty() && summary.episodes == 0 => {
                 parts = vec![parts.remove(0), step]
             }
@@ -109,10 +106,10 @@ fn time_left(left: Duration, language: Language) -> String {
     }
 }
 
-/// As many whole parts as fit into these columns.
+/// As many whole parts as fit into these columns, but at least the first one, which the status line cuts.
 fn fitting(parts: &[String], room: usize) -> String {
     let mut lines = (1..=parts.len()).rev().map(|count| parts[..count].join(", "));
-    lines.find(|line| terminal::columns(line) <= room).unwrap_or_default()
+    lines.find(|line| terminal::columns(line) <= room).or_else(|| parts.first().cloned()).unwrap_or_default()
 }
 
 /// What has been said about the findings so far.
@@ -136,9 +133,9 @@ impl News {
             let what = match successor {
                 Some(new) => {
                     let change = if new.former_ids.contains(&old.id()) {
-                        self.language.pick("现在报告为：", "is now reported as: ")
+                        localized!(self.language, "现在报告为：", "is now reported as: ")
                     } else {
-                        self.language.pick("已并入：", "is now part of: ")
+                        localized!(self.language, "已并入：", "is now part of: ")
                     };
                     format!("{change}{} [{}]", new.title_in(self.language), new.id())
                 }
@@ -158,7 +155,7 @@ impl News {
     fn announcement(&self, finding: &Finding, state: FindingState) -> String {
         let id = visible(&finding.id()).into_owned();
         let (words, title) = (state.words_in(self.language), finding.title_in(self.language));
-        let colon = self.language.pick("：", ": ");
+        let colon = localized!(self.language, "：", ": ");
         if state == FindingState::Accepted {
             return format!("{}{colon}{title} [{id}]", self.style.faint(words));
         }

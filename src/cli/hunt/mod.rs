@@ -11,16 +11,16 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use checker::verdict::counted;
-use judge::localized;
+use runs::run_pool::RunPool;
+use runs::workers::{Capacity, Processes};
+use suite::localized;
 
 use self::live::LiveView;
 use super::run::sources;
 use super::{amount, builtin_suites, failure, kept_suites, stores};
 use crate::episodes::optional_fault::OptionalFault;
 use crate::episodes::options::SearchOptions;
-use crate::episodes::run_pool::RunPool;
 use crate::episodes::subject::Subject;
-use crate::episodes::workers::{Capacity, Processes};
 use crate::exit::{Exit, Failure};
 use crate::hunt::accepted::Accepted;
 use crate::hunt::found::selection::{OfSubject, Selection};

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use checker::history::visible;
+use runs::run_pool::RunPool;
 
 use super::Common;
 use crate::cli::stores;
-use crate::episodes::run_pool::RunPool;
 use crate::episodes::store::Store;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::Source;

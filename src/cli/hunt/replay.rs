@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::verdict::counted;
+use runs::run_files;
+use runs::run_pool::{Rate, RunPool, violations};
 use serde_json::json;
 
 use super::recorded::{self, StoreOptions};
 use super::{Common, Format};
-use crate::episodes::run_files;
-use crate::episodes::run_pool::{Rate, RunPool, violations};
 use crate::exit::{Exit, Failure};
 use crate::hunt::lifecycle::Source;
 use crate::judge::{Check, Judged};

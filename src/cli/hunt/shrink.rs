@@ -5,15 +5,15 @@ use std::time::{Duration, Instant};
 
 use checker::history::visible;
 use checker::verdict::counted;
+use runs::run_pool::{RunPool, violations};
+use runs::workers::{Capacity, Processes, Workers};
 use serde_json::{Value, json};
 
 use super::Common;
 use super::recorded::{self, StoreOptions};
 use crate::cli::{amount, finding};
-use crate::episodes::run_pool::{RunPool, violations};
 use crate::episodes::store::Store;
 use crate::episodes::strategy::Strategy;
-use crate::episodes::workers::{Capacity, Processes, Workers};
 use crate::exit::{Exit, Failure};
 use crate::hunt::found::{self, Header};
 use crate::hunt::lifecycle::Source;

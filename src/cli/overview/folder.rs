@@ -200,9 +200,8 @@ impl StoredRun {
     /// `dir`.
     fn read(dir: &Path) -> io::Result<Self> {
         let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
-        // Older hunts named the suite file of the run directory without its folder.
         let is_old_episode =
-            judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");
+            judged.suite == "hunt" && rundir::older_releases::lacks_folder(&judged.reproduce);
         let has_command = !is_old_episode && judged.reproduce != layout::reproduce(&judged.directory);
         if !has_command {
             judged.reproduce = layout::reproduce(dir);

@@ -6,12 +6,12 @@
 use std::fs::{self, File, TryLockError};
 use std::io::ErrorKind;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::SystemTime;
 
 use answers::profile::gate::Baseline;
 use answers::profile::{Column, Measured, PartGate, Profile, file, limit, resume};
 use answers::{Examiner, HostCheck, Row};
+use parking_lot::{Mutex, MutexGuard};
 use report::terminal;
 use util::exit::{Exit, Failure};
 use util::files;
@@ -71,8 +71,7 @@ pub(super) fn main(args: &Args, request: &Request, baseline: Option<&Baseline>) 
             session.state().fail(&failure);
         }
     }
-    let State { mut profile, mut exit, .. } =
-        session.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let State { mut profile, mut exit, .. } = session.state.into_inner();
     if interrupt::interrupted() {
         terminal::note("note: the answers so far are saved. Run the same command again to resume");
         exit = exit.worst(Exit::Interrupted);
@@ -173,7 +172,7 @@ fn open_rows<'a>(request: &'a Request, column: &Column) -> Vec<&'a Row> {
 
 impl Session<'_> {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     fn ask_column(&self, column: &TitledSubject) -> Result<(), Failure> {

@@ -10,7 +10,7 @@ pub(super) mod faults;
 
 use checker::params::Setting;
 
-use super::setting_text::{default, form};
+use super::setting_text::{REQUIRED, form};
 
 const SETTINGS_HEADER: &str = "| setting | value | default | meaning |\n|---|---|---|---|\n";
 
@@ -36,7 +36,7 @@ fn setting_row(setting: &Setting) -> String {
     let value = form(setting.kind).replace('|', "\\|");
     let default = match setting.default {
         Some(value) => format!("`{value}`"),
-        None => default(setting).trim_start_matches(", ").to_owned(),
+        None => REQUIRED.to_owned(),
     };
     format!("| `{}` | {value} | {default} | {} |\n", setting.name, setting.doc)
 }

@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use episodes::run_pool::RunPool;
 use hunt::found::KeptSuite;
 use hunt::lifecycle::gate::{self, FurtherRuns, Retested};
 use hunt::lifecycle::{Review, Source, review};
@@ -10,6 +9,7 @@ use hunt::text::known_findings;
 use judge::Judged;
 use report::{OutputFormat, Reporter, terminal};
 use rundir::layout::RunDir;
+use runs::run_pool::RunPool;
 use suite::Language;
 
 use super::Args;

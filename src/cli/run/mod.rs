@@ -14,13 +14,13 @@ pub(super) mod sources;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::sync::Mutex;
 
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
 use gate::is_kept;
 use hunt::found;
 use judge::{Check, Judged};
+use parking_lot::Mutex;
 use part_file::PartFile;
 use report::kept::KeptTally;
 use report::{NotRun, Reporter};
@@ -347,14 +347,11 @@ impl Job<'_> {
     fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
         let LoadedSuite { file, word, suite, text, is_found } = self.loaded;
         let mut command = format!("raftcheck run {word}");
-        let demands = Demands {
-            confirmed_outage: true,
-            every_node: true,
-            // A kept suite has all faults of its episode, also those that were skipped then.
-            every_fault: !is_kept(args, self.loaded),
-            leader_change: failover::applies(args, self.loaded),
-            is_kept_suite: is_kept(args, self.loaded),
-            ..Demands::default()
+        let needs_leader_change = failover::applies(args, self.loaded);
+        let demands = if is_kept(args, self.loaded) {
+            Demands::gate_of_kept_suite(needs_leader_change)
+        } else {
+            Demands::gate(needs_leader_change)
         };
         if *is_found {
             return RunRequest {

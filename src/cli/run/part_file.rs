@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use judge::Judged;
+use parking_lot::{Mutex, MutexGuard};
 use report::kept::KeptTally;
 use report::{NotRun, terminal};
 use runs::StoreMatch;
@@ -260,7 +260,7 @@ impl PartFile {
     }
 
     fn result(&self) -> MutexGuard<'_, RunPart> {
-        self.result.lock().unwrap_or_else(PoisonError::into_inner)
+        self.result.lock()
     }
 }
 

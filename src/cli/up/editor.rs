@@ -2,6 +2,8 @@
 //!
 //! Invariant: the terminal is in raw mode only while a line is read. No byte after the line is taken from the input, so a program
 //! that the line starts gets the rest. Reference: termios(3).
+//!
+//! rustyline cannot serve here. It reads its input through a buffer, and nothing can end its `readline` when the run ends.
 
 use std::io::{self, IsTerminal, Write};
 use std::os::fd::AsFd;

@@ -9,13 +9,13 @@ use std::path::Path;
 use std::process::Child;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use checker::history::visible;
 use judge::Judged;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use parking_lot::Mutex;
 use report::terminal;
 use report::{OutputFormat, Reporter};
 use rundir::plan::Plan;
@@ -162,7 +162,7 @@ impl Reporter for Gate<'_> {
         if matches!(event, RunEvent::Phase { phase: Phase::WarmUp | Phase::Faults, .. }) {
             let _ = self.opened.send(());
         }
-        let mut phase = self.phase.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut phase = self.phase.lock();
         if self.host.format != OutputFormat::Human || (!self.is_live && self.is_gone.load(Ordering::SeqCst)) {
             phase.take().iter().chain([event]).for_each(|event| self.host.reporter.event(plan, event));
             return;

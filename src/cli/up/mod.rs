@@ -125,7 +125,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     };
     let request = RunRequest {
         version: &version,
-        demands: Demands { confirmed_outage: true, ..Demands::default() },
+        demands: Demands::verdict(),
         ..RunRequest::new(&suite, &text, command_line(args), args.seed.unwrap_or_else(random_seed))
     };
     let reporter = args.output.reporter(1);
@@ -144,7 +144,7 @@ fn shown(judged: &Judged, args: &Args) -> Judged {
     let mut shown = judged.clone();
     if args.output.format == OutputFormat::Human && !args.output.all_checks {
         let is_internal = |at: usize, step: &StepRecord| {
-            let is_wait = step.step.split_once(':').is_some_and(|(verb, _)| verb == "wait");
+            let is_wait = step.verb() == "wait";
             step.came == StepStatus::Done && (at == 0 || is_wait && !args.command.is_empty())
         };
         let steps = judged.steps.iter().enumerate().filter(|(at, step)| !is_internal(*at, step));

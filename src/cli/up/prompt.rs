@@ -171,14 +171,18 @@ fn nodes(status: &Value) -> impl Iterator<Item = (&str, &Value)> {
         .map(|node| (node["name"].as_str().unwrap_or_default(), node))
 }
 
-/// "leader, term 3"
-fn state(node: &Value) -> String {
-    let role = match (node["process"].as_str(), node["role"].as_str()) {
+/// The role of a node, or the state of its process if it has none.
+fn role(node: &Value) -> String {
+    match (node["process"].as_str(), node["role"].as_str()) {
         (Some("running"), Some(role)) => role.replace('_', "-"),
         (Some("running"), None) => if node["answers"] == true { "up" } else { "does not answer" }.to_owned(),
         (process, _) => process.unwrap_or_default().to_owned(),
-    };
-    role + &node["term"].as_u64().map(|term| format!(", term {term}")).unwrap_or_default()
+    }
+}
+
+/// "leader, term 3"
+fn state(node: &Value) -> String {
+    role(node) + &node["term"].as_u64().map(|term| format!(", term {term}")).unwrap_or_default()
 }
 
 fn table(status: &Value) -> String {
@@ -203,14 +207,13 @@ impl Roles {
     fn news(&mut self) -> Option<String> {
         let status = self.connection.ask(&json!({ "op": "status" })).ok()?;
         let seconds = self.begun.elapsed().as_secs_f64();
-        let changed = nodes(&status).filter_map(|(name, node)| {
-            let state = state(node);
-            // Some stores report a term that grows with each write.
-            let role = state.split(',').next().unwrap_or_default();
-            let before = self.known.insert(name.to_owned(), role.to_owned());
-            (before.as_deref() != Some(role)).then(|| format!("  [{seconds:.1}s] {name}: {state}\n"))
-        });
-        let news = changed.collect();
+        let mut news = String::new();
+        for (name, node) in nodes(&status) {
+            // A new term is no news, because some stores report one that grows with each write.
+            if self.known.insert(name.to_owned(), role(node)) != Some(role(node)) {
+                news += &format!("  [{seconds:.1}s] {name}: {}\n", state(node));
+            }
+        }
         matches!(status["phase"].as_str(), Some("warm-up" | "faults")).then_some(news)
     }
 }

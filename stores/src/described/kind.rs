@@ -8,6 +8,9 @@ use crate::registry::{SystemKind, SystemOptions};
 use crate::rules::{RuleBook, RuleEntry};
 use crate::system::System;
 
+/// The form of a setting that takes any value.
+pub const ANY_TEXT: &str = "any text";
+
 /// The only preset: the first value of each setting.
 const DEFAULT: &str = "default";
 
@@ -44,7 +47,7 @@ fn rules(description: &'static Description) -> RuleBook {
     let entry = |setting: &super::StoreSetting| {
         let values: Vec<&str> = setting.values.iter().map(String::as_str).collect();
         let default = values.first().copied().unwrap_or_default();
-        RuleEntry::new(&setting.name, "", if setting.is_open { &["any text"] } else { &values }, default)
+        RuleEntry::new(&setting.name, "", if setting.is_open { &[ANY_TEXT] } else { &values }, default)
     };
     let check = move |name: &str, value: &str| {
         Described::new(description.clone(), &[(name.to_owned(), value.to_owned())]).map(|_| ())

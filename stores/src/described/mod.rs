@@ -67,7 +67,7 @@ pub use answers::answers_with_a_value;
 pub use deployment::{Image, NodeRole, Restart, Service};
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
-pub use kind::kind;
+pub use kind::{ANY_TEXT, kind};
 pub use node::Described;
 pub use operator::{
     Action, KnownAction, MembershipQuestion, OF_ACTIONS, RankQuestion, RepairProcedure, StatusField,

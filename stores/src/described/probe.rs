@@ -9,9 +9,10 @@ mod status;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::json;
 
 use super::commands::resolve;
@@ -113,10 +114,6 @@ struct LastAnswer {
     renewed_until: Option<Instant>,
 }
 
-fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
-    shared.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Watcher {
     pub(super) fn new(tls: Arc<Tls>) -> Self {
         let wire = Wire::for_observer(CONTROL.into(), tls);
@@ -132,15 +129,15 @@ impl Watcher {
     }
 
     pub(super) fn use_hosts(&self, hosts: Arc<dyn NodeHosts>) {
-        *locked(&self.hosts) = Some(hosts);
+        *self.hosts.lock() = Some(hosts);
     }
 
     pub(super) fn hosts(&self) -> Option<Arc<dyn NodeHosts>> {
-        locked(&self.hosts).clone()
+        self.hosts.lock().clone()
     }
 
     pub(super) fn roster(&self) -> MutexGuard<'_, Roster> {
-        locked(&self.roster)
+        self.roster.lock()
     }
 
     /// Why a node does not serve. `listens` are its sockets.
@@ -219,7 +216,7 @@ impl Watcher {
                         one part of an answer";
             Obstacle::new(question.outcome(heard), (Outlook::MayPass, hint))
         };
-        let mut all: Vec<Obstacle> = locked(&self.leads).iter().map(explain).collect();
+        let mut all: Vec<Obstacle> = self.leads.lock().iter().map(explain).collect();
         // The answer that nearly fits is that of the leader.
         all.sort_by_key(|diagnosis| std::cmp::Reverse(diagnosis.outlook));
         let causes: Vec<&str> = all.iter().map(|diagnosis| diagnosis.cause.as_str()).collect();
@@ -257,14 +254,14 @@ impl Watcher {
                     if heard.is_err() { self.why_unprepared().unwrap_or(obstacle) } else { obstacle };
                 return Err(format!("the new cluster could not be prepared: {obstacle}"));
             }
-            *locked(&self.unprepared) = Some(obstacle);
+            *self.unprepared.lock() = Some(obstacle);
             tokio::time::sleep(PREPARE_INTERVAL).await;
         }
     }
 
     /// Why the last try to prepare the cluster failed.
     pub(super) fn why_unprepared(&self) -> Option<Obstacle> {
-        locked(&self.unprepared).clone()
+        self.unprepared.lock().clone()
     }
 
     /// Sends a probe. A command gives its latest answer without waiting, or `None` if it has no recent
@@ -304,13 +301,13 @@ impl Watcher {
 
     /// Runs a command and waits for its answer, which then is the latest one for other looks too.
     async fn next_answer(&self, node: NodeId, invocation: command::Invocation) -> Option<ProbeResult> {
-        let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
-        locked(&slot).renewed_until = Some(Instant::now() + command::LIMIT);
+        let slot = Arc::clone(self.commands.lock().entry((node, invocation.words.clone())).or_default());
+        slot.lock().renewed_until = Some(Instant::now() + command::LIMIT);
         let (sender, receiver) = tokio::sync::oneshot::channel();
         // The end of a run would wait for a blocking task of the runtime, but not for a thread.
         let asking = std::thread::Builder::new().name("probe".to_owned()).spawn(move || {
             let answer = command::run(&invocation, command::LIMIT);
-            let mut last = locked(&slot);
+            let mut last = slot.lock();
             last.answer = Some((Instant::now(), answer.clone()));
             last.renewed_until = Some(Instant::now() + RENEWAL);
             drop(sender.send(answer));
@@ -321,14 +318,14 @@ impl Watcher {
 
     /// The latest answer of a command. Starts the command again if it is not running.
     fn last_said(&self, node: NodeId, invocation: command::Invocation) -> Option<ProbeResult> {
-        let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
-        let mut seen = locked(&slot);
+        let slot = Arc::clone(self.commands.lock().entry((node, invocation.words.clone())).or_default());
+        let mut seen = slot.lock();
         if !seen.running && seen.renewed_until < Some(Instant::now()) {
             let shared = Arc::clone(&slot);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
                 let answer = command::run(&invocation, command::LIMIT);
-                let mut last = locked(&shared);
+                let mut last = shared.lock();
                 last.running = false;
                 // Otherwise a fresh look has asked later.
                 if last.answer.is_none() || last.renewed_until < Some(Instant::now()) {

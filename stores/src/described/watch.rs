@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
+use parking_lot::Mutex;
 use serde_json::Value as Json;
 use vocabulary::Value;
 
@@ -51,12 +51,12 @@ pub(super) struct Watch {
 impl Watches {
     /// The stream of a key, if it stands at this revision. Any other one is closed.
     pub(super) fn take(&self, key: &str, revision: i64) -> Option<Watch> {
-        let watch = self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(key)?;
+        let watch = self.0.lock().remove(key)?;
         (watch.next == revision && watch.last_event.elapsed() < STALE).then_some(watch)
     }
 
     pub(super) fn keep(&self, key: &str, watch: Watch) {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.0.lock();
         all.extend(watch.body.is_some().then(|| (key.to_owned(), watch)));
         let oldest = all.iter().min_by_key(|(_, watch)| watch.last_event).map(|(key, _)| key.clone());
         if all.len() > STREAMS_MAX

@@ -4,11 +4,12 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use hyper::Response;
 use hyper::body::Incoming;
+use parking_lot::Mutex;
 use serde_json::Value as Json;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
@@ -242,7 +243,7 @@ impl Wire {
         request: HttpRequest,
         deadline: Instant,
     ) -> Result<HttpResponse, HttpError> {
-        let mut idle = self.idle_https.lock().unwrap_or_else(PoisonError::into_inner).remove(&node);
+        let mut idle = self.idle_https.lock().remove(&node);
         let is_open = async { idle.as_mut()?.is_open().await.then_some(()) };
         let is_open =
             tokio::time::timeout_at(deadline.into(), is_open).await.is_ok_and(|open| open.is_some());
@@ -253,7 +254,7 @@ impl Wire {
         let whole = async { exchange::whole(exchange.begin(request).await?).await };
         let response = tokio::time::timeout_at(deadline.into(), whole).await;
         let response = response.map_err(|_| HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned()))??;
-        self.idle_https.lock().unwrap_or_else(PoisonError::into_inner).insert(node, exchange);
+        self.idle_https.lock().insert(node, exchange);
         Ok(response)
     }
 
@@ -290,7 +291,7 @@ impl Wire {
 
     /// Keeps the connections of a finished call for later calls.
     pub(super) fn keep(&self, session: Session) {
-        self.idle.lock().unwrap_or_else(PoisonError::into_inner).extend(session.0);
+        self.idle.lock().extend(session.0);
     }
 
     async fn resp(
@@ -303,12 +304,7 @@ impl Wire {
     ) -> Result<StoreAnswer, HttpError> {
         let open = match session.0.iter().position(|(to, _)| *to == node) {
             Some(at) => Some(session.0.swap_remove(at).1),
-            None => self
-                .idle
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .remove(&node)
-                .and_then(|mut idle| idle.is_open_to(node).then_some(idle)),
+            None => self.idle.lock().remove(&node).and_then(|mut idle| idle.is_open_to(node).then_some(idle)),
         };
         let mut connection = match open {
             Some(connection) => connection,

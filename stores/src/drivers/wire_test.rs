@@ -1,10 +1,11 @@
 //! A server that misbehaves on command, for the tests of the clients.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -76,7 +77,7 @@ pub(crate) async fn serve(scripts: &[Option<Vec<Act>>]) -> Servers {
 impl Servers {
     /// The requests so far: which node, and the request with its head.
     pub(crate) fn requests(&self) -> Vec<(NodeId, String)> {
-        self.requests.lock().expect("the list").clone()
+        self.requests.lock().clone()
     }
 
     /// The nodes that got the requests so far.
@@ -103,13 +104,13 @@ async fn converse(
     requests: Arc<Mutex<Vec<(NodeId, String)>>>,
 ) -> Option<()> {
     loop {
-        let closes = matches!(acts.lock().ok()?.first(), Some(Act::CloseAtOnce));
+        let closes = matches!(acts.lock().first(), Some(Act::CloseAtOnce));
         if closes {
             next(&acts)?;
             return None;
         }
         let request = read_request(&mut stream).await?;
-        requests.lock().ok()?.push((id, request));
+        requests.lock().push((id, request));
         match next(&acts)? {
             Act::Answer(status, body) => {
                 let head = format!("HTTP/1.1 {status} x\r\ncontent-length: {}\r\n\r\n", body.len());
@@ -141,7 +142,7 @@ async fn converse(
 }
 
 fn next(acts: &Mutex<Vec<Act>>) -> Option<Act> {
-    let mut acts = acts.lock().ok()?;
+    let mut acts = acts.lock();
     if acts.len() > 1 { Some(acts.remove(0)) } else { acts.first().cloned() }
 }
 

@@ -11,9 +11,10 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::net::IpAddr;
 use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 use vocabulary::params::{Param, Setting, SettingType};
 
@@ -241,7 +242,7 @@ impl System for Etcd {
             if answer.status != 200 {
                 return None;
             }
-            let mut members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut members = self.members.lock();
             Some(view(&status, node.id, &mut members))
         })
     }
@@ -302,7 +303,7 @@ impl Etcd {
 
     /// etcd's own number for a member.
     fn number_of(&self, node: NodeId) -> Result<u64, ControlError> {
-        let members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
+        let members = self.members.lock();
         let known = members.iter().find(|(_, name)| **name == node).map(|(number, _)| *number);
         known.ok_or_else(|| {
             let what = "has not reported its id yet, and etcd knows it by no other name";

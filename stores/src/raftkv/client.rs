@@ -9,9 +9,9 @@
 
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use reqwest::Method;
 use serde_json::{Value as Json, json};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
@@ -138,7 +138,7 @@ impl RaftKvClient {
 
     /// The session and the number of a call of this process.
     fn next_number(&self, process: ProcessId) -> RequestNumber {
-        self.session.lock().unwrap_or_else(PoisonError::into_inner).next(process)
+        self.session.lock().next(process)
     }
 
     /// Performs a call. A write keeps its number when it goes on to another node.

@@ -53,7 +53,8 @@ fn try_allows_whole_seconds_and_names_a_lease_that_ends_early() {
         twin("lease").functions(&["read", "grant-lease", "renew-lease"]).store(&limits)
     };
     store("2s").habits("whole-seconds").tried().exits(0);
-    store("12s").bugs("halves-ttl").tried().exits(1).prints("a lease must not expire before its TTL");
+    // The lease is gone at the first read, so the test waits for no time to pass.
+    store("12s").bugs("drops-short-leases").tried().exits(1).prints("a lease must not expire before its TTL");
 }
 
 #[test]

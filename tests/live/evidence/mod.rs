@@ -51,7 +51,8 @@ fn a_fault_that_is_always_skipped_is_no_pass() {
         ["wait: leader", "pause: { target: n1, for: 50ms }", "wait: healed", "kill: { target: follower }"];
     let Finished { place, done, .. } = store().faults(&steps).run().exits(4);
     done.prints("`kill` could never be installed: no free follower")
-        .prints("1 fault installed (pause), 1 skipped (kill: no free follower is known); 0 leader changes, 0 restarts");
+        .prints("1 fault installed (pause), 1 skipped (kill: no free follower is known: ")
+        .prints("); 0 leader changes, 0 restarts");
     support::check(&place.only_run()).exits(4);
 }
 

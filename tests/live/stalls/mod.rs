@@ -235,7 +235,10 @@ fn a_stall_can_follow_the_healing_of_another_and_a_place_without_stalls_is_named
 
 #[test]
 fn a_function_of_stripped_etcd_is_stalled_also_after_a_restart() {
-    if !cfg!(target_arch = "x86_64") || lacks_program("etcd", "the functions of a program in Go") {
+    if !cfg!(target_arch = "x86_64") {
+        return testkit::unsupported("breakpoints need an x86_64 processor");
+    }
+    if lacks_program("etcd", "the functions of a program in Go") {
         return;
     }
     let suite = "version: 1

@@ -6,8 +6,9 @@
 //! lines, and for lists; both are read by one thread.
 
 use std::io::{self, Read};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread::{Builder, ScopedJoinHandle};
+
+use parking_lot::{Condvar, Mutex};
 
 use super::ReadError;
 use super::entry::Sink;
@@ -77,16 +78,16 @@ fn together<'s>(source: Source<'s>, merger: Merger<'s>) -> Result<(), ReadError>
             std::panic::resume_unwind(panic);
         }
     });
-    lock(&shared.merger).stopped.take().unwrap_or(Ok(()))
+    shared.merger.lock().stopped.take().unwrap_or(Ok(()))
 }
 
 impl Shared<'_> {
     fn work(&self) {
         let guard = PanicGuard(self);
-        let parse = lock(&self.merger).stream.parser();
+        let parse = self.merger.lock().stream.parser();
         let mut block = Vec::new();
         loop {
-            let number = match lock(&self.source).next(&mut block) {
+            let number = match self.source.lock().next(&mut block) {
                 Ok(Some(number)) => number,
                 Ok(None) => break,
                 Err(error) => {
@@ -95,9 +96,9 @@ impl Shared<'_> {
                 }
             };
             let parsed = parse(&block);
-            let mut merger = lock(&self.merger);
+            let mut merger = self.merger.lock();
             while merger.turn != number && merger.stopped.is_none() {
-                merger = self.turned.wait(merger).unwrap_or_else(PoisonError::into_inner);
+                self.turned.wait(&mut merger);
             }
             if merger.stopped.is_some() {
                 break;
@@ -116,7 +117,7 @@ impl Shared<'_> {
     }
 
     fn stop(&self, why: Result<(), ReadError>) {
-        lock(&self.merger).stopped.get_or_insert(why);
+        self.merger.lock().stopped.get_or_insert(why);
         self.turned.notify_all();
     }
 }
@@ -130,10 +131,6 @@ impl Drop for PanicGuard<'_, '_> {
             self.0.stop(Ok(()));
         }
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Source<'_> {

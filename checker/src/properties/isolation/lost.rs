@@ -34,23 +34,26 @@ pub(super) struct Kept {
 }
 
 impl Kept {
-    /// The unit of a verdict that holds, followed by what could not be judged.
-    pub(super) fn qualify(&self, unit: &str) -> String {
+    /// Adds what could not be judged to the coverage of a verdict that holds.
+    pub(super) fn qualify(&self, coverage: Coverage) -> Coverage {
         let limits = [
             (self.replaced, "overwritten, which can hide a loss"),
             (self.missing, "missing from final reads that may be stale"),
             (self.unread, "not read at the end"),
         ];
-        limits.into_iter().filter(|(count, _)| *count > 0).fold(unit.to_owned(), |unit, (count, limit)| {
-            format!("{unit}; {} {limit}", counted(count, "updates"))
-        })
+        let limits = limits.into_iter().filter(|(count, _)| *count > 0);
+        coverage.with_remarks(limits.map(|(count, limit)| format!("{} {limit}", counted(count, "updates"))))
     }
 
     pub(super) fn verdict(&self) -> Verdict {
         if self.unread == self.all {
             return undecided("no committed update was read at the end".to_owned());
         }
-        Verdict::Holds(Coverage { examined: self.all, unit: self.qualify("committed updates"), power: None })
+        Verdict::Holds(self.qualify(Coverage {
+            examined: self.all,
+            unit: "committed updates".to_owned(),
+            power: None,
+        }))
     }
 }
 

@@ -6,8 +6,8 @@
 //!
 //! A new violation fails even if the scenario of its row has changed. The message then says so.
 
-use suite::Language;
 use suite::scenario::FaultModel;
+use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
 use super::known::{self, KnownViolations};

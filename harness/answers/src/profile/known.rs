@@ -3,25 +3,36 @@
 //! Several checks see one anomaly, and it is a matter of luck which of them fire in a run. Invariant: a milder anomaly never
 //! explains a worse one, and a loss under a fault never explains a violation without a fault.
 
+use checker::properties::names;
+
 use super::Column;
-use crate::observation::{LOST_COMMITS, STALE_READ};
 use crate::{Answer, Data, Violation};
 
 /// One stale read may violate any of these checks.
-const STALE_READS: &[&str] =
-    &[STALE_READ, "read-your-writes", "monotonic-reads", "linearizable", judge::READ_AFTER_WRITE];
+const STALE_READS: &[&str] = &[
+    names::STALE_READ,
+    names::READ_YOUR_WRITES,
+    names::MONOTONIC_READS,
+    names::LINEARIZABLE,
+    names::READ_AFTER_WRITE,
+];
 /// Replicas with different data may violate any of these.
-const DIVERGED_REPLICAS: &[&str] =
-    &["converges", judge::AUDIT, "state-hash-equal", "state-machine-safety", "commit-monotonic"];
+const DIVERGED_REPLICAS: &[&str] = &[
+    names::CONVERGES,
+    judge::AUDIT,
+    names::STATE_HASH_EQUAL,
+    names::STATE_MACHINE_SAFETY,
+    names::COMMIT_MONOTONIC,
+];
 /// A committed entry that is gone may violate any of these.
-const LOST_ENTRIES: &[&str] = &[LOST_COMMITS, "leader-completeness"];
+const LOST_ENTRIES: &[&str] = &[names::LOST_COMMITS, names::LEADER_COMPLETENESS];
 
 /// If a check on the left is violated, the same bug may also violate those on the right.
 const CONSEQUENCES: [(&[&str], &[&[&str]]); 4] = [
     (STALE_READS, &[STALE_READS]),
     (DIVERGED_REPLICAS, &[DIVERGED_REPLICAS]),
-    (&["exactly-once"], &[&["linearizable", judge::READ_AFTER_WRITE]]),
-    (LOST_ENTRIES, &[&["leader-completeness"], STALE_READS, DIVERGED_REPLICAS]),
+    (&[names::EXACTLY_ONCE], &[&[names::LINEARIZABLE, names::READ_AFTER_WRITE]]),
+    (LOST_ENTRIES, &[&[names::LEADER_COMPLETENESS], STALE_READS, DIVERGED_REPLICAS]),
 ];
 
 /// The violated checks of one row of a baseline.
@@ -98,7 +109,7 @@ fn names<'a>(violations: impl IntoIterator<Item = &'a Violation>) -> impl Iterat
 /// The checks that were violated under the fault. They include `lost-commits` whenever writes were lost, even
 /// if the answer does not blame the fault for the loss.
 fn checks_under_fault(answer: &Answer) -> Vec<&str> {
-    names(&answer.violations).chain(loses_writes(answer).then_some(LOST_COMMITS)).collect()
+    names(&answer.violations).chain(loses_writes(answer).then_some(names::LOST_COMMITS)).collect()
 }
 
 fn explains(known: &[&str], check: &str) -> bool {

@@ -3,7 +3,7 @@
 //! Invariant: a label changes no run, so it is no part of the store's fingerprint.
 
 use serde::{Deserialize, Serialize};
-use suite::Language;
+use suite::{Language, localized};
 
 use super::Text;
 

@@ -4,7 +4,7 @@
 //! holds its fault is never a growth, because it follows the measured failover time.
 
 use serde::Serialize;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::RowHeading;
 use crate::sentences::duration;

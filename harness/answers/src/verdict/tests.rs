@@ -1,5 +1,6 @@
 //! The verdicts of synthetic observations, and the sentences that they lead to.
 
+use checker::properties::names::{LOST_COMMITS, STALE_READ};
 use suite::Language;
 use util::exit::Exit;
 

@@ -29,7 +29,7 @@ fn add_keys(keys: &[impl AsRef<str>]) -> NotTested {
 }
 
 fn add_option(option: &str) -> NotTested {
-    NotTested::NotChosen { why: format!("add {option}") }
+    NotTested::NotChosen { why: format!("add {option}"), option: Some(option.to_owned()) }
 }
 
 fn unsupported(why: &str) -> NotTested {
@@ -142,7 +142,7 @@ impl Scope {
             }
             let reason = match subject.store.read_steps(&format!("{}: {{}}", kind.name), &system) {
                 Err(problems) if !lacks_only_keys(&problems) => unsupported(NOT_OF_THIS_STORE),
-                _ => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned() },
+                _ => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned(), option: None },
             };
             self.leave_out(Topic::Faults, kind.name, reason);
         }

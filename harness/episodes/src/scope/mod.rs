@@ -64,7 +64,7 @@ pub struct Scope {
 }
 
 fn without() -> NotTested {
-    NotTested::NotChosen { why: "left out by --without".to_owned() }
+    NotTested::NotChosen { why: "left out by --without".to_owned(), option: None }
 }
 
 impl Scope {

@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use episodes::run_pool::Rate;
 use episodes::store::Store;
 use judge::Required;
+use runs::run_pool::Rate;
 use suite::Suite;
 use util::files;
 use util::files::named;
@@ -254,7 +254,7 @@ impl Header {
 
 /// The name of the check, if a line of a header has the sentence of its violation.
 fn violated_check(line: &str) -> Option<String> {
-    let (name, _) = line.split_once(": ")?;
+    let name = rundir::older_releases::violated_check(line)?;
     let is_check =
         [judge::AUDIT, judge::RECOVERS, judge::NODES_STAY_UP, "never", "assertions"].contains(&name);
     (is_check || checker::properties::find(name).is_some()).then(|| name.to_owned())
@@ -280,7 +280,9 @@ pub(super) fn record_state(
     let lines = text.trim_start_matches('\u{feff}').split_inclusive('\n');
     let rest: String = lines.filter(|line| !fields.iter().any(|field| line.starts_with(field))).collect();
     let mut new = vec![format!("{STATE}: {}", state.words()), format!("{SINCE}: {since}")];
-    new.extend(fixed_in.map(|store| format!("{FIXED_IN}: {store}")));
+    if let Some(store) = fixed_in {
+        new.push(format!("{FIXED_IN}: {store}"));
+    }
     files::replace(path, (comment(&new) + &rest).as_bytes())
 }
 

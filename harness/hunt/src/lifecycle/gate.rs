@@ -8,12 +8,13 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use episodes::episode::Episode;
-use episodes::run_pool::{self, RunPool};
 use episodes::subject::Subject;
 use judge::{Check, Judged, Required};
 use report::Silent;
 use rundir::layout::RunDir;
+use rundir::plan::Demands;
 use runs::Supervision;
+use runs::run_pool::{self, RunPool};
 use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 
@@ -96,8 +97,8 @@ pub fn retest(
         && done.iter().any(|judged| judged.has_passed(&Required::all_verdicts(judged)));
     let mut failure = None;
     if further == FurtherRuns::Allowed && is_useful && retests.passes_wanted(kept) < PASSES_MAX {
-        failure =
-            run_further(kept, done.iter().map(|judged| judged.seed).max().unwrap_or(0), &mut retests, pool)?;
+        let last_seed = done.iter().map(|judged| judged.seed).max().unwrap_or(0);
+        failure = run_further(kept, last_seed, &mut retests, pool)?;
     }
 
     let runs = || done.iter().copied().chain(&failure);
@@ -129,7 +130,7 @@ fn run_further(
         seed = seed.wrapping_add(1);
         let (aim, Episode { suite, text }) = retests.begin(kept);
         let mut plan = run_pool::plan(suite, seed)?;
-        plan.demands.is_kept_suite = true;
+        plan.demands = Demands::retest();
         let supervision = Supervision { control: &runs::Control::default, is_sought: &Check::is_unexpected };
         let judged = pool.run(&plan, &text, supervision, &Silent)?;
         retests.observe(Some(&kept.file), &aim, &plan.suite, &judged);

@@ -137,20 +137,17 @@ impl Known {
             let finding = FindingRef { rerun: None, is_accepted: false, ..self.reference.clone() };
             Observation { finding, store, command: time, time, run: None, result }
         };
+        // A header does not say when the finding was reported, so the report precedes every real time.
         let first = Timestamp::default();
-        let declared = self.header.state.map(|state| {
-            observation(
-                self.header.fixed_in.clone(),
-                self.header.since.unwrap_or(first.next()),
-                Observed::Declared { state },
-            )
-        });
-        let found = self
-            .reference
-            .suite
-            .as_ref()
-            .map(|_| observation(self.header.store.clone(), first, Observed::Reported));
-        found.into_iter().chain(declared).collect()
+        let mut all = Vec::new();
+        if self.reference.suite.is_some() {
+            all.push(observation(self.header.store.clone(), first, Observed::Reported));
+        }
+        if let Some(state) = self.header.state {
+            let since = self.header.since.unwrap_or(first.next());
+            all.push(observation(self.header.fixed_in.clone(), since, Observed::Declared { state }));
+        }
+        all
     }
 
     /// Whether a finding of this command is the known one. `occurrences` are those of all its findings.

@@ -1,6 +1,6 @@
 //! How often a suite failed, and how many passing runs it then takes to call its finding fixed.
 
-use episodes::run_pool::Rate;
+use runs::run_pool::Rate;
 use serde::{Deserialize, Serialize};
 
 /// The highest probability that a suite passes all its runs although its bug is still there.

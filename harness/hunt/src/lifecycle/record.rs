@@ -131,6 +131,7 @@ impl Record {
                     && stores.len() < FAILED_STORES_KEPT
                     && stores.insert(observation.store.clone()))
         };
+        // The newest come first here, so that the failure which is kept for a store is its last one.
         let mut extract: Vec<Observation> = all
             .iter()
             .rev()
@@ -138,17 +139,17 @@ impl Record {
             .map(|observation| (*observation).clone())
             .collect();
         extract.reverse();
+        // The passes that showed the last fix may be on another store. A declaration then stands for them.
         for review in state::reviews(&all) {
             let is_its = |observation: &&&Observation| {
                 observation.finding.suite == review.suite && Some(observation.command) == review.last_fix
             };
-            let proof = all.iter().find(is_its).filter(|observation| !extract.contains(observation));
-            let declared = Observed::Declared { state: FindingState::Fixed };
-            extract.extend(proof.map(|observation| Observation {
-                run: None,
-                result: declared,
-                ..(*observation).clone()
-            }));
+            if let Some(&proof) = all.iter().find(is_its)
+                && !extract.contains(proof)
+            {
+                let result = Observed::Declared { state: FindingState::Fixed };
+                extract.push(Observation { run: None, result, ..proof.clone() });
+            }
         }
         extract
     }
@@ -220,6 +221,7 @@ fn reproductions(run: &Path, all: &[Observation]) -> Vec<Observation> {
 
 /// A suite goes by the name of its file until a hunt has given its failure an id. Its earlier observations then get that id.
 fn follow_renames(all: &mut [Observation]) {
+    // For each subject and suite, this has the newest command that retested it, and the ids that it used.
     let mut newest: BTreeMap<(String, String), (Timestamp, Vec<String>)> = BTreeMap::new();
     let suite_of = |observation: &Observation| {
         Some((observation.finding.subject.clone(), observation.finding.suite_name()?.to_owned()))
@@ -227,7 +229,8 @@ fn follow_renames(all: &mut [Observation]) {
     for observation in all.iter().filter(|observation| observation.is_of_retest()) {
         let Some(suite) = suite_of(observation) else { continue };
         let (command, ids) = newest.entry(suite).or_default();
-        if std::mem::replace(command, observation.command) != observation.command {
+        if *command != observation.command {
+            *command = observation.command;
             ids.clear();
         }
         ids.push(observation.finding.id.clone());

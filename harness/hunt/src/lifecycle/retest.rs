@@ -5,10 +5,10 @@ use std::path::Path;
 use std::time::Instant;
 
 use episodes::episode::Episode;
-use episodes::run_files;
-use episodes::run_pool::RunPool;
 use episodes::store::Store;
 use judge::{Check, Judged};
+use runs::run_files;
+use runs::run_pool::RunPool;
 use suite::{Suite, write};
 
 use super::known::{Known, Sources};
@@ -137,6 +137,7 @@ impl Retests {
     /// How many more runs of a suite must pass until the state of its findings is clear. 0 if more runs would not help.
     pub(crate) fn passes_wanted(&self, kept: &KeptSuite) -> u64 {
         let Progress { begun, ended, .. } = self.progress.get(&kept.file).cloned().unwrap_or_default();
+        debug_assert!(ended <= begun, "a run that has ended counts as begun");
         let wanted = |known: &Known| {
             let review = self.review_so_far(known)?;
             let passes = self.count(known, Observation::is_pass);
@@ -150,6 +151,7 @@ impl Retests {
                 StoreChange::Unchanged | StoreChange::Unknown => rate::passes_needed(review.before),
             };
             let is_decided = kept.is_accepted || review.runs.failed > 0 || is_futile;
+            // The runs in progress count as passes, so that no more begin than are needed.
             (!is_decided).then(|| needed.saturating_sub(review.runs.passed + (begun - ended)))
         };
         self.of_suite(Some(&kept.file)).filter_map(wanted).max().unwrap_or(0)
@@ -280,10 +282,11 @@ impl Retests {
         reviews.retain(|review| self.known.iter().any(|known| known.reference.id == review.id));
         let findings: BTreeMap<&str, &str> =
             self.known.iter().map(|known| (&known.reference.id[..], &known.reference.subject[..])).collect();
-        (
-            reviews,
-            findings.into_iter().flat_map(|(id, subject)| record.extract(subject, id, &self.store)).collect(),
-        )
+        let mut observations = Vec::new();
+        for (id, subject) in findings {
+            observations.extend(record.extract(subject, id, &self.store));
+        }
+        (reviews, observations)
     }
 }
 

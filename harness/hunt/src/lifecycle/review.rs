@@ -178,9 +178,11 @@ pub fn per_bug(reviews: &[Review]) -> Vec<Review> {
     };
     let mut reviews: Vec<&Review> =
         reviews.iter().rev().filter(|review| !is_fixed_elsewhere(review)).collect();
+    // Each id keeps its worst review. The sort is stable, so that is the last of equally bad ones.
     reviews.sort_by_key(|review| review.state());
     let mut seen = BTreeSet::new();
     reviews.retain(|review| seen.insert(review.id.clone()));
+    // A merged finding must come after the one that absorbs it.
     reviews.sort_by_key(|review| review.same_as.is_some());
     let mut bugs: Vec<Review> = Vec::new();
     for review in reviews {

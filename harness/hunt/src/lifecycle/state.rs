@@ -20,15 +20,16 @@ use super::{FindingState, Review, Timestamp, rate};
 
 /// One review for each suite that the newest command knew. `all` are the observations of one finding, in the order of their commands.
 pub(super) fn reviews(all: &[&Observation]) -> Vec<Review> {
+    debug_assert!(all.is_sorted_by_key(|observation| observation.command), "the commands are in order");
     let all = without_repetitions(all);
     let Some(newest) = commands(&all).rfind(|command| has_result(command)) else { return Vec::new() };
-    let stored = newest.iter().filter_map(|observation| match &observation.result {
-        Observed::Reviewed { review } => {
-            Some(Review { tested: observation.store.clone(), ..(**review).clone() })
+    // An older release has stored its conclusions, which stand until a later command has a result.
+    let mut stored = Vec::new();
+    for observation in newest {
+        if let Observed::Reviewed { review } = &observation.result {
+            stored.push(Review { tested: observation.store.clone(), ..(**review).clone() });
         }
-        _ => None,
-    });
-    let stored: Vec<Review> = stored.collect();
+    }
     if !stored.is_empty() {
         return stored;
     }
@@ -96,8 +97,11 @@ fn review(all: &[&Observation], suite: Option<&str>) -> Option<Review> {
         let may_keep = |last: &Review| life.fixed_in.is_empty() || last.tested == next.tested;
         let is_idle = command.iter().all(|observation| observation.result == Observed::NotRun)
             && next.store == StoreChange::Changed;
-        review =
-            review.filter(|last| is_idle && may_keep(last) && last.outcome == Outcome::Gone).or(Some(next));
+        let keeps_last =
+            review.as_ref().is_some_and(|last| is_idle && may_keep(last) && last.outcome == Outcome::Gone);
+        if !keeps_last {
+            review = Some(next);
+        }
     }
     review.map(|review| Review { last_fix: life.last_fix, ..review })
 }
@@ -116,8 +120,9 @@ impl<'o> Life<'o> {
     fn add(&mut self, command: &[&'o Observation]) {
         self.seen.extend(command);
         let has_failed = command.iter().any(|observation| observation.shows_bug());
-        if has_failed {
-            self.has_regressed |= !std::mem::take(&mut self.fixed_in).is_empty();
+        if has_failed && !self.fixed_in.is_empty() {
+            self.fixed_in.clear();
+            self.has_regressed = true;
         }
         for observation in command {
             let declared = match &observation.result {

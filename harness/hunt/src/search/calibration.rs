@@ -6,14 +6,14 @@
 use std::sync::Arc;
 
 use episodes::calibration::{self, Calibration};
-use episodes::run_pool;
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
 use episodes::value_sizes::{Probed, ValueRange};
-use episodes::workers::{Job, Run, task};
 use rundir::plan::{Demands, Plan, StartCopy};
 use rundir::{EndRecord, Phase};
 use runs::StoreMatch;
+use runs::run_pool;
+use runs::workers::{Job, Run, task};
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
@@ -72,10 +72,7 @@ impl Hunt<'_> {
         let subject = self.search.subject;
         let text = suite::write::suite(&suite, &subject.store.word);
         let crash_points = subject.faults == FaultSource::Patterns;
-        Ok((
-            Plan { demands: Demands { crash_points, ..Demands::default() }, ..run_pool::plan(suite, seed)? },
-            text,
-        ))
+        Ok((Plan { demands: Demands::measurement(crash_points), ..run_pool::plan(suite, seed)? }, text))
     }
 
     pub(super) fn calm_plan(&self) -> Result<(Plan, String), Failure> {
@@ -109,7 +106,11 @@ impl Hunt<'_> {
         let (speed, is_first) = (run.plan.suite.system.speed, !self.measured().has_start);
         let unavailable = run.judged.unavailable.as_ref().map(|why| Failure::new(Exit::Unavailable, why));
         let failure = unavailable.or(run_pool::failure(&run.judged));
-        if let Some(failure) = failure.filter(|_| !run.is_violated() && !run.status.is_stopped()) {
+        if let Some(failure) = failure
+            && !run.is_violated()
+            && !run.status.is_stopped()
+        {
+            // A speed that the hunt has chosen may be the reason, so the store gets its chance at 1x.
             if speed > 1 && self.search.given_speed().is_none() {
                 self.state().slow_down(speed, &failure.message);
             } else if is_first && self.state().failure.is_none() {
@@ -144,8 +145,9 @@ impl Hunt<'_> {
         }
         self.begin_search();
         let earlier = self.earlier_calibration();
-        self.state().is_slowed |=
-            earlier.is_some_and(|earlier| earlier.speed == 1) && self.search.given_speed().is_none();
+        if earlier.is_some_and(|earlier| earlier.speed == 1) && self.search.given_speed().is_none() {
+            self.state().is_slowed = true;
+        }
         self.adapt_speed();
         let subject = self.subject();
         self.note(&progress::calibrated(
@@ -188,6 +190,7 @@ impl Hunt<'_> {
     /// Finds the sizes of values that the episodes may write.
     async fn probe_values(&self) -> Result<(), Failure> {
         let Some((suite, text)) = self.search.subject.value_probe()? else { return Ok(()) };
+        // An earlier calibration may have the sizes, but only a search that has begun knows if it is valid.
         task::until(|| {
             self.search.coverage.calibration.is_none() || self.has_begun.get() || self.is_time_over()
         })
@@ -242,6 +245,7 @@ impl Hunt<'_> {
         if !self.subject().may_gain_from_copy() || !self.has_room_for_extras() {
             return Ok(());
         }
+        // A start time of 0 in the record tells later hunts that a copy is of no use.
         if self.earlier_calibration().is_some_and(|earlier| earlier.start_ns == 0) {
             self.measured().record.start_ns = 0;
             return Ok(());

@@ -50,11 +50,14 @@ impl Hunt<'_> {
         let (first_of_turn, part) = (self.state().summary.next_seed, self.search.part);
         let seed = first_of_turn.wrapping_add(part.index() - 1);
         let guide = self.guide(strategy, &mut ChaCha12Rng::seed_from_u64(seed ^ GUIDE_SEED))?;
+        // A strategy that declines uses up no seed.
         self.state().summary.next_seed = first_of_turn.wrapping_add(part.count());
         let mut choices = self.choices.borrow_mut();
         *choices.begun.entry(strategy).or_default() += 1;
         choices.has_sized_values |= guide.has_sized_values;
-        choices.armed.extend(guide.crash_points.iter().map(|choice| (seed, (choice.stage, choice.method))));
+        if let Some(choice) = &guide.crash_points {
+            choices.armed.insert(seed, (choice.stage, choice.method));
+        }
         Some((seed, guide))
     }
 
@@ -70,8 +73,9 @@ impl Hunt<'_> {
         match strategy {
             Strategy::Rounds => {
                 // The first kind of workload is the usual one, and needs no introduction.
-                let kind = subject.workload_kinds().into_iter().nth(turn).filter(|_| turn > 0);
-                guide.workload = kind.map(str::to_owned);
+                if turn > 0 {
+                    guide.workload = subject.workload_kinds().into_iter().nth(turn).map(str::to_owned);
+                }
                 self.add_rounds(&mut guide, random);
             }
             Strategy::CrashPoints => {

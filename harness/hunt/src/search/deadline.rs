@@ -9,9 +9,10 @@ use std::time::Duration;
 use episodes::exercised::{DRAWN_EPISODES_MIN, Shortfall};
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
-use episodes::workers::{Run, Status};
 use rundir::{Phase, Silence};
 use runs::Control;
+use runs::workers::{Run, Status};
+use suite::{Bilingual, localized};
 use suite::{Language, Suite};
 use util::exit::Exit;
 use util::files::shown;
@@ -65,20 +66,18 @@ impl Hunt<'_> {
         // A node may have been killed just before the end, and all clusters then recover at once.
         let usual = self.state().usual_ending().unwrap_or_default();
         let ending = usual.max(self.start_and(FAILOVERS_MIN)).mul_f64(1.3);
-        self.deadline()
-            .saturating_sub(ending)
-            .clamp(limit.mul_f64(0.7), limit)
-            .saturating_sub(self.workers.now())
+        let end_of_faults = self.deadline().saturating_sub(ending).clamp(limit.mul_f64(0.7), limit);
+        end_of_faults.saturating_sub(self.workers.now())
     }
 
     pub(super) fn is_time_over(&self) -> bool {
-        let is_as_written = self.search.subject.faults == FaultSource::AsWritten;
-        self.workers.is_closed()
-            || if is_as_written {
-                self.workers.now() >= self.search.limit
-            } else {
-                self.time_for_faults().is_zero()
-            }
+        if self.workers.is_closed() {
+            true
+        } else if self.search.subject.faults == FaultSource::AsWritten {
+            self.workers.now() >= self.search.limit
+        } else {
+            self.time_for_faults().is_zero()
+        }
     }
 
     pub(super) fn may_begin_episode(&self) -> bool {
@@ -114,9 +113,8 @@ impl Hunt<'_> {
 
     /// A `--for` that is enough for a pass, even if the calibration and each episode take twice as long as a usual episode.
     fn ample_time(&self) -> Duration {
-        Duration::from_secs(
-            (2 * (self.waves() + 1) * self.usual_episode()).as_secs().max(1).next_multiple_of(60),
-        )
+        let time = 2 * (self.waves() + 1) * self.usual_episode();
+        Duration::from_secs(time.as_secs().max(1).next_multiple_of(60))
     }
 
     /// Says once that the time cannot suffice, as soon as the measurements show that.
@@ -158,6 +156,7 @@ impl Hunt<'_> {
         {
             return false;
         }
+        // `None` means that the run was not waiting for a cluster to come back.
         let is_overdue = match run.status.phase {
             Phase::Starting | Phase::WarmUp => {
                 self.delay_of_first_start(run).map(|delay| is_recovery_overdue(&run.plan.suite, delay))
@@ -170,9 +169,9 @@ impl Hunt<'_> {
                 was_confirming_outage(run).then_some(true)
             }
         };
-        is_overdue
-            .map(|is_overdue| add_unfinished_recovery(&mut self.state().summary, run, is_overdue))
-            .is_some()
+        let Some(is_overdue) = is_overdue else { return false };
+        add_unfinished_recovery(&mut self.state().summary, run, is_overdue);
+        true
     }
 
     /// How long a cluster is overdue after a fault in its first start. `None` if a normal start could still be in progress.
@@ -180,8 +179,10 @@ impl Hunt<'_> {
         let last_fault =
             Duration::from_nanos(run.record.as_ref()?.strikes.last()?.at) / run.plan.suite.system.speed;
         // The hunt of a suite that runs as it is has not measured how long the nodes need.
-        let is_known = self.subject().start_ns > 0 || run.status.phase == Phase::WarmUp;
-        run.took.checked_sub(last_fault + self.start_and(FAILOVERS_MIN)).filter(|_| is_known)
+        if self.subject().start_ns == 0 && run.status.phase != Phase::WarmUp {
+            return None;
+        }
+        run.took.checked_sub(last_fault + self.start_and(FAILOVERS_MIN))
     }
 
     /// Adds the work that is left for the findings of a finished hunt, and for the known ones.
@@ -192,10 +193,20 @@ impl Hunt<'_> {
         for finding in summary.findings.iter().flat_map(Finding::members) {
             let (id, run) = (finding.id(), shell::path(finding.directory()));
             if finding.true_speed.as_ref().is_some_and(|at_1x| at_1x.runs == 0) {
-                left.push(format!("the runs of {id} at 1x: raftcheck replay {run} --runs 5 --speed 1x"));
+                let command = format!("raftcheck replay {run} --runs 5 --speed 1x");
+                left.push(Bilingual::new(|language| {
+                    localized!(language, "以 1x 重跑 {id}：{command}", "the runs of {id} at 1x: {command}")
+                }));
             }
             if finding.rate.is_none() && with_new_suites.iter().any(|new| new.id() == id) {
-                left.push(format!("the failure rate of {id}: raftcheck replay {run} --runs 10"));
+                let command = format!("raftcheck replay {run} --runs 10");
+                left.push(Bilingual::new(|language| {
+                    localized!(
+                        language,
+                        "测量 {id} 的失败率：{command}",
+                        "the failure rate of {id}: {command}"
+                    )
+                }));
             }
         }
         // A hunt that stops at its first finding had other reasons than time.
@@ -204,16 +215,20 @@ impl Hunt<'_> {
                 review.state() == FindingState::NotReproduced && review.runs == Default::default()
             };
             for review in summary.earlier.iter().filter(was_not_run) {
-                left.extend(
-                    review.rerun.as_ref().map(|command| format!("the retest of {}: {command}", review.id)),
-                );
+                let Review { id, rerun: Some(command), .. } = review else { continue };
+                left.push(Bilingual::new(|language| {
+                    localized!(language, "重测 {id}：{command}", "the retest of {id}: {command}")
+                }));
             }
         }
-        summary.unfinished_work.extend(left);
+        for work in left {
+            summary.add_unfinished_work(work);
+        }
         if summary.exit() == Exit::Vacuous
             && matches!(summary.shortfalls()[..], [Shortfall::FewEpisodes { .. }, ..])
+            && let Some(remark) = self.remark_on_time()
         {
-            summary.remarks.extend(self.remark_on_time());
+            summary.remarks.push(remark);
         }
     }
 }
@@ -238,9 +253,10 @@ fn was_confirming_outage(run: &Run) -> bool {
 /// Keeps an episode whose cluster had not recovered, or had recovered too late, when the time was over.
 pub(super) fn add_unfinished_recovery(summary: &mut Summary, run: &Run, is_overdue: bool) {
     run.keep();
-    summary
-        .unfinished_work
-        .push(format!("the recovery of an episode: raftcheck replay {}", shell::near(&run.judged.directory)));
+    let command = format!("raftcheck replay {}", shell::near(&run.judged.directory));
+    summary.add_unfinished_work(Bilingual::new(|language| {
+        localized!(language, "等待某一轮的集群恢复：{command}", "the recovery of an episode: {command}")
+    }));
     summary.unfinished_runs.push(shown(&run.judged.directory));
     summary.has_unconfirmed_outage |= is_overdue;
 }

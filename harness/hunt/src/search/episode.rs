@@ -3,18 +3,21 @@
 //! Invariant: an episode that was stopped counts only if its closed files prove a violation.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use episodes::episode::{self, Episode, Guide};
 use episodes::exercised::DRAWN_EPISODES_MIN;
+use episodes::grown;
 use episodes::options::SearchOptions;
 use episodes::strategy::Strategy;
 use episodes::subject::{FaultSource, Subject};
-use episodes::workers::{Job, Run};
-use episodes::{grown, run_pool};
 use judge::{Check, NODES_STAY_UP};
+use parking_lot::{Mutex, MutexGuard};
+use rundir::plan::Demands;
 use rundir::plan::{Plan, StartCopy};
 use runs::Control;
+use runs::run_pool;
+use runs::workers::{Job, Run, Status};
 use util::exit::Failure;
 
 use super::outcome::Purpose;
@@ -34,22 +37,18 @@ impl KnownSymptoms {
     pub(super) fn from_earlier_hunts(search: &Search<'_>) -> Self {
         let known = Self::default();
         if let Some(accepted) = search.keep_going {
-            accepted
-                .ids()
-                .iter()
-                .filter_map(|id| id.split('+').next())
-                .for_each(|symptom| known.add(symptom));
-            search
-                .kept
-                .iter()
-                .filter_map(|kept| kept.header.check.as_ref())
-                .for_each(|check| known.add(check));
+            for symptom in accepted.ids().iter().filter_map(|id| id.split('+').next()) {
+                known.add(symptom);
+            }
+            for check in search.kept.iter().filter_map(|kept| kept.header.check.as_ref()) {
+                known.add(check);
+            }
         }
         known
     }
 
     fn symptoms(&self) -> MutexGuard<'_, BTreeSet<String>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// Adds a symptom, or that of a check.
@@ -76,7 +75,8 @@ impl Hunt<'_> {
         // A saved cluster lives as long as any episode refers to it.
         let _start = guide.start.clone();
         let job = self.drawing_job(seed, guide, saved.as_ref().map(|saved| saved.folder.path().to_owned()));
-        let run = self.run_episode(job, self.search.subject.faults != FaultSource::AsWritten).await;
+        let may_be_shortened = self.search.subject.faults != FaultSource::AsWritten;
+        let run = self.run_episode(job, may_be_shortened).await;
         self.choices.borrow_mut().armed.remove(&seed);
         let mut run = run?;
         run.plan.save_files_to = None;
@@ -85,13 +85,11 @@ impl Hunt<'_> {
         self.take(&run, &Purpose::Search(strategy)).await?;
         self.note_new_functions(&run.judged, new_functions);
         self.confirm_growth(&run).await?;
-        let saved = saved.filter(|saved| {
-            saved.is_usable(&self.search.options.audit) && grown::has_left_sound_files(&run.judged)
-        });
-        match saved {
-            Some(saved) => self.keep_cluster(saved, run).await,
-            None => Ok(()),
+        let Some(saved) = saved else { return Ok(()) };
+        if saved.is_usable(&self.search.options.audit) && grown::has_left_sound_files(&run.judged) {
+            self.keep_cluster(saved, run).await?;
         }
+        Ok(())
     }
 
     /// Runs a job on the worker that is being offered, until its end or that of the hunt.
@@ -100,13 +98,10 @@ impl Hunt<'_> {
         let running = self.workers.start(job);
         // A violation that the speed causes would otherwise be found again by each run that is still going on.
         let is_spoilt = || is_sped_up && self.state().is_slowed;
-        running
-            .finish(
-                |status| {
-                    if is_spoilt() { Control::Kill } else { self.control_by_time(status, may_be_shortened) }
-                },
-            )
-            .await
+        let watch = |status: &Status| {
+            if is_spoilt() { Control::Kill } else { self.control_by_time(status, may_be_shortened) }
+        };
+        running.finish(watch).await
     }
 
     /// Runs a job on which the verdict depends, so that it may go on after `--for`. `None` if the deadline comes before a worker.
@@ -128,13 +123,16 @@ impl Hunt<'_> {
             seed.is_multiple_of(options.record_points_every) || self.state().coverage.points.is_empty();
         let covered_functions = self.covered_functions();
         let known = self.known.clone();
+        // The episode is drawn on the thread of its run, so the closure owns all that it needs.
         Job::drawing(move || {
             let Episode { suite, text } = draw(&subject, seed, guide, left_out, options)?;
             let save_files_to = save_files_to.filter(|_| grown::can_be_continued(&suite, &subject));
             let mut plan = Plan { covered_functions, save_files_to, ..run_pool::plan(suite, seed)? };
-            plan.demands.every_fault = subject.faults == FaultSource::AsWritten;
-            plan.demands.may_lack_audit = subject.faults == FaultSource::Patterns;
-            plan.demands.crash_points = subject.faults == FaultSource::Patterns && records_points;
+            if subject.faults == FaultSource::AsWritten {
+                plan.demands = Demands::written_episode();
+            } else if subject.faults == FaultSource::Patterns {
+                plan.demands = Demands::drawn_episode(records_points);
+            }
             plan.demands.polls_seldom = may_poll_seldom(&subject, seed);
             if plan.suite.system.nodes == subject.sizes[0] && plan.first_start_faults().next().is_none() {
                 plan.copy = subject.copy.as_ref().map(|copy| StartCopy::Use(copy.path().to_owned()));
@@ -174,7 +172,7 @@ impl Hunt<'_> {
             suite.system.speed = 1;
         }
         let mut plan = run_pool::plan(suite, seed)?;
-        plan.demands.is_kept_suite = true;
+        plan.demands = Demands::retest();
         plan.demands.may_lack_audit = self.search.subject.faults == FaultSource::Patterns;
         // A pass of a shortened suite would be no evidence of a fix.
         let run = self.run_episode(Job::new(plan, text), false).await?;

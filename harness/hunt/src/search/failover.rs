@@ -1,17 +1,16 @@
 //! Measures the failover time in the first clusters of a hunt, which then go on to take other faults.
 //!
-//! Such a cluster loses its leader until another node leads. The run reports the beginning and the end of that fault at once, so the
-//! search need not wait for the end of the run. The suite and the cache are those that `runs::failover` has for the other commands.
+//! The suite, the stopwatch and the cache are those of `runs::failover`. This file decides when a sample is worth a worker.
 
 use std::time::Duration;
 
 use episodes::episode;
 use episodes::subject::FaultSource;
-use episodes::workers::{Job, Status, task};
 use rundir::Phase;
 use runs::failover::{self, ISOLATION, sample};
+use runs::workers::{Job, Status, task};
 use runs::{Control, RunRequest};
-use suite::{FaultStep, FaultUse, Suite};
+use suite::{FaultUse, Suite};
 use util::exit::Failure;
 
 use super::Hunt;
@@ -20,12 +19,8 @@ use super::speed::{IDLE_SHARE, SPEED_MAX};
 /// The longest wait for a new leader, and the largest share of the time that it may take.
 const TIMEOUT_NS: u64 = 40_000_000_000;
 const TIMEOUT_SHARE: f64 = 1.0 / 3.0;
-/// A fault that has lasted this share of the timeout was ended by it. The wait begins a little before the fault is reported.
-const TIMED_OUT_SHARE: f64 = 0.9;
 /// If the search has waited this long for the first failover, a cluster with faster clocks tries to overtake it.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// The steps go on for this long after the healing, so that the run reports the healing before its next phase.
-const AFTER_HEALING_NS: u64 = 200_000_000;
 const TOO_SHORT: &str =
     "--for was too short to measure the failover time of the store, so the hunt assumed 1s";
 
@@ -51,9 +46,11 @@ impl Hunt<'_> {
             };
             // Only the start of a cluster tells whether the store is still the same.
             task::until(|| self.measured().has_start || self.is_time_over()).await;
-            let Some(times) = self.measured().has_start.then(|| file.read(TIMEOUT_NS)).flatten() else {
+            if !self.measured().has_start {
                 break;
-            };
+            }
+            let Some(times) = file.read(TIMEOUT_NS) else { break };
+            // If the isolation has had no successor, the times of the next fault decide.
             if !times.is_empty() || fault.fault != ISOLATION {
                 self.note(&format!("note: {}", failover::reuse_sentence(&file.path, self.search.language)));
                 self.use_failover(failover::median(&times).ns());
@@ -130,18 +127,14 @@ impl Hunt<'_> {
             } else {
                 Duration::ZERO
             };
-            match status.fault_times_ns[..] {
-                [] if !status.has_had_leader && in_faults.as_nanos() > sample::LEADERLESS_NS_MAX.into() => {
-                    return Control::Kill;
-                }
-                [began, ended, ..] if !has_sample => {
-                    let lasted_ns = ended.saturating_sub(began);
-                    has_sample = true;
-                    has_timed_out = lasted_ns as f64 >= TIMED_OUT_SHARE * timeout_ns as f64;
-                    self.add_sample(fault, (!has_timed_out).then_some(lasted_ns), timeout_ns);
-                }
-                _ => {}
+            if status.stopwatch.lacks_leader(speed) {
+                return Control::Kill;
             }
+            if !has_sample && let Some(failover_ns) = status.stopwatch.failover_ns(timeout_ns) {
+                (has_sample, has_timed_out) = (true, failover_ns.is_err());
+                self.add_sample(fault, failover_ns.ok(), timeout_ns);
+            }
+            // Once the failover time is known, the faults of this run may last for two usual episodes.
             let has_had_its_time = self.measured().has_failover && in_faults > 2 * self.usual_episode();
             let own = if has_timed_out || has_had_its_time { Control::EndFaults } else { Control::Continue };
             own.max(self.control_by_time(status, true))
@@ -149,16 +142,18 @@ impl Hunt<'_> {
         // A violation must not end the run before the time is measured.
         let job = job.ending_at(|check| check.is_unexpected() && check.name == judge::NODES_STAY_UP);
         let run = self.workers.start(job).finish(watch).await?;
+        // A timeout that `--for` has shortened says nothing about the store, so it is not cached.
         let is_valid = has_sample && !run.is_violated() && (!has_timed_out || timeout_ns == TIMEOUT_NS);
-        if let Some(file) = self.cache_file(&run.plan.suite, fault).filter(|_| is_valid) {
+        if let Some(file) = self.cache_file(&run.plan.suite, fault)
+            && is_valid
+        {
             let samples = if has_timed_out { Vec::new() } else { self.measured().samples_ns.clone() };
             file.write(&samples, timeout_ns, self.workers.capacity().is_overloaded());
         }
-        match sample::warning_of_isolation(&run.judged)
-            .filter(|_| fault.fault == ISOLATION && !self.injects(fault))
-        {
-            Some(warning) => self.note(&warning),
-            None => self.take_measurement(&run).await?,
+        match sample::warning_of_isolation(&run.judged) {
+            // A violation under a fault that this hunt may not inject is only a warning.
+            Some(warning) if fault.fault == ISOLATION && !self.injects(fault) => self.note(&warning),
+            _ => self.take_measurement(&run).await?,
         }
         Ok(has_timed_out && !run.is_violated())
     }
@@ -190,13 +185,14 @@ impl Hunt<'_> {
     fn sample_suite(&self, fault: &FaultUse, speed: u32, timeout_ns: u64, seed: u64) -> Suite {
         let subject = self.subject();
         let mut suite = sample::suite(&subject.measuring_suite(speed), fault, timeout_ns);
-        let mut steps = vec![FaultStep::Heal(vec![fault.fault.clone()]), FaultStep::Delay(AFTER_HEALING_NS)];
         if subject.faults == FaultSource::Patterns && self.injects(fault) {
-            steps.extend(episode::after_measurement(&subject, &suite, seed));
+            let steps = episode::after_measurement(&subject, &suite, seed);
+            if let Some(faults) = &mut suite.faults {
+                faults.steps.extend(steps);
+            }
             // Nobody knows yet how long the store needs for an election after a restart.
             suite.quiesce_ns = suite.quiesce_ns.max(timeout_ns);
         }
-        suite.faults.iter_mut().for_each(|plan| plan.steps.append(&mut steps));
         suite
     }
 }

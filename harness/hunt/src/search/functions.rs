@@ -12,12 +12,12 @@ use episodes::episode::Episode;
 use episodes::optional_fault::OptionalFault;
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
-use episodes::workers::{Job, Run};
-use episodes::{run_files, run_pool};
 use judge::Judged;
 use nemesis::faults::STALL_THREAD;
 use rundir::plan::Plan;
 use rundir::{Lack, functions};
+use runs::workers::{Job, Run};
+use runs::{run_files, run_pool};
 use suite::Suite;
 use tempfile::TempPath;
 use util::exit::{Exit, Failure};
@@ -68,9 +68,10 @@ fn are_requested(search: &Search<'_>) -> bool {
 /// Creates the temporary file that lists the functions reached so far.
 /// The bundled stores have no coverage, because their program is mostly the harness.
 fn covered_file(search: &Search<'_>) -> Option<TempPath> {
-    let out = std::path::absolute(&search.pool.out)
-        .ok()
-        .filter(|_| search.covers_functions && search.subject.store.has_file())?;
+    if !search.covers_functions || !search.subject.store.has_file() {
+        return None;
+    }
+    let out = std::path::absolute(&search.pool.out).ok()?;
     Some(tempfile::Builder::new().prefix(".covered-functions-").tempfile_in(out).ok()?.into_temp_path())
 }
 
@@ -91,7 +92,10 @@ impl Hunt<'_> {
     /// The value for the plan of the next episode.
     pub(super) fn covered_functions(&self) -> Option<PathBuf> {
         let Breakpoints { file, are_untried, are_off, .. } = &self.breakpoints;
-        Some(file.as_ref().filter(|_| !are_untried.get() && !are_off.get())?.to_path_buf())
+        if are_untried.get() || are_off.get() {
+            return None;
+        }
+        Some(file.as_ref()?.to_path_buf())
     }
 
     /// Starts one cluster with breakpoints, to learn whether the episodes can afford them.
@@ -114,13 +118,18 @@ impl Hunt<'_> {
         self.breakpoints.are_off.set(true);
         let summary = &mut self.state().summary;
         summary.functions = Default::default();
-        why.into_iter().for_each(|why| summary.scope.exclude_function_coverage(why));
+        if let Some(why) = why {
+            summary.scope.exclude_function_coverage(why);
+        }
     }
 
     /// Adds the coverage of a run. Returns the functions that it was the first to reach.
     pub(super) fn take_functions(&self, judged: &Judged) -> Vec<String> {
-        let watched = functions::take_of_run(&judged.directory).filter(|_| !self.breakpoints.are_off.get());
-        let Some((watched, file)) = watched.zip(self.breakpoints.file.as_ref()) else { return Vec::new() };
+        let watched = functions::take_of_run(&judged.directory);
+        if self.breakpoints.are_off.get() {
+            return Vec::new();
+        }
+        let (Some(watched), Some(file)) = (watched, &self.breakpoints.file) else { return Vec::new() };
         let new = self.state().summary.functions.add(watched.clone().unwrap_or_default());
         let (_, all) = self.state().summary.functions.share();
         let had_no_breakpoints = watched.as_ref().is_err_and(|none| !none.had_breakpoints);
@@ -155,16 +164,16 @@ impl Hunt<'_> {
             return Ok(Some(run));
         }
         self.note_survival(judged);
+        // The breakpoints are not to blame if nodes have survived them for as long in a run that has passed.
         let is_explained = judged.exit != Exit::Usage && judged.lasted <= self.breakpoints.harmless_ns.get();
         let is_suspect = have_nodes_failed(judged) && !is_explained;
-        if !(is_in_doubt(judged) || (is_suspect && self.do_breakpoints_harm(plan, judged.lasted).await?)) {
+        let needs_new_run =
+            is_in_doubt(judged) || (is_suspect && self.do_breakpoints_harm(plan, judged.lasted).await?);
+        if !needs_new_run {
             return Ok(Some(run));
         }
-        self.run_until_deadline(
-            Strategy::Findings,
-            Job::new(Plan { covered_functions: None, ..plan.clone() }, run.text.clone()),
-        )
-        .await
+        let job = Job::new(Plan { covered_functions: None, ..plan.clone() }, run.text.clone());
+        self.run_until_deadline(Strategy::Findings, job).await
     }
 
     fn note_survival(&self, judged: &Judged) {
@@ -193,6 +202,7 @@ impl Hunt<'_> {
         {
             return Ok(false);
         }
+        // Another episode may have come to the same result during these runs.
         if !is_known() {
             self.give_up_functions(Some(HARMFUL.to_owned()));
             self.state().banned.push(STALL_THREAD);

@@ -11,9 +11,9 @@ use std::time::Duration;
 
 use episodes::fault_patterns::WITHIN_FAILOVERS;
 use episodes::subject::FaultSource;
-use episodes::workers::task;
 use nemesis::traits::FaultClass;
 use rundir::audit::START_FILES;
+use runs::workers::task;
 use shrink::replay::Recorded;
 use shrink::{CandidateSuites, FIRST_RATE_RUNS, Listener, RecordedFaults, Reliable, WorkerTrials};
 use suite::Suite;
@@ -82,6 +82,7 @@ impl Hunt<'_> {
         let finding = state.finding_of(number)?;
         let Investigation { runs, is_decisive, .. } = state.investigations[number];
         let severity = finding.cause.as_ref().map(|cause| cause.severity);
+        // The first turn is `None`, which sorts before all later turns.
         let turn = runs.checked_sub(FIRST_RATE_RUNS.into()).map(|later_runs| later_runs / RUNS_PER_TURN);
         Some((!is_decisive, self.is_accepted(finding, &state), turn, severity, !finding.has_lost_data()))
     }
@@ -131,8 +132,10 @@ impl Hunt<'_> {
         let has_suite = first.file.is_some()
             || subject.faults == FaultSource::AsWritten
             || (has_kept_id && !is_only_finding);
-        let suite = self.suite_of(first).filter(|_| self.search.reduces_findings && !has_suite);
-        let Some((suite, cause)) = suite.zip(first.cause.as_ref()) else { return Ok(()) };
+        if !self.search.reduces_findings || has_suite {
+            return Ok(());
+        }
+        let (Some(suite), Some(cause)) = (self.suite_of(first), &first.cause) else { return Ok(()) };
         let forms = CandidateSuites {
             subject: &subject,
             banned: self.state().left_out(&subject),
@@ -157,8 +160,8 @@ impl Hunt<'_> {
             let mut recorded = Recorded::read(finding.directory()).ok()?;
             // The reducer derives the failover time from this wait, which is far longer in a run that has measured that time.
             let subject = self.subject();
-            if let Some(plan) =
-                recorded.plan.suite.faults.as_mut().filter(|_| subject.slower_timers.is_none())
+            if subject.slower_timers.is_none()
+                && let Some(plan) = &mut recorded.plan.suite.faults
             {
                 plan.within_ns = plan.within_ns.min(Some(2 * WITHIN_FAILOVERS * subject.failover_ns));
             }
@@ -176,19 +179,20 @@ impl Hunt<'_> {
     fn adopt(&self, number: usize, first: &Finding, sought: &SameFinding<'_, '_>, reliable: Reliable) {
         let Some(current) = self.state().occurrence_of(number).cloned() else { return };
         let example = reliable.example.as_deref().and_then(|run| sought.example(run));
+        let former_ids = if example.is_some() { vec![first.id()] } else { Vec::new() };
         let mut improved = Finding {
             after_seconds: first.after_seconds,
             true_speed: current.true_speed.clone(),
-            former_ids: Vec::from_iter(example.is_some().then(|| first.id())),
+            former_ids,
             rate: FailureRate::new(&reliable.rate),
             attempts: reliable.vain_runs.into(),
             investigation: Some(number),
             ..example.unwrap_or_else(|| first.clone())
         };
-        if let Some((new, old)) = improved.cause.as_mut().zip(first.cause.as_ref()) {
+        if let (Some(new), Some(old)) = (&mut improved.cause, &first.cause) {
             new.take_history_of(old);
             new.needs = sought.fewest_needs(&new.needs);
-            let by_episodes = self.proven_by_episodes(new).filter(|_| reliable.rate.mostly_fails());
+            let by_episodes = if reliable.rate.mostly_fails() { self.proven_by_episodes(new) } else { None };
             new.proven_needs = Some(by_episodes.unwrap_or_else(|| &reliable.proven_needs & &new.needs));
             new.stalled_line = reliable.line;
             new.has_come_without_stalls = !new.stalled_places.is_empty() && sought.has_come_without_stalls();

@@ -6,10 +6,10 @@
 
 use episodes::episode::Episode;
 use episodes::leaks::DECIDING_CYCLES;
-use episodes::run_pool;
 use episodes::strategy::Strategy;
-use episodes::workers::{Job, Run};
 use rundir::plan::{Demands, Plan};
+use runs::run_pool;
+use runs::workers::{Job, Run};
 use suite::Suite;
 use util::exit::{Exit, Failure};
 
@@ -26,8 +26,10 @@ impl Hunt<'_> {
     /// Runs the long episode, if this run is the first to show a growth.
     pub(super) async fn confirm_growth(&self, Run { plan, judged, .. }: &Run) -> Result<(), Failure> {
         let subject = self.search.subject;
-        let awaits_it = self.state().summary.leaks.awaits_longer_run(judged);
-        let Some(check) = judged.exercised.leaks.as_ref().filter(|_| awaits_it) else { return Ok(()) };
+        if !self.state().summary.leaks.awaits_longer_run(judged) {
+            return Ok(());
+        }
+        let Some(check) = &judged.exercised.leaks else { return Ok(()) };
         let cycles = (check.cycles + 1) as f64;
         let cycle_seconds = judged.lasted as f64 / 1e9 / f64::from(plan.suite.system.speed) / cycles;
         let seconds = self.search.limit.saturating_sub(self.workers.now()).as_secs_f64() * TIME_SHARE;

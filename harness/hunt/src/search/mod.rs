@@ -31,15 +31,16 @@ use episodes::coverage::Coverage;
 use episodes::exercised::ExercisedTotals;
 use episodes::leaks::LeakTotals;
 use episodes::options::SearchOptions;
-use episodes::run_pool::RunPool;
 use episodes::scope::Scope;
 use episodes::situations::choice::Offer;
+use episodes::strategy::Strategy;
 use episodes::subject::{FaultSource, Subject};
-use episodes::workers::{Capacity, Executor, Workers};
 use report::kept::KeptTally;
 use runs::Runner;
 use runs::failover::Cache;
 use runs::part::Part;
+use runs::run_pool::RunPool;
+use runs::workers::{Capacity, Executor, Workers};
 use suite::Language;
 use util::exit::Failure;
 
@@ -105,7 +106,7 @@ pub struct Search<'a> {
 /// A search while it runs. All its tasks share it, on one thread, and none of them keeps a cell borrowed while it waits.
 struct Hunt<'a> {
     search: &'a Search<'a>,
-    workers: Workers<'a>,
+    workers: Workers<'a, Strategy>,
     /// The subject with the measurements so far, and with the speed of the next episodes.
     subject: RefCell<Arc<Subject>>,
     offer: Offer,
@@ -264,13 +265,16 @@ impl<'a> Hunt<'a> {
         }
         let Search { subject, pool, name, kept, cache, .. } = *self.search;
         let system = &subject.suite().system;
-        let store = cache.map(|_| {
-            let provisional =
-                pool.runner.provisional_fingerprint(system).filter(|_| self.workers.is_closed());
-            provisional.unwrap_or_else(|| pool.runner.fingerprint(system))
-        });
+        let store = if cache.is_some() {
+            match pool.runner.provisional_fingerprint(system) {
+                Some(provisional) if self.workers.is_closed() => provisional,
+                _ => pool.runner.fingerprint(system),
+            }
+        } else {
+            String::new()
+        };
         let hunted = (subject.faults == FaultSource::AsWritten).then(|| subject.suite());
-        self.state().retests = Retests::new(name, store.unwrap_or_default(), kept, hunted, pool);
+        self.state().retests = Retests::new(name, store, kept, hunted, pool);
     }
 
     /// Whether more episodes could not change the verdict, or are not wanted.
@@ -309,8 +313,10 @@ impl<'a> Hunt<'a> {
                 finding.rate = Some(FailureRate { failed: finding.count(), runs: state.own_runs });
             }
             // Another occurrence may have come at 1x.
-            let is_confirmed = state.is_confirmed(finding);
-            finding.true_speed.take_if(|at_1x| is_confirmed && at_1x.failed == 0);
+            let lacks_failure_at_1x = finding.true_speed.as_ref().is_some_and(|at_1x| at_1x.failed == 0);
+            if lacks_failure_at_1x && state.is_confirmed(finding) {
+                finding.true_speed = None;
+            }
         }
         summary
     }
@@ -354,6 +360,7 @@ impl<'a> Hunt<'a> {
 
     fn conclude(&self) -> Result<Summary, Failure> {
         self.workers.close(runs::Control::Kill);
+        // A finding stands even if the hunt could not go on after it.
         let failure = self.state().take_failure();
         match failure {
             Some(failure) if self.state().occurrences.is_empty() => return Err(failure),

@@ -4,15 +4,15 @@ use checker::verdict::counted;
 use episodes::coverage::Coverage;
 use episodes::episode::Episode;
 use episodes::grown::Reuse;
-use episodes::run_files;
-use episodes::run_pool::Rate;
 use episodes::situations::observed;
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
-use episodes::workers::{Job, Run};
 use judge::{Judged, RECOVERS, Required};
 use rundir::{Lack, RunRecord};
 use runs::Control;
+use runs::run_files;
+use runs::run_pool::Rate;
+use runs::workers::{Job, Run};
 use suite::Suite;
 use util::exit::{Exit, Failure};
 use util::files::shown;
@@ -66,6 +66,7 @@ impl Hunt<'_> {
             return Ok(());
         }
         let doubt = if is_unconfirmed_outage(run) { self.doubt_about_stall(run).await? } else { None };
+        // Another episode may have decided the hunt while this one waited for its new runs.
         if self.is_decided() || self.take_failed_start(&mut self.state(), run, purpose) {
             return Ok(());
         }
@@ -106,7 +107,7 @@ impl Hunt<'_> {
                     && subject.faults == FaultSource::Patterns
                     && !faults.any(|fault| subject.without.contains(fault));
                 // Its crash points are of use in any case.
-                if let Some(record) = run.record.as_ref().filter(|_| !counts) {
+                if !counts && let Some(record) = &run.record {
                     self.state().add_coverage(Coverage::from_run(&run.plan, record, &[]));
                 }
                 counts
@@ -132,7 +133,9 @@ impl Hunt<'_> {
         }
         if judged.has_passed(&Required::all_verdicts(judged)) {
             state.passed_classes.push(judged.exercised.classes.keys().cloned().collect());
-            state.endings.extend(run.status.healing_began.map(|began| self.workers.now() - began));
+            if let Some(began) = run.status.healing_began {
+                state.endings.push(self.workers.now() - began);
+            }
         }
         if !run.is_violated() {
             state.count_failure(judged);
@@ -194,11 +197,12 @@ impl Hunt<'_> {
         let (subject, mut state) = (self.search.subject, self.state());
         // The situations are defined in failover times, which a measurement does not know.
         let is_measurement = purpose.strategy() == Strategy::Calibration;
-        let reached =
-            record.filter(|_| subject.faults == FaultSource::Patterns && !is_measurement).map(|record| {
+        let reached = match record {
+            Some(record) if subject.faults == FaultSource::Patterns && !is_measurement => {
                 observed::reached(plan, record, &run_files::fault_spans(judged), &run_files::ledger(judged))
-            });
-        let reached = reached.unwrap_or_default();
+            }
+            _ => observed::Reached::default(),
+        };
         Finished {
             suite: &plan.suite,
             faults: subject.faults,
@@ -217,18 +221,19 @@ impl Hunt<'_> {
                 &without_blind_hits(record, judged),
                 &run_files::fault_spans(judged),
             );
-            reached
-                .pairs
-                .iter()
-                .filter(|pair| self.offer.has(pair))
-                .for_each(|pair| coverage.situations.count(pair, 1));
+            for pair in reached.pairs.iter().filter(|pair| self.offer.has(pair)) {
+                coverage.situations.count(pair, 1);
+            }
             state.add_coverage(coverage);
         }
     }
 
     /// The occurrences of findings in a run, each with its suite.
     pub(super) fn occurrences_in(&self, run: &Run, purpose: &Purpose) -> Vec<Finding> {
-        let Some(record) = run.record.as_ref().filter(|_| run.is_violated()) else { return Vec::new() };
+        if !run.is_violated() {
+            return Vec::new();
+        }
+        let Some(record) = &run.record else { return Vec::new() };
         let violated =
             FailedRun { subject: self.search.subject, plan: &run.plan, judged: &run.judged, record };
         let seconds = self.workers.now().as_secs_f64();
@@ -252,7 +257,10 @@ impl Hunt<'_> {
 
     /// The episode that names the places which a run has drawn for its stalls. `None` if it has drawn none.
     fn with_stalled_places(&self, suite: &Suite, record: &RunRecord) -> Option<Episode> {
-        let subject = Some(self.search.subject).filter(|subject| subject.faults != FaultSource::AsWritten)?;
+        let subject = self.search.subject;
+        if subject.faults == FaultSource::AsWritten {
+            return None;
+        }
         let places = Vec::from_iter(record.stalled_places.keys().cloned());
         Episode::new(&shrink::stalls::only_at(suite, &places)?, subject).ok()
     }
@@ -262,17 +270,20 @@ impl Hunt<'_> {
             return;
         }
         if self.search.keep_going.is_none() {
+            debug_assert!(self.state().occurrences.is_empty(), "the hunt ends at its first finding");
+            // The hunt reports only the first occurrence, so that one gets the worst anomaly of the run.
             let anomaly =
                 occurrences.iter().filter_map(|occurrence| occurrence.cause.as_ref()?.anomaly).max();
             occurrences.truncate(1);
-            occurrences
-                .iter_mut()
-                .filter_map(|occurrence| occurrence.cause.as_mut())
-                .for_each(|cause| cause.anomaly = anomaly);
+            for cause in occurrences.iter_mut().filter_map(|occurrence| occurrence.cause.as_mut()) {
+                cause.anomaly = anomaly;
+            }
         }
         self.writer.borrow_mut().add_run(run);
         for occurrence in occurrences {
-            if let Some(check) = occurrence.main_check().filter(|_| self.search.keep_going.is_some()) {
+            if self.search.keep_going.is_some()
+                && let Some(check) = occurrence.main_check()
+            {
                 self.known.add(check);
             }
             self.state().add_occurrence(occurrence);
@@ -283,10 +294,12 @@ impl Hunt<'_> {
     /// Why an episode that only failed to recover is no finding. `None` if it is one.
     async fn doubt_about_stall(&self, run: &Run) -> Result<Option<&'static str>, Failure> {
         let mut plan = run.plan.clone();
-        // Any outage answers the question, whatever would have ended it.
-        plan.demands.confirmed_outage = false;
+        plan.demands = plan.demands.of_repetition();
         let job = |_| Job::new(plan.clone(), run.text.clone()).ending_at(|_| false);
-        let runs = self.workers.repeat(STALL_RUNS, job, |runs| Rate::new(RECOVERS, runs).failed > 0).await?;
+        let runs = self
+            .workers
+            .repeat(Strategy::Findings, STALL_RUNS, job, |runs| Rate::new(RECOVERS, runs).failed > 0)
+            .await?;
         Ok(match Rate::new(RECOVERS, &runs) {
             rate if rate.failed > 0 => None,
             _ if runs.len() < STALL_RUNS => Some(NO_TIME_FOR_NEW_RUNS),

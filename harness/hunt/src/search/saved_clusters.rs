@@ -2,9 +2,9 @@
 
 use episodes::episode::Episode;
 use episodes::grown::{self, Reuse, SavedCluster, Start};
-use episodes::run_pool;
 use episodes::strategy::Strategy;
-use episodes::workers::{Job, Run};
+use runs::run_pool;
+use runs::workers::{Job, Run};
 use util::exit::Failure;
 
 use super::Hunt;

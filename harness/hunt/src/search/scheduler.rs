@@ -19,7 +19,7 @@
 //!
 //! # Tasks
 //!
-//! The work is written as *tasks*, which [`episodes::workers`] explains. This loop polls all of them on one thread.
+//! The work is written as *tasks*, which [`runs::workers`] explains. This loop polls all of them on one thread.
 //!
 //! * The tasks of the `calibration` exist from the start. The search begins as soon as they have seen one failover.
 //! * Each `episode` is a task, which is made when a worker is offered to its strategy.
@@ -34,7 +34,7 @@ use std::time::Duration;
 
 use episodes::strategy::Strategy::{self, *};
 use episodes::subject::{FaultSource, Subject};
-use episodes::workers::task;
+use runs::workers::task;
 use util::exit::Failure;
 
 use super::Hunt;
@@ -110,6 +110,7 @@ impl<'h, 'a> Scheduler<'h, 'a> {
             hunt.adapt_speed();
             self.poll();
             self.follow_findings();
+            // Each new run may change which strategy is furthest behind, so the order is computed anew.
             while hunt.workers.has_free_worker()
                 && self.by_need().into_iter().any(|strategy| self.offer(strategy))
             {
@@ -163,7 +164,8 @@ impl<'h, 'a> Scheduler<'h, 'a> {
                 self.hunt.state().failure.get_or_insert(failure);
                 false
             }
-            ended => ended.is_none(),
+            Some(Ok(())) => false,
+            None => true,
         };
         self.calibration.retain_mut(goes_on);
         self.episodes.retain_mut(goes_on);
@@ -174,6 +176,7 @@ impl<'h, 'a> Scheduler<'h, 'a> {
     fn follow_findings(&mut self) {
         let hunt = self.hunt;
         if hunt.is_decided() {
+            // Dropping a task kills its runs.
             self.episodes.clear();
         }
         while let Some(number) = hunt.open_investigation() {

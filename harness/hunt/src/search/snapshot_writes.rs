@@ -4,9 +4,9 @@
 
 use episodes::episode::{self, Episode};
 use episodes::strategy::Strategy;
-use episodes::workers::{Job, task};
 use events::moment::Moment;
 use rundir::{RunRecord, WritesRecord};
+use runs::workers::{Job, task};
 use util::exit::Failure;
 
 use super::Hunt;
@@ -33,8 +33,10 @@ impl Hunt<'_> {
     async fn probe_snapshots(&self) -> Result<(), Failure> {
         for amounts in AMOUNTS {
             let subject = self.subject();
-            let probe = episode::snapshot_probe(&subject, amounts);
-            let Some(suite) = probe.filter(|_| self.has_room_for_extras()) else { break };
+            let Some(suite) = episode::snapshot_probe(&subject, amounts) else { break };
+            if !self.has_room_for_extras() {
+                break;
+            }
             let (plan, text) = self.measuring_plan(Episode::new(&suite, &subject)?.suite, 1)?;
             let Some(run) = self.measure(Strategy::Calibration, Job::new(plan, text)).await? else { break };
             self.take_measurement(&run).await?;

@@ -53,6 +53,7 @@ impl Hunt<'_> {
             busy if current > 1 && busy <= capacity.least && capacity.is_overloaded() => -1,
             _ => 0,
         };
+        // The speed changes by one step only after the load has asked for that for half an episode.
         let mut adjustment = self.speed_adjustment.get();
         if wanted != adjustment.wanted {
             (adjustment.wanted, adjustment.since) = (wanted, now);
@@ -60,6 +61,7 @@ impl Hunt<'_> {
             (adjustment.steps, adjustment.since) = (adjustment.steps + wanted, now);
         }
         self.speed_adjustment.set(adjustment);
+        // The steps count from the speed at which `GENERATIONS` episodes of rounds fit into `--for`.
         let rounds =
             Duration::from_nanos(subject.failover_ns).mul_f64(self.search.options.rounds.failovers_max);
         let fitting =

@@ -1,7 +1,7 @@
 //! Tries the findings of sped-up runs at 1x. A store may read a clock that raftcheck does not speed up, and then the speed is to blame.
 
 use episodes::episode::{Episode, plain};
-use episodes::run_pool;
+use runs::run_pool;
 use util::exit::Failure;
 
 use super::Hunt;
@@ -51,7 +51,10 @@ impl Hunt<'_> {
 
     /// Adds the result at 1x to a finding that needs one, or retracts the finding, after which the hunt goes on at 1x.
     pub(super) async fn check_speed(&self, number: usize) {
-        let Some(finding) = self.unconfirmed(number).filter(|_| !self.workers.is_closed()) else { return };
+        if self.workers.is_closed() {
+            return;
+        }
+        let Some(finding) = self.unconfirmed(number) else { return };
         self.note(&progress::trying_at_true_speed(&finding.id(), self.search.language));
         let is_decisive = self.is_speed_check_urgent(number);
         self.state().investigations[number].is_decisive = is_decisive;
@@ -59,6 +62,7 @@ impl Hunt<'_> {
         self.state().investigations[number].is_decisive = false;
         match verdict {
             Ok(SpeedVerdict::Blamed(result)) => {
+                debug_assert!(result.runs > 0 && result.failed == 0, "only passes at 1x can blame the speed");
                 // An episode at 1x may have shown it meanwhile.
                 if let Some(current) = self.unconfirmed(number) {
                     self.remark(result.remark(&finding));
@@ -104,7 +108,10 @@ impl Hunt<'_> {
         let (subject, mut suite) = (self.subject(), self.suite_of(finding)?);
         let speed = std::mem::replace(&mut suite.system.speed, 1);
         suite.workload.rate = suite.workload.rate.map(|rate| rate * f64::from(speed));
-        suite.faults.take_if(|_| finding.needs_no_fault());
-        Episode::new(&plain::with_stalls(&subject, &suite, &self.state().left_out(&subject))?, &subject).ok()
+        if finding.needs_no_fault() {
+            suite.faults = None;
+        }
+        let left_out = self.state().left_out(&subject);
+        Episode::new(&plain::with_stalls(&subject, &suite, &left_out)?, &subject).ok()
     }
 }

@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use episodes::episode::Episode;
-use episodes::run_pool::{self, Rate};
 use episodes::strategy::Strategy;
-use episodes::workers::{Job, Run};
 use judge::{NODES_STAY_UP, Required};
 use nemesis::traits::FaultClass;
 use rundir::Phase;
+use rundir::plan::Demands;
+use runs::run_pool::{self, Rate};
+use runs::workers::{Job, Run};
 use shrink::{Draft, Outcome, Purpose, Sought, replay};
 use util::exit::Failure;
 
@@ -50,7 +51,11 @@ impl<'h, 'a> SameFinding<'h, 'a> {
             .map(|cause| &cause.needs)
             .filter(|needs| needs.is_subset(classes))
             .min_by_key(|needs| needs.len());
-        fewest.unwrap_or(classes).iter().chain(classes.get(FaultClass::STALL.id)).cloned().collect()
+        let mut needs = fewest.unwrap_or(classes).clone();
+        if classes.contains(FaultClass::STALL.id) {
+            needs.insert(FaultClass::STALL.id.to_owned());
+        }
+        needs
     }
 
     /// Whether any run has shown the finding without stalls.
@@ -77,7 +82,7 @@ impl Sought for SameFinding<'_, '_> {
         let runs = &mut self.hunt.state().investigations[self.number].runs;
         *runs += 1;
         let mut plan = run_pool::plan(suite, self.finding.seed.wrapping_add(*runs))?;
-        plan.demands.may_lack_audit = true;
+        plan.demands = Demands::drawn_episode(false);
         // A fault that has no effect without another one shows that the other one is needed.
         plan.suite.thresholds.retain(|bound| bound.measure != "faults_installed");
         let symptom = symptom_of(self.finding.main_check().unwrap_or_default()).to_owned();
@@ -92,13 +97,18 @@ impl Sought for SameFinding<'_, '_> {
 
     fn outcome(&self, run: Run, lacks_example: bool) -> Outcome {
         let purpose = outcome::Purpose::Search(Strategy::Findings);
-        let is_solid = !outcome::is_unconfirmed_outage(&run);
-        let (alike, others): (Vec<_>, Vec<_>) = (self.hunt.occurrences_in(&run, &purpose).into_iter())
-            .filter(|_| is_solid)
+        let mut occurrences = self.hunt.occurrences_in(&run, &purpose);
+        // A busy host may have caused such an outage, so it shows no finding.
+        if outcome::is_unconfirmed_outage(&run) {
+            occurrences.clear();
+        }
+        let (alike, others): (Vec<_>, Vec<_>) = occurrences
+            .into_iter()
             .partition(|occurrence| occurrence.cause.as_ref().is_some_and(|cause| self.is_alike(cause)));
         if self.hunt.search.keep_going.is_some() && alike.is_empty() {
             self.hunt.add_occurrences(&run, others);
         }
+        // The store was exposed to the faults until the first violation, or until they were healed.
         let violated = run.judged.checks.iter().filter(|check| check.is_unexpected());
         let ends = violated.filter_map(|check| replay::time_of(check, run.record.as_ref()));
         let end = ends.chain(run.start_of(Phase::Healing)).min().unwrap_or(0);
@@ -109,18 +119,18 @@ impl Sought for SameFinding<'_, '_> {
             let rate = Rate::requiring(|_| false, &required.fitted_to(&run.plan.suite), [&run.judged]);
             return Outcome { rate, exposure_ns, ..Outcome::default() };
         };
+        let mut example = None;
         if lacks_example {
+            // This run may become the example of the finding, so its directory has to stay.
             self.hunt.state().investigations[self.number].held_runs.push(failure.directory.clone());
             self.hunt.writer.borrow_mut().add_run(&run);
+            example = Some(run.judged.directory.clone());
         }
         let lines = |place| run.record.as_ref().and_then(|record| record.stalled_lines.get(place).cloned());
         let places = failure.cause.iter().flat_map(|cause| &cause.stalled_places);
         let stalls = places.map(|place| (place.clone(), lines(place).unwrap_or_default())).collect();
         self.failures.borrow_mut().insert(run.judged.directory.clone(), failure);
-        let (rate, example) = (
-            Rate { runs: 1, failed: 1, ..Rate::default() },
-            lacks_example.then(|| run.judged.directory.clone()),
-        );
+        let rate = Rate { runs: 1, failed: 1, ..Rate::default() };
         Outcome { rate, exposure_ns, example, stalls, ..Outcome::default() }
     }
 }

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use episodes::subject::FaultSource;
-use episodes::workers::Run;
 use nemesis::traits::FaultClass;
 use rundir::audit::START_FILES;
 use rundir::layout;
+use runs::workers::Run;
 use shrink::{stalls, suite_file};
 use suite::Suite;
 
@@ -67,11 +67,15 @@ impl<'a> Writer<'a> {
                 summary.findings.extract_if(.., |finding| finding.reason.is_some()).collect();
         }
         summary.merge_findings();
+        // The suites are written before the result, which names their files.
         let mut current = BTreeSet::new();
         let mut keep = |finding: &mut Finding, same_as: Option<String>| {
             let decision = decisions.get(&finding.id()).cloned().unwrap_or_default();
             match self.keep_suite(finding, &decision, same_as) {
-                Ok(file) => current.extend(file),
+                Ok(Some(file)) => {
+                    current.insert(file);
+                }
+                Ok(None) => {}
                 Err(error) => summary
                     .remarks
                     .push(format!("the suite could not be kept, and is in the run directory only: {error}")),
@@ -85,13 +89,16 @@ impl<'a> Writer<'a> {
         for finding in summary.findings.iter_mut().chain(accepted) {
             keep(finding, None);
             let id = finding.id();
-            finding.also.iter_mut().for_each(|member| keep(member, Some(id.clone())));
+            for member in &mut finding.also {
+                keep(member, Some(id.clone()));
+            }
         }
         summary.spare_runs = if summary.unfinished { self.spare_runs(summary, state) } else { Vec::new() };
         if let Some(result) = &mut self.result {
             result.write(summary);
         }
         self.saved = summary.clone();
+        // The new result no longer names these files, so they can go now.
         for (outdated, _) in self.suites.extract_if(.., |file, _| !current.contains(file)) {
             let _ = rundir::saved_cluster::remove(&suite_file::start_files_of(&outdated));
             let _ = fs::remove_file(outdated);
@@ -112,7 +119,9 @@ impl<'a> Writer<'a> {
                 }
             };
             finding.reason.clone_from(&decision.reason);
-            summary.remarks.extend(decision.warning.iter().map(|warning| format!("warning: {warning}")));
+            if let Some(warning) = &decision.warning {
+                summary.remarks.push(format!("warning: {warning}"));
+            }
             decisions.insert(finding.id(), decision);
         }
         decisions
@@ -139,7 +148,7 @@ impl<'a> Writer<'a> {
                 || needed.iter().any(|finding| finding.directory == *run)
         };
         for run in self.runs.extract_if(.., |run| !is_kept(run)) {
-            episodes::run_pool::remove_run(Path::new(&run));
+            runs::run_pool::remove_run(Path::new(&run));
         }
         if let Some(worst) = needed.first() {
             layout::make_latest(worst.directory());
@@ -230,8 +239,10 @@ impl<'a> Writer<'a> {
         if let Some(cause) = &finding.cause {
             header.message.clone_from(&cause.message);
             header.proven_needs.clone_from(&cause.proven_needs);
-            if let Some(proven) = &mut header.proven_needs {
-                proven.retain(|class| class != FaultClass::STALL.id || !cause.has_come_without_stalls);
+            if cause.has_come_without_stalls
+                && let Some(proven) = &mut header.proven_needs
+            {
+                proven.remove(FaultClass::STALL.id);
             }
             if decision.owns_old_id && cause.message.is_some() {
                 header.old_id = Some(cause.old_id());
@@ -245,7 +256,9 @@ impl<'a> Writer<'a> {
         let mut suite = self.suite_of(finding)?;
         suite_file::carry_start_files(&mut suite, path)?;
         let mut comment = vec![format!("`raftcheck hunt` found this with seed {}.", finding.seed)];
-        comment.extend(finding.violated.first().map(|(check, sentence)| format!("{check}: {sentence}")));
+        if let Some((check, sentence)) = finding.violated.first() {
+            comment.push(format!("{check}: {sentence}"));
+        }
         let required = header.required.clone().map(|required| required.fitted_to(&suite));
         comment.extend(Header { required, ..header.clone() }.lines());
         found::save(path, &comment, &|store| suite::write::suite(&suite, store), store)

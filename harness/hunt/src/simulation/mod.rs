@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use episodes::workers::{Executor, HostLoad, Job, News, Run};
 use judge::Check;
 use rundir::plan::Plan;
 use rundir::{Phase, RunEvent};
 use runs::Control;
+use runs::workers::{Executor, HostLoad, Job, News, Run};
 
 use self::store::{Fault, Recording, Store};
 

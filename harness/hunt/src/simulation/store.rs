@@ -100,12 +100,7 @@ impl Recording {
             let evidence =
                 vec![Evidence { start: at, end: Some(at), who: "n1".to_owned(), what: String::new() }];
             let verdict = Verdict::Violated(Counterexample { summary: "scripted".to_owned(), evidence });
-            self.violations.push(Check {
-                name: bug.check.to_owned(),
-                expected: Expected::Holds,
-                took_ms: 0,
-                verdict,
-            });
+            self.violations.push(Check::new(bug.check, Expected::Holds, verdict));
         }
     }
 

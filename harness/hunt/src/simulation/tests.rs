@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::path::Path;
 
 use episodes::options::SearchOptions;
-use episodes::run_pool::RunPool;
 use episodes::subject::Subject;
-use episodes::workers::Capacity;
 use runs::part::Part;
+use runs::run_pool::RunPool;
+use runs::workers::Capacity;
 use tempfile::TempDir;
 use util::exit::Exit;
 

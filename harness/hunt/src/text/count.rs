@@ -1,7 +1,7 @@
 //! Numbers with their nouns. English needs a singular and a plural, and Chinese a measure word.
 
 use checker::verdict::counted;
-use suite::Language;
+use suite::{Language, localized};
 
 #[derive(Clone, Copy)]
 pub(super) enum Noun {
@@ -30,9 +30,7 @@ pub(super) fn count(number: u64, noun: Noun, language: Language) -> String {
         Noun::Runs => ("次运行", "runs"),
         Noun::Times => ("次", "times"),
     };
-    match (language, noun) {
-        (Language::Zh, _) => format!("{number} {zh}"),
-        (Language::En, Noun::Times) if number == 1 => "once".to_owned(),
-        (Language::En, _) => counted(number, en),
-    }
+    let english =
+        if matches!(noun, Noun::Times) && number == 1 { "once".to_owned() } else { counted(number, en) };
+    localized!(language, "{number} {zh}", english)
 }

@@ -1,9 +1,9 @@
 //! The exceptions that nodes have survived, in words.
 
 use checker::history::visible;
-use judge::{LoggedException, localized};
+use judge::LoggedException;
 use report::terminal::shorten;
-use suite::Language;
+use suite::{Language, localized};
 
 use crate::exceptions::SurvivedException;
 use crate::summary::Summary;
@@ -22,7 +22,7 @@ impl SurvivedException {
     fn line(&self, language: Language) -> String {
         let LoggedException { kind, count, message, node, at } = &self.logged;
         let (name, frame, run, seconds) = (&kind.type_name, &kind.frame, &self.directory, *at as f64 / 1e9);
-        let colon = if message.is_empty() { "" } else { language.pick("：", ": ") };
+        let colon = if message.is_empty() { String::new() } else { localized!(language, "：", ": ") };
         let message = shorten(message, MESSAGE_COLUMNS);
         localized!(
             language,

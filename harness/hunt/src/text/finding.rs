@@ -1,13 +1,13 @@
 //! A finding in words: its proof, the faults before it, how often it comes back, and what to do next.
 
 use checker::history::visible;
-use judge::localized;
 use report::cut;
-use suite::Language;
+use rundir::older_releases;
+use suite::{Language, localized};
 use util::shell;
 
 use super::count::{Noun, count};
-use super::stored_phrases::translated_faults;
+use super::stored_phrases::translated;
 use crate::cause::{Cause, DAMAGE_CHECKS};
 use crate::finding::Finding;
 use crate::id::covers;
@@ -109,7 +109,7 @@ impl Finding {
             }
             if !others.is_empty() {
                 let names = Vec::from_iter(others.iter().map(|(check, _)| check.as_str()));
-                let names = names.join(language.pick("、", ", "));
+                let names = names.join(&localized!(language, "、", ", "));
                 lines.push(localized!(language, "同时违反了：{names}。", "Also violated: {names}."));
             }
         }
@@ -143,23 +143,27 @@ impl Finding {
             ));
         }
         lines.extend(self.rate_sentence(language));
-        lines.extend(self.true_speed.as_ref().map(|at_1x| at_1x.text(language)));
+        if let Some(at_1x) = &self.true_speed {
+            lines.push(at_1x.text(language));
+        }
         lines
     }
 
     /// The lines that give the finding's ids, its files, and the command to run next.
     fn files(&self, language: Language) -> Vec<String> {
-        let mut lines =
-            Vec::from_iter(self.cause.iter().map(|cause| format!("id         {}", visible(&cause.id))));
+        let mut lines = Vec::new();
+        if let Some(cause) = &self.cause {
+            lines.push(format!("id         {}", visible(&cause.id)));
+        }
         for other in &self.also {
             let (id, title) = (visible(&other.id()).into_owned(), other.title_in(language));
             lines.push(localized!(language, "也表现为   {id}：{title}", "also as    {id}: {title}"));
         }
         let page = self.directory().join("report.html").display().to_string();
         lines.push(localized!(language, "报告页面   {page}", "page       {page}"));
-        lines.extend(
-            self.file.iter().map(|file| localized!(language, "套件       {file}", "suite      {file}")),
-        );
+        if let Some(file) = &self.file {
+            lines.push(localized!(language, "套件       {file}", "suite      {file}"));
+        }
         let run = shell::path(self.directory());
         lines.push(localized!(
             language,
@@ -182,9 +186,17 @@ impl Cause {
 
     /// The faults before it, in one sentence.
     pub fn sentence(&self, language: Language) -> String {
-        let phrases =
-            Vec::from_iter(self.fault_classes.values().map(|phrase| translated_faults(phrase, language)));
-        let faults = phrases.join(language.pick("；", "; "));
+        let in_chinese = |(class, phrase): (&String, &String)| match self.fault_classes_in_chinese.get(class)
+        {
+            Some(phrase) => phrase.clone(),
+            None => older_releases::phrases::faults_in_chinese(phrase, &|fault| translated(fault, language)),
+        };
+        let phrases: Vec<String> = localized!(
+            language,
+            self.fault_classes.iter().map(in_chinese).collect(),
+            self.fault_classes.values().cloned().collect()
+        );
+        let faults = phrases.join(&localized!(language, "；", "; "));
         let are_proven =
             self.proven_needs.is_some() && self.fault_classes.keys().all(|class| self.is_needed(class));
         let sentence = match phrases.len() {

@@ -2,8 +2,7 @@
 
 use checker::history::visible;
 use episodes::leaks::FoundLeak;
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::count::{Noun, count};
 use super::stored_phrases::translated;
@@ -16,12 +15,13 @@ impl Summary {
             let checked = self.leaks.checked.get(&leak.resource).unwrap_or(episodes);
             let checked = count(*checked, Noun::Episodes, language);
             let doubt = if *is_unconfirmed {
-                language.pick(
+                localized!(
+                    language,
                     "还没有长时间的测试确认这一点，所以也可能是尚未填满的缓存或资源池。",
-                    "No long episode has confirmed it, so it may be a cache or a pool that is still filling. ",
+                    "No long episode has confirmed it, so it may be a cache or a pool that is still filling. "
                 )
             } else {
-                ""
+                String::new()
             };
             let resource = translated(leak.resource.name(), language);
             let (growth, run) = (leak.sentence(), visible(directory));

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use episodes::scope::{Priority, Scope};
 use events::moment::Moment;
-use judge::localized;
-use rundir::without_numbers;
-use suite::Language;
+use report::Style;
+use report::document::Document;
+use rundir::{older_releases, without_numbers};
+use suite::{Language, localized};
 use util::exit::Exit;
 
 use super::count::{Noun, count};
@@ -35,9 +36,12 @@ fn list(title: &str, lines: impl IntoIterator<Item = String>) -> List {
 }
 
 fn text_of_lists(lists: impl Iterator<Item = List>, language: Language) -> String {
-    let colon = language.pick("：", ":");
-    let lists = lists.filter(|(_, lines)| !lines.is_empty());
-    lists.map(|(title, lines)| format!("{title}{colon}\n  {}\n\n", lines.join("\n  "))).collect()
+    let colon = localized!(language, "：", ":");
+    let mut document = Document::default();
+    for (title, lines) in lists {
+        document.titled_list(&format!("{title}{colon}"), &lines);
+    }
+    if document.is_empty() { String::new() } else { document.terminal(Style::Plain) + "\n" }
 }
 
 /// The first lines, and how many others there are.
@@ -66,9 +70,9 @@ fn counted_reasons(counts: &BTreeMap<String, u64>, language: Language) -> Vec<St
     let line = |reasons: Vec<(&String, u64)>| {
         let count = reasons.iter().map(|(_, count)| *count).fold(0, u64::saturating_add);
         let others = if reasons.len() > 1 {
-            language.pick("（数字各不相同）", " (the numbers vary)")
+            localized!(language, "（数字各不相同）", " (the numbers vary)")
         } else {
-            ""
+            String::new()
         };
         format!("{count} x {}{others}", reasons[0].0)
     };
@@ -78,7 +82,9 @@ fn counted_reasons(counts: &BTreeMap<String, u64>, language: Language) -> Vec<St
 impl Summary {
     pub(super) fn lists(&self, detail: Detail, language: Language) -> String {
         let coverage = match detail {
-            Detail::Short => vec![list(language.pick("未测试", "Not tested"), self.main_gaps(language))],
+            Detail::Short => {
+                vec![list(&localized!(language, "未测试", "Not tested"), self.main_gaps(language))]
+            }
             Detail::All => self.coverage_lists(language),
         };
         text_of_lists(coverage.into_iter().chain(self.news(detail, language)), language)
@@ -119,12 +125,12 @@ impl Summary {
     /// A line about the data that disk faults could not reach, if there is any.
     /// The first reason stands for all, because the others differ only in the node and the files.
     fn unreached_data(&self) -> Vec<String> {
-        let mut reasons = self.exercised.iter().flat_map(|totals| totals.vacuous.keys());
-        let reason = reasons
-            .find(|why| why.contains(rundir::UnreachedData::PHRASE) || why.contains(judge::UNUSED_DISKS));
-        Vec::from_iter(
-            reason.map(|why| visible(why.split_once(": ").map_or(why, |(_, data)| data)).into_owned()),
-        )
+        let Some(totals) = &self.exercised else { return Vec::new() };
+        let in_older_result = || totals.vacuous.keys().find_map(|why| older_releases::unreached_data(why));
+        match totals.unreached_data.as_deref().or_else(in_older_result) {
+            Some(why) => vec![visible(why).into_owned()],
+            None => Vec::new(),
+        }
     }
 
     fn has_stopped_early(&self) -> bool {
@@ -150,14 +156,18 @@ impl Summary {
     fn coverage_lists(&self, language: Language) -> Vec<List> {
         let scope = self.scope_to_show();
         let mut lists = vec![
-            list(language.pick("已测试", "Tested"), scope::tested(&scope, language)),
-            list(language.pick("未测试", "Not tested"), scope::not_tested(&scope, GoOn::MoreTime, language)),
+            list(&localized!(language, "已测试", "Tested"), scope::tested(&scope, language)),
+            list(
+                &localized!(language, "未测试", "Not tested"),
+                scope::not_tested(&scope, GoOn::MoreTime, language),
+            ),
         ];
         if self.has_searched() {
             let in_json =
-                language.pick("见 JSON 结果中的 `memory`", "which `memory` in the JSON result names");
-            let unhit = first(self.coverage.unhit_points(), UNHIT_SHOWN, in_json, language);
-            lists.push(list(language.pick("未命中的崩溃点", "Crash points that were not hit"), unhit));
+                localized!(language, "见 JSON 结果中的 `memory`", "which `memory` in the JSON result names");
+            let unhit = first(self.coverage.unhit_points(), UNHIT_SHOWN, &in_json, language);
+            lists
+                .push(list(&localized!(language, "未命中的崩溃点", "Crash points that were not hit"), unhit));
             let unreached = self
                 .unreached_moments(language)
                 .chain(self.idle_faults(language))
@@ -168,7 +178,10 @@ impl Summary {
                 unreached,
             ));
         }
-        lists.push(list(language.pick("各策略所用的时间", "Where the time went"), self.time_by_strategy()));
+        lists.push(list(
+            &localized!(language, "各策略所用的时间", "Where the time went"),
+            self.time_by_strategy(),
+        ));
         lists
     }
 
@@ -179,20 +192,23 @@ impl Summary {
         let mut ranked: Vec<(Priority, String)> =
             gaps.iter().map(|gap| (gap.priority, scope::short_line(gap, language))).collect();
         if self.has_searched() {
-            ranked.extend(self.lack_of_crash_points(language).map(|line| (Priority::CommonFault, line)));
+            if let Some(line) = self.lack_of_crash_points(language) {
+                ranked.push((Priority::CommonFault, line));
+            }
             let assertions = self.unreached_assertions(language).map(|assertion| {
                 localized!(language, "从未到达{assertion}", "{assertion} was never reached")
             });
             ranked.extend(assertions.map(|line| (Priority::KeyThatAimsFaults, line)));
             ranked.extend(self.unreached_moments(language).map(|line| (Priority::OtherKey, line)));
             // The scope of a suite lists no faults.
-            ranked.extend(
-                self.idle_faults(language).filter(|_| gaps.is_empty()).map(|line| (Priority::Time, line)),
-            );
+            if gaps.is_empty() {
+                ranked.extend(self.idle_faults(language).map(|line| (Priority::Time, line)));
+            }
         }
         ranked.sort_by_key(|(priority, _)| *priority);
-        let in_details = language.pick("见 --details 或总览页面", "which --details and the overview list");
-        first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, in_details, language)
+        let in_details =
+            localized!(language, "见 --details 或总览页面", "which --details and the overview list");
+        first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, &in_details, language)
     }
 
     fn lack_of_crash_points(&self, language: Language) -> Option<String> {
@@ -220,7 +236,7 @@ impl Summary {
     }
 
     fn unreached_assertions(&self, language: Language) -> impl Iterator<Item = String> {
-        let assertion = language.pick("断言", "the assertion");
+        let assertion = localized!(language, "断言", "the assertion");
         never(&self.assertions).map(move |message| format!("{assertion} \"{}\"", visible(message)))
     }
 
@@ -236,13 +252,16 @@ impl Summary {
         let logged = self.logged_lines().map(|(count, line)| format!("{count} x {line}")).collect();
         let shortened = |lines, shown| match detail {
             Detail::Short => {
-                first(lines, shown, language.pick("见总览页面", "which the overview lists"), language)
+                first(lines, shown, &localized!(language, "见总览页面", "which the overview lists"), language)
             }
             Detail::All => lines,
         };
         let problems = self.problems.iter().map(|problem| problem.why.clone()).collect();
-        let unfinished =
-            self.unfinished_work.iter().map(|line| translated(&visible(line), language)).collect();
+        let unfinished_line = |line: &String| {
+            let stored = localized!(language, self.unfinished_work_in_chinese.get(line), Some(line));
+            visible(&stored.cloned().unwrap_or_else(|| translated(line, language))).into_owned()
+        };
+        let unfinished = self.unfinished_work.iter().map(unfinished_line).collect();
         let shortfalls =
             if self.exit() == Exit::Vacuous { self.shortfall_lines(language) } else { Vec::new() };
         let lists = [
@@ -269,7 +288,7 @@ impl Summary {
             ("已知问题", "Known findings", known_findings(&self.earlier, language)),
             ("测试太少", "Too little was tested", shortfalls),
         ];
-        lists.map(|(zh, en, lines)| list(language.pick(zh, en), lines)).into()
+        lists.map(|(zh, en, lines)| list(localized!(language, zh, en), lines)).into()
     }
 }
 

@@ -5,6 +5,7 @@
 
 mod count;
 mod exceptions;
+pub(crate) mod faults;
 mod finding;
 mod leaks;
 mod lists;
@@ -18,8 +19,7 @@ mod title;
 mod totals;
 mod verdict;
 
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 pub use self::review::known_findings;
 use crate::summary::Summary;

@@ -3,18 +3,17 @@
 use std::time::Duration;
 
 use checker::history::visible;
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 /// A time in whole seconds.
 fn seconds(time: Duration) -> String {
     units::duration_text((time.as_secs_f64().ceil() as u64).saturating_mul(1_000_000_000))
 }
 
-pub(crate) fn calibrating(has_started: bool, language: Language) -> &'static str {
+pub(crate) fn calibrating(has_started: bool, language: Language) -> String {
     match has_started {
-        false => language.pick("正在启动第一个集群", "starting the first cluster"),
-        true => language.pick("正在测量故障切换时间", "measuring the failover time"),
+        false => localized!(language, "正在启动第一个集群", "starting the first cluster"),
+        true => localized!(language, "正在测量故障切换时间", "measuring the failover time"),
     }
 }
 

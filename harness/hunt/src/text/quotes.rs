@@ -3,7 +3,7 @@
 use checker::verdict::Verdict;
 use judge::Judged;
 use rundir::layout::RunDir;
-use suite::Language;
+use suite::{Language, localized};
 
 use crate::finding::Finding;
 use crate::results::StoredResult;
@@ -12,10 +12,11 @@ use crate::summary::Summary;
 impl Summary {
     /// A copy to print, never to store. A quote stays in English if its run is gone, or its finding is in none of `results`.
     pub fn with_quotes_in(&self, language: Language, results: &[StoredResult]) -> Summary {
+        localized!(language, self.with_chinese_quotes(results), self.clone())
+    }
+
+    fn with_chinese_quotes(&self, results: &[StoredResult]) -> Summary {
         let mut copy = self.clone();
-        if language == Language::En {
-            return copy;
-        }
         for finding in &mut copy.findings {
             if let Some(proof) = proof_in_chinese(finding) {
                 finding.violated[0].1 = proof;
@@ -25,7 +26,7 @@ impl Summary {
             let mut known =
                 results.iter().flat_map(|result| &result.summary.findings).flat_map(Finding::members);
             if let Some(finding) = known.find(|finding| finding.title() == *title) {
-                *title = finding.title_in(language);
+                *title = finding.title_in(Language::Zh);
             }
         }
         copy

@@ -1,8 +1,7 @@
 //! The state of a known finding in words, with the evidence for it.
 
 use checker::history::visible;
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::count::{Noun, count};
 use crate::lifecycle::review::{Outcome, StoreChange, SuiteRuns, per_bug};
@@ -35,7 +34,7 @@ impl FindingState {
             Self::Accepted => "已接受",
             Self::Fixed => "已修复",
         };
-        language.pick(zh, self.words())
+        localized!(language, zh, self.words())
     }
 }
 
@@ -44,7 +43,8 @@ impl Review {
     pub fn sentence(&self, language: Language) -> String {
         let sentences =
             [self.about_runs(language), self.about_missing_passes(language), self.about_omission(language)];
-        visible(&Vec::from_iter(sentences.into_iter().flatten()).join(language.pick("", " "))).into_owned()
+        visible(&Vec::from_iter(sentences.into_iter().flatten()).join(&localized!(language, "", " ")))
+            .into_owned()
     }
 
     fn about_runs(&self, language: Language) -> Option<String> {
@@ -52,7 +52,7 @@ impl Review {
         let runs = count(passed.saturating_add(failed), Noun::Runs, language);
         let rate = localized!(language, "{runs}中失败 {failed} 次", "It failed in {failed} of {runs}");
         let before = self.before.map(|rate| earlier_rate(rate, language)).unwrap_or_default();
-        let shown = language.pick("此前的运行已表明修复有效。", "Earlier runs have shown the fix.");
+        let shown = localized!(language, "此前的运行已表明修复有效。", "Earlier runs have shown the fix.");
         Some(match (self.outcome, self.store) {
             (Outcome::CameBack, _) if failed == 0 => {
                 let times = count(self.count, Noun::Times, language);
@@ -135,11 +135,11 @@ impl Review {
         let has_verdicts = passed > 0 || failed > 0;
         let point = self
             .unreached
-            .as_deref()
-            .unwrap_or(language.pick("原来的崩溃点或注入时机", "its crash point or moment"));
+            .clone()
+            .unwrap_or_else(|| localized!(language, "原来的崩溃点或注入时机", "its crash point or moment"));
         if nearest > 0 && has_verdicts {
             let names = self.nearest[..self.nearest.len().min(NEAREST_SHOWN)]
-                .join(language.pick("` 和 `", "` and `"));
+                .join(&localized!(language, "` 和 `", "` and `"));
             let runs = count(nearest, Noun::Runs, language);
             return Some(localized!(
                 language,

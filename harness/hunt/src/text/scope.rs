@@ -2,8 +2,8 @@
 
 use checker::history::visible;
 use episodes::scope::{Gap, LARGE_VALUES, Scope, Topic};
-use judge::{NotTested, localized};
-use suite::Language;
+use judge::NotTested;
+use suite::{Language, localized};
 
 use super::stored_phrases::translated;
 
@@ -33,8 +33,8 @@ pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
     };
     let line = |(topic, items): (Topic, Vec<(&str, u64)>)| {
         let label = label(topic, language)?;
-        let items =
-            Vec::from_iter(items.into_iter().map(|gap| item(topic, gap))).join(language.pick("、", ", "));
+        let items = Vec::from_iter(items.into_iter().map(|gap| item(topic, gap)))
+            .join(&localized!(language, "、", ", "));
         Some(visible(&localized!(language, "{label}：{items}", "{label}: {items}")).into_owned())
     };
     scope.tested().into_iter().filter_map(line).collect()
@@ -49,15 +49,15 @@ fn item_name(topic: Topic, name: &str, language: Language) -> String {
 }
 
 /// What is counted. The table of pairs has the counts of the situations, so they get no line.
-fn label(topic: Topic, language: Language) -> Option<&'static str> {
+fn label(topic: Topic, language: Language) -> Option<String> {
     Some(match topic {
-        Topic::Faults => language.pick("注入的故障", "faults injected"),
+        Topic::Faults => localized!(language, "注入的故障", "faults injected"),
         Topic::Situations => return None,
-        Topic::Workloads => language.pick("各负载的轮数", "episodes by workload"),
-        Topic::Clusters => language.pick("各集群规模的轮数", "episodes by cluster"),
-        Topic::Data => language.pick("各类数据的轮数", "episodes with"),
-        Topic::Replicas => language.pick("核对过的副本", "replicas audited"),
-        Topic::Leaks => language.pick("检查过泄漏的轮数", "episodes checked for leaks of"),
+        Topic::Workloads => localized!(language, "各负载的轮数", "episodes by workload"),
+        Topic::Clusters => localized!(language, "各集群规模的轮数", "episodes by cluster"),
+        Topic::Data => localized!(language, "各类数据的轮数", "episodes with"),
+        Topic::Replicas => localized!(language, "核对过的副本", "replicas audited"),
+        Topic::Leaks => localized!(language, "检查过泄漏的轮数", "episodes checked for leaks of"),
     })
 }
 
@@ -66,10 +66,13 @@ pub(super) fn not_tested(scope: &Scope, go_on: GoOn, language: Language) -> Vec<
     let gaps = scope.gaps().into_iter().map(|gap| gap_line(&gap, gap.items.len(), go_on, language));
     let replicas = scope.unaudited().iter().map(|(why, count)| {
         let why = translated(&visible(why), language);
-        match (language, count) {
-            (Language::Zh, _) => format!("对 {count} 个副本的核对：{why}"),
-            (Language::En, 1) => format!("the audit of 1 replica: {why}"),
-            (Language::En, _) => format!("the audits of {count} replicas, each for this reason: {why}"),
+        match count {
+            1 => localized!(language, "对 1 个副本的核对：{why}", "the audit of 1 replica: {why}"),
+            _ => localized!(
+                language,
+                "对 {count} 个副本的核对：{why}",
+                "the audits of {count} replicas, each for this reason: {why}"
+            ),
         }
     });
     gaps.chain(replicas).collect()
@@ -84,7 +87,7 @@ pub(super) fn short_line(gap: &Gap<'_>, language: Language) -> String {
 fn gap_line(gap: &Gap<'_>, named: usize, go_on: GoOn, language: Language) -> String {
     let (named, others) = gap.items.split_at(named.min(gap.items.len()));
     let phrases = named.chunk_by(|one, next| one.0 == next.0).map(|items| phrase(items, language));
-    let phrases = Vec::from_iter(phrases).join(language.pick("；", "; "));
+    let phrases = Vec::from_iter(phrases).join(&localized!(language, "；", "; "));
     let more = match others.len() {
         0 => String::new(),
         others => localized!(language, "，以及另外 {others} 项", ", and {others} more"),
@@ -96,12 +99,12 @@ fn gap_line(gap: &Gap<'_>, named: usize, go_on: GoOn, language: Language) -> Str
 /// Names some items of one topic.
 fn phrase(items: &[(Topic, &str)], language: Language) -> String {
     let names = Vec::from_iter(items.iter().map(|(topic, name)| item_name(*topic, name, language)));
-    let list = names.join(language.pick("、", ", "));
+    let list = names.join(&localized!(language, "、", ", "));
     match items[0].0 {
         Topic::Workloads if names.len() == 1 => localized!(language, "{list} 负载", "the {list} workload"),
         Topic::Workloads => localized!(language, "{list} 负载", "the workloads {list}"),
         Topic::Situations => {
-            let situations = names.join(language.pick("、或", ", or "));
+            let situations = names.join(&localized!(language, "、或", ", or "));
             localized!(language, "节点{situations}时的故障", "faults at a node that {situations}")
         }
         Topic::Leaks => localized!(language, "{list}泄漏", "leaks of {list}"),
@@ -116,8 +119,11 @@ fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
             "如果存储有 leader，请在存储文件中添加 `leader`",
             "if the store has a leader, add `leader` to the store file"
         ),
-        (Some(NotTested::MissingKeys { keys }), ..) if language == Language::Zh => {
-            format!("请在存储文件中添加 `{}`", keys.join("`、`"))
+        (Some(NotTested::MissingKeys { keys }), Some(remedy), _) => {
+            localized!(language, format!("请在存储文件中添加 `{}`", keys.join("`、`")), "{remedy}")
+        }
+        (Some(NotTested::NotChosen { option: Some(option), why }), ..) => {
+            localized!(language, "请加上 {option}", "{why}")
         }
         (_, Some(remedy), _) => translated(remedy, language),
         (_, None, GoOn::MoreTime) => {

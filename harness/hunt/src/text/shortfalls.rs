@@ -3,8 +3,7 @@
 use checker::history::visible;
 use episodes::exercised::Shortfall;
 use episodes::leaks::DECIDING_CYCLES;
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::count::{Noun, count};
 use super::stored_phrases::translated;
@@ -18,7 +17,7 @@ impl Summary {
 }
 
 fn line(shortfall: Shortfall<'_>, language: Language) -> String {
-    let more_time = language.pick("请用 --for 延长搜索时间。", "Give the hunt more time with --for.");
+    let more_time = localized!(language, "请用 --for 延长搜索时间。", "Give the hunt more time with --for.");
     match shortfall {
         Shortfall::NoFault => localized!(
             language,

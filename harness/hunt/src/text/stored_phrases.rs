@@ -1,13 +1,10 @@
-//! The Chinese for the phrases that a result stores in English. Format 1 uses them as keys and values, so they cannot become types.
+//! The Chinese for the fixed phrases that a result stores in English. Format 1 uses them as keys and values, so they cannot become types.
 //!
 //! Invariant: only the wording depends on this catalogue. A phrase that it lacks, such as an error of the host, stays as it is.
 
-use suite::Language;
+use rundir::older_releases;
+use suite::{Language, localized};
 
-/// Stands for a name or a number, which is copied. Both languages have their placeholders in the same order.
-const PLACEHOLDER: &str = "{}";
-
-/// The first entry that matches counts.
 const CATALOGUE: &[(&str, &str)] = &[
     // Faults.
     ("a kill", "进程被杀"),
@@ -19,16 +16,16 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("a full or read-only disk", "磁盘写满或只读"),
     ("a slow disk", "磁盘变慢"),
     ("a pause", "进程暂停"),
+    ("a failed sync", "sync 失败"),
+    ("a failed write", "write 失败"),
+    ("a failed read", "read 失败"),
     ("a stalled thread", "线程停顿"),
-    ("stalls of threads in `{}`", "线程在 `{}` 处停顿"),
     ("a bad network", "网络异常"),
     ("a partition", "网络分区"),
     ("late messages", "消息延迟"),
     ("a wrong clock", "时钟偏差"),
     ("a change of members", "成员变更"),
     ("an upgrade", "升级"),
-    ("a failed {}", "{} 失败"),
-    ("a slow {}", "{} 变慢"),
     // Situations of a node.
     ("leads with a bare majority", "作为 leader 只有刚过半数的支持"),
     ("completes a bare majority", "恰好凑足多数派"),
@@ -64,7 +61,6 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("no write was acknowledged during the faults", "故障期间没有写入得到确认"),
     // Clusters, data and resources.
     ("1 node", "1 个节点"),
-    ("{} nodes", "{} 个节点"),
     ("thousands of keys", "数千个键"),
     ("files of an earlier episode", "此前轮次留下的文件"),
     ("the loss of unsynced file names", "丢失未同步的文件名"),
@@ -97,7 +93,6 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("it did not answer all reads", "副本没有应答全部读请求"),
     ("the audit ended at its first violation", "核对在发现第一个违例后就结束了"),
     // Remedies.
-    ("add --{}", "请加上 --{}"),
     ("left out by --without", "已被 --without 排除"),
     ("not possible with this store", "这个存储不支持"),
     ("only a store file can have them", "只有用存储文件描述的存储才支持"),
@@ -115,23 +110,15 @@ const CATALOGUE: &[(&str, &str)] = &[
         "give the members by host name in the store file, and use no image",
         "请在存储文件中用主机名指定成员，并且不使用镜像",
     ),
+    // Remarks.
     (
-        "`{}` is an interpreter or a script, so the functions of the store are not in it",
-        "`{}` 是解释器或脚本，其中没有存储自己的函数",
+        "The store file promises only `read-after-write`, so linearizability was not checked",
+        "存储文件只承诺 `read-after-write`，所以没有检查线性一致性",
     ),
     (
-        "disk faults need access to /dev/fuse: Permission denied (os error 13); to fix it: {}",
-        "磁盘故障需要 /dev/fuse 的访问权限；解决办法：{}",
+        "--for was too short to measure the failover time of the store, so the hunt assumed 1s",
+        "--for 太短，来不及测量存储的故障切换时间，所以按 1s 计",
     ),
-    ("disk faults need access to /dev/fuse: {}", "磁盘故障需要访问 /dev/fuse：{}"),
-    // Unfinished work, and remarks.
-    (
-        "The store file promises only `{}`, so linearizability was not checked",
-        "存储文件只承诺 `{}`，所以没有检查线性一致性",
-    ),
-    ("the runs of {} at 1x: {}", "以 1x 重跑 {}：{}"),
-    ("the failure rate of {}: {}", "测量 {} 的失败率：{}"),
-    ("the retest of {}: {}", "重测 {}：{}"),
     (
         "nodes made no progress after a disk error, and were restarted",
         "有节点在磁盘错误后停止工作，已将其重启",
@@ -148,78 +135,13 @@ const CATALOGUE: &[(&str, &str)] = &[
         "the cluster stayed down after a disk had been full, so its `repair` was run",
         "磁盘写满之后集群没有恢复，因此执行了 `repair`",
     ),
-    ("the recovery of an episode: {}", "等待某一轮的集群恢复：{}"),
-    (
-        "--for was too short to measure the failover time of the store, so the hunt assumed {}",
-        "--for 太短，来不及测量存储的故障切换时间，所以按 {} 计",
-    ),
 ];
 
-/// The circumstances of a fault, the outermost first. The first placeholder is the rest of the phrase.
-const CIRCUMSTANCES: &[(&str, &str)] = &[
-    ("{} in an earlier episode", "{}，发生在此前的轮次中"),
-    ("{} (one of {} injections)", "{}（{} 次注入之一）"),
-    ("{}, in the first start", "{}，在首次启动时"),
-    ("{}, during a recovery", "{}，在恢复过程中"),
-    ("{} before `{}`", "{}，在 `{}` 之前"),
-    ("{} after `{}`", "{}，在 `{}` 之后"),
-    ("{} at `{}`", "{}，在 `{}` 处"),
-    ("{} on all nodes at once", "{}，同时发生在所有节点上"),
-    ("{} on {} nodes at once", "{}，同时发生在 {} 个节点上"),
-];
-
-pub(super) fn translated(phrase: &str, language: Language) -> String {
-    let in_chinese = |(en, zh): &(&str, &str)| {
-        let values = values_in(phrase, en)?;
-        // Any sentence might end with "nodes", so only a number fills a placeholder at the beginning.
-        (!en.starts_with(PLACEHOLDER) || values[0].parse::<u64>().is_ok()).then(|| filled(zh, &values))
-    };
-    match language {
-        Language::Zh => CATALOGUE.iter().find_map(in_chinese).unwrap_or_else(|| phrase.to_owned()),
-        Language::En => phrase.to_owned(),
-    }
-}
-
-/// The phrase of a class of faults in a [`crate::cause::Cause`], such as "a kill on all nodes at once, and a stop with SIGTERM".
-pub(super) fn translated_faults(phrase: &str, language: Language) -> String {
-    match language {
-        Language::Zh => {
-            Vec::from_iter(phrase.split(", and ").map(|fault| fault_in_chinese(fault, CIRCUMSTANCES)))
-                .join("，以及")
-        }
-        Language::En => phrase.to_owned(),
-    }
-}
-
-fn fault_in_chinese(phrase: &str, circumstances: &[(&str, &str)]) -> String {
-    let Some(((en, zh), inner)) = circumstances.split_first() else {
-        return translated(phrase, Language::Zh);
-    };
-    match values_in(phrase, en) {
-        Some(values) => filled(zh, &[&[fault_in_chinese(values[0], inner).as_str()], &values[1..]].concat()),
-        None => fault_in_chinese(phrase, inner),
-    }
-}
-
-/// What a phrase has in place of each placeholder. `None` if it does not fit the pattern.
-fn values_in<'p>(phrase: &'p str, pattern: &str) -> Option<Vec<&'p str>> {
-    let mut literals = Vec::from_iter(pattern.split(PLACEHOLDER)).into_iter();
-    let rest = phrase.strip_prefix(literals.next()?)?;
-    let Some(ending) = literals.next_back() else { return rest.is_empty().then(Vec::new) };
-    let mut rest = rest.strip_suffix(ending)?;
-    let mut values = Vec::new();
-    for literal in literals {
-        let (value, after) = rest.split_once(literal)?;
-        values.push(value);
-        rest = after;
-    }
-    values.push(rest);
-    Some(values)
-}
-
-fn filled(pattern: &str, values: &[&str]) -> String {
-    let values = values.iter().copied().chain([""]);
-    pattern.split(PLACEHOLDER).zip(values).flat_map(|(literal, value)| [literal, value]).collect()
+pub(crate) fn translated(phrase: &str, language: Language) -> String {
+    let listed = || CATALOGUE.iter().find(|(en, _)| *en == phrase).map(|(_, zh)| (*zh).to_owned());
+    let translation =
+        localized!(language, listed().or_else(|| older_releases::phrases::in_chinese(phrase)), None);
+    translation.unwrap_or_else(|| phrase.to_owned())
 }
 
 #[cfg(test)]
@@ -229,28 +151,6 @@ mod tests {
     use episodes::subject::Subject;
 
     use super::*;
-
-    #[test]
-    fn names_are_copied_and_unknown_phrases_stay() {
-        for (phrase, expected) in [
-            ("5 nodes", "5 个节点"),
-            ("stalls of threads in `a kill`", "线程在 `a kill` 处停顿"),
-            ("it needs two more nodes", "it needs two more nodes"),
-        ] {
-            assert_eq!(translated(phrase, Language::Zh), expected);
-            assert_eq!(translated(phrase, Language::En), phrase);
-        }
-    }
-
-    #[test]
-    fn a_fault_keeps_all_its_circumstances() {
-        let phrase = "a stop with SIGTERM, and a kill on 2 nodes at once before `write log`, in the first start (one of 3 injections)";
-        assert_eq!(
-            translated_faults(phrase, Language::Zh),
-            "进程被 SIGTERM 停止，以及进程被杀，同时发生在 2 个节点上，在 `write log` 之前，在首次启动时（3 次注入之一）"
-        );
-        assert_eq!(translated_faults(phrase, Language::En), phrase);
-    }
 
     #[test]
     fn each_class_of_faults_each_moment_and_each_item_of_a_scope_has_its_translation() {

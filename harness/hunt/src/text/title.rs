@@ -5,10 +5,11 @@
 
 use checker::history::visible;
 use checker::properties::LeaseViolation;
-use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage, localized};
+use checker::properties::names;
+use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::stored_phrases::translated;
 use crate::cause::{Anomaly, Cause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, WRONG_VALUE};
@@ -16,7 +17,6 @@ use crate::finding::Finding;
 
 /// The columns for the store's own message.
 const QUOTE_COLUMNS: usize = 100;
-const LEASE_EXPIRY: &str = "lease-expiry";
 
 /// What the violation of a check means. Any other check is called by its name.
 const VIOLATIONS: [(&str, &str, &str); 32] = [
@@ -24,70 +24,74 @@ const VIOLATIONS: [(&str, &str, &str); 32] = [
     (RECOVERS, "集群没有恢复", "The cluster did not recover"),
     (NODE_STAYS_DOWN, "节点没有恢复", "A node did not come back"),
     (NEVER_FORMS, "集群始终没有启动成功", "The cluster never came up"),
-    ("commit-advances", "节点停止了提交", "A node stopped committing"),
+    (names::COMMIT_ADVANCES, "节点停止了提交", "A node stopped committing"),
     (
-        "commit-has-quorum",
+        names::COMMIT_HAS_QUORUM,
         "leader 未获多数派确认就提交了条目",
         "A leader committed an entry without a majority",
     ),
-    ("commit-monotonic", "节点的 commit index 回退", "A node's commit index went back"),
+    (names::COMMIT_MONOTONIC, "节点的 commit index 回退", "A node's commit index went back"),
     (
-        "config-in-log",
+        names::CONFIG_IN_LOG,
         "配置条目已从日志中删除，节点却仍在使用该配置",
         "A node kept a configuration whose entry had left its log",
     ),
-    ("converges", "副本没有收敛", "The replicas did not converge"),
-    ("delivery", "队列丢失或凭空多出了元素", "A queue lost or invented an element"),
+    (names::CONVERGES, "副本没有收敛", "The replicas did not converge"),
+    (names::DELIVERY, "队列丢失或凭空多出了元素", "A queue lost or invented an element"),
     (
-        "durable-before-ack",
+        names::DURABLE_BEFORE_ACK,
         "节点在条目持久化之前就确认了它",
         "A node acknowledged an entry before it was durable",
     ),
-    ("echoes", "echo 返回了别的值", "An echo was answered with another value"),
-    ("election-has-quorum", "节点未获多数票就成为 leader", "A node became the leader without a majority"),
-    ("election-safety", "同一任期出现两个 leader", "Two nodes led in the same term"),
-    ("exactly-once", "一次更新生效了两次", "An update took effect twice"),
-    ("isolation", "事务违反了隔离级别", "Transactions broke their isolation level"),
+    (names::ECHOES, "echo 返回了别的值", "An echo was answered with another value"),
     (
-        "keeps-promises",
+        names::ELECTION_HAS_QUORUM,
+        "节点未获多数票就成为 leader",
+        "A node became the leader without a majority",
+    ),
+    (names::ELECTION_SAFETY, "同一任期出现两个 leader", "Two nodes led in the same term"),
+    (names::EXACTLY_ONCE, "一次更新生效了两次", "An update took effect twice"),
+    (names::ISOLATION, "事务违反了隔离级别", "Transactions broke their isolation level"),
+    (
+        names::KEEPS_PROMISES,
         "节点忘记了投票或条目，或听从了过期的 leader",
         "A node forgot its vote or its entries, or served an outdated leader",
     ),
-    ("leader-append-only", "leader 删除了自己日志中的条目", "A leader removed entries of its own log"),
-    ("leader-completeness", "新 leader 缺少已提交的条目", "A new leader lacked a committed entry"),
-    (LEASE_EXPIRY, "租约没有遵守其 TTL", "A lease did not keep to its TTL"),
+    (names::LEADER_APPEND_ONLY, "leader 删除了自己日志中的条目", "A leader removed entries of its own log"),
+    (names::LEADER_COMPLETENESS, "新 leader 缺少已提交的条目", "A new leader lacked a committed entry"),
+    (names::LEASE_EXPIRY, "租约没有遵守其 TTL", "A lease did not keep to its TTL"),
     (
-        "lease-overlap",
+        names::LEASE_OVERLAP,
         "已有别的 leader，节点却仍凭租约读取",
         "A node read by its lease while another one led",
     ),
-    ("log-matching", "两个节点的日志出现分歧", "The logs of two nodes diverged"),
-    ("log-order", "日志中的消息丢失、被跳过或乱序", "A log lost, skipped or reordered messages"),
-    ("mutual-exclusion", "锁没有排斥先前的持有者", "A lock did not exclude its earlier holder"),
+    (names::LOG_MATCHING, "两个节点的日志出现分歧", "The logs of two nodes diverged"),
+    (names::LOG_ORDER, "日志中的消息丢失、被跳过或乱序", "A log lost, skipped or reordered messages"),
+    (names::MUTUAL_EXCLUSION, "锁没有排斥先前的持有者", "A lock did not exclude its earlier holder"),
     (
-        "quorum-overlap",
+        names::QUORUM_OVERLAP,
         "相邻两个配置的多数派不相交",
         "Two consecutive configurations had disjoint majorities",
     ),
     (
-        "role-transitions",
+        names::ROLE_TRANSITIONS,
         "节点的角色变化违反了 Raft 的规则",
         "A node changed its role in a way that Raft forbids",
     ),
     (
-        "state-hash-equal",
+        names::STATE_HASH_EQUAL,
         "两个副本在同一 index 处状态不同",
         "Two replicas had different states at the same index",
     ),
     (
-        "state-machine-safety",
+        names::STATE_MACHINE_SAFETY,
         "两个节点在同一 index 处应用了不同的条目",
         "Two nodes applied different entries at the same index",
     ),
-    ("term-monotonic", "节点的任期回退", "A node's term went back"),
-    ("unique-ids", "同一个 id 被分配了两次", "The same id was given out twice"),
-    ("vote-once", "节点在同一任期投了两次票", "A node voted twice in the same term"),
-    ("watch-order", "watch 的事件丢失、重复或乱序", "A watch lost, repeated or reordered events"),
+    (names::TERM_MONOTONIC, "节点的任期回退", "A node's term went back"),
+    (names::UNIQUE_IDS, "同一个 id 被分配了两次", "The same id was given out twice"),
+    (names::VOTE_ONCE, "节点在同一任期投了两次票", "A node voted twice in the same term"),
+    (names::WATCH_ORDER, "watch 的事件丢失、重复或乱序", "A watch lost, repeated or reordered events"),
 ];
 
 impl Finding {
@@ -101,13 +105,15 @@ impl Finding {
         let Some(cause) = &self.cause else { return visible(&self.violation(check, language)).into_owned() };
         let has_crashed = check == NODES_STAY_UP;
         let anomalies = self.members().filter_map(|member| member.cause.as_ref()?.anomaly);
-        let after_faults = |zh, en| (language.pick(zh, en).to_owned(), self.circumstances(cause, language));
+        let after_faults = |zh: &str, en: &str| {
+            (localized!(language, zh, en).to_owned(), self.circumstances(cause, language))
+        };
         let (what, when) = match (cause.quote(), anomalies.max()) {
             (Some(quote), _) => {
                 let what = match check {
-                    _ if has_crashed => language.pick("节点崩溃，消息为", "A node crashed with"),
-                    "assertions" => language.pick("存储报告了", "The store reported"),
-                    _ => language.pick("节点的日志中出现", "A node logged"),
+                    _ if has_crashed => localized!(language, "节点崩溃，消息为", "A node crashed with"),
+                    "assertions" => localized!(language, "存储报告了", "The store reported"),
+                    _ => localized!(language, "节点的日志中出现", "A node logged"),
                 };
                 (format!("{what} \"{}\"", shorten(quote, QUOTE_COLUMNS)), self.stall(cause, language))
             }
@@ -157,7 +163,7 @@ impl Finding {
             None => stall,
             Some((only, [])) => localized!(language, "{only}后，{stall}", " after {only}{stall}"),
             Some((last, others)) => {
-                let others = others.join(language.pick("、", ", "));
+                let others = others.join(&localized!(language, "、", ", "));
                 localized!(language, "{others}和{last}后，{stall}", " after {others} and {last}{stall}")
             }
         }
@@ -185,7 +191,7 @@ impl Finding {
     }
 
     fn violation(&self, check: &str, language: Language) -> String {
-        let proof = self.violated.iter().find(|(name, _)| name == check && check == LEASE_EXPIRY);
+        let proof = self.violated.iter().find(|(name, _)| name == check && check == names::LEASE_EXPIRY);
         let (zh, en) = match proof.and_then(|(_, proof)| LeaseViolation::from_summary(proof)) {
             Some(LeaseViolation::ExpiredEarly) => ("租约提前过期", "A lease expired too early"),
             Some(LeaseViolation::DidNotExpire) => ("租约始终没有过期", "A lease did not expire"),
@@ -195,7 +201,7 @@ impl Finding {
                 None => return localized!(language, "存储违反了 `{check}`", "The store violated `{check}`"),
             },
         };
-        language.pick(zh, en).to_owned()
+        localized!(language, zh, en).to_owned()
     }
 }
 

@@ -2,8 +2,7 @@
 
 use episodes::exercised::{self, ExercisedTotals};
 use episodes::strategy::Strategy;
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::Detail;
 use super::count::{Noun, count};
@@ -48,9 +47,15 @@ impl Summary {
             "{subject}：{episodes}，{faults}，{calls}，用时 {time}",
             "{subject}: {episodes}, {faults}, {calls} in {time}"
         )];
-        if let Some(exercised) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
+        if self.episodes > 0
+            && let Some(exercised) = &self.exercised
+        {
             totals.push(effects(exercised, language));
-            totals.extend(skipped_faults(exercised, language).filter(|_| detail == Detail::All));
+            if detail == Detail::All
+                && let Some(skipped) = skipped_faults(exercised, language)
+            {
+                totals.push(skipped);
+            }
         }
         if detail == Detail::All {
             if let (reached, all @ 1..) = self.share_of_moments() {
@@ -86,7 +91,7 @@ impl Summary {
                 "{percent} % of the time in new episodes"
             ));
         }
-        totals.join(language.pick("；", "; "))
+        totals.join(&localized!(language, "；", "; "))
     }
 
     /// One line for each strategy with its part of the workers' time, the largest first.
@@ -129,7 +134,8 @@ fn effects(exercised: &ExercisedTotals, language: Language) -> String {
 fn skipped_faults(exercised: &ExercisedTotals, language: Language) -> Option<String> {
     let (kind, most) = exercised.skipped.iter().max_by_key(|(_, skipped)| skipped.count)?;
     let all = exercised::sum(exercised.skipped.values().map(|skipped| &skipped.count));
-    let which = if most.count < all { language.pick("最多的是 ", "most often ") } else { "" };
+    let which =
+        if most.count < all { localized!(language, "最多的是 ", "most often ") } else { String::new() };
     let (faults, why) = (count(all, Noun::Faults, language), &most.why);
     Some(localized!(
         language,

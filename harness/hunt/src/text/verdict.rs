@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use judge::localized;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::Exit;
 
 use super::count::{Noun, count};
@@ -73,7 +72,7 @@ impl Summary {
             ),
             _ => ("PASS", "未发现违例", "no violation found"),
         };
-        (word, format!("{}{known}", language.pick(zh, en)))
+        (word, format!("{}{known}", localized!(language, zh, en)))
     }
 
     /// "; 2 known findings: 1 not reproduced, 1 fixed", for those that were not found again.
@@ -98,10 +97,12 @@ impl Summary {
 /// "1 still failing, 2 new".
 fn by_state(states: impl Iterator<Item = FindingState>, language: Language) -> String {
     let mut counts: BTreeMap<FindingState, u64> = BTreeMap::new();
-    states.for_each(|state| *counts.entry(state).or_default() += 1);
+    for state in states {
+        *counts.entry(state).or_default() += 1;
+    }
     let phrase = |(state, number): (FindingState, u64)| {
         let state = state.words_in(language);
         localized!(language, "{number} 个{state}", "{number} {state}")
     };
-    Vec::from_iter(counts.into_iter().map(phrase)).join(language.pick("，", ", "))
+    Vec::from_iter(counts.into_iter().map(phrase)).join(&localized!(language, "，", ", "))
 }

@@ -5,7 +5,7 @@
 use checker::verdict::{Evidence, Verdict};
 use rundir::audit::{MemberList, Removal};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, FaultSpan};
+use rundir::{FaultOutcome, FaultSpan, older_releases};
 use stores::ids::list;
 use stores::system::NodeId;
 
@@ -68,9 +68,12 @@ pub(super) fn violation(removal: &Removal) -> Option<Verdict> {
         who: "the harness".to_owned(),
         what: format!("remove-member {removed}, confirmed by the leader"),
     };
-    let right = removal.lists.iter().find(|(_, other)| !other.voters.contains(&removed));
-    let evidence = [change].into_iter().chain(right.map(|(who, other)| answer(*who, other)));
-    Some(violated(summary, evidence.chain([answer(node, wrong)]).collect()))
+    let mut evidence = vec![change];
+    if let Some((who, right)) = removal.lists.iter().find(|(_, other)| !other.voters.contains(&removed)) {
+        evidence.push(answer(*who, right));
+    }
+    evidence.push(answer(node, wrong));
+    Some(violated(summary, evidence))
 }
 
 pub(super) fn answer(who: NodeId, members: &MemberList) -> Evidence {
@@ -83,22 +86,29 @@ pub(super) fn answer(who: NodeId, members: &MemberList) -> Evidence {
 }
 
 /// The note for the first member that a fault had to start more than once after adding it.
-pub(crate) fn exits_of_new_member(spans: &[FaultSpan]) -> Option<String> {
-    let reports = spans.iter().flat_map(|span| {
-        let injection = match &span.outcome {
-            FaultOutcome::Installed { proof: report, .. } | FaultOutcome::Indeterminate { why: report } => {
-                Some(report)
-            }
-            _ => None,
-        };
-        [injection, span.undo_failure.as_ref(), span.undone.as_ref().map(|undone| &undone.how)]
-    });
-    let exits =
-        reports.flatten().find_map(|report| nemesis::target::rejoined::exits_of_new_member(report))?;
+pub(crate) fn exits_of_new_member(recorded: &RecordedRun) -> Option<String> {
+    let exits = match recorded.record.as_ref().and_then(|record| record.exits_of_new_members.as_ref()) {
+        Some(exits) => *exits.first()?,
+        None => {
+            recorded.faults.spans.iter().flat_map(reports).find_map(older_releases::exits_of_new_member)?
+        }
+    };
     Some(format!(
         "{exits}, and raftcheck started it again. A node may give up while it joins, so that is no violation. Check its log: \
          a node that obeys an old removal stays down without a supervisor"
     ))
+}
+
+/// What a fault has reported about its injection and its end.
+fn reports(span: &FaultSpan) -> impl Iterator<Item = &str> {
+    let injection = match &span.outcome {
+        FaultOutcome::Installed { proof: report, .. } | FaultOutcome::Indeterminate { why: report } => {
+            Some(report)
+        }
+        _ => None,
+    };
+    let end = span.undone.as_ref().map(|undone| &undone.how);
+    [injection, span.undo_failure.as_ref(), end].into_iter().flatten().map(String::as_str)
 }
 
 #[cfg(test)]

@@ -28,17 +28,15 @@ fn lacks(list: &MemberList, member: NodeId) -> bool {
 pub fn missing_members(members: &Members) -> Vec<MissingMember<'_>> {
     let (leaders, followers): (Vec<NodeList<'_>>, Vec<_>) =
         members.lists.iter().map(|(node, list)| (*node, list)).partition(|(_, list)| list.is_leader);
+    // Every rule compares the followers with the leader, so there must be exactly one.
     let [leader @ (leader_node, leader_list)] = leaders[..] else { return Vec::new() };
     let mut missing = Vec::new();
     // In some stores only the leader knows the members. A follower that agrees with the leader rules that out.
     if let Some(&informed) = followers.iter().find(|(_, list)| list.voters == leader_list.voters) {
         for &lacking @ (_, list) in &followers {
-            let member = leader_list.voters.iter().find(|voter| lacks(list, **voter));
-            missing.extend(member.map(|&member| MissingMember {
-                member,
-                lacking,
-                others: vec![leader, informed],
-            }));
+            if let Some(&member) = leader_list.voters.iter().find(|voter| lacks(list, **voter)) {
+                missing.push(MissingMember { member, lacking, others: vec![leader, informed] });
+            }
         }
     }
     // Followers that all give the same list, with one another in it, know the members too.
@@ -47,8 +45,11 @@ pub fn missing_members(members: &Members) -> Vec<MissingMember<'_>> {
     {
         let mut running = members.expected.iter().chain([&leader_node]);
         let member = running.find(|node| leader_list.voters.contains(node) && lacks(common, **node));
-        missing.extend(member.map(|&member| MissingMember { member, lacking, others: vec![leader] }));
+        if let Some(&member) = member {
+            missing.push(MissingMember { member, lacking, others: vec![leader] });
+        }
     }
+    // The leader is wrong itself if it lacks an expected member that all the followers in its list have.
     for &member in members.expected.iter().filter(|node| **node != leader_node && lacks(leader_list, **node))
     {
         // A node may never learn of its own removal.
@@ -86,11 +87,14 @@ pub(super) fn violation(members: &Members) -> Option<Verdict> {
 
 /// The note for lists that neither have all members nor prove a violation.
 pub(super) fn doubt(members: &Members) -> Option<String> {
+    if lasting_missing_member(members).is_some() {
+        return None;
+    }
     let unlisted = members.lists.iter().find_map(|(node, list)| {
-        Some((node, members.expected.iter().find(|member| *member != node && lacks(list, **member))?))
+        let member = members.expected.iter().find(|member| *member != node && lacks(list, **member))?;
+        Some((node, member))
     });
     let why = match unlisted {
-        _ if lasting_missing_member(members).is_some() => return None,
         Some((node, member)) => {
             format!(
                 "{node} does not list {member}, but that list may lag, or the store may have removed the node by itself"

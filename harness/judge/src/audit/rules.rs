@@ -2,8 +2,7 @@
 //!
 //! A correct replica may lag as a whole, or in one range or hash shard. It may also get a missed write only by a read repair, or by
 //! anti-entropy. So a wrong answer counts only if it outlasts a waiting time in which the replica
-//! has caught up on nothing, and if
-//! there is a [`Proof`].
+//! has caught up on nothing, and if there is a [`Proof`].
 //!
 //! Invariant: a replica with a wrong answer is accused or gets a [`Gap`], and never counts as right.
 //!
@@ -94,8 +93,9 @@ impl<'r> Answers<'r> {
         };
         let late = reading.neighbours.iter().filter(was_overdue).filter_map(|neighbour| neighbour.shown);
         let last_progress = caught_up.chain(late).fold(begun, Nanos::max);
-        let patience_end = last_progress
-            .saturating_add(record.patience_ns.max(prompt * PROMPTS_PER_PATIENCE).max(last_progress - begun));
+        let catch_up_ns = last_progress - begun;
+        let patience_ns = record.patience_ns.max(prompt * PROMPTS_PER_PATIENCE).max(catch_up_ns);
+        let patience_end = last_progress.saturating_add(patience_ns);
         Self { record, reading, wrong: wrong_keys(record, reading), last_progress, patience_end }
     }
 
@@ -134,8 +134,13 @@ impl<'r> Answers<'r> {
 
     /// Why a replica without a lasting error is not right either.
     pub fn gap(&self) -> Option<Gap> {
-        let awaits_repair = self.wrong.iter().all(|wrong| self.may_await_repair(wrong));
-        (!self.are_right()).then_some(if awaits_repair { Gap::AwaitsRepair } else { Gap::Lags })
+        if self.are_right() {
+            None
+        } else if self.wrong.iter().all(|wrong| self.may_await_repair(wrong)) {
+            Some(Gap::AwaitsRepair)
+        } else {
+            Some(Gap::Lags)
+        }
     }
 
     fn open(&self) -> impl Iterator<Item = &WrongKey<'r>> {
@@ -204,9 +209,8 @@ impl<'r> Answers<'r> {
 
     fn prompt_rewrite(&self, wrong: &WrongKey<'r>) -> Option<&'r KeyRead> {
         let begun = self.reading.rewrites.get(&wrong.last.key)?;
-        wrong
-            .rewritten
-            .filter(|shown| shown.end <= begun.saturating_add(prompt_ns(self.record, self.reading)))
+        let deadline = begun.saturating_add(prompt_ns(self.record, self.reading));
+        wrong.rewritten.filter(|shown| shown.end <= deadline)
     }
 
     /// The number of neighbours that were due, if the replica has shown them all, and that is no accident of hashing.
@@ -266,8 +270,10 @@ fn is_shown_before(neighbour: &Neighbour, read: &KeyRead) -> bool {
 fn wrong_keys<'r>(record: &AuditRecord, reading: &'r Reading) -> Vec<WrongKey<'r>> {
     let mut wrong = BTreeMap::new();
     for read in &reading.reads {
-        let known = record.keys.get(&read.key).filter(|known| known.end <= reading.first_pass_end);
-        let Some(&known) = known else { continue };
+        let Some(&known) = record.keys.get(&read.key) else { continue };
+        if known.end > reading.first_pass_end {
+            continue;
+        }
         let key =
             wrong.entry(read.key).or_insert(WrongKey { known, first: read, last: read, rewritten: None });
         match (key.rewritten, &read.found) {
@@ -276,6 +282,7 @@ fn wrong_keys<'r>(record: &AuditRecord, reading: &'r Reading) -> Vec<WrongKey<'r
             (Some(_), _) => {}
         }
     }
+    // One right answer clears a key, whether it came before the wrong ones or after them.
     for read in reading.reads.iter().filter(|read| record.is_right(read)) {
         wrong.remove(&read.key);
     }

@@ -29,7 +29,8 @@ pub(super) fn judge(
             window.from = super::label_begin(label, recorded)?;
         }
         // Traces use a clock that is never corrected. Steps use one that the host may be slewing.
-        (window.from, window.to) = (window.from - window.from / SLEW, window.to + window.to / SLEW);
+        (window.from, window.to) =
+            (window.from - window.from / SLEW, window.to.saturating_add(window.to / SLEW));
     }
     if claim.event == ClaimedEvent::Exits && claim.part.until.is_none() {
         // An exit is on record from when it was noticed, which may be after the last step has seen it.

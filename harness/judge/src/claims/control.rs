@@ -5,12 +5,13 @@
 
 use std::path::PathBuf;
 
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::Evidence;
 use rundir::layout::RunDir;
 use serde::{Deserialize, Serialize};
 use suite::{Claim, Degrades, Factor, Suite, WorseDirection};
 
-use super::{holds, violated};
+use super::{JudgedClaim, holds, violated};
+use crate::Figure;
 use crate::evidence::{self, RecordedRun};
 use crate::measures;
 
@@ -50,13 +51,17 @@ impl ControlRun {
 }
 
 /// Whether the measure is worse by the factor.
-pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -> Result<Verdict, String> {
+pub(super) fn degrades(
+    claim: &Degrades,
+    dir: &RunDir,
+    recorded: &RecordedRun,
+) -> Result<JudgedClaim, String> {
     let Degrades { measure, aggregate, node, control, factor } = claim;
     let name = claim.measured();
     let no_control = || format!("there is no run of the cell `{control}` to compare {name} with");
     let other: ControlRun = dir.read_json(CONTROL).map_err(|_| no_control())?;
-    let theirs = other.measured.iter().find(|(measured, _)| *measured == name);
-    let theirs = theirs.ok_or_else(no_control)?.1.ok_or_else(|| {
+    let (_, theirs) = other.measured.iter().find(|(measured, _)| *measured == name).ok_or_else(no_control)?;
+    let theirs = theirs.ok_or_else(|| {
         format!("the run of the cell `{control}` gave no usable {name}, for example because it ended early or raftcheck was frozen")
     })?;
     let ours = measures::measure(measure, aggregate, node.as_deref(), recorded);
@@ -74,12 +79,13 @@ pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -
         Factor::AtMost(factor) => worse <= *factor,
     };
     if kept {
-        return Ok(holds(1, format!("comparison: {description}")));
+        let figure = worse.is_normal().then_some(Figure::Factor(worse));
+        return Ok(JudgedClaim { verdict: holds(1, format!("comparison: {description}")), figure });
     }
     let end = recorded.history.end();
     let evidence =
         Evidence { start: 0, end: Some(end), who: "all clients".to_owned(), what: description.clone() };
-    Ok(violated(format!("{description}, and {}", claimed(*factor)), vec![evidence]))
+    Ok(violated(format!("{description}, and {}", claimed(*factor)), vec![evidence]).into())
 }
 
 fn claimed(factor: Factor) -> String {

@@ -10,11 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use checker::history::{Key, Operation, Reply};
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::Evidence;
 use events::moment::Moment;
 use suite::{Liveness, ProgressKind, duration_text};
 
-use super::{Window, holds, seconds, violated};
+use super::{JudgedClaim, Window, holds, measured, seconds, violated};
+use crate::Figure;
 use crate::evidence::RecordedRun;
 
 /// An outage of more than [`RARE_CALLS_NS`] needs this many calls. With fewer, it may be only the pause between two rare calls.
@@ -44,7 +45,7 @@ impl Stretch {
 }
 
 /// Whether progress was never missing for longer than the bound.
-pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<JudgedClaim, String> {
     if claim.of == ProgressKind::Elections {
         return elected_within(claim, window, recorded);
     }
@@ -61,8 +62,9 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
             "no {what} were acknowledged for {}, and the bound is {bound}",
             seconds(longest.length())
         );
-        return Ok(violated(summary, vec![shown(longest)]));
+        return Ok(violated(summary, vec![shown(longest)]).into());
     }
+    // If a stretch exceeds the bound but is no proof, it contains a freeze. The claim is then undecided.
     if longest.length() > claim.bound_ns {
         recorded.require_no_freeze(longest.from..longest.to)?;
     }
@@ -75,14 +77,19 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> 
         );
         return Err(reason);
     }
-    Ok(holds(
+    Ok(measured(
+        Figure::WaitNs(longest.length()),
         answers,
         format!("acknowledged {what}, never longer than {} without one", seconds(longest.length())),
     ))
 }
 
 /// Whether progress was missing for at least the bound.
-pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+pub(super) fn stalls(
+    claim: &Liveness,
+    window: Window,
+    recorded: &RecordedRun,
+) -> Result<JudgedClaim, String> {
     if claim.of == ProgressKind::Elections {
         return nobody_elected(claim, window, recorded);
     }
@@ -101,7 +108,7 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
             seconds(longest.length()),
             seconds(longest.from)
         );
-        return Ok(holds(longest.asked, unit));
+        return Ok(measured(Figure::OutageNs(longest.length()), longest.asked, unit));
     }
     require_observed(claim, window, recorded)?;
     if !longest.answered && stretches.iter().all(|stretch| !stretch.answered) {
@@ -115,7 +122,7 @@ pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -
         "{what} were acknowledged: the longest time without was {}, and {bound} are claimed",
         seconds(longest.length())
     );
-    Ok(violated(summary, vec![shown(longest)]))
+    Ok(violated(summary, vec![shown(longest)]).into())
 }
 
 /// The longest part of a stretch without a freeze of the clients. The parts do not add up, because the store
@@ -139,10 +146,10 @@ fn require_observed(claim: &Liveness, window: Window, recorded: &RecordedRun) ->
             .filter_map(|call| Some((call.invoked.time, call.completed?.time)))
     };
     for freeze in recorded.freezes_within(window.from..window.to) {
-        let from =
-            answers().map(|(_, end)| end).filter(|end| *end <= freeze.start).fold(window.from, u64::max);
-        let to =
-            answers().filter(|(sent, _)| *sent >= freeze.end).map(|(_, end)| end).fold(window.to, u64::min);
+        let earlier = answers().map(|(_, end)| end).filter(|end| *end <= freeze.start);
+        let later = answers().filter(|(sent, _)| *sent >= freeze.end).map(|(_, end)| end);
+        let from = earlier.fold(window.from, u64::max);
+        let to = later.fold(window.to, u64::min);
         if to - from > claim.bound_ns {
             recorded.require_no_freeze(from..to)?;
         }
@@ -199,10 +206,15 @@ fn key_stretches<'h>(calls: &[Operation<'h>], of: ProgressKind, window: Window) 
     for call in calls.iter().filter(|call| is_of_kind(call, of) && is_amid_successes(call)) {
         by_key.entry(call.op.key()).or_default().push(*call);
     }
-    let of_keys = by_key.into_iter().flat_map(|(key, calls)| {
-        stretches(calls.into_iter(), window, KEY_PAUSE_NS).into_iter().map(move |stretch| (key, stretch))
-    });
-    of_keys.filter(|(_, stretch)| stretch.asked >= KEY_ATTEMPTS_MIN).collect()
+    let mut found = Vec::new();
+    for (key, calls) in by_key {
+        for stretch in stretches(calls.into_iter(), window, KEY_PAUSE_NS) {
+            if stretch.asked >= KEY_ATTEMPTS_MIN {
+                found.push((key, stretch));
+            }
+        }
+    }
+    found
 }
 
 fn is_of_kind(operation: &Operation<'_>, kind: ProgressKind) -> bool {
@@ -252,6 +264,7 @@ fn stretches<'h>(
         }
     }
     points.sort_unstable();
+    // Calls that are still open when the window begins start a stretch there.
     let begin = points.partition_point(|(time, _)| *time < window.from);
     for (_, point) in &points[..begin] {
         sweep.open = if *point == Point::Asked { sweep.open + 1 } else { sweep.open.saturating_sub(1) };
@@ -279,7 +292,15 @@ struct Sweep {
 
 impl Sweep {
     fn at(&mut self, time: u64, point: Point) {
-        if let Some(since) = self.idle_since.filter(|since| time - since > self.pause) {
+        debug_assert!(self.window.holds(time), "only points within the window are swept");
+        debug_assert!(
+            self.idle_since.is_none() || (self.open == 0 && self.current.is_some()),
+            "only a stretch without open calls is idle"
+        );
+        // The clients have paused for too long, so the stretch ended when the last of them gave up.
+        if let Some(since) = self.idle_since
+            && time - since > self.pause
+        {
             self.close(since, false);
         }
         match point {
@@ -292,6 +313,7 @@ impl Sweep {
             Point::Answered => {
                 self.open = self.open.saturating_sub(1);
                 self.close(time, true);
+                // The other open calls go on waiting, so the next stretch begins at once.
                 if self.open > 0 {
                     self.current = Some((time, self.open));
                 }
@@ -332,12 +354,14 @@ fn first_election(window: Window, recorded: &RecordedRun) -> Result<Option<(u64,
     }))
 }
 
-fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<JudgedClaim, String> {
     let bound = duration_text(claim.bound_ns);
     match first_election(window, recorded)? {
-        Some((at, what)) if at - window.from <= claim.bound_ns => {
-            Ok(holds(1, format!("election, {} after the begin: {what}", seconds(at - window.from))))
-        }
+        Some((at, what)) if at - window.from <= claim.bound_ns => Ok(measured(
+            Figure::WaitNs(at - window.from),
+            1,
+            format!("election, {} after the begin: {what}", seconds(at - window.from)),
+        )),
         _ if window.length() < claim.bound_ns => Err(format!(
             "no node was elected in {}, less than the bound of {bound}",
             seconds(window.length())
@@ -351,25 +375,25 @@ fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> R
             let end = found.as_ref().map_or(window.to, |(at, _)| *at);
             let what = found.map_or_else(|| "no node is elected".to_owned(), |(_, what)| what);
             let evidence = Evidence { start: window.from, end: Some(end), who: "all nodes".to_owned(), what };
-            Ok(violated(format!("no node was elected within {bound}"), vec![evidence]))
+            Ok(violated(format!("no node was elected within {bound}"), vec![evidence]).into())
         }
     }
 }
 
-fn nobody_elected(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+fn nobody_elected(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<JudgedClaim, String> {
     let bound = duration_text(claim.bound_ns);
     match first_election(window, recorded)? {
         Some((at, what)) if at - window.from < claim.bound_ns => {
             let evidence = Evidence { start: at, end: Some(at), who: "trace".to_owned(), what };
             let summary = format!("a node was elected after {}, within {bound}", seconds(at - window.from));
-            Ok(violated(summary, vec![evidence]))
+            Ok(violated(summary, vec![evidence]).into())
         }
         _ if window.length() < claim.bound_ns => {
             Err(format!("the {} that count are less than the bound of {bound}", seconds(window.length())))
         }
         _ => match &recorded.trace_damage {
             Some(damage) => Err(damage.clone()),
-            None => Ok(holds(0, format!("elections in {bound}"))),
+            None => Ok(holds(0, format!("elections in {bound}")).into()),
         },
     }
 }
@@ -378,6 +402,7 @@ fn nobody_elected(claim: &Liveness, window: Window, recorded: &RecordedRun) -> R
 mod tests {
     use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Reply, Value};
     use checker::trace::TraceBuilder;
+    use checker::verdict::Verdict;
     use suite::RunSection;
 
     use super::*;
@@ -441,7 +466,7 @@ mod tests {
 
     /// `+` holds, `-` violated, `?` inconclusive: live, then stalls.
     fn both(recorded: &RecordedRun, of: ProgressKind, bound_ms: u64) -> String {
-        let mark = |verdict: Result<Verdict, String>| match verdict {
+        let mark = |judged: Result<JudgedClaim, String>| match judged.map(|judged| judged.verdict) {
             Ok(Verdict::Holds(_)) => '+',
             Ok(Verdict::Violated(_)) => '-',
             Ok(Verdict::Inconclusive(_)) | Err(_) => '?',

@@ -17,33 +17,43 @@ use rundir::{Phase, StepRecord};
 use suite::{Claim, ProgressKind, RunSection, Suite};
 
 use super::evidence::RecordedRun;
-use super::judged::{Check, Expected};
+use super::judged::{Check, Expected, Figure};
 
 /// The reason why a claim stays undecided in a run that ended early, where a missing event proves nothing.
 const CUT_OFF: &str = "the run was cut off before its end";
 
-pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<Check> {
-    let claims = suite.expect.claims().iter();
-    claims
-        .map(|claim| Check {
-            name: claim.name().to_owned(),
-            expected: Expected::Holds,
-            took_ms: 0,
-            verdict: verdict(claim, suite, dir, recorded),
-        })
-        .collect()
+/// The verdict of a claim, and the figure that it rests on if it holds.
+struct JudgedClaim {
+    verdict: Verdict,
+    figure: Option<Figure>,
 }
 
-fn verdict(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Verdict {
+impl From<Verdict> for JudgedClaim {
+    fn from(verdict: Verdict) -> Self {
+        Self { verdict, figure: None }
+    }
+}
+
+pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<Check> {
+    let check = |claim: &Claim| {
+        let JudgedClaim { verdict, figure } = judge_claim(claim, suite, dir, recorded);
+        Check { figure, ..Check::new(claim.name(), Expected::Holds, verdict) }
+    };
+    suite.expect.claims().iter().map(check).collect()
+}
+
+fn judge_claim(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> JudgedClaim {
     // Nobody knows who was answered in the part of the history that was not read.
     if let (Claim::Live(liveness) | Claim::Stalls(liveness), Some(cause)) = (claim, &recorded.history_spent)
         && liveness.of != ProgressKind::Elections
     {
-        return Verdict::Inconclusive(cause.clone());
+        return Verdict::Inconclusive(cause.clone()).into();
     }
     let section = |section: &RunSection| window(section, recorded);
     let judged = match claim {
-        Claim::Behaviour(claim) => behaviour::judge(claim, suite.script.as_ref(), recorded),
+        Claim::Behaviour(claim) => {
+            behaviour::judge(claim, suite.script.as_ref(), recorded).map(JudgedClaim::from)
+        }
         Claim::Live(claim) => section(&claim.part).and_then(|window| liveness::live(claim, window, recorded)),
         Claim::Stalls(claim) => {
             section(&claim.part).and_then(|window| liveness::stalls(claim, window, recorded))
@@ -58,13 +68,15 @@ fn verdict(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -
         (_, judged) if recorded.is_whole() => judged,
         // The recording is cut off. A recorded event still counts, and so does a recorded time without answers.
         (Claim::Behaviour(_), judged) => judged,
-        (Claim::Live(claim), Ok(Verdict::Violated(found))) if claim.of != ProgressKind::Elections => {
-            Ok(Verdict::Violated(found))
+        (Claim::Live(claim), Ok(judged @ JudgedClaim { verdict: Verdict::Violated(_), .. }))
+            if claim.of != ProgressKind::Elections =>
+        {
+            Ok(judged)
         }
         // All other verdicts need the complete traces of the nodes, or the rest of the run.
         _ => Err(CUT_OFF.to_owned()),
     };
-    judged.unwrap_or_else(|reason| Verdict::Inconclusive(Cause::Evidence { reason }))
+    judged.unwrap_or_else(|reason| Verdict::Inconclusive(Cause::Evidence { reason }).into())
 }
 
 /// A part of a run, in nanoseconds since its start.
@@ -122,6 +134,11 @@ fn labelled<'r>(label: &str, recorded: &'r RecordedRun) -> Result<&'r StepRecord
 
 fn holds(examined: u64, unit: String) -> Verdict {
     Verdict::Holds(Coverage { examined, unit, power: None })
+}
+
+/// A claim that holds by this measurement.
+fn measured(figure: Figure, examined: u64, unit: String) -> JudgedClaim {
+    JudgedClaim { verdict: holds(examined, unit), figure: Some(figure) }
 }
 
 fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {

@@ -24,16 +24,20 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
     let file = match File::open(&path) {
         Ok(file) => BufReader::with_capacity(BUFFER, file),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return recorded.damage = Some("no history was recorded".to_owned());
+            recorded.damage = Some("no history was recorded".to_owned());
+            return;
         }
-        Err(error) => return recorded.damage = Some(named(&path, error).to_string()),
+        Err(error) => {
+            recorded.damage = Some(named(&path, error).to_string());
+            return;
+        }
     };
     let mut recorder = Recorder::default();
     match read_lines(file, &mut recorder, budget) {
         Ok(End::Whole(Ending::Complete)) => {}
-        Ok(End::Whole(Ending::Truncated(line))) => {
-            recorded.remarks.push(format!("the history is cut off in line {line}; it was judged up to there"))
-        }
+        Ok(End::Whole(Ending::Truncated(line))) => recorded
+            .reading_remarks
+            .push(format!("the history is cut off in line {line}; it was judged up to there")),
         Ok(End::Spent(cause)) => recorded.history_spent = Some(cause),
         Err(problem) => recorded.damage = Some(format!("{}: {problem}", path.display())),
     }

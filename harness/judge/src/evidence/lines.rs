@@ -1,7 +1,7 @@
 //! The lines of a small file, one at a time. They stop at the first one that cannot be read.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader};
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 
 /// The lines of `path`, with their line feeds; none if there is no such file.
@@ -9,7 +9,9 @@ pub(crate) fn lines(path: &Path) -> impl Iterator<Item = Vec<u8>> + use<> {
     let mut reader = File::open(path).ok().map(BufReader::new);
     std::iter::from_fn(move || {
         let mut line = Vec::new();
-        let read: io::Result<usize> = reader.as_mut()?.read_until(b'\n', &mut line);
-        read.ok().filter(|&bytes| bytes > 0).map(|_| line)
+        match reader.as_mut()?.read_until(b'\n', &mut line) {
+            Ok(0) | Err(_) => None,
+            Ok(_) => Some(line),
+        }
     })
 }

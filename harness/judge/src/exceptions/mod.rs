@@ -176,6 +176,7 @@ impl Exceptions {
             }
             let kind = ExceptionKind { type_name: short(&trace.type_name), frame: short(&trace.frame) };
             if circumstances.first_fault.is_none_or(|first| at < first) {
+                // The log of another node may have shown this kind after a fault. It is still ordinary.
                 self.after_faults.retain(|known| known.kind != kind);
                 if self.without_faults.len() < KINDS_MAX {
                     self.without_faults.insert(kind);

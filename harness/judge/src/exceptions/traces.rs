@@ -61,7 +61,8 @@ pub(super) fn find(lines: &[&str]) -> Vec<Trace> {
             (erlang(lines, at), false)
         };
         let Some(mut trace) = trace else { continue };
-        if let Some(earlier) = traces.pop_if(|_| continues_chain) {
+        // A chain counts as one exception. Its last link describes it, and keeps the words of all links.
+        if continues_chain && let Some(earlier) = traces.pop() {
             trace.chain.push_str(&earlier.chain);
         }
         traces.push(trace);
@@ -110,12 +111,16 @@ fn python(lines: &[&str], start: usize) -> Option<Trace> {
     let (type_name, message) = line.split_once(": ").unwrap_or((line, ""));
     // Another thread may have printed a line into the trace.
     let is_name = type_name.chars().all(|sign| sign.is_alphanumeric() || "._<>".contains(sign));
-    let frame = stack::top_function(&lines[start..=head], head - start).filter(|_| is_name)?;
+    if !is_name {
+        return None;
+    }
+    let frame = stack::top_function(&lines[start..=head], head - start)?;
     Some(Trace::new(head, type_name, message, frame))
 }
 
 /// A panic that a deferred function has recovered and logged. The frames above that of `panic` belong to the handler.
 fn go(lines: &[&str], start: usize) -> Option<Trace> {
+    // Go prints two lines for each frame: the function, and its file after a tab.
     let calls = lines[start + 1..].chunks_exact(2).take_while(|call| call[1].starts_with('\t'));
     let frames = &lines[start + 1..][..2 * calls.count()];
     let panic = frames.iter().rposition(|line| line.starts_with("panic("))?;
@@ -144,7 +149,10 @@ fn rust(lines: &[&str], head: usize) -> Option<Trace> {
 /// `exception error: bad argument`, with `in function  kv_log:open/1 (src/kv_log.erl, line 9)` below it.
 fn erlang(lines: &[&str], head: usize) -> Option<Trace> {
     let line = lines[head].trim_start_matches([' ', '*']);
-    let (type_name, message) = line.split_once(": ").filter(|_| line.starts_with("exception "))?;
+    if !line.starts_with("exception ") {
+        return None;
+    }
+    let (type_name, message) = line.split_once(": ")?;
     let mut below = lines[head + 1..].iter().take(MESSAGE_LINES_MAX);
     let function = below.find_map(|line| line.trim_start().strip_prefix("in function "))?;
     Some(Trace::new(head, type_name, message, function.split_whitespace().next()?.to_owned()))

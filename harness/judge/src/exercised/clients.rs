@@ -49,7 +49,9 @@ impl ClientAnswers {
         let (mut nodes, mut keys, mut successes) = (BTreeSet::new(), HashSet::new(), BTreeMap::new());
         for call in recorded.history.operations().filter(|call| !is_between_final_reads(call.op)) {
             let Some(answered) = call.acknowledged().map(|event| event.time) else { continue };
-            answers.updates_before_healing += u64::from(!call.op.is_read() && answered <= healing);
+            if !call.op.is_read() && answered <= healing {
+                answers.updates_before_healing += 1;
+            }
             if let Op::Write { value, .. } = call.op
                 && let Some(padded) = Padded::of(value)
             {
@@ -90,7 +92,10 @@ fn refused_bytes_max(history: &Recording) -> Option<u64> {
             Some(_) => {}
             None => {
                 is_serving = call.reply().is_some();
-                largest = largest.max(unconfirmed.take().filter(|_| is_serving));
+                if is_serving {
+                    largest = largest.max(unconfirmed);
+                }
+                unconfirmed = None;
             }
         }
     }
@@ -110,9 +115,13 @@ fn reads_across_crashes(recorded: &RecordedRun) -> u64 {
     let mut count = 0;
     for call in recorded.history.operations() {
         let Some(answered) = call.acknowledged().map(|event| event.time) else { continue };
-        if let Some(written) = written.get(call.op.key()).filter(|_| is_observation(&call)) {
-            let next = crashes.get(crashes.partition_point(|crash| crash < written));
-            count += u64::from(next.is_some_and(|crash| *crash <= call.invoked.time));
+        if is_observation(&call)
+            && let Some(written_at) = written.get(call.op.key())
+        {
+            let next_crash = crashes.get(crashes.partition_point(|crash| crash < written_at));
+            if next_crash.is_some_and(|crash| *crash <= call.invoked.time) {
+                count += 1;
+            }
         }
         if call.op.is_read() || (written.len() >= KEYS_MAX && !written.contains_key(call.op.key())) {
             continue;

@@ -67,7 +67,10 @@ pub(super) fn crash_points(record: &RunRecord) -> BTreeMap<String, u64> {
 
 /// The crash point or the moment that the suite aims at, if the run has injected nothing there.
 pub(super) fn missed_aim(plan: &Plan, recorded: &RecordedRun) -> Option<Omission> {
-    let record = recorded.record.as_ref().filter(|_| recorded.is_whole())?;
+    if !recorded.is_whole() {
+        return None;
+    }
+    let record = recorded.record.as_ref()?;
     let unhit = recorded.faults.spans.iter().filter(|span| span.had_no_effect() && record.strikes.is_empty());
     let mut faults = unhit.filter_map(|span| plan.fault(span.id?));
     if let Some(fault) = faults.find(|fault| nemesis::faults::strikes_at_files(&fault.kind, &fault.params)) {
@@ -84,6 +87,7 @@ pub(super) fn missed_aim(plan: &Plan, recorded: &RecordedRun) -> Option<Omission
     if recorded.faults.counts.installed > 0 {
         return None;
     }
+    // No fault was installed, so the steps may have waited in vain for a moment before one.
     let steps = &plan.suite.faults.as_ref()?.steps;
     let last_fault = steps.iter().rposition(|step| step.fault().is_some())?;
     let mut awaited = steps[..last_fault].iter().filter_map(FaultStep::moment);
@@ -97,12 +101,13 @@ pub(crate) fn idle_steps(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     let missed = recorded.record.iter().flat_map(|record| &record.missed_moments);
     let waits =
         Vec::from_iter(missed.map(|(name, count)| format!("{} for `{name}`", counted(*count, "waits"))));
-    let of_waits = (!waits.is_empty()).then(|| {
+    let mut remarks = Vec::new();
+    if !waits.is_empty() {
         let waits = waits.join(", ");
-        format!(
+        remarks.push(format!(
             "the steps went on after a timeout in {waits}. `within` under `faults` sets how long a step waits"
-        )
-    });
+        ));
+    }
     let steps = plan.suite.faults.as_ref().map_or(&[][..], |faults| &faults.steps);
     let healed = steps.iter().flat_map(|step| match step {
         FaultStep::Heal(kinds) => &kinds[..],
@@ -111,21 +116,23 @@ pub(crate) fn idle_steps(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
     // With `repeat`, a `heal` can end a fault of the turn before, so the order of the steps does not matter here.
     let is_injected =
         |kind: &&String| steps.iter().filter_map(FaultStep::fault).any(|used| used.fault == **kind);
-    let idle = BTreeSet::from_iter(healed.filter(|kind| !is_injected(kind)));
-    let of_heals = idle
-        .into_iter()
-        .map(|kind| format!("`heal: {kind}` ended nothing, because no step injects that fault"));
+    for kind in BTreeSet::from_iter(healed.filter(|kind| !is_injected(kind))) {
+        remarks.push(format!("`heal: {kind}` ended nothing, because no step injects that fault"));
+    }
     let writes = recorded.record.iter().flat_map(|record| &record.writes);
     let of_writes = writes
         .filter(|done| !done.is_complete())
         .map(|done| format!("the step `{}` was not carried out in full: {}", done.step.name(), done.text()));
-    of_waits.into_iter().chain(of_heals).chain(BTreeSet::from_iter(of_writes)).collect()
+    remarks.extend(BTreeSet::from_iter(of_writes));
+    remarks
 }
 
 /// The remark on the named places at which no thread was stalled, in a run that has stalled at others.
 pub(crate) fn unreached_places(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
-    let stalled =
-        &recorded.record.as_ref().filter(|record| !record.stalled_places.is_empty())?.stalled_places;
+    let stalled = &recorded.record.as_ref()?.stalled_places;
+    if stalled.is_empty() {
+        return None;
+    }
     let named =
         plan.faults.iter().filter_map(|fault| nemesis::faults::stalled_places(&fault.kind, &fault.params));
     let unreached =

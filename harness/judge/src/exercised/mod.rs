@@ -86,6 +86,9 @@ pub struct Exercised {
     /// The nodes whose stored data a fault has damaged.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub damaged: Vec<NodeId>,
+    /// Why the disk faults had no data to reach, with what to do. Such a run is vacuous.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unreached_data: Option<String>,
     /// All that the suite or the store file asks for, and this run has not tested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub omissions: Vec<Omission>,
@@ -145,6 +148,7 @@ impl Exercised {
             damaged: recorded.record.as_ref().map(|record| record.damaged.clone()).unwrap_or_default(),
             omissions: aim.into_iter().chain(faults::without_effect(plan, recorded)).collect(),
             unreached,
+            unreached_data: vacuity::unreached_data(recorded),
             ..Self::default()
         }
     }
@@ -163,7 +167,10 @@ impl Exercised {
 
     /// The counts that are not zero, for a list of runs, which shows no remarks of a pass: "9 faults, 1 skipped, 3 leader changes".
     pub fn brief(&self, counts: FaultCounts) -> String {
-        let skipped = (counts.skipped > 0).then(|| format!("{} skipped", counts.skipped));
+        let mut parts = vec![counted(counts.installed, "faults")];
+        if counts.skipped > 0 {
+            parts.push(format!("{} skipped", counts.skipped));
+        }
         let events = [
             (self.leader_changes, "leader changes"),
             (self.restarts, "restarts"),
@@ -171,17 +178,16 @@ impl Exercised {
             (Some(self.logged.len() as u64), "troubles in the logs"),
             (self.leaks.as_ref().map(|leaks| leaks.found.len() as u64), "possible leaks"),
         ];
-        let events = events
-            .into_iter()
-            .filter_map(|(count, what)| Some(counted(count.filter(|count| *count > 0)?, what)));
-        [counted(counts.installed, "faults")]
-            .into_iter()
-            .chain(skipped)
-            .chain(events)
-            .chain(self.silent.iter().map(|node| format!("{node} serves nothing")))
-            .chain((!self.unchecked.is_empty()).then(|| "not all was checked".to_owned()))
-            .collect::<Vec<_>>()
-            .join(", ")
+        for (count, what) in events {
+            if let Some(count @ 1..) = count {
+                parts.push(counted(count, what));
+            }
+        }
+        parts.extend(self.silent.iter().map(|node| format!("{node} serves nothing")));
+        if !self.unchecked.is_empty() {
+            parts.push("not all was checked".to_owned());
+        }
+        parts.join(", ")
     }
 
     /// One line for people: "9 faults installed (kill 4, pause 5), 1 skipped (kill: no leader is known); 3 leader changes, 4 restarts".
@@ -195,14 +201,15 @@ impl Exercised {
         });
         let mut faults =
             vec![format!("{} installed{}", counted(counts.installed, "faults"), within(kinds.collect()))];
-        let reasons = self
-            .skipped
-            .iter()
-            .take(REASONS_MAX)
-            .map(|skipped| format!("{}: {}", skipped.fault, short(&skipped.why)));
-        let more = (self.skipped.len() > REASONS_MAX).then(|| "more in faults.jsonl".to_owned());
+        let mut reasons = Vec::new();
+        for skipped in self.skipped.iter().take(REASONS_MAX) {
+            reasons.push(format!("{}: {}", skipped.fault, short(&skipped.why)));
+        }
+        if self.skipped.len() > REASONS_MAX {
+            reasons.push("more in faults.jsonl".to_owned());
+        }
         for (count, what) in [
-            (counts.skipped, format!("skipped{}", within(reasons.chain(more).collect()))),
+            (counts.skipped, format!("skipped{}", within(reasons))),
             (counts.indeterminate, "indeterminate".to_owned()),
             (counts.idle, "without any effect".to_owned()),
         ] {
@@ -220,8 +227,9 @@ impl Exercised {
 
 /// A reason in few words, and safe for a terminal.
 fn short(why: &str) -> String {
-    let why = nemesis::select::without_details(why);
-    visible(&why[..why.floor_char_boundary(REASON_LENGTH_MAX)]).to_string()
+    let end = why.floor_char_boundary(REASON_LENGTH_MAX);
+    let ellipsis = if end < why.len() { "..." } else { "" };
+    format!("{}{ellipsis}", visible(&why[..end]))
 }
 
 fn skipped(spans: &[FaultSpan]) -> Vec<Skipped> {

@@ -3,20 +3,9 @@
 use checker::history::visible;
 use rundir::Lack;
 use serde::{Deserialize, Serialize};
-use suite::Language;
 use suite::scenario::ClusterSize;
+use suite::{Language, localized};
 use util::exit::Exit;
-
-/// One of two format strings, by the language.
-#[macro_export]
-macro_rules! localized {
-    ($language:expr, $zh:literal, $en:literal) => {
-        match $language {
-            suite::Language::Zh => format!($zh),
-            suite::Language::En => format!($en),
-        }
-    };
-}
 
 /// A `why` is in English.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +20,12 @@ pub enum NotTested {
     /// No key would make it possible on this store.
     Unsupported { why: String },
     /// An option of the command would add it, or has left it out.
-    NotChosen { why: String },
+    NotChosen {
+        why: String,
+        /// The option that would add it. Older releases have it only in `why`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        option: Option<String>,
+    },
     /// This host cannot inject the fault.
     Host { lack: Option<Lack>, why: String },
     /// The cluster did not come up, or the harness failed.
@@ -77,7 +71,7 @@ impl NotTested {
             Self::NotReached { what } => format!("the run never reached {what}"),
             Self::ClusterSize { .. } | Self::KeepsNothing => self.brief(Language::En),
             Self::Unsupported { why }
-            | Self::NotChosen { why }
+            | Self::NotChosen { why, .. }
             | Self::Host { why, .. }
             | Self::NoStart { why }
             | Self::NoEffect { why }
@@ -151,7 +145,7 @@ impl NotTested {
                     "The cluster did not begin to serve: {why}."
                 )
             }
-            Self::NotChosen { why } => {
+            Self::NotChosen { why, .. } => {
                 let why = clause(why);
                 localized!(language, "未选择：{why}。", "This was not chosen: {why}.")
             }

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
+use checker::properties::names::READ_AFTER_WRITE;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Verdict, counted};
 use rundir::audit::{Gap, ReadMethod};
@@ -149,7 +150,8 @@ impl Required {
     pub fn from_violations(checks: &[&Check], judged: &Judged, spans: &[FaultSpan], until: Nanos) -> Self {
         let Exercised { clients, audit, moments, classes, .. } = &judged.exercised;
         let causes = || spans.iter().filter(|span| span.may_have_caused(until));
-        let audit = audit.as_ref().filter(|_| checks.iter().any(|check| check.name == AUDIT));
+        let is_audit_violated = checks.iter().any(|check| check.name == AUDIT);
+        let audit = if is_audit_violated { audit.as_ref() } else { None };
         // A replica that lagged in the failing run may have been another victim of the bug.
         let may_stay_silent = |gap: &&Gap| is_silent(**gap) && **gap != Gap::Lags;
         let frequent = clients.successes.iter().filter(|(_, count)| **count >= SUCCESSES_MIN);
@@ -216,7 +218,7 @@ impl Required {
         };
         // The store file has weakened its promise since the failing run.
         for check in suite::BEYOND_READ_AFTER_WRITE.map(str::to_owned) {
-            let weaker = crate::READ_AFTER_WRITE.to_owned();
+            let weaker = READ_AFTER_WRITE.to_owned();
             if !has_check(&check) && has_check(&weaker) && self.checks.remove(&check) {
                 self.checks.insert(weaker);
             }
@@ -243,7 +245,9 @@ impl Required {
         };
         self.moments.retain(awaited);
         self.writes.retain(|name| suite.writes_steps().any(|step| step.name() == name));
-        self.symbol_level.take_if(|_| !stalls::names_a_function(suite));
+        if !stalls::names_a_function(suite) {
+            self.symbol_level = None;
+        }
         if !suite.workload.settings.0.contains_key("value-size") {
             self.value_bytes = 0;
         }
@@ -283,10 +287,15 @@ impl Judged {
 impl Exercised {
     /// Whether the run has tested all that a claim requires, whatever its verdicts are. `Err` is the first thing that it left out.
     pub fn covers(&self, required: &Required) -> Result<Covered, Omission> {
-        let lacking = self.omission_of(&Item::Run).or_else(|| self.lacking_fault(required));
-        let lacking =
-            lacking.or_else(|| self.lacking_check(required)).or_else(|| self.lacking_answer(required));
-        lacking.map_or_else(|| Ok(Covered(required.clone())), Err)
+        let lacking = self
+            .omission_of(&Item::Run)
+            .or_else(|| self.lacking_fault(required))
+            .or_else(|| self.lacking_check(required))
+            .or_else(|| self.lacking_answer(required));
+        match lacking {
+            Some(omission) => Err(omission),
+            None => Ok(Covered(required.clone())),
+        }
     }
 
     pub fn omission_of(&self, item: &Item) -> Option<Omission> {
@@ -315,18 +324,21 @@ impl Exercised {
             let why = format!("the step `{}` was not carried out in full", visible(step));
             return Some(Omission::no_effect(Item::Calls(None), why));
         }
-        if let Some(level) =
-            required.symbol_level.filter(|level| self.symbol_level.is_some_and(|own| own < *level))
+        if let Some(level) = required.symbol_level
+            && self.symbol_level.is_some_and(|own| own < level)
         {
             let item = Item::Fault(nemesis::faults::STALL_THREAD.to_owned());
             return Some(Omission::no_effect(item, level.why_needed()));
         }
-        let point = required.crash_point.as_ref().and_then(|point| match self.crash_points.get(point) {
-            None => Some(faults::unreached_point(&visible(point))),
-            Some(0) => Some(faults::missed_point(&visible(point))),
-            Some(_) => None,
-        });
-        point.or_else(|| Some(faults::unreached_moment(required.moments.difference(&self.moments).next()?)))
+        if let Some(point) = &required.crash_point {
+            match self.crash_points.get(point) {
+                None => return Some(faults::unreached_point(&visible(point))),
+                Some(0) => return Some(faults::missed_point(&visible(point))),
+                Some(_) => {}
+            }
+        }
+        let moment = required.moments.difference(&self.moments).next()?;
+        Some(faults::unreached_moment(moment))
     }
 
     fn lacking_check(&self, required: &Required) -> Option<Omission> {
@@ -340,7 +352,10 @@ impl Exercised {
             let why = format!("`{}` had nothing to judge", visible(name));
             return self.omission_of(&item).or_else(|| Some(Omission::unjudged(item, why)));
         }
-        self.lacking_replica(required, self.audit.as_ref().filter(|_| required.checks.contains(AUDIT))?)
+        match &self.audit {
+            Some(audit) if required.checks.contains(AUDIT) => self.lacking_replica(required, audit),
+            _ => None,
+        }
     }
 
     fn lacking_replica(&self, required: &Required, audit: &AuditCoverage) -> Option<Omission> {
@@ -348,6 +363,7 @@ impl Exercised {
         let (refusing, others): (Vec<_>, Vec<_>) =
             audit.unaudited.iter().partition(|(node, gap)| **gap == Gap::Down && self.damaged.contains(node));
         let mut silent = others.iter().copied().filter(|(_, gap)| is_silent(**gap));
+        // As many replicas may stay silent as in the failing run. The next one is named.
         if let Some((node, _)) = silent.nth(required.silent_replicas) {
             return self.omission_of(&Item::Replica(*node)).or_else(|| {
                 Some(Omission::unjudged(Item::Replica(*node), format!("the audit has left out {node}")))

@@ -16,10 +16,9 @@ use rundir::{Nanos, Phase, StepRecord};
 use script::model::{OpExpect, Verb};
 use serde::{Deserialize, Serialize};
 use stores::obstacle::excerpt;
-use suite::{Expect, Language, Suite};
+use suite::{Expect, Language, Suite, localized};
 
 use crate::evidence::RecordedRun;
-use crate::localized;
 
 /// A pass needs one success in this many calls.
 const CALLS_PER_SUCCESS_MAX: u64 = 5;
@@ -99,10 +98,12 @@ impl CallSuccess {
                 continue;
             };
             while let Some(fault) = faults.next_if(|fault| fault.start <= start) {
-                (healed, calm_from) = (fault.end.max(healed), Nanos::MAX);
+                healed = healed.max(fault.end);
+                calm_from = Nanos::MAX;
             }
             let is_calm = calm_from <= start && faults.peek().is_none_or(|next| end < next.start);
             tallies.entry(call.op.name()).or_default().add(&call, is_calm);
+            // The end of a fault is not enough for calm, because the cluster may still be recovering.
             if healed <= start && call.reply().is_some() && workloads::is_write(call.op) {
                 calm_from = calm_from.min(end);
             }
@@ -197,7 +198,10 @@ impl<'h> Tally<'h> {
         };
         let is_served = |client: &Share| client.ok >= CLIENT_SUCCESSES_MIN && 2 * client.ok >= client.calls;
         let mut served = Share::default();
-        self.calm_by_client.into_values().filter(is_served).for_each(|client| served.add(client));
+        for client in self.calm_by_client.into_values().filter(is_served) {
+            served.add(client);
+        }
+        // If the served clients have most of the successes, the others may just ask nodes that do not serve.
         if 2 * served.ok > counts.calm.ok {
             counts.calm = served;
         }

@@ -7,8 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Outcome, visible};
 use checker::params::Param;
+use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER};
 use checker::properties::{self, PropertyInput};
-use checker::verdict::{Coverage, Verdict};
+use checker::verdict::Verdict;
 use rundir::is_between_final_reads;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
@@ -21,7 +22,7 @@ use super::clients::is_observation;
 use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
-use crate::{CONVERGES, Resource, leases, reported};
+use crate::{Resource, leases, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
 const CALLS_MIN: u64 = 10;
@@ -52,7 +53,7 @@ pub(crate) fn omissions(
     if recorded.history_spent.is_none() {
         omissions.extend(unread_replicas(suite, &facts, recorded, checks).map(of_check(CONVERGES)));
         omissions.extend(functions_without_success(suite, recorded));
-        omissions.extend(leases::unchecked(suite, recorded).into_iter().map(of_check(leases::LEASE_EXPIRY)));
+        omissions.extend(leases::unchecked(suite, recorded).into_iter().map(of_check(LEASE_EXPIRY)));
     }
     omissions
 }
@@ -66,9 +67,11 @@ pub(crate) fn of_verdicts(judged: &Judged, recorded: &RecordedRun) -> Vec<Omissi
 fn of_run(judged: &Judged, recorded: &RecordedRun) -> Option<Omission> {
     let first_line = |text: &String| text.lines().next().unwrap_or_default().to_owned();
     let undecided_start = recorded.record.as_ref().and_then(|record| record.undecided_start.clone());
-    // Such a run has no checks left.
-    let without_checks = recorded.record.as_ref().filter(|_| judged.checks.is_empty());
-    let too_small_disk = without_checks.and_then(|record| record.filled_disk.or(record.nearly_filled_disk));
+    // A run whose disk was too small has no checks left.
+    let too_small_disk = match &recorded.record {
+        Some(record) if judged.checks.is_empty() => record.filled_disk.or(record.nearly_filled_disk),
+        _ => None,
+    };
     let reason = if let Some(why) = &judged.unavailable {
         NotTested::Host { lack: judged.lack, why: why.clone() }
     } else if let Some(why) = undecided_start.or(judged.harness_failure.as_ref().map(first_line)) {
@@ -135,15 +138,15 @@ fn unused_promises(suite: &Suite, facts: &StoreFacts) -> Vec<Omission> {
     let mut promises = Vec::new();
     let may_lag = Param::Text("may-lag".to_owned());
     let judges_tail =
-        find(suite, "log-order").is_some_and(|used| used.settings.0.get("tail") != Some(&may_lag));
+        find(suite, LOG_ORDER).is_some_and(|used| used.settings.0.get("tail") != Some(&may_lag));
     if facts.converges_ns.is_some() && find(suite, CONVERGES).is_none() && !judges_tail {
         promises.push((
             CONVERGES,
             "No check of this suite compares the replicas. The check `converges` does that for registers, sets, lists and counters",
         ));
     }
-    if facts.isolation.is_some() && find(suite, "isolation").is_none() {
-        promises.push(("isolation", "That needs the workload `transactions` and the check `isolation`"));
+    if facts.isolation.is_some() && find(suite, ISOLATION).is_none() {
+        promises.push((ISOLATION, "That needs the workload `transactions` and the check `isolation`"));
     }
     let omission = |(key, why): (&str, &str)| {
         Omission::unjudged(
@@ -156,8 +159,10 @@ fn unused_promises(suite: &Suite, facts: &StoreFacts) -> Vec<Omission> {
 
 /// The resources that a threshold on `leaks` says nothing about.
 fn unwatched_resources(suite: &Suite, recorded: &RecordedRun) -> Option<String> {
-    let leaks =
-        recorded.leaks.as_ref().filter(|_| suite.thresholds.iter().any(|bound| bound.measure == "leaks"))?;
+    if suite.thresholds.iter().all(|bound| bound.measure != "leaks") {
+        return None;
+    }
+    let leaks = recorded.leaks.as_ref()?;
     let unwatched = Resource::ALL.into_iter().filter(|resource| !leaks.checked.contains(resource));
     let names: Vec<&str> = unwatched.map(Resource::name).collect();
     (!names.is_empty()).then(|| {
@@ -242,20 +247,21 @@ pub(crate) fn vacuity(
     let is_question =
         || std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]));
     let failing = exercised.call_success.failing().map(|calls| calls.text(Language::En));
-    failing
-        .or_else(|| idle_named_check(plan, recorded, checks))
-        .filter(|_| !is_question())
-        .or_else(|| idle_history_checks(&plan.suite, recorded, checks))
+    if let Some(why) = failing.or_else(|| idle_named_check(plan, recorded, checks))
+        && !is_question()
+    {
+        return Some(why);
+    }
+    idle_history_checks(&plan.suite, recorded, checks)
 }
 
 /// Why a check holds only because it had nothing to judge, if it does.
 fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
-    let Verdict::Holds(Coverage { examined, unit, .. }) = &check.verdict else { return None };
-    if *examined == 0 {
-        // Details of the count follow a semicolon.
-        return Some(format!("`{}` had no {}", check.name, unit.split(';').next().unwrap_or_default()));
+    let Verdict::Holds(coverage) = &check.verdict else { return None };
+    if coverage.examined == 0 {
+        return Some(format!("`{}` had no {}", check.name, coverage.bare_unit()));
     }
-    (check.name == "linearizable" && !recorded.history.operations().any(|call| is_observation(&call)))
+    (check.name == LINEARIZABLE && !recorded.history.operations().any(|call| is_observation(&call)))
         .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
 }
 
@@ -278,6 +284,7 @@ fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) 
     }
     let is_of_history =
         |check: &&Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+    // One check that had something to judge is enough, so it makes the whole result `None`.
     let reasons: Vec<String> =
         checks.iter().filter(is_of_history).map(|check| why_idle(check, recorded)).collect::<Option<_>>()?;
     (!reasons.is_empty()).then(|| reasons.join("; "))
@@ -312,8 +319,9 @@ mod tests {
     }
 
     fn held(name: &str, examined: u64) -> Check {
-        let verdict = Verdict::Holds(Coverage { examined, unit: "calls".to_owned(), power: None });
-        Check { name: name.to_owned(), expected: Expected::Holds, took_ms: 0, verdict }
+        let verdict =
+            Verdict::Holds(checker::verdict::Coverage { examined, unit: "calls".to_owned(), power: None });
+        Check::new(name, Expected::Holds, verdict)
     }
 
     #[test]

@@ -17,12 +17,8 @@ const SKIPS_MIN: u64 = 3;
 /// The cluster may still be recovering for this long after a fault.
 const RECOVERY_NS: Nanos = 1_000_000_000;
 
-/// Why disk faults prove nothing about a store that keeps its data in memory, or where the watch of files does not see it.
-pub const UNUSED_DISKS: &str = "the store acknowledged writes, but changed no data in `{data}`, so the disk faults had nothing to lose. \
-                                If it keeps its data elsewhere, move that to `{data}`";
-
-/// Why a run without a violation says too little for a pass, if it does.
-pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
+/// Why the disk faults of a run prove nothing: the store keeps its data elsewhere, in memory, or where the watch of files does not see it.
+pub(super) fn unreached_data(recorded: &RecordedRun) -> Option<String> {
     let record = recorded.record.as_ref()?;
     if let Some(data) = record.unreached_data.first() {
         return Some(format!(
@@ -30,8 +26,18 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
         ));
     }
     let is_acknowledged_write = |call: Operation<'_>| call.reply().is_some() && workloads::is_write(call.op);
-    if record.are_disks_unused && recorded.history.operations().any(is_acknowledged_write) {
-        return Some(UNUSED_DISKS.to_owned());
+    (record.are_disks_unused && recorded.history.operations().any(is_acknowledged_write)).then(|| {
+        "the store acknowledged writes, but changed no data in `{data}`, so the disk faults had nothing to lose. \
+         If it keeps its data elsewhere, move that to `{data}`"
+            .to_owned()
+    })
+}
+
+/// Why a run without a violation says too little for a pass, if it does.
+pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
+    let record = recorded.record.as_ref()?;
+    if exercised.unreached_data.is_some() {
+        return exercised.unreached_data.clone();
     }
     let declares_leader = plan.suite.system.facts().leader_question.is_some();
     if declares_leader && record.leaders.as_ref().is_some_and(Vec::is_empty) {
@@ -120,6 +126,7 @@ mod tests {
                 node => ("kill", FaultEvent::Skipped { why: format!("n{node} is busy") }),
             };
             Some(FaultLine {
+                target: None,
                 t,
                 id: if fault == "pause" { 0 } else { 1 + at as u64 },
                 fault: fault.to_owned(),

@@ -46,10 +46,14 @@ impl<'h> MissedUpdate<'h> {
             return None;
         }
         calls.retain(|call| call.acknowledged().is_some());
+        // The last answer in the evidence that shows a value is taken as the wrong one.
         let wrong = *calls.iter().filter(|call| seen(call).is_some()).max_by_key(|call| answered(call))?;
         let key = KeyKind::of(&wrong, history)?;
+        // `good` is only a placeholder until `with_last_of` finds a missed update.
         let unproven = Self { check, history, key, good: wrong, wrong };
-        calls.retain(|call| check != ValueCheck::Session || call.process == wrong.process);
+        if check == ValueCheck::Session {
+            calls.retain(|call| call.process == wrong.process);
+        }
         let missed = unproven.with_last_of(calls.into_iter());
         match (check, key) {
             // The evidence may have an update of unknown outcome, and not the answer that shows its effect.
@@ -69,9 +73,12 @@ impl<'h> MissedUpdate<'h> {
             let is_late_enough = call.acknowledged().is_some_and(|point| point.time > after);
             call.op.is_read() && is_alike && is_late_enough && Self { wrong: *call, ..self }.is_missed(&first)
         };
-        let wrong = self.calls_on_key().filter(is_wrong).min_by_key(answered);
-        let earlier = wrong.filter(|wrong| answered(wrong) < answered(&self.wrong));
-        earlier.and_then(|wrong| Self { wrong, ..self }.with_last_of(self.calls_on_key())).unwrap_or(self)
+        match self.calls_on_key().filter(is_wrong).min_by_key(answered) {
+            Some(wrong) if answered(&wrong) < answered(&self.wrong) => {
+                Self { wrong, ..self }.with_last_of(self.calls_on_key()).unwrap_or(self)
+            }
+            _ => self,
+        }
     }
 
     /// Replaces the good answer by the last update that the wrong one has missed.
@@ -116,6 +123,7 @@ impl<'h> MissedUpdate<'h> {
 
     /// The calls of the proof, in the order of their beginnings.
     pub(super) fn calls(&self) -> Vec<Operation<'h>> {
+        debug_assert!(self.is_missed(&self.good), "the wrong answer has missed the good one");
         let mut calls = vec![self.good, self.wrong];
         if let KeyKind::Register(Some(origin)) = self.key {
             calls.extend([origin.writer, origin.witness]);

@@ -11,6 +11,9 @@ mod words;
 
 use checker::history::{Op, Operation, Recording};
 use checker::linearizability;
+use checker::properties::names::{
+    LINEARIZABLE, LOST_COMMITS, MONOTONIC_READS, READ_AFTER_WRITE, READ_YOUR_WRITES, STALE_READ,
+};
 use checker::verdict::{Counterexample, Evidence};
 pub use damaged::DamagedValue;
 use missed::KeyKind;
@@ -34,10 +37,10 @@ enum ValueCheck {
 impl ValueCheck {
     fn named(check: &str) -> Option<Self> {
         match check {
-            "linearizable" => Some(Self::Linearizable),
-            "lost-commits" => Some(Self::LostCommits),
-            "stale-read" | super::READ_AFTER_WRITE => Some(Self::StaleRead),
-            "monotonic-reads" | "read-your-writes" => Some(Self::Session),
+            LINEARIZABLE => Some(Self::Linearizable),
+            LOST_COMMITS => Some(Self::LostCommits),
+            STALE_READ | READ_AFTER_WRITE => Some(Self::StaleRead),
+            MONOTONIC_READS | READ_YOUR_WRITES => Some(Self::Session),
             _ => None,
         }
     }
@@ -92,8 +95,10 @@ fn with_calls_of_loss(check: &str, found: Counterexample, history: &Recording) -
     let is_update = |call: &Operation<'_>| {
         !call.failed() && matches!(call.op, Op::Write { .. } | Op::Cas { .. } | Op::Delete { .. })
     };
-    let is_loss = ValueCheck::named(check) == Some(ValueCheck::LostCommits);
-    let Some(calls) = is_loss.then(|| calls_of(&found.evidence, history)).flatten() else { return found };
+    if ValueCheck::named(check) != Some(ValueCheck::LostCommits) {
+        return found;
+    }
+    let Some(calls) = calls_of(&found.evidence, history) else { return found };
     match calls.split_last() {
         Some((read, updates @ [_, ..]))
             if matches!(read.op, Op::Read { .. }) && updates.iter().all(is_update) =>

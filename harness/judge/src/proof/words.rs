@@ -4,7 +4,7 @@ use checker::history::{Op, Operation, ProcessId, Reply, Value, visible};
 use checker::linearizability::describe;
 use checker::verdict::{Caller, seconds};
 use rundir::STEP_PROCESSES_FROM;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::missed::{KeyKind, MissedUpdate, seen, stored};
 use super::{DamagedValue, ValueCheck};
@@ -28,7 +28,7 @@ pub fn with_client_names(text: &str) -> String {
 fn client(ProcessId(number): ProcessId, language: Language) -> String {
     let special = SPECIAL_CLIENTS.iter().find(|(first, ..)| number >= *first);
     let &(first, en, zh) = special.unwrap_or(&(0, "client", "客户端"));
-    let name = if language == Language::Zh { zh } else { en };
+    let name = localized!(language, zh, en);
     match special {
         None => format!("{name} {number}"),
         Some(_) if number == first => name.to_owned(),
@@ -38,8 +38,8 @@ fn client(ProcessId(number): ProcessId, language: Language) -> String {
 
 /// The node that answered a call.
 fn node(call: &Operation<'_>, language: Language) -> String {
-    let store = if language == Language::Zh { "存储" } else { "the store" };
-    visible(call.node.unwrap_or(store)).into_owned()
+    let store = localized!(language, "存储", "the store");
+    visible(call.node.unwrap_or(&store)).into_owned()
 }
 
 fn answered_at(call: &Operation<'_>) -> String {
@@ -60,26 +60,18 @@ impl MissedUpdate<'_> {
             format!("{} s", seconds(age_ns))
         };
         let is_final_read = self.check == ValueCheck::LostCommits && self.wrong.op.is_read();
-        match language {
-            Language::En => {
-                let opening = if self.check == ValueCheck::LostCommits { "lost write: " } else { "" };
-                let ending = match self.check {
-                    ValueCheck::StaleRead => format!(" to a read that began {age} after that"),
-                    ValueCheck::Session => " to the same client".to_owned(),
-                    _ if is_final_read => " to the final read".to_owned(),
-                    _ => String::new(),
-                };
-                format!("{opening}{good}. At {at} s, {node} {answer}{ending}")
-            }
-            Language::Zh => {
-                let reader = match self.check {
-                    ValueCheck::Session => "向同一个客户端",
-                    _ if is_final_read => "在最终读取中",
-                    _ => "",
-                };
-                format!("{good}。{at} 秒时，{node} {reader}{answer}")
-            }
-        }
+        let opening = if self.check == ValueCheck::LostCommits { "lost write: " } else { "" };
+        let to_reader = match self.check {
+            ValueCheck::StaleRead => localized!(language, "", " to a read that began {age} after that"),
+            ValueCheck::Session => localized!(language, "向同一个客户端", " to the same client"),
+            _ if is_final_read => localized!(language, "在最终读取中", " to the final read"),
+            _ => String::new(),
+        };
+        localized!(
+            language,
+            "{good}。{at} 秒时，{node} {to_reader}{answer}",
+            "{opening}{good}. At {at} s, {node} {answer}{to_reader}"
+        )
     }
 
     fn wrong_answer(&self, language: Language) -> String {
@@ -103,7 +95,7 @@ impl MissedUpdate<'_> {
                 (format!("returned the older value {shown}"), format!("返回了旧值 {shown}"))
             }
         };
-        if language == Language::Zh { zh } else { en }
+        localized!(language, zh, en)
     }
 
     /// What happened, in a few English words.
@@ -157,7 +149,7 @@ pub(super) fn calls_of_loss(calls: &[Operation<'_>], read: &Operation<'_>) -> St
 fn sentence(call: &Operation<'_>, language: Language) -> String {
     // The numbers of a scenario's clients stand nowhere in its steps, so they would tell the reader nothing.
     let client = match call.process {
-        ProcessId(STEP_PROCESSES_FROM..) => language.pick("某客户端", "a client").to_owned(),
+        ProcessId(STEP_PROCESSES_FROM..) => localized!(language, "某客户端", "a client"),
         process => client(process, language),
     };
     let node = node(call, language);
@@ -171,10 +163,7 @@ fn sentence(call: &Operation<'_>, language: Language) -> String {
         }
         Some(_) => (format!("answered by {node} at {at} s"), format!("{node} 在 {at} 秒时应答")),
     };
-    match language {
-        Language::En => format!("{client} {did_en}, {en}"),
-        Language::Zh => format!("{client} {did_zh}，{zh}"),
-    }
+    localized!(language, "{client} {did_zh}，{zh}", "{client} {did_en}, {en}")
 }
 
 /// What a client did, in English and in Chinese.

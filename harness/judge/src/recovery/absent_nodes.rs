@@ -24,6 +24,7 @@ pub(super) fn is_proven(silent: &SilentNode) -> bool {
 
 /// The verdict on nodes that have no excuse, and that a longer wait has not brought back.
 pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode], healed: Nanos) -> Verdict {
+    debug_assert!(!absent.is_empty(), "the verdict is about at least one node");
     let facts = suite.system.facts();
     let proven = Vec::from_iter(absent.iter().copied().filter(|silent| is_proven(silent)));
     if proven.is_empty() {
@@ -158,7 +159,8 @@ pub(super) fn remarks(plan: &Plan, record: &RunRecord) -> Vec<String> {
              read-only replica. A `put` at that node before the fault would decide that"
         ));
     }
-    if let Some(count) = record.serving_before_faults.as_ref().filter(|_| plan.demands.every_node)
+    if plan.demands.every_node
+        && let Some(count) = &record.serving_before_faults
         && let Some((node, answer)) = count.refusing.first()
     {
         let serving = count.serving.len();

@@ -150,29 +150,32 @@ impl Assertions {
                 return;
             }
         };
-        self.examined +=
-            u64::from(hit && assert_type == "always" || !must_hit && assert_type == "reachability");
+        // An assertion that a place is unreachable is tested by the whole run, even if it is only announced.
+        let could_fail = (hit && assert_type == "always") || (!must_hit && assert_type == "reachability");
+        if could_fail {
+            self.examined += 1;
+        }
         if must_hit {
             *self.reached.entry(message.clone()).or_default() |= is_reached;
         }
-        if has_failed && self.failing_disks.contains(node) && quotes_disk_error(&details) {
+        if !has_failed {
+            return;
+        }
+        if self.failing_disks.contains(node) && quotes_disk_error(&details) {
             if self.excused.len() < SHOWN_MAX {
                 self.excused.insert(message);
             }
             return;
         }
-        if has_failed && self.failures.len() < FAILURES_MAX {
-            let location = location["file"].as_str().map(|file| format!("{file}:{}", location["begin_line"]));
-            let failure = FailedAssertion { message: message.clone(), location };
+        let location = location["file"].as_str().map(|file| format!("{file}:{}", location["begin_line"]));
+        if self.failures.len() < FAILURES_MAX {
+            let failure = FailedAssertion { message: message.clone(), location: location.clone() };
             if !self.failures.contains(&failure) {
                 self.failures.push(failure);
             }
         }
-        if has_failed && self.failed.len() < SHOWN_MAX {
-            let place = location["file"]
-                .as_str()
-                .map(|file| format!(" at {file}:{}", location["begin_line"]))
-                .unwrap_or_default();
+        if self.failed.len() < SHOWN_MAX {
+            let place = location.map(|location| format!(" at {location}")).unwrap_or_default();
             let details = if details.is_null() { String::new() } else { format!(", with {details}") };
             let what = format!(
                 "fails its assertion \"{message}\"{place}{}",

@@ -111,6 +111,7 @@ fn former_words(run: &Path, exit: &ExitRecord) -> Option<String> {
     let log =
         log_tail::read(&run.join("nodes").join(&exit.node).join(TIMED_LOG), CRASH_MESSAGE_BYTES).ok()?;
     let lines = Vec::from_iter(log.iter().filter_map(|line| timed_log::parse(line.as_bytes())));
+    // A life of the node lasts from one start to the next.
     let lives = lines.chunk_by(|_, (_, next, _)| *next != LineKind::Start);
     let streams = lives.filter(|life| life[0].0 <= exit.at).map(|life| {
         [LineKind::Out, LineKind::Err].map(|stream| {

@@ -41,11 +41,11 @@ pub fn normalise(line: &str) -> String {
     let line = without_colours(line.as_bytes());
     let line = String::from_utf8_lossy(&line).replace("µs", "us").replace("μs", "us");
     let line = crash_message::without_date(line.trim()).split_whitespace().collect::<Vec<_>>().join(" ");
-    let line = line
-        .strip_prefix("AM")
-        .or(line.strip_prefix("PM"))
-        .filter(|rest| rest.starts_with([' ', ']']))
-        .unwrap_or(&line);
+    // A date in the 12-hour format may have left its `AM` or `PM` behind.
+    let line = match line.strip_prefix("AM").or(line.strip_prefix("PM")) {
+        Some(rest) if rest.starts_with([' ', ']']) => rest,
+        _ => line.as_str(),
+    };
     let line = without_directories(line);
     let tokens = tokens(&line);
     let mut text = String::new();

@@ -38,12 +38,12 @@ impl Auditor {
             }
             self.keys().record.writes_in_digests += 1;
         }
-        let last = self.digest_round(&mut callers).await.ok();
-        if last.is_none() {
+        let Ok(last) = self.digest_round(&mut callers).await else {
             // The first round is older than the writes, so they say nothing about it.
             self.keys().record.writes_in_digests = 0;
-        }
-        last.or(Some(first))
+            return Some(first);
+        };
+        Some(last)
     }
 
     /// Polls the digests until they agree, or have not changed for `patience_ns`. `Err` says why neither has
@@ -55,6 +55,8 @@ impl Auditor {
         while self.clock.now() < deadline {
             let asked_at = self.clock.now();
             let digests = digests(callers).await?;
+            // A round ends at the last question and begins at the first answer, so the digests are sure to
+            // have lasted that long.
             if digests == round.digests {
                 round.end = asked_at;
             } else {

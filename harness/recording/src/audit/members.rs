@@ -28,7 +28,8 @@ impl Auditor {
         let ledger = dir.ledger_entries().ok()?;
         let patience_ns = self.list_patience_ns();
         spans.iter().find_map(|span| {
-            let node = ledger.iter().find(|entry| Some(entry.id.0) == span.id)?.target.removed_for_good()?;
+            let entry = ledger.iter().find(|entry| Some(entry.id.0) == span.id)?;
+            let node = entry.target.removed_for_good()?;
             let FaultOutcome::Installed { effective, .. } = span.outcome else { return None };
             let keys = &self.keys().record.keys;
             let written = keys.values().filter(|key| key.start > effective).map(|key| key.end).min()?;
@@ -78,7 +79,9 @@ impl Auditor {
         loop {
             for &node in replicas.iter().chain(&outside) {
                 let list = self.member_list(node, lists.get(&node)).await;
-                lists.extend(list.map(|list| (node, list)));
+                if let Some(list) = list {
+                    lists.insert(node, list);
+                }
             }
             members.lists.clone_from(&lists);
             members
@@ -97,8 +100,8 @@ impl Auditor {
             }
             tokio::time::sleep(INTERVAL).await;
         }
-        if !lists.is_empty() && spans.iter().any(|span| matches!(&*span.kind, "add-member" | "remove-member"))
-        {
+        let changes_members = |span: &FaultSpan| matches!(&*span.kind, "add-member" | "remove-member");
+        if !lists.is_empty() && spans.iter().any(changes_members) {
             members.silent = replicas.iter().copied().filter(|node| !lists.contains_key(node)).collect();
         }
         let record = &mut self.keys().record;
@@ -108,6 +111,8 @@ impl Auditor {
     async fn member_list(&self, node: NodeId, earlier: Option<&MemberList>) -> Option<MemberList> {
         let (system, spec) = (self.cluster.system(), self.cluster.spec(node)?);
         let timeout = self.status_timeout().max(Duration::from_nanos(self.settings.within_ns));
+        // `until` is taken before the question and `since` after the answer, so a slow answer never makes a
+        // list seem to have lasted longer.
         let until = self.clock.now();
         let Membership { voters, learners, .. } =
             system.listed_members(&spec, timeout).await.filter(|list| !list.voters.is_empty())?;

@@ -12,12 +12,13 @@ mod steps;
 mod unknown_outcomes;
 mod writing;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use checker::history::{Key, Op, Value};
 use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
+use parking_lot::{Mutex, MutexGuard};
 use replicas::Tour;
 use rundir::audit::AuditRecord;
 use rundir::plan::Plan;
@@ -106,7 +107,7 @@ impl Auditor {
         let sample = {
             let mut keys = self.keys();
             keys.record.may_miss_writes_from =
-                self.first_missable_write(&spans).filter(|_| !keys.record.is_lag_limited);
+                if keys.record.is_lag_limited { None } else { self.first_missable_write(&spans) };
             let troubles: Vec<_> = spans.iter().map(|span| span.start).chain(keys.failures.clone()).collect();
             sample::choose(&keys.record.keys, &troubles, self.settings.reads as usize)
         };
@@ -132,13 +133,16 @@ impl Auditor {
         if self.facts.consistency == Consistency::ReadAfterWrite {
             return Some(0);
         }
-        let first = spans.first().filter(|_| !self.cluster.system().capabilities().roles)?;
+        if self.cluster.system().capabilities().roles {
+            return None;
+        }
+        let first = spans.first()?;
         let is_damaged = self.cluster.nodes().into_iter().any(|node| self.cluster.is_damaged(node));
         Some(if is_damaged { 0 } else { first.start.saturating_sub(self.clock.span(IN_FLIGHT)) })
     }
 
     fn keys(&self) -> MutexGuard<'_, Keys> {
-        self.keys.lock().unwrap_or_else(PoisonError::into_inner)
+        self.keys.lock()
     }
 
     fn can_call(&self, function: &str) -> bool {

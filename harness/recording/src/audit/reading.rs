@@ -110,7 +110,8 @@ impl Auditor {
         let record = &self.keys().record;
         let answers = Answers::new(record, reading);
         let (open_keys, suspects) = (answers.open_keys(), answers.suspects());
-        let rewrite = answers.key_to_rewrite().filter(|_| reading.rewrites.len() < REWRITES_MAX);
+        let rewrite = if reading.rewrites.len() < REWRITES_MAX { answers.key_to_rewrite() } else { None };
+        // Any progress renews the time of the replica.
         let mut deadline = begun.max(answers.last_progress).saturating_add(self.settings.within_ns);
         let shows_writes = reading.neighbours.iter().any(|neighbour| neighbour.shown.is_some());
         let is_alone = self.suite.system.nodes == 1;
@@ -118,8 +119,9 @@ impl Auditor {
             deadline = deadline.max(answers.patience_end).saturating_add(record.patience_ns);
         }
         // A round of a slow store may begin before `patience_end`, and end after the deadline.
-        let is_over = rewrite.is_none() && reading.reads.last().is_none_or(|last| last.start >= deadline)
-            || self.clock.now() >= deadline.saturating_add(self.settings.within_ns);
+        let was_read_after_deadline = reading.reads.last().is_none_or(|last| last.start >= deadline);
+        let is_overdue = self.clock.now() >= deadline.saturating_add(self.settings.within_ns);
+        let is_over = (rewrite.is_none() && was_read_after_deadline) || is_overdue;
         if open_keys.is_empty() || is_over || answers.lasting_error().is_some() {
             return None;
         }
@@ -134,6 +136,7 @@ impl Auditor {
 
     /// Some stores pass a commit on only with the next write. So a replica without a suspect gets newer writes too.
     async fn write_neighbours(&self, writer: &mut Caller, reading: &mut Reading, round: &NextRound) {
+        debug_assert!(!round.open_keys.is_empty(), "a round is planned only for open keys");
         let keys = if round.suspects.is_empty() { &round.open_keys[..1] } else { &round.suspects };
         let mut places: Vec<_> =
             keys.iter().flat_map(|key| [(*key, Side::Before), (*key, Side::After)]).collect();
@@ -144,15 +147,12 @@ impl Auditor {
             places.retain(|place| !shown.contains(place));
         }
         // Most replicas are only a moment behind.
-        let count = if reading.neighbours.is_empty() { 2 } else { NEIGHBOURS_PER_ROUND };
-        for (of, side) in
-            places.into_iter().cycle().take(count.min(NEIGHBOURS_MAX - reading.neighbours.len()))
-        {
+        let wanted = if reading.neighbours.is_empty() { 2 } else { NEIGHBOURS_PER_ROUND };
+        let count = wanted.min(NEIGHBOURS_MAX - reading.neighbours.len());
+        for (of, side) in places.into_iter().cycle().take(count) {
             let number = self.keys().new_key();
-            let Some(answer) = writer.attempt(&write_of(side.name(of, number), value_of(number))).await
-            else {
-                return;
-            };
+            let write = write_of(side.name(of, number), value_of(number));
+            let Some(answer) = writer.attempt(&write).await else { return };
             reading.neighbours.push(Neighbour {
                 of,
                 side,
@@ -205,13 +205,15 @@ impl Auditor {
     async fn read(&self, callers: &mut Vec<Caller>, keys: Vec<NamedKey>) -> Vec<KeyRead> {
         let (clock, within_ns) = (self.clock, self.settings.within_ns);
         let mut tasks = JoinSet::new();
-        let shares = keys.chunks(keys.len().div_ceil(callers.len()).max(1));
+        let keys_per_caller = keys.len().div_ceil(callers.len()).max(1);
+        let shares = keys.chunks(keys_per_caller);
+        // Each task owns its caller while it reads, and hands it back with the answers.
         for (mut caller, keys) in callers.drain(..shares.len()).zip(shares.map(<[_]>::to_vec)) {
             tasks.spawn(async move {
                 let mut reads = Vec::new();
                 for (name, key) in keys {
-                    let (op, deadline) =
-                        (Op::Read { key: Key::new(name) }, clock.now().saturating_add(within_ns));
+                    let op = Op::Read { key: Key::new(name) };
+                    let deadline = clock.now().saturating_add(within_ns);
                     let Some(answer) = caller.repeat(&op, deadline).await else { break };
                     let Reply::Value(value) = answer.reply else { break };
                     reads.push(KeyRead {

@@ -74,8 +74,10 @@ impl<'a> Tour<'a> {
         let by_digest = self.unvisited().into_iter().filter(|node| self.gaps.get(node) == Some(&Gap::Lags));
         progress.lagging.extend(by_digest);
         for reading in &self.auditor.keys().record.readings {
-            if reading.reads.iter().any(|read| read.found == Found::ItsValue) {
-                progress.with_data.extend(reading.replica.map(|replica| replica.node));
+            if let Some(replica) = reading.replica
+                && reading.reads.iter().any(|read| read.found == Found::ItsValue)
+            {
+                progress.with_data.push(replica.node);
             }
         }
         progress
@@ -179,10 +181,8 @@ impl<'a> Tour<'a> {
         if answers.lasting_error().is_some() {
             self.gaps.remove(&replica.node);
         } else if let Some(gap) = answers.gap() {
-            self.gaps.insert(
-                replica.node,
-                if audit_rules::has_violation(record) { Gap::AfterViolation } else { gap },
-            );
+            let gap = if audit_rules::has_violation(record) { Gap::AfterViolation } else { gap };
+            self.gaps.insert(replica.node, gap);
         } else if is_silent {
             self.gaps.entry(replica.node).or_insert(Gap::NoAnswer);
         }
@@ -238,6 +238,7 @@ impl<'a> Tour<'a> {
 
     /// A call of unknown outcome may have taken effect after a leader was read. So a leader that lacked it must lead once more.
     async fn revisit_earlier_leaders(&mut self) {
+        // Both methods go to the unvisited nodes, so for now only the nodes that are behind count as such.
         let others = &BTreeSet::from_iter(self.nodes.iter().copied()) - &self.unknown.behind();
         let visited = std::mem::replace(&mut self.visited, others);
         self.lead_by_orders().await;
@@ -262,6 +263,7 @@ impl<'a> Tour<'a> {
         let reading = self.read(&mut readers, None).await;
         let unknown =
             if reading.reads.is_empty() { Vec::new() } else { self.unknown.read(&mut readers).await };
+        // If the node has lost its role meanwhile, another one may have given these answers.
         if self.leader().await == Some(node) {
             let replica = Replica { node, method: ReadMethod::AsLeader };
             self.add(reading, replica);
@@ -347,7 +349,10 @@ impl<'a> Tour<'a> {
 
     async fn signal(&self, node: NodeId, signal: NodeSignal) -> bool {
         let sent = self.auditor.cluster.signal(node, signal).await;
-        sent.inspect_err(|error| tracing::warn!("the audit could not signal {node}: {error}")).is_ok()
+        if let Err(error) = &sent {
+            tracing::warn!("the audit could not signal {node}: {error}");
+        }
+        sent.is_ok()
     }
 
     /// Pauses one leader after the other. An earlier one is resumed as late as possible: its log is then too old to win.
@@ -360,6 +365,7 @@ impl<'a> Tour<'a> {
             if !self.visited.contains(&leader) {
                 self.read_leader(leader).await;
             } else if !paused.is_empty() {
+                // This write makes the logs of the paused nodes too old. `read_leader` sends one as well.
                 self.auditor.write_new_key(&mut self.auditor.prober.through(leader)).await;
             }
             if self.is_done() || pauses_left == 0 || !self.signal(leader, NodeSignal::Pause).await {
@@ -372,6 +378,7 @@ impl<'a> Tour<'a> {
             {
                 self.signal(earliest, NodeSignal::Resume).await;
             }
+            debug_assert!(paused.len() <= self.spare_nodes(), "the nodes that are not paused are a majority");
         }
         for node in paused {
             self.signal(node, NodeSignal::Resume).await;

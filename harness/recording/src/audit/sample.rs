@@ -14,9 +14,12 @@ pub(super) fn choose(keys: &BTreeMap<u64, KnownKey>, troubles: &[Nanos], count: 
     // The last acknowledgement before a crash may reach its client after the crash.
     for offset in [-1, 0, -2] {
         for trouble in troubles.iter().chain([&Nanos::MAX]) {
-            let place = by_time.partition_point(|(end, _)| end <= trouble).checked_add_signed(offset);
-            if chosen.len() < count * 2 / 3 {
-                chosen.extend(place.and_then(|place| by_time.get(place)).map(|(_, key)| *key));
+            let first_after = by_time.partition_point(|(end, _)| end <= trouble);
+            if chosen.len() < count * 2 / 3
+                && let Some(place) = first_after.checked_add_signed(offset)
+                && let Some((_, key)) = by_time.get(place)
+            {
+                chosen.insert(*key);
             }
         }
     }
@@ -26,8 +29,10 @@ pub(super) fn choose(keys: &BTreeMap<u64, KnownKey>, troubles: &[Nanos], count: 
         let taken = ((count - chosen.len()) / one_in).min(left.len());
         chosen.extend((0..taken).map(|at| left[at * left.len() / taken]));
     };
+    // The deleted keys get up to a third of the places that are left, and any keys get the rest.
     spread(&|known| known.change == Change::Delete, 3);
     spread(&|_| true, 1);
+    debug_assert!(chosen.len() <= count, "the sample has at most `count` keys");
     chosen.into_iter().collect()
 }
 

@@ -59,7 +59,8 @@ fn fault_classes(plan: &Plan, spans: &[FaultSpan]) -> BTreeMap<String, String> {
     let mut classes = BTreeMap::from([named(FaultClass::KILL)]);
     if plan.suite.system.speed > 1 {
         // The time of day goes back at the next start.
-        classes.extend([named(FaultClass::CLOCK)]);
+        let (id, phrase) = named(FaultClass::CLOCK);
+        classes.insert(id, phrase);
     }
     let no_settings = Params::default();
     for span in spans.iter().filter(|span| span.may_have_caused(Nanos::MAX)) {

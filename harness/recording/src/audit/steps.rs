@@ -38,7 +38,7 @@ impl Auditor {
 
     /// Sends [`Incoming::Written`] when the next step may follow.
     async fn carry_out(self: Arc<Self>, (step, actor): StepRequest, sender: UnboundedSender<Incoming>) {
-        let node = actor.filter(|_| matches!(step, WritesStep::Burst { .. }));
+        let node = if matches!(step, WritesStep::Burst { .. }) { actor } else { None };
         let number = self.add_step(WritesRecord::new(step, self.clock.now(), node));
         let go_on = || {
             self.keys().steps[number].until = Some(self.clock.now());
@@ -52,7 +52,10 @@ impl Auditor {
                 calls.join_all().await;
             }
             WritesStep::Burst { writes } => {
-                let calls = node.map(|node| self.burst(number, writes, node)).unwrap_or_default();
+                let calls = match node {
+                    Some(node) => self.burst(number, writes, node),
+                    None => JoinSet::new(),
+                };
                 go_on();
                 calls.join_all().await;
             }
@@ -83,8 +86,11 @@ impl Auditor {
         self.keys().steps[step].sent += 1;
         let outcome = write.await;
         let record = &mut self.keys().steps[step];
-        record.acknowledged += u64::from(matches!(outcome, Outcome::Ok(_)));
-        record.failed += u64::from(matches!(outcome, Outcome::Failed(_)));
+        match outcome {
+            Outcome::Ok(_) => record.acknowledged += 1,
+            Outcome::Failed(_) => record.failed += 1,
+            Outcome::Unknown(_) => {}
+        }
         matches!(outcome, Outcome::Ok(_))
     }
 

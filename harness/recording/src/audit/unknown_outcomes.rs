@@ -77,6 +77,7 @@ impl<'a> Comparison<'a> {
                 continue;
             }
             let keys = Vec::from_iter(disputes.keys().copied());
+            // The disputed keys count as acknowledged for now, so that the usual rules judge them.
             self.demand(disputes);
             let mut reading = Reading { replica: Some(replica), ..auditor.first_pass(readers, &keys).await };
             let is_proved = if replica.method == ReadMethod::LocalRead {
@@ -90,7 +91,9 @@ impl<'a> Comparison<'a> {
                 return auditor.keys().record.readings.push(reading);
             }
             let agrees = Answers::new(&auditor.keys().record, &reading).are_right();
-            keys.iter().for_each(|key| self.withdraw(*key));
+            for key in keys.iter() {
+                self.withdraw(*key);
+            }
             self.add(replica.node, reading.reads);
             if !agrees {
                 auditor.keys().record.unknown_outcomes.undecided.insert(replica.node);
@@ -122,11 +125,17 @@ impl<'a> Comparison<'a> {
             // A read repair may change the reference as well.
             auditor.first_pass(&mut ordinary, &keys).await;
             let reads = auditor.first_pass(&mut local, &keys).await.reads;
-            keys.iter().for_each(|key| self.confirm(*key, &reads));
+            for key in keys.iter() {
+                self.confirm(*key, &reads);
+            }
             self.add(reference, reads);
         };
         auditor.settle_with(readers, reading, after_round).await;
-        let Some(key) = self.lasting_key(reading).filter(|_| follows(&shown)) else { return false };
+        if !follows(&shown) {
+            return false;
+        }
+        let Some(key) = self.lasting_key(reading) else { return false };
+        // The reference must follow a new write of this very key too, or it may be the one that lags.
         auditor.rewrite(&mut auditor.prober.through(reference), &mut local, &mut shown, key).await;
         shown.reads.iter().any(|read| read.found == Found::SecondValue)
     }
@@ -149,13 +158,10 @@ impl<'a> Comparison<'a> {
     fn confirm(&self, key: u64, reads: &[KeyRead]) {
         let same = reads.iter().find(|read| read.key == key && self.auditor.keys().record.is_right(read));
         let Some(read) = same else { return self.withdraw(key) };
-        self.auditor
-            .keys()
-            .record
-            .unknown_outcomes
-            .disputes
-            .entry(key)
-            .and_modify(|dispute| dispute.read = read.clone());
+        let record = &mut self.auditor.keys().record;
+        if let Some(dispute) = record.unknown_outcomes.disputes.get_mut(&key) {
+            dispute.read = read.clone();
+        }
     }
 
     fn withdraw(&self, key: u64) {

@@ -82,6 +82,7 @@ impl Keys {
     }
 
     fn acknowledged(&mut self, key: u64, known: KnownKey) {
+        debug_assert!(!self.unknown.contains_key(&key), "a key is known only while no call can change it");
         self.has_failed_last = false;
         self.record.keys.insert(key, known);
         if known.change == Change::Write {
@@ -95,9 +96,10 @@ impl Keys {
     }
 
     fn unacknowledged(&mut self, start: Nanos) {
-        if !std::mem::replace(&mut self.has_failed_last, true) {
+        if !self.has_failed_last {
             self.failures.push(start);
         }
+        self.has_failed_last = true;
     }
 }
 
@@ -140,7 +142,9 @@ impl Auditor {
             let mut keys = self.keys();
             let time = self.settings.within_ns.saturating_mul(2);
             let deadline = keys.first_written_at.map_or(unanswered_at, |first| first.saturating_add(time));
-            if !keys.is_preloaded && (keys.written >= self.settings.keys || self.clock.now() >= deadline) {
+            let is_done = keys.written >= self.settings.keys || self.clock.now() >= deadline;
+            // Another writer may have ended the preload during this call.
+            if is_done && !keys.is_preloaded {
                 keys.is_preloaded = true;
                 keys.record.keys_at_start = keys.record.keys.len() as u64;
                 // Once the run is over, nobody listens.
@@ -190,6 +194,7 @@ impl Auditor {
         };
         let start = self.clock.now();
         let call = KnownKey { change, start, end: start, node: None };
+        // The writer may be aborted during the call, so the outcome counts as unknown from the start.
         self.keys().unknown.insert(key, call);
         let Completion { outcome, node } = writer.call(&op).await;
         if !matches!(outcome, Outcome::Unknown(_)) {

@@ -289,15 +289,19 @@ impl StepExecutor {
         }
         let _alone = self.lock_nodes(&nodes).await;
         let how = undone(id, self.faults.end(id).await?)?;
-        self.release_running(&nodes).await.map(|()| how)
+        self.release_running(&nodes).await?;
+        Ok(how)
     }
 
     async fn order(&self, orders: Vec<(NodeId, Order)>) -> Done {
+        // A node that is told to kill itself needs its entry in the ledger before it gets the order.
         let doomed = Action::Order { orders: orders.clone() }.dooms();
         let alone = self.lock_nodes(&doomed).await;
         let mut reserved = BTreeMap::new();
         for node in doomed {
-            reserved.extend(self.reserve(node).await?.map(|id| (node, id)));
+            if let Some(id) = self.reserve(node).await? {
+                reserved.insert(node, id);
+            }
         }
         drop(alone);
         let mut said = Vec::new();

@@ -97,6 +97,7 @@ impl StepExecutor {
             let how = how.clone();
             starts.spawn(async move { (node, cluster.start_as(node, how, timeout).await) });
         }
+        // A node that runs again leaves the ledger. One that has exited stays in it, so the healing starts it.
         let mut up = Vec::new();
         let mut ended = Vec::new();
         let mut silent = Vec::new();

@@ -72,10 +72,13 @@ impl Calls {
         invoked: &Invoked,
     ) -> Result<(u64, ProcessId, Op), String> {
         let op = op(invoked)?;
-        let process = self.idle.remove(&connection).unwrap_or_else(|| {
-            self.processes += 1;
-            ProcessId(PROCESSES_FROM + self.processes)
-        });
+        let process = match self.idle.remove(&connection) {
+            Some(idle) => idle,
+            None => {
+                self.processes += 1;
+                ProcessId(PROCESSES_FROM + self.processes)
+            }
+        };
         self.begun += 1;
         self.open.insert(self.begun, OpenCall { connection, process, op: op.clone() });
         Ok((self.begun, process, op))
@@ -86,6 +89,7 @@ impl Calls {
         let call = self.open.get(&number).ok_or_else(|| format!("call {number} is not open"))?;
         let process = call.process;
         let outcome = outcome(&call.op, completed)?;
+        // A call of unknown outcome may still take effect, so its process is not used again.
         if !matches!(outcome, Outcome::Unknown(_)) {
             self.idle.insert(call.connection, process);
         }

@@ -55,7 +55,7 @@ impl LiveSteps {
         let mut plan = plan.clone();
         plan.suite.script = Some(Script { steps: vec![step.clone()], ..Script::default() });
         let usual = FailingDisk::default();
-        Err(match plan.disk() {
+        let why = match plan.disk() {
             Some(needed) if needed.and(usual) != usual => {
                 "this fault needs a disk that only a suite can ask for"
             }
@@ -70,8 +70,8 @@ impl LiveSteps {
                 "this step needs breakpoints or stalls: start `raftcheck up` with --stalls"
             }
             _ => return Ok(()),
-        }
-        .to_owned())
+        };
+        Err(why.to_owned())
     }
 }
 
@@ -103,8 +103,10 @@ impl Guests {
     }
 
     pub(crate) fn note_step(&mut self, line: &StepRecord) {
-        if let Some(steps) = &mut self.steps {
-            steps.said.extend(Some(line.seen.clone()).filter(|seen| !seen.is_empty()));
+        if let Some(steps) = &mut self.steps
+            && !line.seen.is_empty()
+        {
+            steps.said.push(line.seen.clone());
         }
     }
 }
@@ -132,7 +134,8 @@ impl Timeline {
         }
         let Some(Guests { steps: Some(steps), .. }) = &self.guests else { return Ok(None) };
         let Some((_, _, reply)) = &steps.playing else { return Ok(None) };
-        if reply.is_closed() || steps.queue.iter().any(|(line, _)| line.is_none()) {
+        let somebody_wants_to_leave = steps.queue.iter().any(|(line, _)| line.is_none());
+        if reply.is_closed() || somebody_wants_to_leave {
             return self.notify_scenario(now, ScriptEvent::Abandoned);
         }
         Ok(None)
@@ -187,8 +190,11 @@ impl Timeline {
         if let Some((given, played, reply)) = steps.playing.take() {
             guests.record.failed_steps += u64::from(missed.is_some());
             steps.transcript.add(given, Played { came_about: missed.is_none(), ..played });
-            let _ =
-                reply.send(missed.map_or(Ok(json!({ "said": said.join("\n") })), |missed| Err(missed.why)));
+            let answer = match missed {
+                Some(missed) => Err(missed.why),
+                None => Ok(json!({ "said": said.join("\n") })),
+            };
+            let _ = reply.send(answer);
         }
         let _ = self.sender.send(GuestEvent::Free.into());
     }

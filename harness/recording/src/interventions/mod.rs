@@ -71,11 +71,10 @@ impl Timeline {
     }
 
     fn begin_repair(&mut self, at: Nanos) -> bool {
-        let Some(RepairNeed { cause, is_certain }) =
-            self.repair_need().filter(|_| !self.state.has_begun_repair)
-        else {
+        if self.state.has_begun_repair {
             return false;
-        };
+        }
+        let Some(RepairNeed { cause, is_certain }) = self.repair_need() else { return false };
         self.state.has_begun_repair = true;
         let members = self.repairable_nodes();
         let (cluster, faults) = (Arc::clone(&self.cluster), Arc::clone(&self.faults));
@@ -119,9 +118,11 @@ pub(super) async fn restart(
 
 async fn stop(cluster: &Cluster, nodes: &[NodeId], grace: Duration) -> std::result::Result<(), ControlError> {
     let deadline = RunningInstant::now() + grace;
-    for &node in nodes.iter().filter(|_| !grace.is_zero()) {
-        // The node may be down already.
-        let _ = cluster.signal(node, NodeSignal::Terminate).await;
+    if !grace.is_zero() {
+        for &node in nodes {
+            // The node may be down already.
+            let _ = cluster.signal(node, NodeSignal::Terminate).await;
+        }
     }
     for &node in nodes {
         if !cluster.wait_down(node, deadline.time_left()).await

@@ -29,7 +29,7 @@ impl Timeline {
             let is_certain = match cause {
                 RepairCause::AllDown => self.are_all_down()?,
                 RepairCause::MajorityLost => self.is_majority_lost()?,
-                RepairCause::DiskFull => self.was_a_disk_full().then_some(true)?,
+                RepairCause::DiskFull if self.was_a_disk_full() => true,
                 _ => return None,
             };
             Some(RepairNeed { cause, is_certain })
@@ -40,7 +40,8 @@ impl Timeline {
     /// Whether the nodes may be giving up because they wait for their operator. A full disk is no reason for other nodes to exit.
     pub(crate) fn may_await_repair(&self) -> bool {
         let last_exit = self.cluster.nodes().into_iter().filter_map(|node| self.exits.last_exit(node)).max();
-        let since = last_exit.max(self.state.majority.troubled_at.values().copied().max());
+        let last_trouble = self.state.majority.troubled_at.values().copied().max();
+        let since = last_exit.max(last_trouble);
         let is_down = since.is_some_and(|since| !self.state.served.since(since, None, CallKind::Write));
         is_down && self.repair_need().is_some_and(|need| need.cause != RepairCause::DiskFull)
     }
@@ -78,7 +79,7 @@ impl Timeline {
         let is_true_of_a_group = |test: fn(&Self, NodeId) -> bool| {
             groups.iter().any(|group| group.iter().all(|node| test(self, *node)))
         };
-        is_true_of_a_group(Self::may_have_left).then(|| is_true_of_a_group(Self::has_left))
+        if is_true_of_a_group(Self::may_have_left) { Some(is_true_of_a_group(Self::has_left)) } else { None }
     }
 
     /// `None` if not, and otherwise whether that is certain.
@@ -93,7 +94,7 @@ impl Timeline {
         };
         let lacks_majority =
             |group: &Vec<NodeId>| 2 * group.iter().filter(may_be_away).count() >= group.len();
-        self.groups().iter().any(lacks_majority).then_some(false)
+        if self.groups().iter().any(lacks_majority) { Some(false) } else { None }
     }
 
     fn was_a_disk_full(&self) -> bool {

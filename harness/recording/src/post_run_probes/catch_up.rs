@@ -23,8 +23,15 @@ const ROUND_PAUSE: Duration = Duration::from_millis(100);
 /// The group must have advanced in this many rounds.
 const ADVANCES_MIN: u32 = 20;
 
-/// A node's commit index, its life, and the highest index in its group.
-type Round = BTreeMap<NodeId, (u64, Option<Life>, u64)>;
+/// How far a node has committed.
+struct Commit {
+    index: u64,
+    life: Option<Life>,
+    /// The highest commit index in the group of the node.
+    highest: u64,
+}
+
+type Round = BTreeMap<NodeId, Commit>;
 
 impl PostRunProbes<'_> {
     /// Notes the nodes that stand still in the record. One that has got a disk error gets a restart first.
@@ -50,7 +57,7 @@ impl PostRunProbes<'_> {
     /// `None` if the user ends the run first.
     async fn catch_up(&mut self) -> Option<CatchUp> {
         let facts = self.cluster.system().facts();
-        let begun = (RunningInstant::now(), self.wait.clock.now());
+        let (begun, from) = (RunningInstant::now(), self.wait.clock.now());
         let timeout = TIMEOUT_MIN.max(self.plan.suite.quiesce() / self.wait.clock.speed());
         let mut behind = self
             .wait
@@ -58,13 +65,13 @@ impl PostRunProbes<'_> {
             .await?;
         let examined = behind.len() as u64;
         let roster = self.members.roster();
-        behind.retain(|node, (own, _, highest)| own < highest && roster.state(*node).is_member());
+        behind.retain(|node, commit| commit.index < commit.highest && roster.state(*node).is_member());
         let mut advances: BTreeMap<NodeId, u32> = BTreeMap::new();
         // A node that stands still may also let the calls of its clients time out.
         let serving = facts.serving(self.plan.suite.system.nodes);
         let home = serving.into_iter().min_by_key(|node| behind.contains_key(node)).unwrap_or(NodeId(1));
         let mut writer = self.prober.through(home);
-        while !behind.is_empty() && begun.0.elapsed() < timeout {
+        while !behind.is_empty() && begun.elapsed() < timeout {
             let what = format!(
                 "waiting until the commit index of {} moves",
                 stores::ids::list(&Vec::from_iter(behind.keys().copied()))
@@ -77,11 +84,14 @@ impl PostRunProbes<'_> {
                 round(self.cluster.clone(), facts.clone()).await
             };
             let now = self.wait.with(&what, next).await?;
-            behind.retain(|node, (own, life, highest)| {
-                let Some((new, new_life, new_highest)) = now.get(node) else { return false };
-                *advances.entry(*node).or_default() += u32::from(new_highest > highest);
-                *highest = *new_highest.max(highest);
-                (new, new_life) == (own, life)
+            // A node is no longer suspect once it gives no answer, changes its index, or has been restarted.
+            behind.retain(|node, known| {
+                let Some(new) = now.get(node) else { return false };
+                if new.highest > known.highest {
+                    known.highest = new.highest;
+                    *advances.entry(*node).or_default() += 1;
+                }
+                new.index == known.index && new.life == known.life
             });
         }
         if !behind.is_empty() {
@@ -94,9 +104,9 @@ impl PostRunProbes<'_> {
         let examined = if behind.is_empty() && standing_still > 0 { 0 } else { examined };
         let standing = behind
             .into_iter()
-            .map(|(node, (index, _, highest))| StandingNode { node, index, highest })
+            .map(|(node, Commit { index, highest, .. })| StandingNode { node, index, highest })
             .collect();
-        Some(CatchUp { from: begun.1, until: self.wait.clock.now(), examined, standing })
+        Some(CatchUp { from, until: self.wait.clock.now(), examined, standing })
     }
 }
 
@@ -108,7 +118,9 @@ async fn round(cluster: std::sync::Arc<cluster::cluster::Cluster>, facts: StoreF
             && facts.role_of(*node).is_some_and(|role| role.judged.commit)
     };
     for node in cluster.nodes().into_iter().filter(is_asked) {
-        views.extend(cluster.observe(node, VIEW_TIMEOUT).await.map(|view| (node, view)));
+        if let Some(view) = cluster.observe(node, VIEW_TIMEOUT).await {
+            views.push((node, view));
+        }
     }
     let group = |node: NodeId| (facts.role_of(node).map(|role| &role.name), cluster.system().shard(node));
     let of_node = |(node, view): &(NodeId, stores::system::View)| {
@@ -120,7 +132,7 @@ async fn round(cluster: std::sync::Arc<cluster::cluster::Cluster>, facts: StoreF
         if !is_member {
             return None;
         }
-        Some((*node, (view.commit_index?, cluster.life(*node), highest)))
+        Some((*node, Commit { index: view.commit_index?, life: cluster.life(*node), highest }))
     };
     views.iter().filter_map(of_node).collect()
 }

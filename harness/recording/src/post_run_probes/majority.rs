@@ -43,9 +43,10 @@ impl PostRunProbes<'_> {
     pub(crate) async fn examine_majority(&mut self, replicas: &ReplicaProgress, record: &mut RunRecord) {
         let facts = self.cluster.system().facts();
         let has_majority = facts.converges_ns.is_none() && facts.roles.iter().all(|role| !role.has_shards);
-        let Some(healed) = record.healed_at().filter(|_| has_majority && self.demands_full_recovery()) else {
+        if !has_majority || !self.demands_full_recovery() {
             return;
-        };
+        }
+        let Some(healed) = record.healed_at() else { return };
         for node in facts.serving(self.plan.suite.system.nodes) {
             let lags = replicas.lagging.contains(&node);
             let is_in_doubt = lags || (!replicas.current.contains(&node) && self.is_unproven(node, &facts));
@@ -55,17 +56,17 @@ impl PostRunProbes<'_> {
             let Some(absence) = self.depend_on(node, lags, &facts, record).await else { continue };
             // A learner is right not to count, and so is an arbiter, which votes but stores no writes.
             let is_voter = facts.has_membership && self.members.roster().is_listed_as_voter(node);
-            if !((lags || is_voter)
-                && (replicas.with_data.contains(&node) || self.has_served_or_led(node, record)))
-            {
+            let stores_writes = replicas.with_data.contains(&node) || self.has_served_or_led(node, record);
+            let must_count = (lags || is_voter) && stores_writes;
+            if !must_count {
                 record.uncounted_nodes.push(node);
                 continue;
             }
+            let why = if lags { "its replica does not catch up" } else { "it is listed as a voter" };
             record.silent.push(SilentNode {
                 node,
                 after_ns: self.wait.clock.now().saturating_sub(healed),
-                why: if lags { "its replica does not catch up" } else { "it is listed as a voter" }
-                    .to_owned(),
+                why: why.to_owned(),
                 error: self.last_error(node),
                 restart: None,
                 silence: Silence::Confirmed,
@@ -123,6 +124,7 @@ impl PostRunProbes<'_> {
         let running =
             |other: &NodeId| *other != node && self.cluster.process(*other) == ProcessState::Running;
         let mut others = Vec::from_iter(voters.iter().copied().filter(running));
+        // The leader comes first, so that it stays a companion and is not paused. The fit nodes follow.
         others.sort_by_key(|other| (Some(*other) != leader, !self.is_fit(*other, record)));
         let Split { companions, paused } = split(voters.len(), &others)?;
 
@@ -130,7 +132,9 @@ impl PostRunProbes<'_> {
         let (tools, limit) = ((&*self.cluster, &self.prober), self.confirmation_time());
         let last_limit = limit.max(LAST_TIMEOUT_MIN);
         let with = |member: NodeId| [&companions[..], &[member]].concat();
-        let (control, paused_in_control) = (paused[0], [&paused[1..], &[node]].concat());
+        // In the control, the first of the paused nodes changes places with the node in doubt.
+        let control = paused[0];
+        let paused_in_control = [&paused[1..], &[node]].concat();
         // How long a write took, if one succeeded. The outer `None` is an experiment that could not be made.
         let time_of_write = async |member: NodeId, paused: &[NodeId], limit: Duration| {
             let begun = RunningInstant::now();
@@ -152,10 +156,12 @@ impl PostRunProbes<'_> {
                 return is_late(took, of_control)
                     .then_some(Absence::LateInMajority { took_ms: took.as_millis() as u64, control });
             }
+            // The control has worked, so the first write is tried again to rule out a passing outage.
             let last = time_of_write(node, &paused, last_limit).await?;
             last.is_none().then(|| Absence::NotInMajority { paused: paused.clone(), control })
         };
         let absence = self.wait.with(&format!("making the majority depend on {node}"), experiment).await??;
+        // The store may have removed the node, or made it a learner, during the experiment.
         self.wait.with("asking for the members", self.members.ask_store()).await?;
         let roster = self.members.roster();
         let is_voter = roster.excuse(node).is_none() && !roster.is_learner(node);

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use checker::properties::names::COMMIT_ADVANCES;
 use cluster::cluster::{Cluster, NodeExited};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
@@ -65,7 +66,7 @@ impl PostRunProbes<'_> {
         self.examine_outage(healed, record).await;
         if record.has_recovered() {
             self.wait.with("asking for the members", self.members.ask_store()).await;
-            let judges_commits = self.plan.suite.checks.iter().any(|used| used.check == "commit-advances");
+            let judges_commits = self.plan.suite.checks.iter().any(|used| used.check == COMMIT_ADVANCES);
             if judges_commits && self.plan.permanent.is_none() {
                 self.examine_commits(record).await;
             }
@@ -160,7 +161,9 @@ impl InterruptibleWait {
         };
         self.exits.note_outstanding(RepairStage::None, next_report).await;
         self.exits.update(record);
-        self.logs.iter().flatten().for_each(NodeWatch::include_open_lines);
+        if let Ok(Some(watch)) = &self.logs {
+            watch.include_open_lines();
+        }
         self.read_logs();
         if let Some(watch) = self.logs? {
             (record.log_lines, record.skipped_log_bytes) = (watch.log_lines, watch.skipped_log_bytes());

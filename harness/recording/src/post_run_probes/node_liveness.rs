@@ -83,7 +83,11 @@ impl PostRunProbes<'_> {
         let answers =
             self.wait.with("writing at each node", census.take(&readers, write)).await.unwrap_or_default();
         let do_others_write = answers.values().filter(|answer| answer.is_ok()).count() >= 2;
-        untested.retain(|node| do_others_write && answers[node].is_err());
+        // This also covers an interruption, after which there are no answers to look up.
+        if !do_others_write {
+            return Vec::new();
+        }
+        untested.retain(|node| answers[node].is_err());
         untested
     }
 
@@ -127,8 +131,11 @@ impl PostRunProbes<'_> {
                 return true;
             }
             let Some(Absent { how, why, .. }) = absent.remove(&silent.node) else {
+                // The node has come back. It stays in the record only if it needed a restart for that.
                 silent.silence = Silence::Excused;
-                silent.restart.iter_mut().for_each(|restart| restart.has_helped = true);
+                if let Some(restart) = &mut silent.restart {
+                    restart.has_helped = true;
+                }
                 return silent.restart.is_some();
             };
             silent.silence =
@@ -197,11 +204,17 @@ impl PostRunProbes<'_> {
             .await;
         if let Some(Err(error)) = restarted {
             tracing::warn!("{} could not be restarted: {error}", stores::ids::list(&nodes));
-            silent.into_iter().for_each(excuse);
+            for silent_node in silent {
+                excuse(silent_node);
+            }
             return;
         }
         let absent = self.await_nodes(&nodes, self.wait.clock.now()).await;
-        for silent_node in silent.into_iter().filter(|_| !self.wait.is_interrupted) {
+        // A wait that was cut short does not show whether the restart has helped.
+        if self.wait.is_interrupted {
+            return;
+        }
+        for silent_node in silent {
             let has_helped = !absent.contains_key(&silent_node.node);
             silent_node.restart =
                 Some(NodeRestart { has_helped, is_running: !self.is_down(silent_node.node) });
@@ -217,7 +230,8 @@ impl PostRunProbes<'_> {
     fn returns(&self, silent: &[SilentNode]) -> Vec<NodeReturn> {
         let of_node = |node| {
             let starting = self.cluster.starting_until(node).map(|until| self.wait.clock.at(until));
-            Some(NodeReturn { node, absent_until: starting.max(self.absent_until.get(&node).copied())? })
+            let failing = self.absent_until.get(&node).copied();
+            Some(NodeReturn { node, absent_until: starting.max(failing)? })
         };
         let roster = self.members.roster();
         let is_back =

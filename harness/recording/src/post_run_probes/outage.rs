@@ -20,14 +20,14 @@ impl PostRunProbes<'_> {
         // Other suites ask for an outage.
         let wants_cause = self.plan.demands.confirmed_outage && self.plan.suite.expect == Expect::Safe;
         let op = if record.recovered_after.is_none() {
-            self.served.stuck_write().filter(|_| wants_cause)
+            if wants_cause { self.served.stuck_write() } else { None }
         } else {
             // A node may refuse reads after a disk error until it is restarted, which is too late for the final reads.
             let has_excuse =
                 self.cluster.nodes().into_iter().any(|node| self.cluster.has_met_disk_error(node));
-            record.read_outage =
-                self.served.read_outage(healed).filter(|_| self.demands_full_recovery() && !has_excuse);
-            record.read_outage.as_ref().and(self.served.example(None, CallKind::Read))
+            let must_serve_reads = self.demands_full_recovery() && !has_excuse;
+            record.read_outage = if must_serve_reads { self.served.read_outage(healed) } else { None };
+            if record.read_outage.is_some() { self.served.example(None, CallKind::Read) } else { None }
         };
         let Some(op) = op.cloned() else { return };
         let calls = if record.read_outage.is_some() { "read" } else { "write" };
@@ -52,12 +52,10 @@ impl PostRunProbes<'_> {
         }
 
         let restarting = async {
-            let restarted = restart(&self.cluster, &nodes, Duration::ZERO).await;
-            restarted
-                .inspect_err(|error| {
-                    tracing::warn!("the nodes could not be restarted after the outage: {error}")
-                })
-                .ok()?;
+            if let Err(error) = restart(&self.cluster, &nodes, Duration::ZERO).await {
+                tracing::warn!("the nodes could not be restarted after the outage: {error}");
+                return None;
+            }
             Some(self.prober.is_served(&nodes, &op, limit).await)
         };
         if let Some(Some(has_helped)) =

@@ -36,10 +36,14 @@ pub(super) async fn is_served_without(
     op: &Op,
     limit: Duration,
 ) -> Option<bool> {
+    debug_assert!(running.iter().all(|node| !paused.contains(node)), "no call begins at a paused node");
     while_paused(cluster, paused, prober.is_served(running, op, limit)).await
 }
 
 async fn signal(cluster: &Cluster, node: NodeId, signal: NodeSignal) -> bool {
     let sent = cluster.signal(node, signal).await;
-    sent.inspect_err(|error| tracing::warn!("a probe could not signal {node}: {error}")).is_ok()
+    if let Err(error) = &sent {
+        tracing::warn!("a probe could not signal {node}: {error}");
+    }
+    sent.is_ok()
 }

@@ -50,8 +50,13 @@ impl PostRunProbes<'_> {
             if serves(node, limit).await {
                 return None;
             }
+            let absence =
+                if has_gone_on == Some(true) { Absence::RefusesInEveryRole } else { Absence::Refuses };
             // Two nodes take writes, or did before the faults, so a follower does. That this one would take them as the leader explains nothing.
-            for &paused in others.iter().filter(|_| CallKind::of(call) == CallKind::Read) {
+            if CallKind::of(call) == CallKind::Write {
+                return Some(absence);
+            }
+            for &paused in &others {
                 let running = Vec::from_iter(others.iter().copied().chain([node]).filter(|n| *n != paused));
                 let takes_over = async {
                     prober.is_served(&running, write, limit).await;
@@ -63,7 +68,7 @@ impl PostRunProbes<'_> {
                 // The next pause must not cost the cluster a second node.
                 serves(paused, limit).await;
             }
-            Some(if has_gone_on == Some(true) { Absence::RefusesInEveryRole } else { Absence::Refuses })
+            Some(absence)
         };
         let what = format!("pausing nodes, to see whether {node} then serves");
         self.wait.with(&what, experiment).await.unwrap_or(Some(Absence::Refuses))

@@ -33,9 +33,9 @@ impl Timeline {
         } else {
             self.director.next_use_of_views().map_or(Need::Always, Need::From)
         };
-        self.state.last_observation.map_or(0, |last| {
-            last + (observation::next(&self.clock, last, need) - last) * u64::from(self.poll_factor())
-        })
+        let Some(last) = self.state.last_observation else { return 0 };
+        let pause = observation::next(&self.clock, last, need) - last;
+        last + pause * u64::from(self.poll_factor())
     }
 
     pub(super) fn observe(&mut self, node: NodeId) {
@@ -68,22 +68,23 @@ impl Timeline {
             return false;
         }
         let silent_since = settling.at.max(self.state.last_completion);
-        let mut applied = BTreeMap::new();
-        self.facts.serving(self.plan.suite.system.nodes).iter().all(|node| {
-            let fresh = self.state.views.get(node).filter(|(view, asked)| {
-                let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
-                self.clock.at(*asked) > silent_since + lag
-            });
-            fresh.is_some_and(|(view, _)| {
-                let all_applied = view
-                    .last_applied
-                    .zip(view.commit_index)
-                    .is_none_or(|(applied, commit)| applied == commit);
-                let group =
-                    (self.facts.role_of(*node).map(|role| &role.name), self.cluster.system().shard(*node));
-                all_applied && *applied.entry(group).or_insert(view.last_applied) == view.last_applied
-            })
-        })
+        // Each role and shard counts its own entries, so a node is compared with the first one of its group.
+        let mut applied_in_group = BTreeMap::new();
+        for node in self.facts.serving(self.plan.suite.system.nodes) {
+            let Some((view, asked)) = self.state.views.get(&node) else { return false };
+            let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
+            let is_fresh = self.clock.at(*asked) > silent_since + lag;
+            let has_applied_all =
+                view.last_applied.zip(view.commit_index).is_none_or(|(applied, commit)| applied == commit);
+            if !is_fresh || !has_applied_all {
+                return false;
+            }
+            let group = (self.facts.role_of(node).map(|role| &role.name), self.cluster.system().shard(node));
+            if *applied_in_group.entry(group).or_insert(view.last_applied) != view.last_applied {
+                return false;
+            }
+        }
+        true
     }
 
     pub(crate) fn snapshot(&self) -> ClusterSnapshot {

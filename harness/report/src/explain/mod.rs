@@ -14,6 +14,7 @@ use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
 use checker::properties;
+use checker::properties::names::LINEARIZABLE;
 use checker::transactions::{self, Dependency};
 use checker::verdict::{Cause, Counterexample, Coverage, Verdict, counted, milliseconds, seconds};
 pub use sketch::{OperationBar, Sketch};
@@ -129,7 +130,7 @@ fn violated(property: &str, counterexample: &Counterexample, context: &ExplainCo
     let complete = left_out == 0;
     let cycle = transactions::dependencies(counterexample);
     let points = match property {
-        "linearizable" => operations::sections(&actors, complete, context),
+        LINEARIZABLE => operations::sections(&actors, complete, context),
         _ => Vec::new(),
     };
     Explanation {

@@ -11,6 +11,7 @@ use super::frame::{self, pill};
 use super::lanes::Lanes;
 use super::page::{Band, Chart, Page, Tone, VerdictCard};
 use super::{figures, sketch};
+use crate::document::Document;
 use crate::explain::{Actor, Explanation};
 
 const SCRIPTS: [&str; 2] = [include_str!("picture.js"), include_str!("lanes.js")];
@@ -375,15 +376,12 @@ fn summary(text: &mut String, card: &VerdictCard, characters: usize) {
 }
 
 fn remarks(text: &mut String, page: &Page) {
-    if page.remarks.is_empty() {
-        return;
-    }
-    text.push_str("<section><h2>Notes</h2><ul>");
-    for remark in page.remarks.iter().take(REMARKS) {
-        let _ = write!(text, "<li>{}</li>", prose(&clip(remark, 4 * ACTOR)));
-    }
+    let mut shown =
+        Vec::from_iter(page.remarks.iter().take(REMARKS).map(|remark| clip(remark, 4 * ACTOR).to_string()));
     if page.remarks.len() > REMARKS {
-        let _ = write!(text, "<li>and {} more</li>", page.remarks.len() - REMARKS);
+        shown.push(format!("and {} more", page.remarks.len() - REMARKS));
     }
-    text.push_str("</ul></section>\n");
+    let mut document = Document::default();
+    document.titled_list("Notes", &shown);
+    *text += &document.html();
 }

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// The text as content or as an attribute in double quotes.
-pub(super) fn html(text: &str) -> String {
+pub(crate) fn html(text: &str) -> String {
     let mut safe = String::with_capacity(text.len() + 8);
     for c in text.chars() {
         match c {
@@ -21,7 +21,7 @@ pub(super) fn html(text: &str) -> String {
 }
 
 /// A sentence as content. What stands between two backticks becomes code.
-pub(super) fn prose(text: &str) -> String {
+pub(crate) fn prose(text: &str) -> String {
     let mut safe = String::with_capacity(text.len() + 8);
     let mut rest = text;
     while let Some((before, (code, after))) =

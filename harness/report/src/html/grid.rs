@@ -7,12 +7,13 @@ pub use super::escape::address;
 use super::escape::{html, prose};
 use super::frame::{self, pill};
 use super::page::Tone;
+use crate::document::Document;
 
 const STYLE: &str = include_str!("grid.css");
 
 pub struct Grid {
     /// The language tag of the texts: "en".
-    pub language: &'static str,
+    pub language: String,
     pub title: String,
     pub warning: Option<String>,
     pub outcome: Option<Outcome>,
@@ -232,8 +233,7 @@ fn footnotes(text: &mut String, grid: &Grid) {
 }
 
 fn list(text: &mut String, list: &List) {
-    if !list.lines.is_empty() {
-        let items: String = list.lines.iter().map(|line| format!("<li>{}</li>\n", prose(line))).collect();
-        let _ = writeln!(text, "<section><h2>{}</h2><ul>\n{items}</ul></section>", html(&list.title));
-    }
+    let mut document = Document::default();
+    document.titled_list(&list.title, &list.lines);
+    *text += &document.html();
 }

@@ -257,15 +257,18 @@ fn note(
 
 /// One operation as a bar, without its place in an order.
 fn item(operation: &Operation<'_>, context: &ExplainContext<'_>) -> Item {
+    let with_reason = |outcome: &str, why: &str| {
+        if why.is_empty() { outcome.to_owned() } else { format!("{outcome}: {why}") }
+    };
     let (shape, why) = match operation.outcome {
         Some(Outcome::Ok(_)) => (BarShape::Ok, None),
-        Some(Outcome::Failed(why)) => (BarShape::Failed, Some(format!("failed, no effect: {why}"))),
-        Some(Outcome::Unknown(why)) => (BarShape::Unknown, Some(format!("outcome unknown: {why}"))),
+        Some(Outcome::Failed(why)) => (BarShape::Failed, Some(with_reason("failed, no effect", why))),
+        Some(Outcome::Unknown(why)) => (BarShape::Unknown, Some(with_reason("outcome unknown", why))),
         None => (BarShape::Unknown, Some("outcome unknown: it never ended".to_owned())),
     };
     let mut words = describe(operation.op, operation.reply());
     if let Some(why) = why {
-        words.push_str(&format!(" ({})", why.trim_end_matches(": ")));
+        words.push_str(&format!(" ({why})"));
     }
     let who = Caller::new(operation.process.0).via(operation.node).to_string();
     let lines = context.origin.lines(operation);

@@ -8,7 +8,7 @@
 
 mod clients;
 mod document;
-mod escape;
+pub(crate) mod escape;
 mod figures;
 mod frame;
 pub mod grid;

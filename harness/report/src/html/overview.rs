@@ -13,6 +13,7 @@ use util::exit::Exit;
 use super::escape::{address, clip, html, prose};
 use super::frame::{self, pill};
 use super::page::{Table, Tone};
+use crate::document::Document;
 
 /// The name of the page in its folder.
 pub const FILE: &str = "index.html";
@@ -486,34 +487,29 @@ fn functions(text: &mut String, groups: &[FunctionGroup]) {
     text.push_str("</div></section>\n");
 }
 
-fn list(text: &mut String, title: &'static str, lines: &[String]) {
-    if lines.is_empty() {
-        return;
-    }
-    let _ = write!(text, "<section><h2>{title}</h2>");
-    items(text, lines);
-    text.push_str("</section>\n");
+fn list(text: &mut String, title: &str, lines: &[String]) {
+    let mut document = Document::default();
+    document.titled_list(title, &clipped(lines));
+    *text += &document.html();
 }
 
 /// Shows the first gaps, which are those most worth closing, and folds the others.
 fn gaps(text: &mut String, lines: &[String]) {
     const UNFOLDED: usize = 3;
-    if lines.len() <= UNFOLDED {
-        return list(text, "Not tested", lines);
-    }
-    let (first, others) = lines.split_at(UNFOLDED);
-    text.push_str("<section><h2>Not tested</h2>");
-    items(text, first);
-    let _ = write!(text, "<details><summary>and {} more</summary>", others.len());
-    items(text, others);
-    text.push_str("</details></section>\n");
+    let (first, others) = lines.split_at(UNFOLDED.min(lines.len()));
+    let mut folded = Document::default();
+    folded.list(clipped(others));
+    let mut document = Document::default();
+    document.titled_list("Not tested", &clipped(first));
+    document.folded(&format!("and {} more", others.len()), folded);
+    *text += &document.html();
 }
 
-fn items(text: &mut String, lines: &[String]) {
-    text.push_str("<ul>");
-    for line in lines.iter().take(LISTED) {
-        let _ = write!(text, "<li>{}</li>", short(line));
+/// The lines of a list that a page has room for.
+fn clipped(lines: &[String]) -> Vec<String> {
+    let mut shown = Vec::from_iter(lines.iter().take(LISTED).map(|line| clip(line, LONG).to_string()));
+    if lines.len() > LISTED {
+        shown.push(format!("and {} more", lines.len() - LISTED));
     }
-    text.push_str("</ul>");
-    more(text, lines.len(), "lines");
+    shown
 }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording, visible};
 use checker::linearizability::FailedCas;
+use checker::properties::names::LINEARIZABLE;
 use checker::properties::{self, PropertyInput};
 use checker::verdict::{Budget, Verdict};
 use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
@@ -123,7 +124,7 @@ fn of(run: &RunData<'_>) -> Page {
         },
         headline: clip(&judged.headline, LONG),
         facts: facts(run),
-        repeat: Some(judged.reproduce.trim_start_matches("REPRODUCE WITH: ").to_owned()),
+        repeat: Some(judged.command().to_owned()),
         timeline: HistoryTimeline::new(calls),
         picture: chart,
         findings,
@@ -209,7 +210,7 @@ fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [Verdic
         .iter()
         .map(|card| if of_trace(card) { &[][..] } else { &card.explanation.actors[..] })
         .collect();
-    let ordered = run.plan.suite.checks.iter().any(|used| used.check == "linearizable");
+    let ordered = run.plan.suite.checks.iter().any(|used| used.check == LINEARIZABLE);
     let (mut chart, shown) = keys::draw(context, &cores, ordered);
     for (card, tab) in findings.iter_mut().zip(shown) {
         card.tab = tab;

@@ -5,6 +5,7 @@
 
 use std::fmt::Write as _;
 
+use checker::properties::names::{LINEARIZABLE, MONOTONIC_READS, READ_YOUR_WRITES, STALE_READ};
 use checker::verdict::{Coverage, Verdict, counted, render};
 use judge::{Check, Expected, Judged, JudgedThreshold};
 
@@ -12,7 +13,7 @@ use super::Detail;
 use crate::Style;
 
 /// Each of these sees only some of the wrong answers that `linearizable` sees.
-const NARROWER: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
+const NARROWER: [&str; 3] = [STALE_READ, MONOTONIC_READS, READ_YOUR_WRITES];
 /// The most checks that the summary line of the checks that held lists by name. If there are more, or if the
 /// run has a violation, the line only counts them.
 const NAMED_MAX: usize = 2;
@@ -40,7 +41,7 @@ pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
 fn is_news(check: &Check, judged: &Judged) -> bool {
     let Verdict::Holds(coverage) = &check.verdict else { return true };
     let is_first = judged.checks.first().is_some_and(|first| first.name == check.name);
-    let has_remark = is_weak(coverage) || coverage.unit.contains(';');
+    let has_remark = is_weak(coverage) || coverage.has_remarks();
     check.is_claim() || has_remark || is_first && !has_violation(judged)
 }
 
@@ -81,7 +82,7 @@ fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> 
 
 fn line(check: &Check, judged: &Judged, detail: Detail, style: Style) -> String {
     let is_contradicted = NARROWER.contains(&check.name.as_str())
-        && judged.checks.iter().any(|other| other.name == "linearizable" && other.is_violated());
+        && judged.checks.iter().any(|other| other.name == LINEARIZABLE && other.is_violated());
     let body = match &check.verdict {
         Verdict::Holds(coverage) if detail == Detail::Short && !is_weak(coverage) => {
             render(&check.name, &Verdict::Holds(Coverage { power: None, ..coverage.clone() }))

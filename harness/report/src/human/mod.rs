@@ -6,10 +6,10 @@ mod checks;
 mod live;
 
 use std::fmt::Write as _;
-use std::sync::{Mutex, PoisonError};
 
 use checker::verdict::{counted, seconds};
 use judge::{Check, Judged};
+use parking_lot::Mutex;
 use rundir::plan::Plan;
 use rundir::{CallCounts, Phase, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
@@ -59,8 +59,8 @@ impl Human {
         Self { style: Style::of(&std::io::stdout()), detail: Detail::Short, runs, progress }
     }
 
-    fn progress(&self) -> std::sync::MutexGuard<'_, Progress> {
-        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
+    fn progress(&self) -> parking_lot::MutexGuard<'_, Progress> {
+        self.progress.lock()
     }
 }
 

@@ -4,8 +4,10 @@
 //! Invariant: the line is gone before anything else is printed, and when the last phase ends. It never takes two rows.
 
 use std::io::{self, IsTerminal, Write as _};
-use std::sync::{LazyLock, Mutex, MutexGuard, Once, PoisonError};
+use std::sync::{LazyLock, Once};
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::{columns, shorten, width};
 
@@ -107,7 +109,7 @@ pub(super) fn without_line<T>(print: impl FnOnce() -> T) -> T {
 }
 
 fn status() -> MutexGuard<'static, Status> {
-    STATUS.lock().unwrap_or_else(PoisonError::into_inner)
+    STATUS.lock()
 }
 
 fn room() -> usize {

@@ -5,14 +5,14 @@
 
 use std::fs;
 
-use checker::history::visible;
 use judge::Judgement;
 use rundir::layout::RunDir;
 use serde_json::Value as Json;
 
 use super::local_paths::LocalPaths;
 use super::{Focus, RunTimeline, Violation};
-use crate::{Style, cut};
+use crate::cut;
+use crate::document::{Document, Text};
 
 /// `None` if no check was violated. If the run is a finding of a hunt, `hunt_title` is the title of that
 /// finding, and `hunt_rate` says how many of how many runs of its suite have failed.
@@ -25,30 +25,33 @@ pub fn draft(
     let timeline = RunTimeline::read(dir, judgement);
     let Violation { check, summary, title, .. } = timeline.violation.as_ref()?;
     let paths = LocalPaths::new(dir, &judgement.plan);
-    let summary = &paths.shorten(summary);
     let environment: Json = dir.read_json("env.json").unwrap_or_default();
-    let fact = |name: &str| escaped(environment[name].as_str().unwrap_or("not known"));
-    let speed = match judgement.plan.suite.system.speed {
-        1 => String::new(),
-        speed => format!("\n* The clocks of all nodes ran {speed} times as fast as wall-clock time."),
-    };
-    let mut text = timeline.text(&Focus { width: 110, ..Focus::default() }, Style::Plain);
-    text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
-    let title = paths.shorten(hunt_title.unwrap_or(title));
-    let parts = [
-        format!("# {}", escaped(&cut::to(160, &title))),
+    let fact = |name: &str| environment[name].as_str().unwrap_or("not known");
+    let mut versions = vec![
+        paths.shorten(&timeline.subject),
         format!(
-            "## Version\n\n* {}\n* Linux {} on {}, tested with raftcheck {}{speed}",
-            escaped(&paths.shorten(&timeline.subject)),
+            "Linux {} on {}, tested with raftcheck {}",
             fact("kernel"),
             fact("machine"),
             fact("raftcheck")
         ),
-        format!("## What was promised\n\n{}: {}", escaped(check), escaped(promise(check))),
-        format!("## What happened\n\n{}\n\n{}", escaped(&cut::lines(summary)), block("text", &text)),
-        format!("## How to reproduce it\n\n{}", paths.shorten(&reproduction(dir, hunt_rate))),
     ];
-    Some(parts.join("\n\n") + "\n")
+    let speed = judgement.plan.suite.system.speed;
+    if speed != 1 {
+        versions.push(format!("The clocks of all nodes ran {speed} times as fast as wall-clock time."));
+    }
+    let mut draft = Document::default();
+    draft.heading(1, Text::Quoted(cut::to(160, &paths.shorten(hunt_title.unwrap_or(title))).to_string()));
+    draft.heading(2, "Version");
+    draft.list(versions.into_iter().map(Text::Quoted));
+    draft.heading(2, "What was promised");
+    draft.paragraph(Text::Quoted(format!("{check}: {}", promise(check))));
+    draft.heading(2, "What happened");
+    draft.paragraph(Text::Quoted(cut::lines(&paths.shorten(summary)).to_string()));
+    draft.code("text", &paths.shorten(&timeline.excerpt(&Focus { width: 110, ..Focus::default() })));
+    draft.heading(2, "How to reproduce it");
+    add_reproduction(&mut draft, dir, hunt_rate, &paths);
+    Some(draft.markdown())
 }
 
 fn promise(check: &str) -> &str {
@@ -61,7 +64,7 @@ fn promise(check: &str) -> &str {
     }
 }
 
-fn reproduction(dir: &RunDir, hunt_rate: Option<(u64, u64)>) -> String {
+fn add_reproduction(draft: &mut Document, dir: &RunDir, hunt_rate: Option<(u64, u64)>, paths: &LocalPaths) {
     let sentence =
         |(failed, runs): (u64, u64)| (runs > 0).then(|| format!("It failed in {failed} of {runs} new runs."));
     let rate = |file: &str| {
@@ -69,7 +72,7 @@ fn reproduction(dir: &RunDir, hunt_rate: Option<(u64, u64)>) -> String {
         sentence((result["failed"].as_u64()?, result["runs"].as_u64()?))
     };
     let suite = |file: &str| {
-        fs::read(dir.file(file)).ok().map(|bytes| block("yaml", &String::from_utf8_lossy(&bytes)))
+        fs::read(dir.file(file)).ok().map(|bytes| paths.shorten(&String::from_utf8_lossy(&bytes)))
     };
     let (about, rate, suite, command) = match suite("shrunk.yaml") {
         Some(suite) => {
@@ -83,42 +86,9 @@ fn reproduction(dir: &RunDir, hunt_rate: Option<(u64, u64)>) -> String {
         ),
     };
     let rate = rate.unwrap_or_else(|| "How often it fails was not measured.".to_owned());
-    format!(
-        "{about} {rate}\n\n{suite}\n\nThe run directory has the history, the logs and the files of each node. With it as RUN:\n\n{}",
-        block("console", &format!("$ raftcheck {command} --runs 20"))
-    )
-}
-
-/// A code block that no line of the text can end.
-fn block(language: &str, text: &str) -> String {
-    let longest = text.split(|character| character != '`').map(str::len).max().unwrap_or(0);
-    let fence = "`".repeat(longest.max(2) + 1);
-    let lines: Vec<_> = text.lines().map(visible).collect();
-    format!("{fence}{language}\n{}\n{fence}", lines.join("\n"))
-}
-
-/// A text that stays text in a line of Markdown, and mentions nobody.
-fn escaped(text: &str) -> String {
-    let mut plain = String::new();
-    for character in visible(text).chars() {
-        match character {
-            '@' => plain.push_str("@&#8203;"),
-            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '#' | '&' | '|' | '~' | '$' => {
-                plain.extend(['\\', character])
-            }
-            _ => plain.push(character),
-        }
-    }
-    plain
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn texts_stay_text() {
-        assert_eq!(block("text", "a\n````\n\x1b"), "`````text\na\n````\n\\u{1b}\n`````");
-        assert_eq!(escaped("<b> [a](b) @all\n# x"), "\\<b> \\[a\\](b) @&#8203;all\\\\n\\# x");
-    }
+    draft.paragraph(format!("{about} {rate}"));
+    draft.code("yaml", &suite);
+    draft
+        .paragraph("The run directory has the history, the logs and the files of each node. With it as RUN:");
+    draft.code("console", &format!("$ raftcheck {command} --runs 20"));
 }

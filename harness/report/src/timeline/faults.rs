@@ -2,7 +2,7 @@
 
 use checker::verdict::Evidence;
 use judge::RecordedRun;
-use rundir::{CRASH_AT, FaultSpan, StepAction, StepRecord, StepStatus, bare_target};
+use rundir::{CRASH_AT, FaultSpan, StepAction, StepRecord, StepStatus};
 
 use super::relevance::Relevance;
 use super::rows::{Row, RowKind};
@@ -20,7 +20,7 @@ pub(super) fn injected(recorded: &RecordedRun) -> Vec<FaultSpan> {
 
 /// The kind and the target of a fault: "kill n2".
 pub(crate) fn label(fault: &FaultSpan) -> String {
-    format!("{} {}", fault.kind, bare_target(&fault.kind, &fault.target))
+    format!("{} {}", fault.kind, fault.bare_target)
 }
 
 /// The steps that say something about the cluster which no other row says. A step that was missed always does.
@@ -66,7 +66,13 @@ mod tests {
     #[test]
     fn warnings_in_a_log_do_not_crowd_out_an_edit_of_the_files() {
         let wipe = r#"{"from":1,"t":2,"line":3,"step":"wipe: n1","seen":"","came":"done","action":"edit"}"#;
-        let rows = steps(&[serde_json::from_str(wipe).unwrap()], &[], &[]);
-        assert!(rows[0].score > Relevance::Warning.score(), "{rows:?}");
+        let warning = |at| Row::new(at, RowKind::Log, format!("warning {at}"), Relevance::Warning);
+        let mut rows = Vec::from_iter((3..20).map(warning));
+        rows.extend(steps(&[serde_json::from_str(wipe).unwrap()], &[], &[]));
+        let kept = crate::timeline::rows::best_that_fit(rows, 3, 100);
+        assert_eq!(
+            Vec::from_iter(kept.iter().map(|row| row.kind)),
+            [RowKind::Step, RowKind::Log, RowKind::Log]
+        );
     }
 }

@@ -2,41 +2,49 @@
 
 use std::collections::BTreeSet;
 
+use rundir::timed_log::Loss;
+
 use super::lines::Line;
 
 /// The losses that are worth showing, one of each shape. Those whose file a line of `later` names come first.
 pub(super) fn distinct<'l>(failure: &[&'l Line], later: &[&Line]) -> Vec<(&'l Line, String)> {
-    let with = |verb: &'static str| failure.iter().filter_map(move |loss| loss.text.strip_prefix(verb));
-    let created: BTreeSet<&str> = with("create ").collect();
-    let removed: BTreeSet<&str> = with("remove ").collect();
+    let mut losses: Vec<(&Line, Option<Loss<'_>>)> =
+        failure.iter().map(|line| (*line, Loss::parse(&line.text))).collect();
+    let (mut created, mut removed) = (BTreeSet::new(), BTreeSet::new());
+    for (_, loss) in &losses {
+        match *loss {
+            Some(Loss::Create(path)) => created.insert(path),
+            Some(Loss::Remove(path)) => removed.insert(path),
+            _ => continue,
+        };
+    }
     // `?` is a folder that was made and removed again.
     let is_in_lost_folder = |path: &str| {
         path.starts_with("?/") || path.match_indices('/').any(|(at, _)| created.contains(&path[..at]))
     };
-    let is_worth_showing = |loss: &&&Line| match loss.text.split_once(' ') {
-        Some(("create" | "remove", path)) => {
+    let is_worth_showing = |loss: Option<Loss<'_>>| match loss {
+        Some(Loss::Create(path) | Loss::Remove(path)) => {
             !(is_in_lost_folder(path) || created.contains(path) && removed.contains(path))
         }
-        Some(("rename", paths)) => !paths.rsplit(" -> ").next().is_some_and(is_in_lost_folder),
+        Some(Loss::Rename { to, .. }) => !is_in_lost_folder(to),
         _ => true,
     };
-    let is_named = |loss: &Line| {
-        let paths =
-            loss.text.split([' ', ',']).filter(|word| word.contains(['.', '/']) && !word.contains(".."));
-        paths
-            .filter_map(|path| path.rsplit('/').next())
-            .any(|name| later.iter().any(|line| line.message.contains(name)))
-    };
     let mut shapes = BTreeSet::new();
-    let mut losses: Vec<&Line> =
-        failure.iter().filter(is_worth_showing).filter(|loss| shapes.insert(&loss.shape)).copied().collect();
-    losses.sort_by_cached_key(|loss| (!is_named(loss), loss.text.starts_with("remove ")));
-    let words = |loss: &Line| {
-        let folder = loss.text.strip_prefix("create ").map(|path| format!("{path}/"));
-        match folder.filter(|folder| created.iter().any(|path| path.starts_with(folder))) {
-            Some(folder) => format!("the folder {folder} with all in it"),
-            None => loss.text.clone(),
-        }
+    losses.retain(|(line, loss)| is_worth_showing(*loss) && shapes.insert(&line.shape));
+    losses.sort_by_cached_key(|(_, loss)| {
+        (!loss.is_some_and(|loss| is_named(loss, later)), matches!(loss, Some(Loss::Remove(_))))
+    });
+    let is_folder = |folder: &str| created.iter().any(|path| path.starts_with(&format!("{folder}/")));
+    let with_words = |(line, loss): (&'l Line, Option<Loss<'_>>)| match loss {
+        Some(Loss::Create(path)) if is_folder(path) => (line, format!("the folder {path}/ with all in it")),
+        _ => (line, line.text.clone()),
     };
-    losses.into_iter().map(|loss| (loss, words(loss))).collect()
+    losses.into_iter().map(with_words).collect()
+}
+
+/// Whether one of these lines names a file of the loss. A bare word, such as `log`, would be found in too many of them.
+fn is_named(loss: Loss<'_>, lines: &[&Line]) -> bool {
+    let paths = loss.paths().into_iter().filter(|path| path.contains(['.', '/']));
+    let mut names = paths.filter_map(|path| path.rsplit('/').next());
+    names.any(|name| lines.iter().any(|line| line.message.contains(name)))
 }

@@ -26,6 +26,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use checker::history::{Operation, Outcome, Recording};
+use checker::properties::names::COMMIT_ADVANCES;
 use checker::verdict::{Counterexample, Evidence, Verdict, seconds};
 use events::reported::Reported;
 use judge::proof::MissedUpdate;
@@ -47,8 +48,6 @@ const SECOND: Nanos = 1_000_000_000;
 const LONG: Nanos = 2 * SECOND;
 /// An outage shows this many of the most frequent errors.
 const ERRORS_MAX: usize = 2;
-/// The check that finds a node which does not catch up.
-const COMMIT_ADVANCES: &str = "commit-advances";
 
 pub struct RunTimeline {
     /// The store, its version and its size.

@@ -268,7 +268,7 @@ impl RunTimeline {
 }
 
 /// The rows with the highest scores that fit into `room` lines, in the order of time. The proof wins a tie.
-fn best_that_fit(rows: Vec<Row>, mut room: usize, width: usize) -> Vec<Row> {
+pub(super) fn best_that_fit(rows: Vec<Row>, mut room: usize, width: usize) -> Vec<Row> {
     let mut ranked: Vec<(usize, Row)> = rows.into_iter().enumerate().collect();
     ranked.sort_by_key(|(_, row)| (Reverse(row.score), row.kind != RowKind::Proof));
     let mut kept = Vec::new();
@@ -321,7 +321,7 @@ fn further_crashes(crashes: &[Evidence]) -> Option<Row> {
 fn exit_row(exit: &Line, points: &[&Line]) -> Row {
     let recent = points.iter().filter(|point| exit.at.saturating_sub(point.at) < TOGETHER);
     let recent: Vec<String> = recent.map(|point| format!("`{}`", point.text)).collect();
-    let status = exit.text.split_once(", ").map(|(_, status)| format!(" ({status})")).unwrap_or_default();
+    let status = ExitCause::status(&exit.text).map(|status| format!(" ({status})")).unwrap_or_default();
     let mut text = match ExitCause::parse(&exit.text) {
         Some(ExitCause::Killed) => "killed".to_owned(),
         Some(ExitCause::Stopped) => format!("stopped{status}"),

@@ -12,7 +12,8 @@ use crate::{Style, terminal};
 /// The width of a time, with the space after it.
 const TIME: usize = 8;
 const WIDTH_MIN: usize = 40;
-const LEGEND: &str = "!! fault  => proof  | log line. See more with --lines, --from, --to or --node.";
+const LEGEND: &str = "!! fault  => proof  | log line.";
+const OPTIONS: &str = "See more with --lines, --from, --to or --node.";
 const SAVED_CLUSTER: &str = "This run started from a saved cluster, so the cause may lie in an earlier run.";
 
 /// A text in `most` lines at most, broken at words.
@@ -113,10 +114,21 @@ impl RunTimeline {
 
     /// How many lines are not rows.
     pub(super) fn frame_lines(&self, focus: &Focus) -> usize {
-        self.head(focus.width).len() + 1 + wrap(LEGEND, focus.width.max(WIDTH_MIN), 2).len()
+        self.head(focus.width).len()
+            + 1
+            + wrap(&format!("{LEGEND} {OPTIONS}"), focus.width.max(WIDTH_MIN), 2).len()
     }
 
     pub fn text(&self, focus: &Focus, style: Style) -> String {
+        self.text_with(&format!("{LEGEND} {OPTIONS}"), focus, style)
+    }
+
+    /// The text for readers who have not got the run, and so cannot ask for more of it.
+    pub(super) fn excerpt(&self, focus: &Focus) -> String {
+        self.text_with(LEGEND, focus, Style::Plain)
+    }
+
+    fn text_with(&self, legend: &str, focus: &Focus, style: Style) -> String {
         let mut lines = self.head(focus.width);
         lines[0] = style.bold(&lines[0]);
         lines.push(String::new());
@@ -132,7 +144,7 @@ impl RunTimeline {
                 lines.push(format!("{} {line}", style.faint(&time)));
             }
         }
-        lines.extend(wrap(LEGEND, focus.width.max(WIDTH_MIN), 2).iter().map(|line| style.faint(line)));
+        lines.extend(wrap(legend, focus.width.max(WIDTH_MIN), 2).iter().map(|line| style.faint(line)));
         lines.join("\n") + "\n"
     }
 }

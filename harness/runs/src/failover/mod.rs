@@ -4,19 +4,21 @@
 //! faults, the other nodes notice that one last. Invariant: each sample is a run like any other. One with a violation goes back to
 //! the caller, and its time is not saved.
 //!
-//! A hunt shares the suite of a sample and the cache, but takes its samples in its first episodes.
+//! A hunt shares the suite of a sample, the [`Stopwatch`] and the cache, but takes its samples in its first episodes.
 
 mod cache;
 pub mod sample;
+mod stopwatch;
 
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 pub use cache::{Cache, FOLDER, File};
 use events::moment::Moment;
-pub use sample::{ISOLATION, NoFailover, Sample};
+use parking_lot::Mutex;
+pub use sample::{ISOLATION, Sample};
 use serde::{Deserialize, Serialize};
-use suite::{FaultUse, Language, SystemUse};
+pub use stopwatch::{NoFailover, Stopwatch};
+use suite::{FaultUse, Language, SystemUse, localized};
 use util::exit::Failure;
 
 use crate::load::Load;
@@ -98,12 +100,11 @@ pub fn is_measurable(system: &SystemUse) -> bool {
 /// Tells the user that the failover time comes from this file.
 pub fn reuse_sentence(file: &Path, language: Language) -> String {
     let file = util::files::shown(file);
-    match language {
-        Language::Zh => format!("存储没有变化，所以复用了之前测得的故障切换时间：{file}"),
-        Language::En => format!(
-            "The store has not changed, so an earlier measurement of its failover time is reused: {file}"
-        ),
-    }
+    localized!(
+        language,
+        "存储没有变化，所以复用了之前测得的故障切换时间：{file}",
+        "The store has not changed, so an earlier measurement of its failover time is reused: {file}"
+    )
 }
 
 impl<'a> Request<'a> {
@@ -177,7 +178,7 @@ impl<'a> Request<'a> {
         let suite = sample::suite(self.run.suite, fault, self.timeout_ns);
         let text = suite::write::suite(&suite, &suite.system.word_and_vocabulary().0);
         let samples: Mutex<Vec<Sample>> = Mutex::default();
-        let lock = || samples.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || samples.lock();
         let has_enough = || {
             let samples = lock();
             samples

@@ -3,26 +3,26 @@
 //! Invariant: the run is judged like any other, and its directory stays until the caller removes it.
 
 use std::path::Path;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use checker::params::Param;
 use events::moment::{ACTOR, Moment};
 use judge::{Check, Judged};
+use parking_lot::Mutex;
 use report::{Reporter, terminal};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, Phase, RunEvent, layout};
+use rundir::{FaultOutcome, RunEvent, layout};
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN};
 use util::exit::{Exit, Failure};
 
+use super::stopwatch::{NoFailover, Stopwatch};
 use crate::{Control, RunRequest, Runner, Supervision, run_files};
 
 /// The fault that is measured first.
 pub const ISOLATION: &str = "partition";
 /// The most calls a second. The load is light, so that it does not slow the failover down.
 const RATE_MAX: f64 = 40.0;
-/// A run is given up if the store acknowledges writes for this much real time, and no node says that it leads.
-pub const LEADERLESS_NS_MAX: u64 = 5_000_000_000;
+/// The steps go on for this long after the healing, so that the run reports the healing before its next phase.
+const AFTER_HEALING_NS: u64 = 200_000_000;
 
 #[derive(Clone)]
 pub struct Sample {
@@ -34,33 +34,23 @@ pub struct Sample {
     pub failover_ns: Result<u64, NoFailover>,
 }
 
-/// Why a sample has no time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NoFailover {
-    /// No node reported that it leads, so the run was ended early.
-    NoLeader,
-    /// No other node took over in time.
-    NoSuccessor,
-    /// The harness failed, or the host lacks something. The verdict says which.
-    NoRun,
-}
-
 impl Sample {
     /// Makes the run below `out`.
     pub fn take(runner: &Runner, request: &RunRequest<'_>, out: &Path) -> Result<Self, Failure> {
-        let watch = LeaderlessWatch::new(request.suite);
-        let is_hopeless = || watch.is_hopeless.load(Ordering::Relaxed);
+        let watch = Watch::default();
+        let faults = request.suite.faults.as_ref();
+        // A run without faults needs no leader.
+        let is_hopeless = || faults.is_some() && watch.0.lock().lacks_leader(request.suite.system.speed);
         let control = || if is_hopeless() { Control::Kill } else { Control::Continue };
         let supervision = Supervision { control: &control, is_sought: &|_| false };
         let plan = request.plan()?;
         let judged = runner.execute_plan(request, &plan, Some(supervision), out, &watch)?;
-        let failover_ns = match failover_ns(&judged) {
-            Some(ns) => Ok(ns),
-            None if is_hopeless() => Err(NoFailover::NoLeader),
-            None if judged.harness_failure.is_some() || judged.unavailable.is_some() => {
-                Err(NoFailover::NoRun)
-            }
-            None => Err(NoFailover::NoSuccessor),
+        let timed = faults.and_then(|faults| watch.0.lock().failover_ns(faults.within_ns?));
+        let failover_ns = match timed {
+            Some(Ok(ns)) => Ok(ns),
+            _ if is_hopeless() => Err(NoFailover::NoLeader),
+            _ if judged.harness_failure.is_some() || judged.unavailable.is_some() => Err(NoFailover::NoRun),
+            _ => Err(NoFailover::NoSuccessor),
         };
         Ok(Self { plan, text: request.text.to_owned(), judged, failover_ns })
     }
@@ -132,8 +122,14 @@ pub fn suite(base: &Suite, fault: &FaultUse, timeout_ns: u64) -> Suite {
     let mut fault = FaultUse { weight: 1, ..fault.clone() };
     fault.settings.0.retain(|name, _| name != "for" && name != WHEN);
     fault.settings.0.insert("target".to_owned(), Param::Text(ACTOR.to_owned()));
-    let steps =
-        vec![FaultStep::Wait(Moment::Leader), FaultStep::Fault(fault), FaultStep::Wait(Moment::Elected)];
+    let heal = FaultStep::Heal(vec![fault.fault.clone()]);
+    let steps = vec![
+        FaultStep::Wait(Moment::Leader),
+        FaultStep::Fault(fault),
+        FaultStep::Wait(Moment::Elected),
+        heal,
+        FaultStep::Delay(AFTER_HEALING_NS),
+    ];
     let mut suite = Suite {
         cell: None,
         script: None,
@@ -153,74 +149,16 @@ fn injected_at(judged: &Judged) -> Option<u64> {
     })
 }
 
-fn failover_ns(judged: &Judged) -> Option<u64> {
-    let injected_at = injected_at(judged)?;
-    let record = run_files::record(judged)?;
-    let healing = run_files::start_of(Phase::Healing, &record)?;
-    let next = record.leaders?.into_iter().find(|leader| leader.at > injected_at)?;
-    if !record.moments.contains_key(Moment::Elected.name()) {
-        return None;
-    }
-    // A trace shows a new leader before its status does, so the healing may have begun by then.
-    Some(next.at.min(healing).saturating_sub(injected_at))
-}
-
-/// Notices a measurement that cannot succeed, because the store acknowledges writes and no node says that it leads.
+/// Passes the events of a run to a stopwatch.
 #[derive(Default)]
-struct LeaderlessWatch {
-    /// `None` for a run without faults, which needs no leader.
-    leaderless_ns_max: Option<u64>,
-    /// The time to give up. `None` before the faults, and once a leader has been seen.
-    deadline: Mutex<Option<u64>>,
-    is_hopeless: AtomicBool,
-}
+struct Watch(Mutex<Stopwatch>);
 
-impl LeaderlessWatch {
-    fn new(suite: &Suite) -> Self {
-        let limit = LEADERLESS_NS_MAX * u64::from(suite.system.speed);
-        Self { leaderless_ns_max: suite.faults.is_some().then_some(limit), ..Self::default() }
-    }
-}
-
-impl Reporter for LeaderlessWatch {
+impl Reporter for Watch {
     fn event(&self, _: &Plan, event: &RunEvent) {
-        let Ok(mut deadline) = self.deadline.lock() else { return };
-        match event {
-            RunEvent::Phase { at, phase: Phase::Faults } => {
-                *deadline = self.leaderless_ns_max.map(|limit| at + limit)
-            }
-            RunEvent::Progress { leader: Some(_), .. } | RunEvent::Fault { .. } => *deadline = None,
-            RunEvent::Progress { at, .. } if deadline.is_some_and(|deadline| *at >= deadline) => {
-                self.is_hopeless.store(true, Ordering::Relaxed);
-            }
-            _ => {}
-        }
+        self.0.lock().note(event);
     }
 
     fn judged(&self, _: &Judged) {}
 
     fn finished(&self, _: &[Judged]) {}
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn is_given_up_without_a_leader(suite: &Suite) -> bool {
-        let plan = RunRequest::new(suite, "", "", 1).plan().unwrap();
-        let watch = LeaderlessWatch::new(suite);
-        watch.event(&plan, &RunEvent::Phase { at: 0, phase: Phase::Faults });
-        let (calls, active) = Default::default();
-        watch.event(&plan, &RunEvent::Progress { at: LEADERLESS_NS_MAX, calls, leader: None, active });
-        watch.is_hopeless.into_inner()
-    }
-
-    #[test]
-    fn only_a_run_whose_fault_waits_for_a_leader_is_given_up_without_one() {
-        let text =
-            "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 10s\n";
-        let calm = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
-        assert!(!is_given_up_without_a_leader(&calm));
-        assert!(is_given_up_without_a_leader(&suite(&calm, &isolation(), LEADERLESS_NS_MAX)));
-    }
 }

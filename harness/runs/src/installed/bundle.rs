@@ -5,9 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::{fs, io};
 
+use parking_lot::Mutex;
 use rundir::layout::RunDir;
 use serde_json::Value;
 use stores::described::Description;
@@ -35,7 +36,7 @@ impl Runner {
         if dir.file(FOLDER).exists() {
             return;
         }
-        let mut lists = self.builds.lists.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut lists = self.builds.lists.0.lock();
         let key = (store.folder.clone(), store.name.clone());
         let files = Arc::clone(lists.entry(key).or_insert_with(|| Arc::new(needed(store, system))));
         drop(lists);

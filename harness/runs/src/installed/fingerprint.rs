@@ -11,10 +11,11 @@ use std::fs::File;
 use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::SystemTime;
 
 use crc32fast::Hasher;
+use parking_lot::Mutex;
 use rundir::loads::{Access, Loads};
 use serde::{Deserialize, Serialize};
 use suite::SystemUse;
@@ -74,7 +75,7 @@ impl Runner {
     /// built. Before the first run, it starts the store's cluster once.
     pub fn fingerprint(&self, system: &SystemUse) -> String {
         let known = self.known(system);
-        let mut known = locked(&known);
+        let mut known = known.lock();
         if known.fingerprint.is_none() {
             let code = match is_bundled(system) {
                 true => self.executable().ok().and_then(|program| identity_of_build(&program)),
@@ -96,13 +97,13 @@ impl Runner {
 
     /// The late code of the runs so far. It is empty unless this runner comes from [`Self::noting_late_code`].
     pub fn late_code(&self) -> LateCode {
-        self.late_code.as_ref().map(|late| locked(late).clone()).unwrap_or_default()
+        self.late_code.as_ref().map(|late| late.lock().clone()).unwrap_or_default()
     }
 
     /// The fingerprint with unknown code, if only the start of a cluster can give a better one.
     pub fn provisional_fingerprint(&self, system: &SystemUse) -> Option<String> {
         let known = self.known(system);
-        let mut known = locked(&known);
+        let mut known = known.lock();
         (known.fingerprint.is_none() && !is_bundled(system))
             .then(|| store_match::fingerprint(known.named_before_start(system), None))
     }
@@ -111,7 +112,7 @@ impl Runner {
     pub(crate) fn fingerprint_from(&self, system: &SystemUse, loads: &Loads) -> Option<String> {
         let loads = loads.of_start()?;
         let known = self.known(system);
-        let mut known = locked(&known);
+        let mut known = known.lock();
         if known.fingerprint.is_none() {
             let code = self.cover(&mut known, system, loads);
             known.fingerprint = Some(store_match::fingerprint(known.named(system), Some(code)));
@@ -129,7 +130,7 @@ impl Runner {
         let Some(late) = &self.late_code else { return };
         let mut files = code::loaded(loads.all());
         let known = self.known(system);
-        let known = locked(&known);
+        let known = known.lock();
         files.retain(|file| !known.covered.contains(file) && !self.is_own_program(file));
         drop(known);
         let sum = |file: &Path| {
@@ -137,7 +138,7 @@ impl Runner {
             checksum(file).ok().filter(|_| !(begun..SystemTime::now()).contains(&modified))
         };
         let files = files.iter().map(|file| (file.to_string_lossy().into_owned(), sum(file))).collect();
-        locked(late).add(LateCode { files });
+        late.lock().add(LateCode { files });
     }
 
     /// The checksum of the code that a start has loaded, and of the code that it may load later.
@@ -165,7 +166,10 @@ impl Runner {
         let folder = system.described.as_ref().map(|store| store.folder.clone());
         let key = (folder, named_files::configuration(system));
         Arc::clone(
-            locked(&self.builds.fingerprints.0)
+            self.builds
+                .fingerprints
+                .0
+                .lock()
                 .entry(key)
                 .or_insert_with(|| Arc::new(Mutex::new(Known::new()))),
         )
@@ -198,10 +202,6 @@ impl Known {
         file.extension().is_some_and(|extension| extension == "log" || extension == "pid")
             || (is_written && !code_files::is_code(file))
     }
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Whether the nodes are raftcheck itself.

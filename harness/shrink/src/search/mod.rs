@@ -12,7 +12,7 @@ mod reliable_tests;
 use std::collections::BTreeSet;
 
 use checker::verdict::counted;
-use episodes::run_pool::Rate;
+use runs::run_pool::Rate;
 use suite::Suite;
 use util::exit::{Exit, Failure};
 

@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use episodes::run_pool::Rate;
 use nemesis::traits::FaultClass;
+use runs::run_pool::Rate;
 use util::exit::Failure;
 
 use super::{FIRST_RUNS, ROW_RUNS, Search};

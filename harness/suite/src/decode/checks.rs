@@ -1,6 +1,7 @@
 //! `checks:` what is judged.
 
 use checker::params::{Param, Params};
+use checker::properties::names;
 use script::model::{Finish, Script};
 use stores::facts::Consistency;
 use stores::system::StoreFacts;
@@ -20,24 +21,28 @@ pub(crate) const TIMEOUT: &str = "60s";
 
 /// Checks that are made only if a suite names them. They fail before any harm is done, so they would change the verdicts of suites
 /// that expect one certain violation.
-pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
-const CONVERGES: &str = "converges";
+pub const STRICT_CHECKS: [&str; 3] =
+    [names::ELECTION_HAS_QUORUM, names::KEEPS_PROMISES, names::CONFIG_IN_LOG];
 /// The time that replicas get to agree if a suite names `converges`, and the store file does not.
 const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
-const LINEARIZABLE: &str = Consistency::Linearizable.word();
-const READ_AFTER_WRITE: &str = Consistency::ReadAfterWrite.word();
-const LOST_COMMITS: &str = "lost-commits";
 /// The checks that a store with `consistency: read-after-write` may violate, because they compare one read with another.
-pub const BEYOND_READ_AFTER_WRITE: [&str; 2] = [LINEARIZABLE, "monotonic-reads"];
-const LEASE_EXPIRY: &str = "lease-expiry";
+pub const BEYOND_READ_AFTER_WRITE: [&str; 2] = [names::LINEARIZABLE, names::MONOTONIC_READS];
 /// The checks of functions that no step calls, or only beside their workload.
-const NOT_FOR_STEPS: [&str; 8] =
-    [CONVERGES, "watch-order", "delivery", "log-order", "isolation", "echoes", "unique-ids", LEASE_EXPIRY];
+const NOT_FOR_STEPS: [&str; 8] = [
+    names::CONVERGES,
+    names::WATCH_ORDER,
+    names::DELIVERY,
+    names::LOG_ORDER,
+    names::ISOLATION,
+    names::ECHOES,
+    names::UNIQUE_IDS,
+    names::LEASE_EXPIRY,
+];
 
 impl Suite {
     /// How long the replicas get to agree, by the clock of the run. `None` unless each of them is read at the end.
     pub fn convergence_ns(&self) -> Option<u64> {
-        let is_checked = self.checks.iter().any(|used| used.check == CONVERGES);
+        let is_checked = self.checks.iter().any(|used| used.check == names::CONVERGES);
         let stated = self.system.facts().converges_ns.or(is_checked.then_some(DEFAULT_CONVERGENCE_NS))?;
         // A process works no faster at a higher speed.
         Some(stated.saturating_mul(self.system.speed.into()))
@@ -50,9 +55,9 @@ impl Suite {
         if self.system.facts().consistency != Consistency::ReadAfterWrite {
             return false;
         }
-        if self.checks.iter().all(|used| used.check != READ_AFTER_WRITE) {
+        if self.checks.iter().all(|used| used.check != names::READ_AFTER_WRITE) {
             let weaker = &mut self.checks[first];
-            READ_AFTER_WRITE.clone_into(&mut weaker.check);
+            names::READ_AFTER_WRITE.clone_into(&mut weaker.check);
             weaker.settings = Params::default();
         }
         self.checks.retain(|used| !demands_more(used));
@@ -61,9 +66,9 @@ impl Suite {
 
     /// The settings that say which updates count as lost: those of the check `lost-commits`, or else those of the store's promise.
     pub fn loss_settings(&self) -> Params {
-        match self.checks.iter().find(|used| used.check == LOST_COMMITS) {
+        match self.checks.iter().find(|used| used.check == names::LOST_COMMITS) {
             Some(used) => used.settings.clone(),
-            None => Params(promised(&self.system.facts(), LOST_COMMITS).into_iter().collect()),
+            None => Params(promised(&self.system.facts(), names::LOST_COMMITS).into_iter().collect()),
         }
     }
 }
@@ -91,22 +96,24 @@ pub(super) fn read(
     let is_eventual = system.entry.and_then(|system| system.facts.converges_ns).is_some();
     // Steps may call any function of a store. Their operations determine the model.
     let fits_calls = |check: &str| match workload {
-        Some(workload) if is_eventual && workload.optional_checks.contains(&CONVERGES) => check == CONVERGES,
+        Some(workload) if is_eventual && workload.optional_checks.contains(&names::CONVERGES) => {
+            check == names::CONVERGES
+        }
         Some(workload) if workload.checks.contains(&check) => true,
-        Some(workload) if !workload.checks.contains(&"lost-commits") => false,
+        Some(workload) if !workload.checks.contains(&names::LOST_COMMITS) => false,
         _ => scripted == HasSteps::Yes && !NOT_FOR_STEPS.contains(&check),
     };
     let is_weaker = system.facts().is_some_and(|facts| facts.consistency == Consistency::ReadAfterWrite);
     let fits = |check: &str| match check {
-        READ_AFTER_WRITE => is_weaker && fits_calls(LINEARIZABLE),
+        names::READ_AFTER_WRITE => is_weaker && fits_calls(names::LINEARIZABLE),
         // On counters, `linearizable` does the work of this check too.
-        LOST_COMMITS if is_weaker => fits_calls(LINEARIZABLE),
+        names::LOST_COMMITS if is_weaker => fits_calls(names::LINEARIZABLE),
         _ if is_weaker && BEYOND_READ_AFTER_WRITE.contains(&check) => false,
         _ => fits_calls(check),
     };
     let workload = if scripted == HasSteps::No { workload } else { None };
     let Some(entry) = suite.take("checks") else {
-        if is_eventual && fits("linearizable") {
+        if is_eventual && fits(names::LINEARIZABLE) {
             let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
             out.push(Diagnostic::new(suite.place().clone(), message).help(
                 "use the workload `register`, `set`, `append`, `counter` or `log`, or name the `checks`",
@@ -156,7 +163,9 @@ pub(super) fn refuse_misfits(
     out: &mut Diagnostics,
 ) {
     // The checks of all other workloads would take an expired lease for a lost write.
-    if script.grants_leases() && !workload.is_some_and(|workload| workload.checks.contains(&LEASE_EXPIRY)) {
+    if script.grants_leases()
+        && !workload.is_some_and(|workload| workload.checks.contains(&names::LEASE_EXPIRY))
+    {
         let place = root.entry("workload").map_or(&root.place, |entry| &entry.key_place);
         out.push(
             Diagnostic::new(place.clone(), "the step `grant-lease` needs the workload `lease`")
@@ -180,7 +189,7 @@ pub(super) fn refuse_misfits(
             label: "it has no model of them",
             help: "judge locks by `mutual-exclusion`, and the protected data by `lost-commits` and the session guarantees",
         };
-        refuse(root, &misfit, &|name| name == "linearizable", out);
+        refuse(root, &misfit, &|name| name == names::LINEARIZABLE, out);
     }
 }
 
@@ -273,17 +282,17 @@ fn all_that_fit(
 fn promised(store: &StoreFacts, check: &str) -> Vec<(String, Param)> {
     let word = |word: &str| Param::Text(word.to_owned());
     let settings = match check {
-        LEASE_EXPIRY => vec![
+        names::LEASE_EXPIRY => vec![
             ("expiry-delay", store.limits.expiry_delay_ns.map(Param::Duration)),
             ("resolution", store.limits.ttl_resolution_ns.map(Param::Duration)),
         ],
-        LOST_COMMITS if store.consistency == Consistency::ReadAfterWrite => {
+        names::LOST_COMMITS if store.consistency == Consistency::ReadAfterWrite => {
             vec![("updates", Some(word("acknowledged")))]
         }
-        "isolation" => vec![("level", store.isolation.as_deref().map(word))],
+        names::ISOLATION => vec![("level", store.isolation.as_deref().map(word))],
         // Maelstrom is content if any node delivers a message.
-        "log-order" if store.exercise.is_some() => vec![("tail", Some(word("at-some-node")))],
-        "log-order" => vec![("tail", store.converges_ns.map(|_| word("at-each-node")))],
+        names::LOG_ORDER if store.exercise.is_some() => vec![("tail", Some(word("at-some-node")))],
+        names::LOG_ORDER => vec![("tail", store.converges_ns.map(|_| word("at-each-node")))],
         _ => Vec::new(),
     };
     settings.into_iter().filter_map(|(setting, value)| Some((setting.to_owned(), value?))).collect()

@@ -12,7 +12,7 @@ use stores::system::NodeId;
 
 use super::system::SystemSection;
 use super::{Named, misfit, moments, named, unknown, writes};
-use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
 use crate::entries::{FaultEntry, Vocabulary};
 use crate::fields::{Fields, scalar};
 use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
@@ -223,6 +223,7 @@ fn mix_of(
         let message = format!("`mix` is a list of faults, not {}", node.kind());
         out.push(
             Diagnostic::new(node.place.clone(), message)
+                .expected(ExpectedKind::List)
                 .help("begin each fault with a `-`: `- kill: { target: leader }`"),
         );
         return None;

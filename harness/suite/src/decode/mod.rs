@@ -45,7 +45,7 @@ pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate
 
 pub(super) use yaml::words::{DIRECTORY_NAMES, names_a_directory};
 
-use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
 use super::entries::Vocabulary;
 use super::fields::{Fields, scalar};
 use super::model::Suite;
@@ -361,7 +361,11 @@ fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostic
         },
         _ => {
             let message = format!("expected the name of a {what}, not {}", node.kind());
-            out.push(Diagnostic::new(node.place.clone(), message).help(format!("write `{example}`")));
+            out.push(
+                Diagnostic::new(node.place.clone(), message)
+                    .expected(ExpectedKind::Scalar)
+                    .help(format!("write `{example}`")),
+            );
             None
         }
     }

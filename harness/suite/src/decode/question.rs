@@ -2,7 +2,8 @@
 
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
-use crate::question::{Bilingual, Question};
+use crate::language::Bilingual;
+use crate::question::Question;
 use crate::tree::{MapEntry, YamlNode};
 
 /// The groups of the catalogue.

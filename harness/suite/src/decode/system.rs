@@ -270,8 +270,11 @@ fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mu
             let is_path = known.values.is_empty()
                 && text.value_place.origin != SourceText::File
                 && (value.starts_with("./") || value.starts_with("../"));
-            let path =
-                if is_path && known.form == "any text" { std::path::absolute(value).ok() } else { None };
+            let path = if is_path && known.form == stores::described::ANY_TEXT {
+                std::path::absolute(value).ok()
+            } else {
+                None
+            };
             rules.set.insert(
                 name.to_owned(),
                 path.map_or_else(|| value.to_owned(), |path| path.display().to_string()),

@@ -23,8 +23,8 @@ pub use outline::outline;
 pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS};
 
 use crate::diagnostics::Problems;
+use crate::language::Bilingual;
 use crate::model::Suite;
-use crate::question::Bilingual;
 
 /// The label of the step that begins the fault.
 pub const FAULT: &str = "fault";

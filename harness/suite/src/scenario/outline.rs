@@ -9,7 +9,7 @@ use super::{
 use crate::decode::{both_languages, choice, one_of, possible};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
 use crate::fields::{Fields, scalar};
-use crate::question::Bilingual;
+use crate::language::Bilingual;
 use crate::tree::{self, YamlNode, YamlValue};
 use crate::{characters, encoding};
 

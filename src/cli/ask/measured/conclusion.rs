@@ -5,8 +5,9 @@
 use std::fmt::Write as _;
 
 use answers::{Answer, Data, Outage, Verdict};
+use checker::properties::names::LINEARIZABLE;
 use report::Style;
-use suite::Language;
+use suite::{Language, localized};
 use util::shell;
 
 use super::Answered;
@@ -31,9 +32,12 @@ pub(super) fn heading(opening: &str, broad: &BroadQuestion, args: &Args, languag
 /// The broad questions, for the top of the list of all questions.
 pub(super) fn list(questions: &[BroadQuestion], language: Language) -> String {
     let width = questions.iter().map(|broad| broad.id.len()).max().unwrap_or(0);
-    let title =
-        language.pick("宽泛的问题，每个会运行多种情形", "Broad questions, which run several situations");
-    let mut text = format!("{}\n", Style::of(&std::io::stdout()).bold(title));
+    let title = localized!(
+        language,
+        "宽泛的问题，每个会运行多种情形",
+        "Broad questions, which run several situations"
+    );
+    let mut text = format!("{}\n", Style::of(&std::io::stdout()).bold(&title));
     for broad in questions {
         let _ = writeln!(text, "  {:width$}  {}", broad.id, broad.title.text(language));
     }
@@ -46,9 +50,10 @@ impl Answered {
         if !matches!(self.question.broad.as_ref()?.concern, Concern::Linearizability) {
             return None;
         }
-        let opening = language.pick(
+        let opening = localized!(
+            language,
             "更深入的测试是 hunt，它在随机组合的故障下查找违例：",
-            "The deeper test is a hunt, which tries random combinations of faults:",
+            "The deeper test is a hunt, which tries random combinations of faults:"
         );
         let store: String = args.store.iter().map(|store| format!(" {}", shell::path(store))).collect();
         Some(format!("\n{opening}\nraftcheck hunt{store}{}\n", args.cluster_options()))
@@ -80,17 +85,23 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
     let weaker = judge::read_after_write_note();
     let is_unpromised = matches!(broad.concern, Concern::Linearizability)
         && answers.iter().any(|answer| answer.notes.contains(&weaker));
-    match language {
-        Language::Zh if decided == 0 && is_unpromised => format!("无法回答：{}。", weaker.zh),
-        Language::En if decided == 0 && is_unpromised => format!("There is no answer. {}.", weaker.en),
-        Language::Zh if decided == 0 => format!("无法回答：{all} 种情形都没有得出结果。"),
-        Language::En if decided == 0 => {
-            format!("There is no answer, because none of the {all} situations gave a result.")
-        }
-        Language::Zh if open == 0 => format!("{finding}。"),
-        Language::En if open == 0 => format!("{finding}."),
-        Language::Zh => format!("{finding}；{all} 种情形中有 {open} 种没有得出结果。"),
-        Language::En => format!("{finding}; {open} of the {all} situations gave no result."),
+    if decided == 0 && is_unpromised {
+        let why = weaker.text(language);
+        localized!(language, "无法回答：{why}。", "There is no answer. {why}.")
+    } else if decided == 0 {
+        localized!(
+            language,
+            "无法回答：{all} 种情形都没有得出结果。",
+            "There is no answer, because none of the {all} situations gave a result."
+        )
+    } else if open == 0 {
+        localized!(language, "{finding}。", "{finding}.")
+    } else {
+        localized!(
+            language,
+            "{finding}；{all} 种情形中有 {open} 种没有得出结果。",
+            "{finding}; {open} of the {all} situations gave no result."
+        )
     }
 }
 
@@ -136,7 +147,7 @@ const NOT_LINEARIZABLE: Harm = Harm {
 fn violates_linearizability(answer: &Answer) -> Option<bool> {
     let harms = [has_lost_writes(answer), has_stale_reads(answer)];
     let mut violations = answer.violations.iter().chain(&answer.without_fault);
-    if harms.contains(&Some(true)) || violations.any(|violation| violation.check == "linearizable") {
+    if harms.contains(&Some(true)) || violations.any(|violation| violation.check == LINEARIZABLE) {
         return Some(true);
     }
     let is_unchecked = answer.notes.contains(&judge::read_after_write_note());
@@ -169,18 +180,19 @@ fn yes_or_no(rows: &[Evidence<'_>], harm: &Harm, language: Language) -> (String,
         rows.iter().filter(|row| result(row) == Some(wanted)).map(|row| row.when).collect()
     };
     let (harmed, spared) = (with(true), with(false));
-    let [zh, en] = if harmed.is_empty() { harm.if_not_seen } else { harm.if_seen };
-    let finding = match (language, harmed.is_empty()) {
-        (Language::Zh, false) => format!("{zh}：{}时，{}", harmed.join("、"), harm.seen[0]),
-        (Language::En, false) => format!("{en}: {} when {}", harm.seen[1], joined(&harmed, "and when")),
-        (Language::Zh, true) => {
-            format!("{zh}：{}时，{}，其他故障没有测试", spared.join("、"), harm.not_seen[0])
-        }
-        (Language::En, true) => format!(
-            "{en}: {} when {}, and other faults were not tested",
-            harm.not_seen[1],
-            joined(&spared, "or when")
-        ),
+    let words = |[zh, en]: [&'static str; 2]| localized!(language, zh, en);
+    let finding = if harmed.is_empty() {
+        let (answer, what) = (words(harm.if_not_seen), words(harm.not_seen));
+        let when = localized!(language, spared.join("、"), joined(&spared, "or when"));
+        localized!(
+            language,
+            "{answer}：{when}时，{what}，其他故障没有测试",
+            "{answer}: {what} when {when}, and other faults were not tested"
+        )
+    } else {
+        let (answer, what) = (words(harm.if_seen), words(harm.seen));
+        let when = localized!(language, harmed.join("、"), joined(&harmed, "and when"));
+        localized!(language, "{answer}：{when}时，{what}", "{answer}: {what} when {when}")
     };
     (finding, harmed.len() + spared.len())
 }
@@ -200,19 +212,17 @@ fn outages(rows: &[Evidence<'_>], language: Language) -> (String, usize) {
         let outages = tested.filter_map(|answer| answer.service?.writes);
         let worst =
             outages.max_by_key(|outage| (!outage.has_ended, outage.lasted_until_healing, outage.ms))?;
-        Some(match language {
-            Language::Zh => format!("{}时{}", row.when, duration(worst, language)),
-            Language::En => format!("{} when {}", duration(worst, language), row.when),
-        })
+        let (when, duration) = (row.when, duration(worst, language));
+        Some(localized!(language, "{when}时{duration}", "{duration} when {when}"))
     };
     let parts: Vec<String> = rows.iter().filter_map(part).collect();
-    let finding = match (language, parts.as_slice()) {
-        (Language::Zh, _) => format!("在这些运行中，写入在 {}", parts.join("，")),
-        (Language::En, [first @ .., last]) if !first.is_empty() => {
-            format!("In these runs, writes stopped {}, and {last}", first.join(", "))
+    let list = match parts.as_slice() {
+        [first @ .., last] if !first.is_empty() => {
+            localized!(language, parts.join("，"), format!("{}, and {last}", first.join(", ")))
         }
-        (Language::En, _) => format!("In these runs, writes stopped {}", parts.concat()),
+        _ => parts.concat(),
     };
+    let finding = localized!(language, "在这些运行中，写入在 {list}", "In these runs, writes stopped {list}");
     (finding, parts.len())
 }
 
@@ -220,13 +230,11 @@ fn outages(rows: &[Evidence<'_>], language: Language) -> (String, usize) {
 fn duration(outage: Outage, language: Language) -> String {
     let seconds = outage.ms as f64 / 1000.0;
     if !outage.has_ended {
-        language.pick("中断到运行结束", "until the run ended").to_owned()
+        localized!(language, "中断到运行结束", "until the run ended")
     } else if outage.lasted_until_healing {
-        language.pick("中断到故障结束", "until the fault was ended").to_owned()
-    } else if language == Language::Zh {
-        format!("中断了 {seconds:.1} 秒")
+        localized!(language, "中断到故障结束", "until the fault was ended")
     } else {
-        format!("for {seconds:.1} s")
+        localized!(language, "中断了 {seconds:.1} 秒", "for {seconds:.1} s")
     }
 }
 

@@ -12,7 +12,7 @@ use std::path::Path;
 use answers::{Answer, Calibration, Examiner, HostCheck, NotTested, Row, Subject};
 use report::terminal::{busy, print};
 use select::Question;
-use suite::Language;
+use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
@@ -93,8 +93,12 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
     let needs_texts = args.is_json() || questions.iter().any(|question| question.relation != Relation::Same);
     let catalogue = Catalogue::part(if needs_texts { &ids } else { &[] })?;
-    let opening = if args.query.is_empty() { "" } else { language.pick("理解为：", "Understood as: ") };
-    let session = Session { args, subject: &subject, catalogue: &catalogue, opening, language };
+    let opening = if args.query.is_empty() {
+        String::new()
+    } else {
+        localized!(language, "理解为：", "Understood as: ")
+    };
+    let session = Session { args, subject: &subject, catalogue: &catalogue, opening: &opening, language };
     let outcome = if is_list {
         let outcome = session.plan(questions)?;
         session.print(&conclusion::list(index.broad_questions(), language));
@@ -134,7 +138,7 @@ pub(super) fn on_bundled_node(
         args,
         subject: &subject(None, &[], None)?,
         catalogue: &Catalogue::part(&[])?,
-        opening: language.pick("\n在自带的节点上实测：", "\nMeasured on the bundled node: "),
+        opening: &localized!(language, "\n在自带的节点上实测：", "\nMeasured on the bundled node: "),
         language,
     };
     session.answer(questions)
@@ -202,7 +206,7 @@ impl Session<'_> {
                 .collect();
             self.print(&blocks.join("\n"));
             if self.args.dry_run {
-                self.print(self.language.pick("\n没有运行。\n", "\nNothing was run.\n"));
+                self.print(&localized!(self.language, "\n没有运行。\n", "\nNothing was run.\n"));
                 return Ok(outcome);
             }
         } else {
@@ -243,9 +247,10 @@ impl Session<'_> {
         if let ([_], Some(first)) = (questions.as_slice(), tasks.first_mut()) {
             self.print(&(std::mem::take(&mut first.heading) + "\n"));
         }
-        let waiting = busy(language.pick(
+        let waiting = busy(&localized!(
+            language,
             "正在测量故障切换时间，并做无故障的对照运行",
-            "measuring the failover time, then a run without faults",
+            "measuring the failover time, then a run without faults"
         ));
         let cache = runs::failover::Cache { out: &args.out, may_reuse: true };
         let examiner = Examiner::prepare(runner(), self.subject, &args.out, cache)
@@ -272,9 +277,10 @@ impl Session<'_> {
         }
         if interrupt::interrupted() {
             outcome.exit = outcome.exit.worst(Exit::Interrupted);
-            self.print(language.pick(
+            self.print(&localized!(
+                language,
                 "\n已中断：未完成的情形没有答案。\n",
-                "\nThe command was interrupted, so the situations that had not finished have no answer.\n",
+                "\nThe command was interrupted, so the situations that had not finished have no answer.\n"
             ));
         }
         self.print(&show::summary(&outcome.questions, args, language));

@@ -8,8 +8,8 @@ use checker::history::visible;
 use checker::verdict::counted;
 use report::Style;
 use stores::described::UNKNOWN_VERSION;
-use suite::Language;
 use suite::scenario::{Hits, Topic};
+use suite::{Language, localized};
 
 use super::Answered;
 use super::select::{Question, Reading};
@@ -45,14 +45,16 @@ pub(super) fn heading(
         return titled(opening, title, id) + &reading;
     };
     let mut text = titled(opening, entry.question.text(language), &entry.id);
-    text += match question.relation {
-        Relation::Rule => language.pick(
+    text += &match question.relation {
+        Relation::Rule => localized!(
+            language,
             "\n这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。一般性的回答是：\n",
-            "\nThis question is about a rule of Raft, and a real store has no switch for it. The general answer:\n",
+            "\nThis question is about a rule of Raft, and a real store has no switch for it. The general answer:\n"
         ),
-        Relation::Same | Relation::Related => language.pick(
+        Relation::Same | Relation::Related => localized!(
+            language,
             "\n这个问题无法通过从外部做实验来回答。一般性的回答是：\n",
-            "\nNo experiment from outside a store answers this question. The general answer:\n",
+            "\nNo experiment from outside a store answers this question. The general answer:\n"
         ),
     };
     if let Some(answer) = catalogue.general_answer(entry) {
@@ -60,14 +62,18 @@ pub(super) fn heading(
     }
     match scenario {
         Some((title, id)) => {
-            let opening =
-                language.pick("可以实测的最接近的问题：", "The closest question that can be measured: ");
-            text + &titled(opening, title, id)
+            let opening = localized!(
+                language,
+                "可以实测的最接近的问题：",
+                "The closest question that can be measured: "
+            );
+            text + &titled(&opening, title, id)
         }
         None => {
-            let nothing = language.pick(
+            let nothing = localized!(
+                language,
                 "没有相近的问题可以实测。全部问题：",
-                "No question near it can be measured. All that can: ",
+                "No question near it can be measured. All that can: "
             );
             format!("{text}{nothing}{}\n", args.command("--list"))
         }
@@ -77,15 +83,21 @@ pub(super) fn heading(
 fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> String {
     let meaning = match hits {
         Hits::One => return String::new(),
-        Hits::Minority => language.pick("少数", "a minority"),
-        Hits::Majority => language.pick("剩下的不到多数", "enough to leave no majority"),
-        Hits::All => language.pick("全部节点", "all of them"),
+        Hits::Minority => localized!(language, "这是少数", "that is a minority"),
+        Hits::Majority => {
+            localized!(language, "这意味着剩下的不到多数", "that is enough to leave no majority")
+        }
+        Hits::All => localized!(language, "这是全部节点", "that is all of them"),
     };
-    match (language, hits) {
-        (Language::Zh, Hits::Majority) => format!("在 {cluster_size} 个节点的集群中，这意味着{meaning}。\n"),
-        (Language::Zh, _) => format!("在 {cluster_size} 个节点的集群中，这是{meaning}。\n"),
-        (Language::En, _) => format!("Of {cluster_size} nodes, that is {meaning}.\n"),
-    }
+    localized!(
+        language,
+        "在 {cluster_size} 个节点的集群中，{meaning}。\n",
+        "Of {cluster_size} nodes, {meaning}.\n"
+    )
+}
+
+fn count_of_nodes(nodes: u16, language: Language) -> String {
+    localized!(language, "{nodes} 个节点", counted(nodes.into(), "nodes"))
 }
 
 /// What is measured, and what the calibration has shown.
@@ -95,10 +107,8 @@ pub(super) fn store(calibration: &Calibration, language: Language) -> String {
     let about: Vec<&str> = version.into_iter().chain(&store.settings).map(String::as_str).collect();
     let about = if about.is_empty() { String::new() } else { format!(" ({})", about.join(", ")) };
     let name = visible(&format!("{}{about}", store.name)).into_owned();
-    let mut text = match language {
-        Language::Zh => format!("存储：{name}，{} 个节点。\n", store.nodes),
-        Language::En => format!("Store: {name}, {}.\n", counted(store.nodes.into(), "nodes")),
-    };
+    let nodes = count_of_nodes(store.nodes, language);
+    let mut text = localized!(language, "存储：{name}，{nodes}。\n", "Store: {name}, {nodes}.\n");
     for line in calibration.sentences(language) {
         let _ = writeln!(text, "{line}");
     }
@@ -131,18 +141,14 @@ pub(super) fn row(answers: &[Answer], calibration: &Calibration, language: Langu
     if let Some(nodes) = worst.nodes
         && nodes != calibration.store.nodes
     {
-        lines.push(match language {
-            Language::Zh => format!("这种情形用了 {nodes} 个节点。"),
-            Language::En => format!("This was run with {}.", counted(nodes.into(), "nodes")),
-        });
+        let nodes = count_of_nodes(nodes, language);
+        lines.push(localized!(language, "这种情形用了 {nodes}。", "This was run with {nodes}."));
     }
     lines.extend(worst.sentences(language));
     if answers.len() > 1 {
         let tally = tally(answers.iter(), language);
-        lines.push(match language {
-            Language::Zh => format!("{} 次运行：{tally}。", answers.len()),
-            Language::En => format!("{} runs: {tally}.", answers.len()),
-        });
+        let runs = answers.len();
+        lines.push(localized!(language, "{runs} 次运行：{tally}。", "{runs} runs: {tally}."));
     }
     lines.extend(worst.page.as_deref().map(page));
     lines.extend(worst.violations.first().and_then(|violation| explain_command(violation, language)));
@@ -152,7 +158,7 @@ pub(super) fn row(answers: &[Answer], calibration: &Calibration, language: Langu
 /// A run may have violated other checks too, so the command names the check of the answer's proof.
 fn explain_command(violation: &Violation, language: Language) -> Option<String> {
     let run = util::shell::near(violation.page.parent()?);
-    let opening = language.pick("查看原因：", "To see why: ");
+    let opening = localized!(language, "查看原因：", "To see why: ");
     Some(format!("{opening}raftcheck explain {run} --check {}", util::shell::quote(&violation.check)))
 }
 
@@ -173,9 +179,12 @@ pub(super) fn planned(answered: &Answered, language: Language) -> String {
             Some(answer) => {
                 block(&mark(answer.verdict, language), situation, &answer.sentences(language), language)
             }
-            None => {
-                block(language.pick("将运行", "would run"), situation, &[style().faint(&row.id())], language)
-            }
+            None => block(
+                &localized!(language, "将运行", "would run"),
+                situation,
+                &[style().faint(&row.id())],
+                language,
+            ),
         };
     }
     text
@@ -190,7 +199,7 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
     for Answered { question, answers } in questions {
         let Some(first) = question.rows.first() else { continue };
         if current.replace(first.topic) != Some(first.topic) {
-            let _ = writeln!(text, "{}", style.bold(topic(first.topic, language)));
+            let _ = writeln!(text, "{}", style.bold(&topic(first.topic, language)));
         }
         let _ = writeln!(text, "  {:width$}  {}", question.id, first.title.text(language));
         for answer in answers {
@@ -202,23 +211,22 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
     let all = questions.len();
     let possible =
         questions.iter().filter(|answered| answered.answers.len() < answered.question.rows.len()).count();
-    let command = args.command(language.pick("问题", "QUESTION"));
-    let _ = match language {
-        Language::Zh => writeln!(text, "\n{all} 个问题中有 {possible} 个可以在这个存储上实测：{command}"),
-        Language::En => {
-            writeln!(text, "\n{possible} of {all} questions can be measured on this store: {command}")
-        }
-    };
+    let command = args.command(&localized!(language, "问题", "QUESTION"));
+    text += &localized!(
+        language,
+        "\n{all} 个问题中有 {possible} 个可以在这个存储上实测：{command}\n",
+        "\n{possible} of {all} questions can be measured on this store: {command}\n"
+    );
     text
 }
 
-fn topic(topic: Topic, language: Language) -> &'static str {
+fn topic(topic: Topic, language: Language) -> String {
     match topic {
-        Topic::Nodes => language.pick("节点", "Nodes"),
-        Topic::Network => language.pick("网络", "Network"),
-        Topic::Disks => language.pick("磁盘", "Disks"),
-        Topic::Clocks => language.pick("时钟", "Clocks"),
-        Topic::Operations => language.pick("运维操作", "Operations"),
+        Topic::Nodes => localized!(language, "节点", "Nodes"),
+        Topic::Network => localized!(language, "网络", "Network"),
+        Topic::Disks => localized!(language, "磁盘", "Disks"),
+        Topic::Clocks => localized!(language, "时钟", "Clocks"),
+        Topic::Operations => localized!(language, "运维操作", "Operations"),
     }
 }
 
@@ -226,11 +234,11 @@ fn topic(topic: Topic, language: Language) -> &'static str {
 fn tally<'a>(answers: impl Iterator<Item = &'a Answer>, language: Language) -> String {
     let mut verdicts: Vec<Verdict> = answers.map(|answer| answer.verdict).collect();
     verdicts.sort_by_key(|verdict| verdict.severity().unwrap_or(u8::MAX));
-    let counts = verdicts.chunk_by(|one, other| one == other).map(|same| match language {
-        Language::Zh => format!("{} {} 次", same[0].word(language), same.len()),
-        Language::En => format!("{} {}", same[0].word(language), same.len()),
+    let counts = verdicts.chunk_by(|one, other| one == other).map(|same| {
+        let (verdict, count) = (same[0].word(language), same.len());
+        localized!(language, "{verdict} {count} 次", "{verdict} {count}")
     });
-    counts.collect::<Vec<_>>().join(language.pick("，", ", "))
+    counts.collect::<Vec<_>>().join(&localized!(language, "，", ", "))
 }
 
 /// The verdicts of several questions in one line, and how to find out whether a pass was luck.
@@ -241,16 +249,14 @@ pub(super) fn summary(questions: &[Answered], args: &Args, language: Language) -
         let _ = writeln!(
             text,
             "\n{}",
-            sentence(
-                &(language.pick("合计：", "in all: ").to_owned() + &tally(answers(), language)),
-                language
-            )
+            sentence(&(localized!(language, "合计：", "in all: ") + &tally(answers(), language)), language)
         );
     }
     if args.runs == 1 && answers().any(|answer| answer.verdict == Verdict::Safe) {
-        text += language.pick(
+        text += &localized!(
+            language,
             "\n“安全”表示这些运行没有发现错误，而不是证明。--runs 10 会重复运行。\n",
-            "\n\"Safe\" means that raftcheck found nothing wrong, which is no proof. --runs 10 tries more often.\n",
+            "\n\"Safe\" means that raftcheck found nothing wrong, which is no proof. --runs 10 tries more often.\n"
         );
     }
     text

@@ -1,8 +1,8 @@
 //! A client of a Maelstrom program. As in Maelstrom, it stays with one node.
 
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
@@ -71,7 +71,7 @@ impl MaelstromClient {
             None => unclear(op, format!("this is no reply to {}: {reply}", request["type"])),
         };
         if let (Op::Members { key }, Outcome::Ok(Reply::Value(Value::List(members)))) = (op, &mut outcome) {
-            let sets = self.shared.elements.lock().unwrap_or_else(PoisonError::into_inner);
+            let sets = self.shared.elements.lock();
             members.retain(|element| sets.get(element).is_none_or(|set| set == key));
         }
         outcome
@@ -82,11 +82,7 @@ impl MaelstromClient {
         let of: Json = arguments(op).collect();
         let key = self.number(op.key());
         if let Op::Add { key, value } = op {
-            self.shared
-                .elements
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .insert(value.clone(), key.clone());
+            self.shared.elements.lock().insert(value.clone(), key.clone());
         }
         Ok(match (self.shared.exercise, op.name()) {
             (Exercise::GCounter | Exercise::PnCounter, _) if key > 0 => {
@@ -110,7 +106,7 @@ impl MaelstromClient {
 
     /// The number that stands for a key. Keys are counted from 0, in the order of their first use.
     fn number(&self, key: &Key) -> usize {
-        let mut keys = self.shared.keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut keys = self.shared.keys.lock();
         let unused = keys.len();
         *keys.entry(key.clone()).or_insert(unused)
     }

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use vocabulary::Value;
 
 use super::raw::{Object, exact};
@@ -32,7 +32,7 @@ pub(super) fn serve(listener: &TcpListener) {
 fn serve_host(mut stream: &TcpStream, services: &Mutex<Services>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     for line in BufReader::new(stream).lines() {
-        let reply = services.lock().unwrap_or_else(PoisonError::into_inner).reply(&line?);
+        let reply = services.lock().reply(&line?);
         stream.write_all(reply.unwrap_or_default().as_bytes())?;
     }
     Ok(())

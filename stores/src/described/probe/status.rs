@@ -4,7 +4,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::{ProbeResult, Subject, Watcher, locked, says_yes, term, word};
+use super::{ProbeResult, Subject, Watcher, says_yes, term, word};
 use crate::described::fill::{Escaping, fill};
 use crate::described::members::membership;
 use crate::described::wire::{StoreAnswer, connect};
@@ -91,7 +91,7 @@ impl Watcher {
                     view.term = term(&fill(&probe.term, &subject.names, Escaping::Plain), answer);
                 }
             }
-            locked(&self.leads).insert(subject.node, (answer, subject.names.clone()));
+            self.leads.lock().insert(subject.node, (answer, subject.names.clone()));
         }
         if store
             .actions

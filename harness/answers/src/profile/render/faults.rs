@@ -5,7 +5,7 @@
 use std::sync::LazyLock;
 
 use serde::Deserialize;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::plain;
 use crate::profile::RowHeading;
@@ -39,10 +39,9 @@ pub(super) fn failover_row() -> &'static str {
 pub(super) fn of(rows: &[&RowHeading], language: Language) -> Vec<(String, usize)> {
     let mut positions: Vec<(usize, &RowHeading)> = rows.iter().map(|row| (position(&row.id), *row)).collect();
     positions.sort_by_key(|(position, _)| *position);
-    let name = |(position, row): (usize, &RowHeading)| match (INDEX.kinds.get(position), language) {
-        (Some(kind), Language::En) => kind.en.clone(),
-        (Some(kind), Language::Zh) => kind.zh.clone(),
-        (None, _) => format!("\"{}\"", plain(row.situation.text(language))),
+    let name = |(position, row): (usize, &RowHeading)| match INDEX.kinds.get(position) {
+        Some(kind) => localized!(language, &kind.zh, &kind.en).clone(),
+        None => format!("\"{}\"", plain(row.situation.text(language))),
     };
     let names: Vec<String> = positions.into_iter().map(name).collect();
     names.chunk_by(|one, other| one == other).map(|alike| (alike[0].clone(), alike.len())).collect()

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a further configuration is left out of a cell only if its result is that of the first, and its notes never are.
 
+use suite::localized;
+
 use super::{Table, TableCell, TableRow, code, words};
 
 /// A page has room for this many columns.

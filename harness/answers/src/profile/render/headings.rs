@@ -5,7 +5,7 @@
 use checker::verdict::counted;
 use report::terminal::shorten;
 use stores::described::UNKNOWN_VERSION;
-use suite::Language;
+use suite::{Language, localized};
 
 use super::plain;
 use crate::profile::label::has_path;

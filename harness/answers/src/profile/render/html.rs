@@ -2,7 +2,7 @@
 
 use report::html::Tone;
 use report::html::grid::{self, Grid};
-use suite::Language;
+use suite::localized;
 use util::exit::Exit;
 
 use super::folded::{Entry, PageColumn};
@@ -39,7 +39,7 @@ impl Table {
             reasons: grid::List { title: words::gate_heading(language), lines: gate.changes.clone() },
         });
         grid::render(&Grid {
-            language: if language == Language::Zh { "zh" } else { "en" },
+            language: localized!(language, "zh", "en"),
             title: self.title.clone(),
             warning: self.warning.clone(),
             outcome: result,

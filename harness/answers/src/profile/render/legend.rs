@@ -2,8 +2,8 @@
 //!
 //! Invariant: it explains only what the table has, and says so if cells were judged by the rules of an older release.
 
-use suite::Language;
 use suite::scenario::FaultModel;
+use suite::{Language, localized};
 
 use super::words::VERDICTS;
 use super::{OUTSIDE_MARK, noise};

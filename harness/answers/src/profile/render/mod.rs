@@ -17,8 +17,8 @@ mod words;
 use std::path::PathBuf;
 
 use checker::history::visible;
-use suite::Language;
 use suite::scenario::FaultModel;
+use suite::{Language, localized};
 use util::exit::Exit;
 
 use self::headings::Heading;
@@ -173,7 +173,7 @@ impl Table {
         TableCell {
             verdict: Some(answer.verdict),
             word: answer.verdict.word(language).to_owned(),
-            brief: plain(&parts.join(language.pick("，", ", "))),
+            brief: plain(&parts.join(&localized!(language, "，", ", "))),
             details,
             page: answer.page.clone(),
             footnotes: notes.iter().map(|note| self.footnote(note)).collect(),

@@ -2,7 +2,7 @@
 //!
 //! Invariant: this changes only the text of a cell. An outage that can decide a verdict is never left out.
 
-use suite::{Bilingual, Language};
+use suite::{Bilingual, Language, localized};
 
 use crate::brief::{OUTAGE_MS_MIN, duration};
 use crate::profile::{Column, Profile};
@@ -34,8 +34,9 @@ pub(super) fn filter(answer: &Answer, column: &Column) -> Answer {
         && during_us <= usual_us.saturating_mul(FACTOR)
     {
         service.during_fault = None;
-        let (zh, en) = ("延迟在噪声范围内".to_owned(), "latency within the noise".to_owned());
-        shown.brief_notes.push(Bilingual { zh, en });
+        shown.brief_notes.push(Bilingual::new(|language| {
+            localized!(language, "延迟在噪声范围内", "latency within the noise")
+        }));
     }
     shown
 }

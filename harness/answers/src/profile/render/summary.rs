@@ -5,13 +5,13 @@
 //! without the number of situations that this holds for. Columns are compared only in the situations that all
 //! of them have tested, but harm in any other situation is still reported.
 
+use checker::properties::names::{LOST_COMMITS, MONOTONIC_READS, READ_YOUR_WRITES, STALE_READ};
 use checker::verdict::counted;
-use suite::Language;
 use suite::scenario::FaultModel;
+use suite::{Language, localized};
 
 use super::headings::Heading;
 use super::{OUTSIDE_MARK, alike, code, faults, words};
-use crate::observation::{LOST_COMMITS, STALE_READ};
 use crate::profile::outages::is_cut_short;
 use crate::profile::{Column, Profile, RowHeading, known};
 use crate::sentences::duration;
@@ -20,7 +20,7 @@ use crate::{Answer, Data, Outage, Verdict};
 /// The most kinds of faults that a statement names.
 const NAMED_FAULTS_MAX: usize = 3;
 /// Only a stale read violates these checks.
-const STALE_READ_CHECKS: [&str; 3] = [STALE_READ, "read-your-writes", "monotonic-reads"];
+const STALE_READ_CHECKS: [&str; 3] = [STALE_READ, READ_YOUR_WRITES, MONOTONIC_READS];
 
 pub(super) struct Summary {
     /// The title of the column of stores, and then one for each statement of a line.

@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use report::Style;
 use report::terminal::{columns, wrap};
+use suite::localized;
 use util::exit::Exit;
 
 use super::summary::Statement;

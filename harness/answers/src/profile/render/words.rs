@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::counted;
-use suite::Language;
 use suite::scenario::Topic;
+use suite::{Language, localized};
 use util::exit::Exit;
 
 use super::headings::{self, Heading};
@@ -115,7 +115,8 @@ pub(super) fn unusual_size(profile: &Profile, id: &str, language: Language) -> O
         return None;
     }
     let sizes: BTreeSet<u16> = profile.columns.iter().filter_map(size).collect();
-    let sizes = sizes.iter().map(u16::to_string).collect::<Vec<_>>().join(language.pick(" 或 ", " or "));
+    let sizes =
+        sizes.iter().map(u16::to_string).collect::<Vec<_>>().join(&localized!(language, " 或 ", " or "));
     let nodes = if sizes == "1" { "node" } else { "nodes" };
     Some(localized!(language, "（{sizes} 个节点）", " ({sizes} {nodes})"))
 }

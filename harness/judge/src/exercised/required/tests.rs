@@ -56,6 +56,7 @@ fn thorough() -> Exercised {
 /// What that run requires if it fails at 50, before its pause.
 fn required() -> Required {
     let span = |kind: &str, start, outcome| FaultSpan {
+        bare_target: String::new(),
         id: None,
         kind: kind.to_owned(),
         target: String::new(),
@@ -73,11 +74,12 @@ fn required() -> Required {
         span("crash-at", 30, FaultOutcome::CrashPoint(hit)),
         span("pause", 90, installed()),
     ];
-    let violated = ["linearizable", AUDIT].map(|name| Check {
-        name: name.to_owned(),
-        expected: Expected::Holds,
-        took_ms: 0,
-        verdict: Verdict::Violated(Counterexample { summary: String::new(), evidence: Vec::new() }),
+    let violated = ["linearizable", AUDIT].map(|name| {
+        Check::new(
+            name,
+            Expected::Holds,
+            Verdict::Violated(Counterexample { summary: String::new(), evidence: Vec::new() }),
+        )
     });
     let verdict = serde_json::json!({
         "format": 1, "suite": "s", "seed": 1, "directory": "", "cluster": "", "expect": "safe", "exit": "differs", "headline": "",

@@ -9,7 +9,7 @@ use util::suggest;
 use super::super::{moments, unknown};
 use super::args::{count, duration, is_name};
 use super::{CALLS_MAX, Given, Reader};
-use crate::diagnostics::{Diagnostic, Diagnostics};
+use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind};
 use crate::fields::{Fields, scalar};
 use crate::tree::{YamlNode, YamlScalar, YamlValue};
 
@@ -233,7 +233,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     ) -> Option<Verb> {
         let YamlValue::List(branches) = &given.value.value else {
             let message = format!("`parallel` is a list of lists of steps, not {}", given.value.kind());
-            out.push(Diagnostic::new(given.value.place.clone(), message));
+            out.push(Diagnostic::new(given.value.place.clone(), message).expected(ExpectedKind::List));
             return None;
         };
         let read: Vec<_> = branches.iter().map(|branch| self.steps(branch, out)).collect();

@@ -11,7 +11,7 @@ use script::parse;
 use util::suggest;
 
 use super::Reader;
-use crate::diagnostics::{Diagnostic, Diagnostics};
+use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind};
 use crate::fields::scalar;
 use crate::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 
@@ -49,7 +49,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             }
             _ => {
                 let message = format!("a value is a number or a text, not {}", node.kind());
-                out.push(Diagnostic::new(node.place.clone(), message));
+                out.push(Diagnostic::new(node.place.clone(), message).expected(ExpectedKind::Scalar));
                 None
             }
         }

@@ -1,8 +1,9 @@
 //! The workers of `hunt` and `shrink`. A worker is the room for one run, and so for one cluster.
 //!
 //! All decisions are made on one thread, by *tasks*: `async` functions that the command polls in a loop, without a runtime. A task
-//! that wants a run waits until a worker is offered to its [`Strategy`]. So work of many steps, such as reducing a finding, reads
-//! from top to bottom, and still holds no worker between its runs. Dropping a task kills its runs and removes their directories.
+//! that wants a run waits until a worker is offered to its *strategy*, the command's name `S` for a kind of work. So work of many
+//! steps, such as reducing a finding, reads from top to bottom, and still holds no worker between its runs. Dropping a task kills its
+//! runs and removes their directories.
 //!
 //! The runs, the clock and the load of the host come from an [`Executor`]. [`Processes`] is the real one, and tests script another.
 //!
@@ -23,28 +24,27 @@ pub use executor::{Executor, HostLoad, Job, News, Run, Status};
 use judge::Judged;
 pub use processes::Processes;
 use rundir::Phase;
-use runs::Control;
 use util::exit::Failure;
 
-use crate::strategy::Strategy;
+use crate::Control;
 
 /// The most runs that [`Workers::repeat`] has in progress. The first result often makes the others needless.
 const REPEATS_AT_ONCE: usize = 3;
 
-pub struct Workers<'a> {
+pub struct Workers<'a, S: Copy + Ord> {
     executor: RefCell<&'a mut dyn Executor>,
     capacity: RefCell<Capacity>,
     /// The runs that are in progress, or whose task has not fetched their result yet.
-    slots: RefCell<BTreeMap<u64, Slot>>,
+    slots: RefCell<BTreeMap<u64, Slot<S>>>,
     started: Cell<u64>,
     /// The time of the runs that have ended.
-    spent: RefCell<BTreeMap<Strategy, Duration>>,
-    offer: Cell<Option<Strategy>>,
+    spent: RefCell<BTreeMap<S, Duration>>,
+    offer: Cell<Option<S>>,
     is_closed: Cell<bool>,
 }
 
-struct Slot {
-    strategy: Strategy,
+struct Slot<S> {
+    strategy: S,
     began: Duration,
     status: Status,
     result: Option<Result<Run, Failure>>,
@@ -53,12 +53,12 @@ struct Slot {
 }
 
 /// A task's handle on its run. Dropping it kills the run.
-pub struct Running<'w, 'a> {
-    workers: &'w Workers<'a>,
+pub struct Running<'w, 'a, S: Copy + Ord> {
+    workers: &'w Workers<'a, S>,
     id: u64,
 }
 
-impl<'a> Workers<'a> {
+impl<'a, S: Copy + Ord> Workers<'a, S> {
     pub fn new(executor: &'a mut dyn Executor, capacity: Capacity) -> Self {
         Self {
             executor: RefCell::new(executor),
@@ -86,13 +86,13 @@ impl<'a> Workers<'a> {
     }
 
     pub fn has_free_worker(&self) -> bool {
-        let is_starting = |slot: &&Slot| slot.result.is_none() && slot.status.phase < Phase::Faults;
+        let is_starting = |slot: &&Slot<S>| slot.result.is_none() && slot.status.phase < Phase::Faults;
         let starting = self.slots.borrow().values().filter(is_starting).count();
         !self.is_closed() && self.capacity().admits(self.busy(), starting)
     }
 
     /// The workers' time that each strategy has had. A run in progress counts with at least `run_min`.
-    pub fn spent(&self, run_min: Duration) -> BTreeMap<Strategy, Duration> {
+    pub fn spent(&self, run_min: Duration) -> BTreeMap<S, Duration> {
         let mut spent = self.spent.borrow().clone();
         for slot in self.slots.borrow().values().filter(|slot| slot.result.is_none()) {
             *spent.entry(slot.strategy).or_default() += (self.now() - slot.began).max(run_min);
@@ -101,25 +101,25 @@ impl<'a> Workers<'a> {
     }
 
     /// Offers a worker to a strategy while `poll` polls the tasks. Returns whether one of them has taken it.
-    pub fn offer(&self, strategy: Strategy, poll: impl FnOnce()) -> bool {
+    pub fn offer(&self, strategy: S, poll: impl FnOnce()) -> bool {
         self.offer.set(Some(strategy));
         poll();
         self.offer.take().is_none()
     }
 
-    pub fn is_offered(&self, strategy: Strategy) -> bool {
+    pub fn is_offered(&self, strategy: S) -> bool {
         self.offer.get() == Some(strategy)
     }
 
     /// Waits until a worker is offered. Returns false if it is not wanted any more, or if none will come.
-    pub async fn acquire(&self, strategy: Strategy, is_wanted: impl Fn() -> bool) -> bool {
+    pub async fn acquire(&self, strategy: S, is_wanted: impl Fn() -> bool) -> bool {
         let may_come = || is_wanted() && !self.is_closed();
         task::until(|| self.is_offered(strategy) || !may_come()).await;
         self.is_offered(strategy) && may_come()
     }
 
     /// Takes the worker that is being offered.
-    pub fn start(&self, job: Job) -> Running<'_, 'a> {
+    pub fn start(&self, job: Job) -> Running<'_, 'a, S> {
         let strategy = self.offer.take().expect("a task starts a run only while it is offered a worker");
         let (id, began) = (self.started.replace(self.started.get() + 1), self.now());
         let slot = Slot { strategy, began, status: Status::new(began), result: None, is_abandoned: false };
@@ -133,6 +133,7 @@ impl<'a> Workers<'a> {
     /// The runs count in the order of their starts. Failing runs end sooner, so the order of their ends would raise their rate.
     pub async fn repeat(
         &self,
+        strategy: S,
         most: usize,
         job: impl Fn(usize) -> Job,
         enough: impl Fn(&[Judged]) -> bool,
@@ -143,7 +144,7 @@ impl<'a> Workers<'a> {
             if let Some(run) = open.front().and_then(Running::result) {
                 done.push(run?.judged.clone());
                 open.pop_front();
-            } else if begun < most && open.len() < REPEATS_AT_ONCE && self.is_offered(Strategy::Findings) {
+            } else if begun < most && open.len() < REPEATS_AT_ONCE && self.is_offered(strategy) {
                 open.push_back(self.start(job(begun)));
             } else {
                 task::next_poll().await;
@@ -203,7 +204,7 @@ impl<'a> Workers<'a> {
     }
 
     /// Gives all workers to one task until it is done.
-    pub fn serve_only<T>(&self, strategy: Strategy, work: impl Future<Output = T>) -> T {
+    pub fn serve_only<T>(&self, strategy: S, work: impl Future<Output = T>) -> T {
         let mut work = pin!(work);
         loop {
             self.offer.set(self.has_free_worker().then_some(strategy));
@@ -217,7 +218,7 @@ impl<'a> Workers<'a> {
     }
 }
 
-impl Running<'_, '_> {
+impl<S: Copy + Ord> Running<'_, '_, S> {
     /// What the run has reported so far. `None` once its result has been taken.
     pub fn status(&self) -> Option<Status> {
         self.workers.slots.borrow().get(&self.id).map(|slot| slot.status.clone())
@@ -248,7 +249,7 @@ impl Running<'_, '_> {
     }
 }
 
-impl Drop for Running<'_, '_> {
+impl<S: Copy + Ord> Drop for Running<'_, '_, S> {
     fn drop(&mut self) {
         self.control(Control::Kill);
         self.workers.slots.borrow_mut().entry(self.id).and_modify(|slot| slot.is_abandoned = true);

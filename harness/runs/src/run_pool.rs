@@ -6,11 +6,12 @@ use std::path::PathBuf;
 use judge::{Check, Judged, Required};
 use report::Reporter;
 use rundir::plan::Plan;
-pub use runs::run_files::{discard, remove_run};
-use runs::{RunRequest, Runner, Supervision};
 use serde::Serialize;
 use suite::Suite;
 use util::exit::Failure;
+
+pub use crate::run_files::{discard, remove_run};
+use crate::{RunRequest, Runner, Supervision};
 
 /// Draws the plan of a suite that no command line names. Its run is reproduced by `replay`, and does not move `latest`.
 pub fn plan(suite: Suite, seed: u64) -> Result<Plan, Failure> {

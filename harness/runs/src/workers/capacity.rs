@@ -44,7 +44,7 @@ impl Capacity {
 
     /// The capacity of this host for a command, whose user may have fixed the number of `jobs`.
     pub fn from_host(jobs: usize, is_fixed: bool) -> Self {
-        if is_fixed { Self::fixed(jobs) } else { Self::filling(jobs, runs::load::cores()) }
+        if is_fixed { Self::fixed(jobs) } else { Self::filling(jobs, crate::load::cores()) }
     }
 
     pub fn is_overloaded(&self) -> bool {

@@ -4,20 +4,21 @@
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use judge::Judged;
+use parking_lot::Mutex;
 use report::Reporter;
 use rundir::RunEvent;
 use rundir::plan::Plan;
-use runs::load::{self, Load};
-use runs::{Control, Supervision};
 use util::exit::Failure;
 
 use super::executor::{Executor, HostLoad, Job, News, Run};
+use crate::load::{self, Load};
 use crate::run_pool::RunPool;
+use crate::{Control, Supervision};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -61,7 +62,7 @@ impl Executor for Processes<'_> {
         std::thread::spawn(move || {
             let run = || {
                 let (plan, text) = prepare()?;
-                let control = || *control.lock().unwrap_or_else(PoisonError::into_inner);
+                let control = || *control.lock();
                 let supervision = Supervision { control: &control, is_sought: &is_sought };
                 let judged = pool.run(&plan, &text, supervision, &forwarder)?;
                 Ok(Run::new(plan, text, judged))
@@ -76,7 +77,7 @@ impl Executor for Processes<'_> {
 
     fn control(&mut self, id: u64, control: Control) {
         if let Some(shared) = self.controls.get(&id) {
-            *shared.lock().unwrap_or_else(PoisonError::into_inner) = control;
+            *shared.lock() = control;
         }
     }
 

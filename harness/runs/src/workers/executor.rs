@@ -6,8 +6,10 @@ use std::time::Duration;
 use judge::{Check, Judged};
 use rundir::plan::Plan;
 use rundir::{Phase, RunEvent, RunRecord};
-use runs::{Control, Runner, run_files};
 use util::exit::Failure;
+
+use crate::failover::Stopwatch;
+use crate::{Control, Runner, run_files};
 
 pub trait Executor {
     /// The time since the start of the command.
@@ -69,9 +71,8 @@ pub struct Status {
     pub phase: Phase,
     pub phase_began: Duration,
     pub healing_began: Option<Duration>,
-    pub has_had_leader: bool,
-    /// When faults were installed, skipped or undone before the final healing, by the clock of the run.
-    pub fault_times_ns: Vec<u64>,
+    /// It has a meaning only in a run that measures the failover time.
+    pub stopwatch: Stopwatch,
     /// What the command has asked of the run.
     pub control: Control,
 }
@@ -82,22 +83,21 @@ impl Status {
             phase: Phase::Starting,
             phase_began: now,
             healing_began: None,
-            has_had_leader: false,
-            fault_times_ns: Vec::new(),
+            stopwatch: Stopwatch::default(),
             control: Control::Continue,
         }
     }
 
     pub(super) fn note(&mut self, event: &RunEvent, now: Duration) {
-        match event {
-            _ if self.is_stopped() => {}
-            RunEvent::Phase { phase, .. } => {
-                (self.phase, self.phase_began) = (*phase, now);
-                self.healing_began = self.healing_began.or((*phase == Phase::Healing).then_some(now));
+        if self.is_stopped() {
+            return;
+        }
+        self.stopwatch.note(event);
+        if let RunEvent::Phase { phase, .. } = event {
+            (self.phase, self.phase_began) = (*phase, now);
+            if *phase == Phase::Healing {
+                self.healing_began.get_or_insert(now);
             }
-            RunEvent::Progress { leader: Some(_), .. } => self.has_had_leader = true,
-            RunEvent::Fault { at, .. } if self.phase == Phase::Faults => self.fault_times_ns.push(*at),
-            _ => {}
         }
     }
 
