@@ -1,8 +1,7 @@
 //! Texts that live as long as the process.
 //!
 //! Built-in stores are constants, so the names and lists of a store are `'static`. A store that is described in a file gets
-//! its names from here, and its lists from [`Vec::leak`]. Each description is read once in a process, so this costs no more
-//! memory than the description has. Invariant: equal texts are kept once.
+//! its names and lists from here. Invariant: equal ones are kept once, because a hunt builds its store again for every episode.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +22,27 @@ pub fn text(text: &str) -> &'static str {
 
 /// A copy of the list that lives for the rest of the process.
 pub fn texts<'t>(items: impl IntoIterator<Item = &'t str>) -> &'static [&'static str] {
-    items.into_iter().map(text).collect::<Vec<_>>().leak()
+    static LISTS: Lists<&str> = Lists::new();
+    LISTS.keep(items.into_iter().map(text).collect())
+}
+
+/// The lists of one type that live for the rest of the process. A process has only a few different ones.
+pub(crate) struct Lists<T: 'static>(Mutex<Vec<&'static [T]>>);
+
+impl<T: PartialEq> Lists<T> {
+    pub(crate) const fn new() -> Self {
+        Self(Mutex::new(Vec::new()))
+    }
+
+    pub(crate) fn keep(&self, list: Vec<T>) -> &'static [T] {
+        let mut lists = self.0.lock();
+        if let Some(kept) = lists.iter().find(|kept| **kept == list) {
+            return kept;
+        }
+        let kept: &'static [T] = list.leak();
+        lists.push(kept);
+        kept
+    }
 }
 
 #[cfg(test)]
@@ -35,5 +54,6 @@ mod tests {
         let first = text(&String::from("zookeeper"));
         assert_eq!(first, "zookeeper");
         assert!(std::ptr::eq(first, texts(["zoo", "zookeeper"])[1]));
+        assert!(std::ptr::eq(texts(["zoo", "keeper"]), texts(["zoo", "keeper"])));
     }
 }

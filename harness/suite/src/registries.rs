@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 use checker::properties::names::COMMIT_ADVANCES;
 use checker::properties::{self, PropertyKind};
 use nemesis::fault::FaultKind;
+use parking_lot::Mutex;
 use script::expr::Function;
 use stores::described::Description;
 use stores::registry::{SystemKind, SystemOptions};
@@ -75,9 +76,18 @@ pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: De
     vocabulary
 }
 
+/// An entry lives as long as the process, and each run asks for that of its store. So equal descriptions share one.
 fn described(description: Description) -> Option<SystemEntry> {
+    static KNOWN: Mutex<Vec<SystemEntry>> = Mutex::new(Vec::new());
+    let mut known = KNOWN.lock();
+    if let Some(entry) = known.iter().find(|entry| entry.description == Some(&description)) {
+        return Some(entry.clone());
+    }
     let description: &'static Description = Box::leak(Box::new(description));
-    Some(SystemEntry { description: Some(description), ..system(&stores::described::kind(description))? })
+    let entry =
+        SystemEntry { description: Some(description), ..system(&stores::described::kind(description))? };
+    known.push(entry.clone());
+    Some(entry)
 }
 
 fn workload(kind: &WorkloadKind) -> WorkloadEntry {

@@ -7,6 +7,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::{Description, KnownAction, StatusField, Transport};
 use crate::action::{ActionFacts, Rejoin};
 use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts};
+use crate::intern::Lists;
 use crate::order::OrderKind;
 use crate::roles::{FromCommands, JudgedStatus, RoleFacts};
 use crate::search::SearchProfile;
@@ -90,13 +91,14 @@ impl Description {
     }
 
     pub(super) fn capabilities(&self) -> Capabilities {
+        static ORDERS: Lists<OrderKind> = Lists::new();
         let orders: Vec<OrderKind> = self.parts().flat_map(Description::orders).collect();
         Capabilities {
             ops: crate::intern::texts(self.client.calls.iter().map(|call| call.op.as_str())),
             trace: !self.trace.is_empty(),
             edits: false,
             roles: self.front().leader.is_some(),
-            orders: orders.leak(),
+            orders: ORDERS.keep(orders),
             write_modes: false,
             starts: !self.settings.is_empty(),
             returns: self.parts().any(|part| part.rejoin().is_some()),

@@ -266,3 +266,13 @@ fn an_action_with_the_name_of_the_step_for_leases_stays_an_action() {
     let suite = crate::read("x.yaml", source.as_bytes(), &[], &vocabulary).unwrap();
     assert_eq!(suite.script.unwrap().faults()[0].fault, "action");
 }
+
+#[test]
+fn a_store_that_is_added_for_each_run_takes_its_memory_once() {
+    let kept = || {
+        let store = read_store("my-kv.yaml", MY_KV.as_bytes(), "/".as_ref()).unwrap();
+        let words = crate::registries::with_store(vocabulary(), "my-kv.yaml", store);
+        words.systems.last().unwrap().description.unwrap()
+    };
+    assert!(std::ptr::eq(kept(), kept()));
+}
