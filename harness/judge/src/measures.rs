@@ -79,15 +79,20 @@ pub(super) fn doubt(
     if unread.is_some() && judged.iter().any(|threshold| !threshold.kept) {
         return unread;
     }
-    let freezes =
-        Vec::from_iter(suite.thresholds.iter().map(|threshold| deciding_freeze(threshold, recorded)));
-    let has_certain_miss =
-        judged.iter().zip(&freezes).any(|(threshold, freeze)| !threshold.kept && freeze.is_none());
-    // One threshold that was missed regardless of any freeze decides the run.
-    if has_certain_miss {
-        return None;
+    let mut doubt = None;
+    for threshold in &suite.thresholds {
+        // A kept suite that has missed its aim is not held to all of its thresholds.
+        let is_its =
+            |result: &&JudgedThreshold| result.measure == threshold.measure && result.bound == threshold.text;
+        let Some(result) = judged.iter().find(is_its) else { continue };
+        match deciding_freeze(threshold, recorded) {
+            Some(freeze) => doubt = doubt.or(Some(freeze)),
+            // One threshold that was missed regardless of any freeze decides the run.
+            None if !result.kept => return None,
+            None => {}
+        }
     }
-    freezes.into_iter().flatten().next()
+    doubt
 }
 
 /// Which way a measure is worse.
@@ -285,7 +290,28 @@ impl Gaps {
 mod tests {
     use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply};
 
-    use super::{GAP, Gaps, Window, latencies, quantile};
+    use rundir::{Phase, PhaseRecord, RunRecord};
+
+    use super::{GAP, Gaps, RecordedRun, Window, doubt, latencies, quantile, thresholds};
+
+    #[test]
+    fn a_freeze_leaves_a_latency_undecided_although_another_threshold_was_dropped() {
+        let text = "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 10s\n\
+                    faults: { every: 2s, for: 1s, mix: [kill] }\nthresholds: { faults_installed: [count>=1], latency: [max<1ms] }\n";
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let mut record = RunRecord::empty();
+        record.phases = vec![PhaseRecord { phase: Phase::Faults, at: 0, events: 0 }];
+        record.freezes.push(GAP..9 * GAP);
+        let recorded = RecordedRun {
+            history: history(&[(0, 10 * GAP)]),
+            record: Some(record),
+            ..RecordedRun::default()
+        };
+        let mut judged = thresholds(&suite, &recorded);
+        assert_eq!(doubt(&suite, &judged, None, &recorded), None, "no fault was installed, freeze or not");
+        judged.retain(|threshold| threshold.measure == "latency");
+        assert!(doubt(&suite, &judged, None, &recorded).is_some());
+    }
 
     /// Calls that were acknowledged, by their begin and end.
     fn history(calls: &[(u64, u64)]) -> Recording {
