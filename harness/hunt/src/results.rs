@@ -63,9 +63,10 @@ impl ResultFile {
         file
     }
 
-    /// Replaces the result. A hunt goes on if that fails, and [`Self::finish`] has the error.
-    pub(super) fn write(&mut self, summary: &Summary) {
+    /// Replaces the result, and returns whether that has worked. A hunt goes on if not, and [`Self::finish`] has the error.
+    pub(super) fn write(&mut self, summary: &Summary) -> bool {
         self.error = self.replace(summary).err();
+        self.error.is_none()
     }
 
     fn replace(&mut self, summary: &Summary) -> io::Result<()> {

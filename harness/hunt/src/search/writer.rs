@@ -94,10 +94,12 @@ impl<'a> Writer<'a> {
             }
         }
         summary.spare_runs = if summary.unfinished { self.spare_runs(summary, state) } else { Vec::new() };
-        if let Some(result) = &mut self.result {
-            result.write(summary);
-        }
+        let is_written = self.result.as_mut().is_none_or(|result| result.write(summary));
         self.saved = summary.clone();
+        // On a full disk, the result from before stays, and so must the files that it names.
+        if !is_written {
+            return;
+        }
         // The new result no longer names these files, so they can go now.
         for (outdated, _) in self.suites.extract_if(.., |file, _| !current.contains(file)) {
             let _ = rundir::saved_cluster::remove(&suite_file::start_files_of(&outdated));
