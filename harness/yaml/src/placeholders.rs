@@ -123,7 +123,8 @@ mod tests {
     fn a_placeholder_that_was_read_as_a_map_gets_the_help_and_a_real_map_does_not() {
         for (value, helps) in [("{value}", 1), (r#"{"v": {value}}"#, 1), ("{ a: b }", 0)] {
             let source = format!("body: {value}");
-            let mut found = Diagnostic::new(SourceSpan::file(6..source.len()), "expected a text, not a map");
+            let mut found = Diagnostic::new(SourceSpan::file(6..source.len()), "expected a text, not a map")
+                .expected(ExpectedKind::Scalar);
             explain(&mut found, &source);
             assert_eq!(found.help.len(), helps, "{value}");
         }
