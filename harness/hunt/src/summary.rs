@@ -97,7 +97,7 @@ pub struct Summary {
     /// What did not fit into the time, each with the command that finishes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_work: Vec<String>,
-    /// The Chinese for each of those lines. Results of older releases have none.
+    /// The Chinese for each line of `unfinished_work`. Results of older releases have none.
     #[serde(default, rename = "unfinished_work_zh", skip_serializing_if = "BTreeMap::is_empty")]
     pub unfinished_work_in_chinese: BTreeMap<String, String>,
     /// The run directories of the episodes in `unfinished_work`.

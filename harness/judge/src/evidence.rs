@@ -48,7 +48,7 @@ pub struct RecordedRun {
     pub damage: Option<String>,
     /// Why the traces cannot be judged, if they cannot.
     pub trace_damage: Option<String>,
-    /// What has struck the readers of the files. Checks return their own remarks.
+    /// Remarks from reading the files, such as a truncated history. Checks return their own remarks.
     pub reading_remarks: Vec<String>,
 }
 

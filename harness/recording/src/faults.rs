@@ -49,7 +49,7 @@ struct FaultLabel {
     kind: String,
     /// The target in words.
     what: String,
-    /// The same without the words that only repeat the kind.
+    /// The target without the words that only repeat the kind of the fault.
     bare_target: String,
 }
 

@@ -99,7 +99,7 @@ keys! {
     /// The keys of one of the `services`.
     pub(crate) fn service_keys;
 
-    /// Its command, as for a node.
+    /// The command of the service, written like `start` of a node.
     const SERVICE_START: Key<Custom> = key("start", Custom(start_shape));
 
     /// What happens when it exits. With `never`, the node goes down with it.
@@ -110,7 +110,7 @@ keys! {
             ("always", Restart::Always),
         ]));
 
-    /// Its own environment variables.
+    /// Environment variables of this service only.
     const SERVICE_ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
 }
 

@@ -23,7 +23,7 @@ keys! {
     /// The body of an HTTP request.
     const BODY: Key<Template> = key("body", Template);
 
-    /// Its headers. They win over those of `client`.
+    /// The headers of an HTTP request. They win over those of `client`.
     const HEADERS: Key<Custom> = key("headers", Custom(|| map(text())));
 
     /// A command in the Redis protocol.

@@ -15,7 +15,7 @@ pub(crate) trait Family: Sync {
     /// One line for the status and the report.
     fn describe(&self) -> String;
 
-    /// That line without the words that would only repeat this name of its fault.
+    /// Describes the target without the words that would only repeat the name of its fault.
     fn describe_after(&self, _fault: &str) -> String {
         self.describe()
     }

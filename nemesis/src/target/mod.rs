@@ -206,7 +206,7 @@ impl Target {
         self.family().describe()
     }
 
-    /// That line without the words that would only repeat this name of its fault: a `pause` is of "n2", and not of "n2 paused".
+    /// Describes the target without the words that would only repeat `fault`: for a `pause`, "n2" instead of "n2 paused".
     pub fn describe_after(&self, fault: &str) -> String {
         self.family().describe_after(fault)
     }

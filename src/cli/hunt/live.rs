@@ -106,7 +106,7 @@ fn time_left(left: Duration, language: Language) -> String {
     }
 }
 
-/// As many whole parts as fit into these columns, but at least the first one, which the status line cuts.
+/// Joins as many parts of the status line as fit into `room` columns. The first part stays even if it is too long.
 fn fitting(parts: &[String], room: usize) -> String {
     let mut lines = (1..=parts.len()).rev().map(|count| parts[..count].join(", "));
     lines.find(|line| terminal::columns(line) <= room).or_else(|| parts.first().cloned()).unwrap_or_default()

@@ -71,7 +71,7 @@ pub struct Status {
     pub phase: Phase,
     pub phase_began: Duration,
     pub healing_began: Option<Duration>,
-    /// It has a meaning only in a run that measures the failover time.
+    /// Times the first fault. That is the failover time only in a run of the suite that measures it.
     pub stopwatch: Stopwatch,
     /// What the command has asked of the run.
     pub control: Control,
