@@ -96,6 +96,7 @@ class Subject:
     program: str = ""
     current: bool = False
     scored: bool = False
+    setting: str = "program"
 
     @property
     def name(self) -> str:

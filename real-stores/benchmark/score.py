@@ -83,7 +83,8 @@ def install(subject: Subject, prefix: Path) -> str:
 
 
 def settings(subject: Subject, prefix: Path) -> list[str]:
-    return ["--set", f"program={subject.program.replace('{prefix}', str(prefix))}"] if subject.program else []
+    program = subject.program.replace("{prefix}", str(prefix))
+    return ["--set", f"{subject.setting}={program}"] if program else []
 
 
 def prefix_of(options: argparse.Namespace, subject: Subject) -> Path:

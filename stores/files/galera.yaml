@@ -5,12 +5,13 @@
 # With `transfer: rsync`, which is its default too, a joining node does not sync the files that it has copied.
 name: galera
 about: MariaDB with Galera, and the operator's bootstrap after an outage
-install: apt-get install -y mariadb-server mariadb-backup galera-4 socat rsync lsof python3-pymysql
-version: sh -c '/usr/bin/python3 -c "import pymysql" && test -e /usr/lib/galera/libgalera_smm.so && /usr/sbin/mariadbd --version'
+install: apt-get install -y mariadb-server mariadb-backup galera-4 socat rsync lsof python3
+version: sh -c 'test -e /usr/lib/galera/libgalera_smm.so && /usr/sbin/mariadbd --version'
 settings:
   sync-wait: [7, 0]
   sync: [1, 0]
   transfer: [mariabackup, rsync]
+  level: [repeatable-read, serializable, read-committed]
 
 members: "{address}"
 files:
@@ -43,7 +44,6 @@ user: ordinary
 # A node aborts on purpose if it loses its donor in a state transfer, and exits if it finds no primary component within 30 s.
 services:
   mariadbd: { start: "/usr/bin/python3 galera-node.py start {data} {number} {shared}", restart: on-failure }
-prepare: client
 logs:
   never: ["got signal 11", "Assertion .* failed", "Inconsistency detected"]
 
@@ -59,7 +59,6 @@ failover: 7s
 recovery: 45s
 
 client:
-  port: 3306
-  program: /usr/bin/python3 galera-client.py
-  calls: [read, write, cas]
-  limits: { op-timeout: 3s, rate: 60/s }
+  sql: mysql://test:test@{address}:3306/test
+  level: "{level}"
+  limits: { op-timeout: 3s, rate: 300/s }

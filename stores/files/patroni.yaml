@@ -4,13 +4,14 @@
 # ("Replication modes" in its manual). A deposed primary answers reads until it notices, so a read also commits a row unless `reads: plain`.
 name: patroni
 about: PostgreSQL with Patroni, and etcd on nodes of its own
-install: apt-get install -y postgresql patroni python3-etcd python3-psycopg2 etcd-server
+install: apt-get install -y postgresql patroni python3-etcd etcd-server
 version: sh -c '{program} --version && {postgres}/postgres --version'
 settings:
   program: { default: patroni }
   postgres: { newest: /usr/lib/postgresql/*/bin, has: postgres }
   synchronous: ["on", "off"]
   reads: [write, plain]
+  level: [serializable, repeatable-read, read-committed]
 
 nodes: [6, 5]
 user: ordinary
@@ -62,8 +63,13 @@ roles:
       patroni: { start: "{program} {data}/patroni.yml", restart: on-failure }
     ready:  { get: /health, port: 8008 }
     leader: { get: /primary, port: 8008, has: '"running"', term: /timeline }
-    # The tables are made once all standbys stream.
-    prepare: client
+    # A standby refuses the first statement, so this goes on to the primary. It succeeds once all standbys stream.
+    prepare:
+      sql: >-
+        CREATE TABLE IF NOT EXISTS reads (mark int);
+        SELECT count(*) = {count} - 1 AND ('{synchronous}' = 'off' OR current_setting('synchronous_standby_names') NOT IN ('', '*'))
+        FROM pg_stat_replication WHERE state = 'streaming'
+      has: t
     logs: postgresql
     # A recycled segment ends in old records, and damage to its end would hit those. So `wal_recycle` is off.
     storage:
@@ -73,15 +79,14 @@ roles:
     actions:
       # With `synchronous: on`, Patroni refuses every candidate but the synchronous standby.
       transfer-leader: { post: /switchover, port: 8008, body: '{"leader": "{name}", "candidate": "{target}"}', within: 30s }
-      checkpoint: { call: checkpoint, within: 15s }
+      checkpoint: { sql: CHECKPOINT, within: 15s }
 
 startup: 3m
 failover: 25s
 recovery: 90s
-isolation: serializable
 
 client:
-  port: 5432
-  program: /usr/bin/python3 patroni-client.py
-  calls: [read, write, cas, append, txn]
-  limits: { op-timeout: 3s, rate: 60/s, clients: 6 }
+  sql: postgresql://postgres@{address}:5432/postgres
+  level: "{level}"
+  each-transaction: INSERT INTO reads SELECT 0 WHERE '{reads}' = 'write'
+  limits: { op-timeout: 3s, rate: 300/s }

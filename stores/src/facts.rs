@@ -10,6 +10,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use vocabulary::lease;
 
 use crate::ids::NodeId;
+use crate::isolation::SqlFacts;
 use crate::obstacle::{self, Outlook};
 use crate::repair::RepairFacts;
 use crate::roles::RoleFacts;
@@ -53,8 +54,10 @@ pub struct StoreFacts {
     /// Whether the store has a [`crate::system::System::repair`].
     pub has_repair: bool,
     pub repair: RepairFacts,
-    /// The isolation level that its transactions promise. `None`: the strictest.
+    /// The isolation level that the store file states. [`Self::promised_isolation`] is the one that checks demand.
     pub isolation: Option<String>,
+    /// `None` unless raftcheck's own clients speak SQL to the store.
+    pub sql: Option<SqlFacts>,
     /// The Maelstrom workload that the store implements, if it is a Maelstrom program.
     pub exercise: Option<Exercise>,
     /// A sentence for the user, if the store has other names for its nodes than raftcheck.

@@ -14,6 +14,7 @@ pub mod etcd;
 pub mod facts;
 pub mod ids;
 pub mod intern;
+pub mod isolation;
 pub mod logs;
 pub mod messages;
 pub mod node_directory;

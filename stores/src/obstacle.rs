@@ -191,6 +191,23 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
             Outlook::Lasting,
             "start the server without a password, or begin each call with the request `AUTH PASSWORD`",
         ),
+        "28P01" | "28000" | "1045" | "1130" | "1698" => (
+            Outlook::Lasting,
+            "correct the user and the password of the connection line, and let that user log in from other hosts",
+        ),
+        "3D000" => {
+            (Outlook::Lasting, "name a database that exists in the connection line, such as `postgres`")
+        }
+        "42501" | "1044" | "1142" | "1227" => {
+            (Outlook::Lasting, "grant the user of the connection line that privilege")
+        }
+        "42601" | "42703" | "42704" | "42883" | "1054" | "1064" | "1193" => {
+            (Outlook::Lasting, "the server does not understand the statement: correct it")
+        }
+        "42P01" | "1146" => (
+            Outlook::Doubtful,
+            "create the table in `prepare`. If only some nodes lack it, check that they replicate",
+        ),
         _ if is_about_state(words) => return None,
         "401" | "403" => (
             Outlook::Lasting,

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
+use vocabulary::sql::TransactionOptions;
 
 use crate::action::ActionCall;
 use crate::client::Client;
@@ -256,6 +257,11 @@ pub trait System: Send + Sync {
     /// Receives the hosts of its cluster, before the first node starts.
     fn use_hosts(&self, hosts: Arc<dyn NodeHosts>) {
         let _ = hosts;
+    }
+
+    /// Receives what the suite asks of the transactions of its workload, before the first client connects.
+    fn use_transaction_options(&self, options: TransactionOptions) {
+        let _ = options;
     }
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.

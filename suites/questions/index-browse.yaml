@@ -18,7 +18,8 @@ troubles:
       - name: data
         questions: [leader-crash-points, uncommitted-on-election, leader-change-instant, election-restriction,
           figure7-who-can-win, old-leader-commits-old-entry, ghost-write, power-loss-whole-rack, restart-all-recovers,
-          voted-for-lost, zombie-leader-resume, primary-backup-failover, log-1-2-vs-1-3, paxos-chosen-not-read]
+          voted-for-lost, zombie-leader-resume, primary-backup-failover, log-1-2-vs-1-3, paxos-chosen-not-read,
+          isolation-in-failover]
       - name: service
         questions: [one-of-three-down, majority-down, unavailability-during-election, correlated-failure-3-of-5,
           cascading-gc-pauses, cpu-starvation, slow-follower-memory, poison-entry, two-phase-commit-blocks,
@@ -71,7 +72,7 @@ troubles:
     wishes:
       - name: data
         questions: [client-network-fault, cas-unknown, retry-duplicate, retry-put-aba, duplicate-request-proxy,
-          dedup-table-durability, session-expiry, shard-migration]
+          dedup-table-durability, session-expiry, shard-migration, isolation-levels]
       - name: service
         questions: [big-value, fd-and-connection-exhaustion, write-via-follower]
       - name: reads

@@ -41,6 +41,7 @@ words:
   half-open: half open, without a reset, no rst, black hole, blackhole, connections hang, 半开, 黑洞, 连接挂起, silently drops, conntrack, nat, 静默丢
   hanging: hang, stuck, stall, unresponsive, freeze, frozen, hung, d state, blocked, froze, 卡死, 卡住, 挂起, 无响应, hang 住, 夯
   io-error: eio, io error, i o error, input output error, write error, io 错误, io 报错, i o 错误, 读写错误
+  isolation: isolation level, which isolation, what isolation, snapshot isolation, transaction isolation, isolation guarantee, isolation hold, isolation kept, serializable, serializability, serialisable, serialisability, repeatable read, read committed, read uncommitted, write skew, read skew, lost update, dirty read, phantom read, long fork, acid, 隔离级别, 隔离性, 快照隔离, 事务隔离, 串行化, 可重复读, 读已提交, 写偏斜, 丢失更新, 幻读, !serializable read, !read committed data
   large: large, huge, big, giant, megabyte, mb, mib, 很大, 超大, 大的, 大 value, 大 key, 大值, 巨大, blob, 几兆, 大对象
   latency: latency, wan, regions, cross region, far apart, continents, round trip, rtt, slow network, network is slow, 延迟, 跨机房, 跨地域, 跨区, 异地, 网络很慢, 网络慢, ping, 时延, 城市, 跨城, 跨国
   leader: leader, primary, master, 主, primaries, 领导者, !non leader, !new leader, !主动, !主机, !主从, !主备, !主要, !选主, !宿主, !新主, !一主
@@ -61,7 +62,7 @@ words:
   packet-loss: packet loss, lossy, reorder, drops messages, message loss, 丢包, 乱序, 重复包, lose packets, drop packets, packets are lost, packets get lost, packets are dropped, packets get dropped, packet drop, dropped packets, duplicate packets, of packets, of the packets, out of order
   no-links: 互相都不通, 彼此都不通, 全都不通, 都连不上, no node can reach, none can reach, all links, every link, datacenter loses network, cluster loses network
   partial: but both, everything else, other links, all other connections, 但都能, 其他都通, 其他链路, 其余链路, 互相不通
-  partition: partition, split, isolate, cut off, unplug, unreachable, disconnect, netsplit, firewall, loses network, network outage, network failure, network fails, network goes down, 分区, 隔离, 断网, 脑裂, 失联, 网络断, 网络中断, 拔网线, 网线, cannot talk, can t talk, cannot reach, can t reach, cannot see, can t see, cannot communicate, lose contact, lost contact, lose connectivity, lost connectivity, iptables, 不通, 连不上, 断开, 无法通信, 不能通信, 防火墙
+  partition: partition, split, isolate, cut off, unplug, unreachable, disconnect, netsplit, firewall, loses network, network outage, network failure, network fails, network goes down, 分区, 隔离, 断网, 脑裂, 失联, 网络断, 网络中断, 拔网线, 网线, cannot talk, can t talk, cannot reach, can t reach, cannot see, can t see, cannot communicate, lose contact, lost contact, lose connectivity, lost connectivity, iptables, 不通, 连不上, 断开, 无法通信, 不能通信, 防火墙, !隔离级别, !隔离性, !快照隔离, !事务隔离
   pause: pause, gc, garbage collection, freeze, frozen, sigstop, suspend, hang, stop the world, hung, stw, live migration, froze, 暂停, 卡顿, 卡住, 卡死, 冻结, 停顿, 假死, 挂起
   persist: persist, persistent, durable, forget, forgets, forgot, lose, lost, store, 持久化, 丢, 落盘, 忘
   power: power, blackout, plug, pdu, 断电, 掉电, 停电, 电源, 没电, 跳闸, 拔电, !powered off, !power off, !power on, !power it on, !power up, !power back on, !plug in
@@ -114,7 +115,7 @@ unanswered:
 
 # A broad question, and the meanings that a text must all have. Apart from `filler`, the text may have no other meaning.
 broad:
-  - [lost-writes, loss, data]
+  - [lost-writes, loss, data, no isolation]
   - [lost-writes, durable]
   - [stale-reads, read, stale]
   - [stale-reads, read, fresh]
@@ -128,6 +129,11 @@ broad:
 # A scenario, and the meanings that a question must all have, or with `no` must not have.
 # The first line that fits wins, so specific ones come first.
 cues:
+  - [isolation-in-failover, isolation, failover]
+  - [isolation-in-failover, isolation, leader-hit]
+  - [isolation-in-failover, isolation, election]
+  - [isolation-in-failover, isolation, partition]
+  - [isolation-levels, isolation]
   - [voted-for-lost, vote, persist]
   - [wal-torn-tail, torn]
   - [first-start-crash, first-start]

@@ -33,6 +33,7 @@ client:
   write: { post: "/write/{key}", body: "{value}" }
   delete: { post: "/delete/{key}" }
   append: { post: "/append/{key}", body: "{value}" }
+  txn: { post: "/txn/{key}", body: "{steps}" }
   acquire: { post: "/acquire/{key}", body: "{owner}", mismatch: 409 }
   release: { post: "/release/{key}", body: "{owner}" }
   fenced-write: { post: "/fenced-write/{key}", body: "[{token}, {value}]", mismatch: 409 }

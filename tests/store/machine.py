@@ -6,7 +6,7 @@ import zlib
 from traits import has, strikes
 
 OK, MISSING, MISMATCH = 200, 404, 409
-READS = ("read", "members", "page", "poll", "watch")
+READS = ("read", "members", "page", "poll", "watch", "balances")
 
 
 class Machine:
@@ -84,7 +84,7 @@ class Machine:
     def renew_lease(self, key, lease):
         return self.grant_lease(key, lease) if key in self.values else (MISSING, None)
 
-    # Lists, sets, queues and transactions
+    # Lists, sets, queues, transactions and banks
 
     def append(self, key, value):
         if has("deduplicates") and value in self.values.get(key, []):
@@ -116,6 +116,16 @@ class Machine:
                 value = items[:-1] if items and strikes("stale") else list(items)
             answers.append([function, key, value])
         return OK, answers
+
+    def transfer(self, key: str, parts: list[int]) -> tuple[int, None]:
+        source, target, amount = parts
+        accounts = self.values.setdefault(key, {})
+        accounts[source] = accounts.get(source, 0) - amount
+        accounts[target] = accounts.get(target, 0) + (0 if strikes("halves-transfer") else amount)
+        return OK, None
+
+    def balances(self, key: str, _: object) -> tuple[int, object]:
+        return OK, sorted(self.values.get(key, {}).items())
 
     # Logs and watches
 

@@ -31,6 +31,8 @@ client:
   change: { post: "/change/{key}", body: "{value}" }
   watch: { post: "/watch/{key}", body: "{revision}", events: /events, revision: /0, value: /1 }
   txn: { post: "/txn/{key}", body: "{steps}" }
+  transfer: { post: "/transfer/{key}", body: "[{from}, {to}, {amount}]" }
+  balances: { post: "/balances/{key}" }
   acquire: { post: "/acquire/{key}", body: "{owner}", mismatch: 409 }
   release: { post: "/release/{key}", body: "{owner}" }
   fenced-write: { post: "/fenced-write/{key}", body: "[{token}, {value}]", mismatch: 409 }

@@ -95,6 +95,7 @@ BUGS = {
     "ignores-tokens": "A write with an old fencing token is accepted.",
     "last-write-wins": "A write is dropped if the key's last write has a later wall-clock time.",
     "never-expires": "A lease never expires.",
+    "halves-transfer": "A transfer takes from one account, and gives nothing to the other.",
     "repeats": "An update is applied twice, or an id is given out twice.",
     "revives": "An expired key is missing for one read, and then stays for ever.",
     "skips": "A poll or a watch leaves out its first entry.",

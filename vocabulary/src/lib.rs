@@ -9,6 +9,7 @@ pub mod lease;
 mod op;
 pub mod padding;
 pub mod params;
+pub mod sql;
 mod value;
 
 pub use counted::counted;

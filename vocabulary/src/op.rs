@@ -145,6 +145,6 @@ impl Op {
 
     /// Whether the call can only observe. A read whose outcome is unknown had no effect anyway.
     pub fn is_read(&self) -> bool {
-        matches!(self, Op::Read { .. } | Op::Members { .. })
+        matches!(self, Op::Read { .. } | Op::Members { .. }) || self.name() == "balances"
     }
 }

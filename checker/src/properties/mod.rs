@@ -43,6 +43,7 @@ mod stale_read;
 mod state_hash_equal;
 mod state_machine_safety;
 mod term_monotonic;
+mod total_balance;
 mod unique_ids;
 mod vote_once;
 mod walk;
@@ -127,6 +128,7 @@ static REGISTRY: &[PropertyKind] = &[
     delivery::KIND,
     log_order::KIND,
     isolation::KIND,
+    total_balance::KIND,
     echoes::KIND,
     unique_ids::KIND,
     watch_order::KIND,

@@ -30,6 +30,7 @@ pub const STALE_READ: &str = "stale-read";
 pub const STATE_HASH_EQUAL: &str = "state-hash-equal";
 pub const STATE_MACHINE_SAFETY: &str = "state-machine-safety";
 pub const TERM_MONOTONIC: &str = "term-monotonic";
+pub const TOTAL_BALANCE: &str = "total-balance";
 pub const UNIQUE_IDS: &str = "unique-ids";
 pub const VOTE_ONCE: &str = "vote-once";
 pub const WATCH_ORDER: &str = "watch-order";

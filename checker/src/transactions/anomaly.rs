@@ -44,6 +44,11 @@ pub enum Time {
 }
 
 impl Anomaly {
+    /// Whether the transactions contradict each other only together with the order in which they ran, as a stale read does.
+    pub fn needs_time(self) -> bool {
+        self != self.at_any_time()
+    }
+
     /// The kind of the anomaly, whatever orders it needs.
     fn at_any_time(self) -> Anomaly {
         match self {

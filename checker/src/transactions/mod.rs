@@ -26,6 +26,7 @@ mod own;
 mod read;
 mod registers;
 mod shortest;
+mod survey;
 #[cfg(test)]
 mod tests;
 mod uncommitted;
@@ -36,6 +37,7 @@ pub use anomaly::Anomaly;
 pub use explain::{Dependency, dependencies, describe};
 pub use level::{Consistency, Isolation};
 pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
+pub use survey::{Survey, survey};
 
 use crate::history::{ProcessId, Value};
 use crate::sort;
@@ -159,17 +161,7 @@ pub fn check_at(
     level: Isolation,
     budget: &Budget<'_>,
 ) -> Verdict {
-    let mut found = Vec::new();
-    let mut watch = BudgetWatch::new(budget);
-    let looked = match (objects, level.base()) {
-        (Objects::Registers, _) => registers::look(transactions, level, &mut watch, &mut found),
-        (Objects::Lists, Consistency::ReadUncommitted) => {
-            look(&uncommitted::left_out(transactions), level, &mut watch, &mut found)
-        }
-        (Objects::Lists, _) => look(transactions, level, &mut watch, &mut found),
-    };
-    sort::by_key(&mut found, FoundAnomaly::rank);
-    found.retain(|found| level.forbids(found.anomaly));
+    let (found, looked) = forbidden(transactions, objects, level, budget);
     if let Some(first) = found.first() {
         let mut names: Vec<Anomaly> = found.iter().map(|found| found.anomaly).collect();
         sort::by(&mut names, Ord::cmp);
@@ -195,6 +187,27 @@ pub fn check_at(
             power: None,
         }),
     }
+}
+
+/// The anomalies that the level forbids, in the order in which they are reported, and whether the search came to its end.
+fn forbidden(
+    transactions: &Transactions,
+    objects: Objects,
+    level: Isolation,
+    budget: &Budget<'_>,
+) -> (Vec<FoundAnomaly>, Result<(), Cause>) {
+    let mut found = Vec::new();
+    let mut watch = BudgetWatch::new(budget);
+    let looked = match (objects, level.base()) {
+        (Objects::Registers, _) => registers::look(transactions, level, &mut watch, &mut found),
+        (Objects::Lists, Consistency::ReadUncommitted) => {
+            look(&uncommitted::left_out(transactions), level, &mut watch, &mut found)
+        }
+        (Objects::Lists, _) => look(transactions, level, &mut watch, &mut found),
+    };
+    sort::by_key(&mut found, FoundAnomaly::rank);
+    found.retain(|found| level.forbids(found.anomaly));
+    (found, looked)
 }
 
 /// Looks for everything that the level forbids. What was found is in `found`, also where the budget ends first.

@@ -7,6 +7,7 @@ use suite::scenario::WorstCase;
 use suite::{Bilingual, Language, localized};
 use util::exit::Exit;
 
+use crate::isolation::IsolationReport;
 use crate::rows::Row;
 use judge::{NotTested, Recovery};
 
@@ -77,6 +78,9 @@ pub struct Answer {
     /// `None` if the fault was never injected.
     pub numbers: Option<Numbers>,
     pub stall: Option<Stall>,
+    /// `None` unless the clients ran transactions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub isolation: Option<IsolationReport>,
     /// The violations that the fault has caused, the most telling one first.
     pub violations: Vec<Violation>,
     /// The violations that the store shows without any fault.
@@ -308,6 +312,7 @@ impl Answer {
             nodes: None,
             numbers: None,
             stall: None,
+            isolation: None,
             violations: Vec::new(),
             without_fault: Vec::new(),
             complaints: None,

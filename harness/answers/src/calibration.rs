@@ -10,6 +10,7 @@ pub use runs::failover::Failover;
 use runs::failover::{self, Cache, FOLDER, Measurement, NoFailover};
 use runs::{LateCode, RunRequest, Runner, StoreMatch};
 use serde::{Deserialize, Serialize};
+use stores::isolation::Level;
 use suite::{Suite, scenario};
 use util::exit::{Exit, Failure};
 
@@ -31,6 +32,9 @@ pub struct Calibration {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Control {
     pub workload: String,
+    /// The isolation level that its transactions asked for, if that is not the one of the store file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Level>,
     pub nodes: u16,
     pub violations: Vec<Violation>,
     pub oldest_stale_read_ms: Option<u64>,

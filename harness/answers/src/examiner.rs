@@ -12,6 +12,7 @@ use rundir::layout::RunDir;
 use rundir::plan::Demands;
 use runs::failover::{self, Cache};
 use runs::{RunRequest, Runner};
+use stores::isolation::{Level, TransactionOptions};
 use suite::scenario::{Case, ClusterSize, Fitted};
 use suite::{Bilingual, Language, Suite, localized};
 use util::exit::{Exit, Failure};
@@ -107,7 +108,12 @@ impl Examiner {
             Ok(fitted) => fitted,
             Err(reason) => return Ok(Answer::untested(row, reason)),
         };
-        let control = match self.bench.control(&fitted.suite) {
+        let control = if row.situation.is_without_fault {
+            Ok(Control::default())
+        } else {
+            self.bench.control(&fitted.suite)
+        };
+        let control = match control {
             Ok(control) => control,
             // Only this row's size or workload is to blame, because the first control run has worked.
             Err(failure) if matches!(failure.exit, Exit::Usage | Exit::Vacuous | Exit::Inconclusive) => {
@@ -207,14 +213,16 @@ impl Bench {
     /// The control run for the workload and the cluster of this suite.
     fn control(&self, like: &Suite) -> Result<Control, Failure> {
         let mut saved = self.saved();
-        let fits =
-            |control: &&Control| control.workload == like.workload.kind && control.nodes == like.system.nodes;
+        let fits = |control: &&Control| {
+            (&control.workload, control.level, control.nodes)
+                == (&like.workload.kind, asked_level(like), like.system.nodes)
+        };
         if let Some(control) = saved.controls.iter().find(fits) {
             return Ok(control.clone());
         }
         let mut suite = self.subject.control_suite(self.failover.ns())?;
         suite.system = like.system.clone();
-        if suite.workload.kind != like.workload.kind {
+        if suite.workload.kind != like.workload.kind || asked_level(like).is_some() {
             suite.workload = like.workload.clone();
             suite.checks.clone_from(&like.checks);
         }
@@ -253,6 +261,10 @@ impl Bench {
     }
 }
 
+fn asked_level(suite: &Suite) -> Option<Level> {
+    TransactionOptions::of(&suite.workload.settings).level
+}
+
 /// Deletes the data directories of a run's nodes.
 /// Stores preallocate their logs, so the data of a whole profile would take gigabytes. No verdict and no page needs it.
 fn remove_data(run: &Path) {
@@ -287,6 +299,7 @@ fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
         recorded.anomalies(&plan.suite).map(|anomalies| anomalies.stale_reads).unwrap_or_default();
     Ok(Control {
         workload: plan.suite.workload.kind.clone(),
+        level: asked_level(&plan.suite),
         nodes: plan.suite.system.nodes,
         violations: seen.violations.into_iter().map(|observed| observed.violation).collect(),
         oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),

@@ -10,6 +10,7 @@ mod calibration;
 mod examiner;
 mod host;
 mod injected;
+mod isolation;
 mod nodes;
 mod observation;
 pub mod profile;
@@ -27,6 +28,7 @@ pub use answer::{
 pub use calibration::{Calibration, Control, Failover};
 pub use examiner::Examiner;
 pub use host::HostCheck;
+pub use isolation::{IsolationReport, ProvenAnomaly, isolation_table};
 pub use judge::NotTested;
 pub use rows::{Row, rows};
 pub use subject::{DEFAULT_OUTAGE_LIMIT_MS, Identity, Subject};

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use checker::history::Recording;
-use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, LOST_COMMITS, STALE_READ};
+use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
 use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
@@ -17,6 +17,7 @@ use suite::scenario::{FAULT, HEALED, NO_EFFECT};
 use crate::NS_PER_MS;
 use crate::answer::{Numbers, Speed, Violation};
 use crate::injected::{self, UnsyncedWrites};
+use crate::isolation::IsolationReport;
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
@@ -41,6 +42,7 @@ pub(crate) struct Observation {
     /// The speed of writes before the fault and during the fault.
     pub(crate) speeds: Option<[Speed; 2]>,
     pub(crate) unsynced: Option<UnsyncedWrites>,
+    pub(crate) isolation: Option<IsolationReport>,
     /// A node exited or stayed down, and neither a disk error, a limit nor damaged data explains that.
     pub(crate) has_unexplained_failure: bool,
     /// Why the run says nothing about the fault.
@@ -81,6 +83,7 @@ impl Observation {
             frozen_ms: 0,
             speeds: None,
             unsynced: None,
+            isolation: None,
             has_unexplained_failure: false,
             no_fault: None,
             covered,
@@ -120,6 +123,7 @@ impl Observation {
                 }),
             no_fault: no_fault(judgement, unsynced.as_ref()),
             unsynced,
+            isolation: IsolationReport::new(judgement),
             fault_evidence: fault_evidence(judgement),
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
@@ -290,6 +294,12 @@ fn numbers(
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()
     };
+    // Only the check counts the updates within transactions.
+    if let (0, Some(CheckVerdict::Holds(coverage))) =
+        (numbers.checked_writes, check(judgement, LOST_COMMITS).map(|check| &check.verdict))
+    {
+        numbers.checked_writes = if check(judgement, ISOLATION).is_some() { coverage.examined } else { 0 };
+    }
     let injected_at = labelled(judgement, FAULT).map(|step| step.t).min().unwrap_or(window.from);
     // Other workloads, such as locks and counters, have no reads whose age is known.
     let has_judged_reads =

@@ -25,7 +25,13 @@ impl Answer {
     pub fn sentences(&self, language: Language) -> Vec<String> {
         let mut lines = Vec::from_iter(self.comparison(language));
         lines.extend(self.not_tested.iter().map(|reason| reason.sentence(language)));
-        if let Some(numbers) = &self.numbers {
+        lines.extend(self.isolation.iter().map(|report| report.sentence(language)));
+        let has_fault = self.isolation.is_none() || !self.fault_evidence.is_empty();
+        if let Some(numbers) = self
+            .numbers
+            .as_ref()
+            .filter(|_| has_fault || self.verdict.severity() > Verdict::UnsafeWithoutFault.severity())
+        {
             let service = self.known_service(numbers);
             lines.push(join([losses(numbers, language), staleness(numbers, language)], language));
             lines.push(self.frequencies(language));
@@ -42,12 +48,17 @@ impl Answer {
             lines.extend(numbers.troubled_nodes.iter().map(|node| trouble(node, numbers, language)));
         }
         lines.extend(self.notes.iter().map(|note| with_full_stop(note.text(language), language)));
-        if let Some(violation) = self.violations.first() {
+        let (with_fault, without_fault) = if has_fault {
+            (self.violations.first(), self.without_fault.first())
+        } else {
+            (self.without_fault.first(), None)
+        };
+        if let Some(violation) = with_fault {
             let check = &violation.check;
             let proof = violation.proof_in(language);
             lines.push(localized!(language, "证据（{check}）：{proof}。", "Proof ({check}): {proof}."));
         }
-        if let Some(violation) = self.without_fault.first() {
+        if let Some(violation) = without_fault {
             let check = &violation.check;
             lines.push(localized!(
                 language,

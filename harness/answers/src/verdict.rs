@@ -13,7 +13,7 @@ use crate::NS_PER_MS;
 use crate::answer::{Answer, Data, Service, Stall, Verdict, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
-use crate::observation::Observation;
+use crate::observation::{Observation, ObservedViolation};
 use judge::{Covered, Recovery, clause};
 
 /// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
@@ -83,7 +83,13 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     answer.data = data;
     answer.service = seen.numbers.is_some().then_some(service);
     answer.numbers = seen.numbers;
-    answer.fault_evidence = seen.fault_evidence;
+    if !yardstick.situation.is_without_fault {
+        answer.fault_evidence = seen.fault_evidence;
+    }
+    answer
+        .brief_notes
+        .extend(seen.isolation.iter().map(|report| Bilingual::new(|language| report.brief(language))));
+    answer.isolation = seen.isolation;
 }
 
 /// The verdicts that say that the fault has harmed no data. They take the proof that harm would have been seen.
@@ -134,7 +140,9 @@ fn complaint(violation: &Violation) -> Bilingual {
 /// Sorts the violations into those that the fault has caused, and those that the store shows anyway.
 fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yardstick<'_>) {
     answer.without_fault.clone_from(&yardstick.control.violations);
-    for early in seen.violations.iter().filter(|observed| observed.is_before_fault) {
+    let needs_no_fault =
+        |observed: &&ObservedViolation| observed.is_before_fault || yardstick.situation.is_without_fault;
+    for early in seen.violations.iter().filter(needs_no_fault) {
         if answer.without_fault.iter().all(|known| known.check != early.violation.check) {
             answer.without_fault.push(early.violation.clone());
         }

@@ -3,6 +3,7 @@
 pub mod plain;
 mod rounds;
 mod topic;
+mod transactions;
 mod writes;
 
 use std::collections::BTreeSet;
@@ -375,6 +376,7 @@ impl<'a> Draft<'a> {
                 );
             }
             self.draw_clients(guide);
+            self.draw_transactions();
         }
     }
 

@@ -11,6 +11,8 @@ pub enum Strategy {
     Findings,
     /// The faults that `--with` adds.
     Requested,
+    /// Transactions that conflict, without any fault. Most anomalies of isolation need none.
+    Transactions,
     Rounds,
     CrashPoints,
     /// Fault patterns. A hunt of a suite has all its episodes here.
@@ -36,6 +38,7 @@ impl Strategy {
             Self::Retests => "retests",
             Self::Findings => "findings",
             Self::Requested => "requested-faults",
+            Self::Transactions => "transactions",
             Self::Rounds => "rounds",
             Self::CrashPoints => "crash-points",
             Self::Patterns => "patterns",

@@ -41,6 +41,11 @@ fn workloads() -> impl Iterator<Item = &'static str> {
     })
 }
 
+/// Whether the clients of a suite run transactions of several statements.
+pub fn is_of_transactions(suite: &Suite) -> bool {
+    matches!(suite.workload.kind.as_str(), "transactions" | "bank")
+}
+
 /// The origin of the faults of episodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultSource {
@@ -304,9 +309,7 @@ impl Subject {
             .collect();
         let mut varied = Vec::new();
         for name in names {
-            if self.suite().system.described.as_ref().and_then(|store| store.consistency_setting())
-                == Some(name)
-            {
+            if self.suite().system.described.as_ref().is_some_and(|store| store.promise_follows(name)) {
                 return Err(Failure::usage(format!(
                     "`{name}` cannot be varied, because it decides what the store promises. Hunt each value with --set"
                 )));
@@ -359,6 +362,10 @@ impl Subject {
             base.system.programs.insert(OLD.to_owned(), ProgramUse { path: path.clone(), get: None });
         }
         Ok(())
+    }
+
+    pub fn has_transactions(&self) -> bool {
+        self.bases.iter().any(is_of_transactions)
     }
 
     pub fn has_failpoints(&self) -> bool {

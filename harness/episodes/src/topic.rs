@@ -90,6 +90,8 @@ pub enum EpisodeTopic {
     /// The only node of a cluster crashes.
     SingleNode,
     Fault(OptionalFault),
+    /// Many clients run transactions on few keys, without any fault.
+    Contention,
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
     /// Clients read at a leader that cannot know yet that it was replaced.
@@ -136,6 +138,7 @@ impl EpisodeTopic {
                 (Self::DeposedLeader, subject.fails_over),
                 (Self::StuckLeader, subject.bases.iter().any(has_leases)),
             ],
+            Strategy::Transactions => vec![(Self::Contention, subject.has_transactions())],
             Strategy::Requested => subject.with.iter().map(|fault| (Self::Fault(*fault), true)).collect(),
             _ => Vec::new(),
         };
@@ -179,6 +182,7 @@ impl EpisodeTopic {
             && !matches!(
                 self,
                 Self::DeposedLeader
+                    | Self::Contention
                     | Self::Fault(OptionalFault::StallThread)
                     | Self::LongAbsence
                     | Self::CrashesInInstall

@@ -9,6 +9,7 @@ mod calls;
 mod failover;
 mod findings;
 mod inside;
+mod isolation;
 mod leader;
 mod leases;
 mod logs;
@@ -155,6 +156,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     say("serves", &format!("the first update succeeded after {}", took(begun)));
     let leader = trial.leader().await;
     trial.promise();
+    let weaker_level = trial.isolation().await.err();
     trial.places();
     trial.choose_transactions().await;
     let evidence = trial.calls().await;
@@ -170,6 +172,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
         }
         mistakes.extend(trial.replicas().await.err());
     }
+    mistakes.extend(weaker_level);
     mistakes.extend(trial.status().await);
     match leader {
         Err(mistake) => mistakes.insert(0, mistake),

@@ -21,6 +21,7 @@ pub(super) enum Group {
     Log,
     ListTransactions,
     RegisterTransactions,
+    Bank,
     Lock,
     Echo,
     Ids,
@@ -89,7 +90,8 @@ impl Group {
     /// The groups of a store that has these functions. `transactions` is the group for `txn`.
     pub(super) fn of(functions: &[&str], transactions: Group) -> Vec<Group> {
         use Group::*;
-        let all = [Register, List, Set, Counter, Queue, Log, transactions, Lock, Echo, Ids, Watch, Lease];
+        let all =
+            [Register, List, Set, Counter, Queue, Log, transactions, Bank, Lock, Echo, Ids, Watch, Lease];
         all.into_iter().filter(|group| functions.contains(&group.first(0).name())).collect()
     }
 
@@ -105,6 +107,9 @@ impl Group {
             Group::Log => other("send", key("log", round), value),
             Group::ListTransactions => transaction(round, &[("append", value), ("r", Value::Nil)]),
             Group::RegisterTransactions => transaction(round, &[("w", value), ("r", Value::Nil)]),
+            Group::Bank => {
+                other("transfer", key("bank", round), Value::List(vec![Value::Int(1), Value::Int(2), value]))
+            }
             Group::Lock => other("acquire", key("lock", round), value),
             Group::Watch => other("change", key("watched", round), value),
             Group::Lease => leases::of_round(round).grant(),
@@ -119,6 +124,7 @@ impl Group {
         let op = match (self, reply) {
             (Group::Register | Group::List | Group::Counter | Group::Lease, _) => Op::Read { key },
             (Group::Set, _) => Op::Members { key },
+            (Group::Bank, _) => other("balances", key, Value::Nil),
             (Group::Queue, _) => other("dequeue", key, Value::Nil),
             (Group::Log, _) => other("poll", key, Value::Int(0)),
             (Group::ListTransactions | Group::RegisterTransactions, _) => {
@@ -149,6 +155,7 @@ impl Group {
             Group::Queue => queue(round, first).await,
             Group::Log => log(round, first).await,
             Group::ListTransactions | Group::RegisterTransactions => transactions(round, first, self).await,
+            Group::Bank => bank(round, first).await,
             Group::Watch => watch(round, first).await,
             Group::Lease => leases::calls(round).await,
             Group::Lock => lock(round, first).await,
@@ -372,6 +379,23 @@ async fn transactions(round: &mut Round<'_>, first: Op, group: Group) {
     let written = value(|steps| part_of(items(last_read(steps)), &[number(n, 0)], 1));
     let aim = Aim::new("a transaction must read what an earlier one wrote", HINT);
     round.expect(aim, transaction(n, &[("r", Value::Nil)]), written).await;
+}
+
+async fn bank(round: &mut Round<'_>, transfer: Op) {
+    let read = other("balances", transfer.key().clone(), Value::Nil);
+    let amount = round.number * 10;
+    round.update(transfer).await;
+    let both = [(1, -amount), (2, amount)]
+        .map(|(account, balance)| Value::List(vec![Value::Int(account), Value::Int(balance)]));
+    let is_moved = value(|seen| {
+        // A store may also list the accounts that no transfer has touched.
+        let touched = Vec::from_iter(
+            items(seen).iter().filter(|pair| items(pair).last() != Some(&Value::Int(0))).cloned(),
+        );
+        part_of(&touched, &both, 2)
+    });
+    let hint = "check that `transfer` takes `{amount}` from `{from}` and gives it to `{to}`, and that accounts begin at 0";
+    round.expect(Aim::new("`balances` must show both sides of a transfer", hint), read, is_moved).await;
 }
 
 /// A lock may expire at any time, so nothing is said about a second holder.

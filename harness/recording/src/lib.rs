@@ -85,6 +85,7 @@ use rundir::plan::{Packets, Plan, StartCopy};
 use rundir::{EndRecord, Lack, Phase, RunEvent, RunRecord, Unformed};
 use script::model::Script;
 use scripted::ScriptRunner;
+use stores::isolation::TransactionOptions;
 use stores::system::NodeId;
 use suite::{DataPlace, FaultUse, SCRIPTED, Suite};
 use timeline::{Incoming, Timeline, TimelineState};
@@ -499,6 +500,7 @@ fn timeline(
         Background::Nobody if facts.may_be_slow => suite.op_timeout().max(LAST_CLIENT_TIMEOUT),
         Background::Nobody => LAST_CLIENT_TIMEOUT,
     };
+    cluster.system().use_transaction_options(TransactionOptions::of(&suite.workload.settings));
     let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
     // The logs and traces are followed only if a step waits for an event, or if the store file says how to read them.
     let cues = Cues::of(plan);

@@ -1,7 +1,10 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
 use serde_json::Value;
-use stores::described::{CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, TLS_FILES};
+use stores::described::sql::SqlClient;
+use stores::described::{
+    CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, StoreSetting, TLS_FILES,
+};
 use stores::facts::CallLimits;
 use util::suggest;
 
@@ -12,7 +15,7 @@ use super::rows::{self, Row};
 use super::shape::{map, object, some, text, words};
 use super::steps::{steps, steps_shape};
 use super::values::{environment, port};
-use super::{KnownNames, requests};
+use super::{KnownNames, requests, sql};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::scalars;
@@ -26,7 +29,7 @@ keys! {
     /// The keys of `client`, apart from its functions and response matchers.
     pub(crate) fn client_keys;
 
-    /// The port that clients call.
+    /// The port that clients call. A connection line for SQL can name it instead.
     const PORT: Key<Port> = key("port", Port);
 
     /// The roles that clients call. The default is the last one.
@@ -35,7 +38,7 @@ keys! {
     /// A program that speaks for the clients, instead of requests.
     const PROGRAM: Key<Command> = key("program", Command);
 
-    /// The functions of that program. The default is `read` and `write`.
+    /// The functions of that program. The default is `read` and `write`. For a SQL client, it limits the default functions to these.
     const CALLS: Key<Custom> = key("calls", Custom(|| some(words(&FUNCTIONS.map(|(name, _)| name)))));
 
     /// Environment variables for that program, and for each command under `run`.
@@ -94,7 +97,7 @@ pub(crate) fn function_keys() -> Vec<KeyDoc> {
 }
 
 pub(crate) fn client_shape() -> Value {
-    object([client_keys(), rows::matcher_keys(), function_keys()])
+    object([client_keys(), sql::sql_keys(), rows::matcher_keys(), function_keys()])
 }
 
 /// What `client` says about all requests of the file.
@@ -107,6 +110,7 @@ pub(crate) struct Shared {
     pub(crate) refusals: Vec<Row>,
     /// The roles that clients call.
     pub(crate) role: Option<YamlNode>,
+    pub(crate) has_connection_line: bool,
 }
 
 impl Shared {
@@ -121,13 +125,17 @@ impl Shared {
 
 pub(crate) fn read(
     entry: Option<&MapEntry>,
+    settings: &[StoreSetting],
     known: &KnownNames,
     out: &mut Diagnostics,
 ) -> (Option<ClientDescription>, Shared) {
     let Some(entry) = entry else { return Default::default() };
     let Some(fields) = Fields::new(&entry.value, "`client`", out) else { return Default::default() };
     let mut fields = fields.at(entry.key_place.clone());
-    let port = PORT.require(&mut fields, "port: 8000", out).and_then(|entry| port(&entry.value, out));
+    let has_connection_line = sql::is_in(&fields);
+    let connection = sql::read(&mut fields, settings, known, out);
+    let port = client_port(&mut fields, connection.as_ref(), out);
+    let mut sql = connection.map(|connection| connection.client);
     let of_programs = known.and(["folder", "shared"]).and(TLS_FILES.map(|(name, _)| name));
     let program = PROGRAM.read(&mut fields, &of_programs, out);
     let environment = environment(ENVIRONMENT.take(&mut fields), &of_programs, out);
@@ -139,63 +147,132 @@ pub(crate) fn read(
     let (follow, redirects): (Vec<String>, Vec<Row>) =
         rows::followed(FOLLOW.take(&mut fields), out).into_iter().unzip();
     let shared = [rows::read(&mut fields, &known.and(["key"]), out), redirects].concat();
-    let mut calls = Vec::new();
-    let names = FUNCTIONS.map(|(name, _)| name);
-    for (op, placeholders) in FUNCTIONS {
-        let Some(entry) = fields.take(op) else { continue };
-        if !program.is_empty() {
-            let message = format!("`{op}` has a request, and a program speaks for the client");
-            out.push(Diagnostic::new(entry.key_place.clone(), message).help("name it under `calls` instead"));
-            continue;
+    let mut calls = own_calls(&mut fields, !program.is_empty(), sql.as_ref(), known, &shared, out);
+    let listed = CALLS.take(&mut fields).map(|entry| (entry, function_names(entry, out)));
+    let without_requests = |op: &str| CallTemplate { op: op.to_owned(), steps: Vec::new() };
+    match (&listed, &mut sql) {
+        (Some((_, names)), _) if !program.is_empty() => {
+            calls.extend(names.iter().map(|op| without_requests(op)))
         }
-        if let Some(steps) = steps(&entry.value, op, &known.and(placeholders.iter().copied()), &shared, out) {
-            calls.push(CallTemplate { op: op.to_owned(), steps });
+        (None, _) if !program.is_empty() => calls.extend(["read", "write"].map(without_requests)),
+        (_, Some(sql)) => {
+            sql::add_default_calls(sql, &mut calls, listed.as_ref().map(|(_, names)| &names[..]));
+            sql.failed = rows::meanings(&shared).failed;
+            listed.iter().for_each(|(entry, names)| refuse_without_statement(entry, names, &calls, out));
         }
-    }
-    if let Some(entry) = CALLS.take(&mut fields) {
-        for item in items(&entry.value) {
-            let Some(name) = scalar(item, "the name of a call", out) else { continue };
-            if names.contains(&name.text.as_str()) {
-                calls.push(CallTemplate { op: name.text.clone(), steps: Vec::new() });
-            } else {
-                let message = format!("there is no call `{}`", name.text);
-                let label = suggest::did_you_mean(&name.text, &names).unwrap_or_default();
-                let help = format!("a client can {}", suggest::one_of(&names));
-                out.push(Diagnostic::new(item.place.clone(), message).label(label).help(help));
-            }
-        }
-        if program.is_empty() {
-            let help = "add `program:`, or give each call its request";
+        (Some((entry, names)), None) if !has_connection_line => {
+            calls.extend(names.iter().map(|op| without_requests(op)));
+            let message = "`calls` lists the functions of a `program`, and this client has no program";
             out.push(
-                Diagnostic::new(
-                    entry.key_place.clone(),
-                    "`calls` lists the functions of a `program`, and this client has no program",
-                )
-                .help(help),
+                Diagnostic::new(entry.key_place.clone(), message)
+                    .help("add `program:`, or give each call its request"),
             );
         }
-    } else if !program.is_empty() {
-        calls.extend(["read", "write"].map(|op| CallTemplate { op: op.to_owned(), steps: Vec::new() }));
+        (_, None) => {}
     }
     fields.finish(out);
     warn_of_idle_rows(&shared, &program, &calls, out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
-    if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo", "generate", "watch"]
-        .into_iter()
-        .any(has)
-    {
+    let reads =
+        ["read", "members", "dequeue", "poll", "txn", "balances", "acquire", "echo", "generate", "watch"];
+    if !reads.into_iter().any(has) && has_connection_line == sql.is_some() {
         let message = "the client reads nothing, so that no run could show anything";
         out.push(
             Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
         );
     }
     let refusals = shared.into_iter().filter(|row| row.name == "failed").collect();
-    let shared = Shared { headers, tls_port: if tls { port } else { None }, refusals, role };
+    let shared =
+        Shared { headers, tls_port: if tls { port } else { None }, refusals, role, has_connection_line };
     calls
         .iter_mut()
         .flat_map(|call| &mut call.steps)
         .for_each(|step| shared.complete(&mut step.request, port.unwrap_or(0)));
-    (port.map(|port| ClientDescription { port, program, calls, environment, follow, tls, limits }), shared)
+    (
+        port.map(|port| ClientDescription { port, program, calls, environment, follow, tls, limits, sql }),
+        shared,
+    )
+}
+
+/// The port of `port` or of the connection line.
+fn client_port(
+    client: &mut Fields<'_>,
+    connection: Option<&sql::Connection>,
+    out: &mut Diagnostics,
+) -> Option<u16> {
+    let entry = if sql::is_in(client) { PORT.take(client) } else { PORT.require(client, "port: 8000", out) };
+    let own = entry.and_then(|entry| port(&entry.value, out));
+    let named = connection.and_then(|connection| connection.named_port);
+    if let (Some(entry), Some(own), Some(named)) = (entry, own, named)
+        && own != named
+    {
+        let message = format!("`port` differs from the port {named} of the connection line");
+        out.push(Diagnostic::new(entry.value.place.clone(), message).help("remove one of them"));
+    }
+    own.or(named).or(connection.map(|connection| connection.usual_port))
+}
+
+/// The functions to which the file gives requests.
+fn own_calls(
+    client: &mut Fields<'_>,
+    has_program: bool,
+    sql: Option<&SqlClient>,
+    known: &KnownNames,
+    shared: &[Row],
+    out: &mut Diagnostics,
+) -> Vec<CallTemplate> {
+    let mut calls = Vec::new();
+    for (op, placeholders) in FUNCTIONS {
+        let Some(entry) = client.take(op) else { continue };
+        if has_program {
+            let message = format!("`{op}` has a request, and a program speaks for the client");
+            out.push(Diagnostic::new(entry.key_place.clone(), message).help("name it under `calls` instead"));
+        } else if let Some(steps) =
+            steps(&entry.value, op, &known.and(placeholders.iter().copied()), shared, out)
+        {
+            let call = CallTemplate { op: op.to_owned(), steps };
+            calls.push(match sql {
+                Some(sql) => sql::own_call(call, &entry.value, sql.dialect, out),
+                None => call,
+            });
+        }
+    }
+    calls
+}
+
+/// The functions that `calls` lists.
+fn function_names(entry: &MapEntry, out: &mut Diagnostics) -> Vec<String> {
+    let names = FUNCTIONS.map(|(name, _)| name);
+    let mut listed = Vec::new();
+    for item in items(&entry.value) {
+        let Some(name) = scalar(item, "the name of a call", out) else { continue };
+        if names.contains(&name.text.as_str()) {
+            listed.push(name.text.clone());
+        } else {
+            let message = format!("there is no call `{}`", name.text);
+            let label = suggest::did_you_mean(&name.text, &names).unwrap_or_default();
+            let help = format!("a client can {}", suggest::one_of(&names));
+            out.push(Diagnostic::new(item.place.clone(), message).label(label).help(help));
+        }
+    }
+    listed
+}
+
+/// Reports the functions that `calls` of a SQL client lists, and that it did not get.
+fn refuse_without_statement(
+    entry: &MapEntry,
+    listed: &[String],
+    calls: &[CallTemplate],
+    out: &mut Diagnostics,
+) {
+    for name in listed.iter().filter(|name| calls.iter().all(|call| call.op != **name)) {
+        let help = match name.as_str() {
+            "txn" => "it uses the statements of `read` and `append`, so the client needs both".to_owned(),
+            _ => format!("write its own, as `{name}: {{ sql: STATEMENT }}`"),
+        };
+        let message = format!("`{name}` has no default statement that fits the other functions");
+        out.push(Diagnostic::new(entry.value.place.clone(), message).help(help));
+    }
 }
 
 /// A millisecond, if every request passes the TTL as `{ttl}000`.

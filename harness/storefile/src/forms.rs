@@ -31,8 +31,6 @@ pub(crate) struct Count(pub(crate) u64);
 /// A number of bytes in this range, with an example for messages.
 pub(crate) struct Size(pub(crate) std::ops::RangeInclusive<u64>, pub(crate) &'static str);
 pub(crate) struct Flag;
-/// One of these words.
-pub(crate) struct Word(pub(crate) &'static [&'static str]);
 /// One of these words, each of which stands for a value.
 pub(crate) struct Choice<T: 'static>(pub(crate) &'static [(&'static str, T)]);
 /// A [`Choice`] whose first word is the default.
@@ -60,12 +58,6 @@ impl Form for Command {
 impl Form for Flag {
     fn shape(&self) -> Value {
         json!({ "enum": [true, false] })
-    }
-}
-
-impl Form for Word {
-    fn shape(&self) -> Value {
-        shape::words(self.0)
     }
 }
 
@@ -197,12 +189,6 @@ impl Key<Size> {
 impl Key<Flag> {
     pub(crate) fn read(&self, fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<bool> {
         chosen(self.take(fields)?, &[("true", true), ("false", false)], out)
-    }
-}
-
-impl Key<Word> {
-    pub(crate) fn read(&self, fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<String> {
-        Some(one_of(self.take(fields)?, self.form.0, out)?.to_owned())
     }
 }
 

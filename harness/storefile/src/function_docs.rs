@@ -63,6 +63,17 @@ pub(crate) const FUNCTION_DOCS: [(&str, &str, &str); FUNCTIONS.len()] = [
         r#"{ post: /txn, body: "{steps}", value: /steps }"#,
     ),
     (
+        "transfer",
+        "Moves {amount} from the account {from} to the account {to} of the bank {key}, in one transaction. \
+         Accounts begin at 0, and may be overdrawn.",
+        r#"{ post: "/banks/{key}/transfer?from={from}&to={to}", body: "{amount}" }"#,
+    ),
+    (
+        "balances",
+        "Returns the accounts of the bank {key}, as `[[account, balance], ...]`.",
+        r#"{ get: "/banks/{key}", value: /accounts }"#,
+    ),
+    (
         "acquire",
         "Takes the lock {key} for {owner}, and returns a fencing token, a whole number that grows. \
          `mismatch` means that the lock is taken.",

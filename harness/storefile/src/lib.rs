@@ -7,7 +7,6 @@
 //! Each key is declared once, in the file that reads it. See `key.rs`.
 
 mod calls;
-mod consistency;
 mod forms;
 mod function_docs;
 mod hunt;
@@ -17,6 +16,7 @@ mod logs;
 mod names;
 mod node;
 mod operator;
+mod promises;
 mod reference;
 mod repair;
 mod requests;
@@ -24,6 +24,7 @@ mod roles;
 mod rows;
 mod shape;
 pub mod shipped;
+mod sql;
 mod steps;
 mod storage;
 mod store;

@@ -3,7 +3,7 @@
 use stores::described::placeholders;
 
 use super::key::KeyDoc;
-use super::{calls, hunt, logs, names, node, operator, repair, requests, roles, steps, storage, store};
+use super::{calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, storage, store};
 
 const HEAD: &str = "# The keys of a store file
 
@@ -14,7 +14,7 @@ for the nodes are required. `raftcheck schema --store` prints a JSON schema for 
 /// The keys of one map.
 type Keys = fn() -> Vec<KeyDoc>;
 
-const SECTIONS: [(&str, &str, Keys); 24] = [
+const SECTIONS: [(&str, &str, Keys); 25] = [
     ("The store", "", store::store_keys),
     ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
     ("A node", "These keys stand at the top of the file, or in a role.", node::node_keys),
@@ -23,7 +23,11 @@ const SECTIONS: [(&str, &str, Keys); 24] = [
     ("A service", "A command alone is short for `start`.", node::service_keys),
     ("`image` as a map", "", node::image_keys),
     ("A list", "", names::list_keys),
-    ("A request", "It has one of the methods, or `resp`, `line`, `run` or `call`.", requests::request_keys),
+    (
+        "A request",
+        "It has one of the methods, or `resp`, `sql`, `line`, `run` or `call`.",
+        requests::request_keys,
+    ),
     ("`ready`, `leader`, `prepare` and `done`", "Each is a request with these keys.", requests::probe_keys),
     ("`logs`", "See [logs and status](store-events.md).", logs::log_keys),
     ("Built-in patterns", "`valkey` is another name of `redis`.", logs::built_in_patterns),
@@ -55,10 +59,11 @@ const SECTIONS: [(&str, &str, Keys); 24] = [
         "It also has the functions, and response matchers that apply to all of them. See [clients](store-clients.md).",
         calls::client_keys,
     ),
+    ("`client` with SQL", "See [SQL](sql.md).", sql::sql_keys),
     ("`limits`", "", calls::limit_keys),
     (
         "Functions",
-        "Each is one request or a list of them, over HTTP or the Redis protocol, and all but `digest` can \
+        "Each is one request or a list of them, over HTTP, SQL or the Redis protocol, and all but `digest` can \
          use `{key}`. Describe only the functions that your store has. [Workloads](workloads.md) says which \
          of them each workload calls.",
         calls::function_keys,

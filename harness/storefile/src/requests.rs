@@ -1,4 +1,4 @@
-//! Requests of a store file: `{ get: /status }`, `{ resp: PING }`, `{ line: srvr }`, `{ run: status --json }`.
+//! Requests of a store file: `{ get: /status }`, `{ resp: PING }`, `{ sql: SELECT 1 }`, `{ line: srvr }`, `{ run: status --json }`.
 
 use serde_json::Value;
 use stores::described::{Probe, RequestTemplate, Transport};
@@ -28,6 +28,9 @@ keys! {
 
     /// A command in the Redis protocol.
     const RESP: Key<Command> = key("resp", Command);
+
+    /// One or more statements of SQL, for a client with a connection line. The answer is the rows of the last one that has any.
+    const SQL: Key<Template> = key("sql", Template);
 
     /// A line over TCP. The answer is all that the node sends until it closes the connection.
     const LINE: Key<Template> = key("line", Template);
@@ -92,10 +95,17 @@ pub(crate) fn request(
     if let Some(entry) = RESP.take(fields) {
         found.push((entry, resp(&entry.value, known, out)));
     }
-    if let Some(entry) = LINE.take(fields) {
-        let line = scalar(&entry.value, "a line", out).map(|scalar| scalar.text.clone()).unwrap_or_default();
-        known.check_sent(&line, &entry.value.place, out);
-        found.push((entry, Transport::Line(line)));
+    let texts = [
+        (SQL, "a statement of SQL", Transport::Sql as fn(String) -> Transport),
+        (LINE, "a line", Transport::Line),
+    ];
+    for (key, expected, transport) in texts {
+        if let Some(entry) = key.take(fields) {
+            let text =
+                scalar(&entry.value, expected, out).map(|scalar| scalar.text.clone()).unwrap_or_default();
+            known.check_sent(&text, &entry.value.place, out);
+            found.push((entry, transport(text)));
+        }
     }
     if let Some(entry) = RUN.take(fields) {
         found.push((entry, Transport::Run(words(&entry.value, known, out))));
@@ -155,7 +165,10 @@ pub(crate) fn request(
 
 /// Whether a request goes to a port of the node.
 pub(crate) fn is_sent(request: &RequestTemplate) -> bool {
-    matches!(request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))
+    matches!(
+        request.how,
+        Transport::Http { .. } | Transport::Resp(_) | Transport::Sql(_) | Transport::Line(_)
+    )
 }
 
 fn path(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {

@@ -5,6 +5,7 @@
 
 use serde_json::Value;
 use stores::described::outcome::{Meanings, Pattern};
+use stores::described::sql::statements::NO_ROWS;
 use stores::described::{Transport, placeholders};
 
 use super::KnownNames;
@@ -190,6 +191,11 @@ fn why_never(row: &Row, how: &Transport) -> Option<String> {
                 || format!("only the first word of an error is compared: write `{first}`; {as_text}");
             bare.map(|bare| format!("write `{bare}`")).or_else(|| is_whole_error.then(by_word))
         }
+        Transport::Sql(_) => (code != NO_ROWS
+            && !(code.len() <= 5 && code.bytes().all(|byte| byte.is_ascii_alphanumeric())))
+        .then(|| {
+            format!("write a SQLSTATE of PostgreSQL, an error number of MySQL, or `{NO_ROWS}`; {as_text}")
+        }),
         Transport::Line(_) | Transport::Run(_) | Transport::Client | Transport::Call(_) => {
             Some(format!("this answer has no status: {as_text}"))
         }

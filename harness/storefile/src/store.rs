@@ -5,17 +5,17 @@ use std::path::Path;
 use checker::transactions::Isolation;
 use serde_json::{Value, json};
 use stores::described::maelstrom::{Exercise, FirstNode};
-use stores::described::{Description, Keeps, NodeRole, StatusField, TLS_FILES};
+use stores::described::{Description, Keeps, NodeRole, RequestTemplate, StatusField, TLS_FILES, Transport};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
 use yaml::tree::YamlNode;
 use yaml::words::{DIRECTORY_NAMES, names_a_directory};
 
-use super::forms::{Choice, Command, Custom, Delay, Mode, Size, Text, Time, Word};
+use super::forms::{Choice, Command, Custom, Delay, Mode, Size, Text, Time};
 use super::key::{Key, key, keys};
 use super::known::KnownNames;
 use super::shape::{either, map, object, some, text, texts, words};
-use super::{calls, consistency, hunt, logs, names, node, requests, roles, storage};
+use super::{calls, hunt, logs, names, node, promises, requests, roles, sql, storage};
 
 /// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.
 const MAELSTROM_CONVERGES_NS: u64 = 10_000_000_000;
@@ -78,8 +78,10 @@ keys! {
     /// repairs it. A longer lag is a violation.
     const CATCH_UP: Key<Time> = key("catch-up", Time);
 
-    /// The isolation level that transactions promise.
-    const ISOLATION: Key<Word> = key("isolation", Word(&Isolation::WORDS));
+    /// The [isolation level](histories.md#transactions) that transactions promise, or the placeholder of a setting with such values.
+    /// The default is `strict-serializable`. For a SQL client, it follows from `level`, and a map gives the promise for single
+    /// levels, as in `{ repeatable-read: snapshot-isolation }`.
+    const ISOLATION: Key<Custom> = key("isolation", Custom(|| either(text(), map(words(&Isolation::WORDS)))));
 
     /// Say `nothing` if a killed node forgets its data. `--store` then leaves out faults that kill nodes.
     const KEEPS: Key<Choice<Keeps>> =
@@ -133,7 +135,7 @@ pub(crate) fn read(
         settings,
         ..Description::default()
     };
-    promises(&mut fields, &mut store, out);
+    read_promises(&mut fields, &mut store, out);
     store.disk_bytes = DISK_SIZE.read(&mut fields, out);
     store.not_data =
         NOT_DATA.take(&mut fields).map(|entry| storage::not_data(&entry.value, out)).unwrap_or_default();
@@ -143,10 +145,13 @@ pub(crate) fn read(
         Some(exercise) => (Some(exercise.client()), calls::Shared::default()),
         // The name of the exercise is wrong, and that was said.
         None if MAELSTROM.is_in(&fields) => Default::default(),
-        None => calls::read(CLIENT.require(&mut fields, calls::EXAMPLE, out), &chosen, out),
+        None => calls::read(CLIENT.require(&mut fields, calls::EXAMPLE, out), &store.settings, &chosen, out),
     };
     let has_client = client.is_some();
     store.client = client.unwrap_or_default();
+    if let Some(entry) = ISOLATION.take(&mut fields) {
+        promises::isolation(entry, &mut store, out);
+    }
     store.trace = TRACE.take(&mut fields).map(|entry| logs::trace(&entry.value, out)).unwrap_or_default();
     let roles = roles::read(ROLES.take(&mut fields), &mut fields, shared.role.as_ref(), out);
     store.sizes = roles::sizes(NODES.take(&mut fields), &roles, out);
@@ -163,6 +168,9 @@ pub(crate) fn read(
         }
         node::read(&mut fields, &mut part, &roles, &shared, &chosen, out);
         fields.finish(out);
+        if !role.is_backstage {
+            add_default_ready(&mut part, &shared);
+        }
         if part.client.port == 0
             && has_client
             && node::requests_of(&mut part).any(|request| request.port == 0 && requests::is_sent(request))
@@ -182,13 +190,38 @@ pub(crate) fn read(
     }
     if roles.is_empty() {
         node::read(&mut fields, &mut store, &roles, &shared, &chosen, out);
+        add_default_ready(&mut store, &shared);
     }
     store.roles = parts;
     refuse_mixtures(&mut fields, &store, out);
+    if has_client && !shared.has_connection_line {
+        refuse_sql_without_connection(root, &store, out);
+    }
     fields.finish(out);
     let uses_files = TLS_FILES.iter().any(|(name, _)| nothing.file_has(&format!("{{{name}}}")));
     store.has_certificates = store.client.tls || uses_files;
     (name.is_some() && has_client).then_some(store)
+}
+
+fn add_default_ready(part: &mut Description, shared: &calls::Shared) {
+    if part.client.sql.is_some() && part.ready.is_none() {
+        shared.complete(&mut part.ready.insert(sql::default_ready()).request, part.client.port);
+    }
+}
+
+fn refuse_sql_without_connection(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
+    let is_sql = |request: &RequestTemplate| matches!(request.how, Transport::Sql(_));
+    let in_calls = store.client.calls.iter().flat_map(|call| &call.steps).any(|step| is_sql(&step.request));
+    if in_calls
+        || store.parts().any(|part| node::requests_of(&mut part.clone()).any(|request| is_sql(request)))
+    {
+        let place = root.entry(CLIENT.name).map_or(&root.place, |entry| &entry.key_place);
+        let help = "add one, such as `sql: \"postgresql://test@{address}:5432/test\"`";
+        out.push(
+            Diagnostic::new(place.clone(), "the file has SQL requests, and `client` has no connection line")
+                .help(help),
+        );
+    }
 }
 
 fn name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
@@ -203,7 +236,7 @@ fn name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
 }
 
 /// The keys that say what the store is, and what it promises.
-fn promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
+fn read_promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
     [store.about, store.install] = [ABOUT, INSTALL].map(|key| key.read(fields, out).unwrap_or_default());
     store.maelstrom = MAELSTROM.read(fields, out);
     if MAELSTROM.is_in(fields) {
@@ -212,7 +245,6 @@ fn promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnost
     }
     store.keeps = KEEPS.read(fields, out).or(store.maelstrom.map(|_| Keeps::Nothing)).unwrap_or_default();
     store.crash_is_violation = CRASHES.read(fields, out);
-    store.isolation = ISOLATION.read(fields, out);
     store.recovery_ns = RECOVERY.read_or_default(fields, out);
     store.startup_ns = STARTUP.read_or_default(fields, out);
     store.start_interval_ns = START_INTERVAL.read(fields, out);
@@ -228,7 +260,7 @@ fn promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnost
         }
     }
     if let Some(entry) = CONSISTENCY.take(fields) {
-        consistency::read(entry, store, out);
+        promises::consistency(entry, store, out);
     }
 }
 

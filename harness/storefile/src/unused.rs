@@ -16,7 +16,7 @@ use super::unused_keys::warn;
 use super::{node, requests};
 
 /// Calls that no workload makes unless the client also has one of some others.
-const COMPANIONS: [(&str, &[&str]); 19] = [
+const COMPANIONS: [(&str, &[&str]); 21] = [
     ("read", &["write", "cas", "append", "increment", "fenced-write", "grant-lease"]),
     ("write", &["read", "acquire"]),
     ("cas", &["read"]),
@@ -29,6 +29,8 @@ const COMPANIONS: [(&str, &[&str]); 19] = [
     ("dequeue", &["enqueue"]),
     ("send", &["poll"]),
     ("poll", &["send"]),
+    ("transfer", &["balances"]),
+    ("balances", &["transfer"]),
     ("acquire", &["release"]),
     ("release", &["acquire"]),
     ("fenced-write", &["acquire"]),
@@ -98,7 +100,7 @@ fn of_names(root: &YamlNode, store: &Description, used: &BTreeSet<&str>, out: &m
 
 /// Promises that no check gets to see.
 fn of_promises(root: &YamlNode, store: &Description, used: &BTreeSet<&str>, out: &mut Diagnostics) {
-    if !store.has("txn") {
+    if !store.has("txn") && !store.has("transfer") {
         warn(
             root.entry("isolation"),
             "on a store without the call `txn`",

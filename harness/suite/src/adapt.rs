@@ -6,6 +6,7 @@
 
 use events::moment::{Moment, aim, is_around_actor};
 use stores::system::NodeId;
+use vocabulary::sql;
 
 use crate::decode::{self, SystemSection};
 use crate::diagnostics::{Diagnostics, SourceSpan};
@@ -53,6 +54,7 @@ pub(crate) fn adapt(
     }
     if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
         calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
+        notes.extend(drop_pause(&mut workload.value, store));
         keep_limits(&mut workload.value, store, &workload.key_place, &mut notes);
     }
     notes.extend(store.facts.node_names.clone());
@@ -87,6 +89,17 @@ fn entry<'n>(map: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
 
 pub(crate) fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
     if let YamlValue::Scalar(scalar) = &entry(map, key)?.value { Some(&scalar.text) } else { None }
+}
+
+/// Removes the pauses between the statements of a transaction, unless the store has a SQL client. Returns a sentence if there were any.
+pub(crate) fn drop_pause(workload: &mut YamlNode, store: &SystemEntry) -> Option<String> {
+    let YamlValue::Map(entries) = &mut workload.value else { return None };
+    let at = entries
+        .iter()
+        .position(|entry| entry.key == sql::PAUSE.name)
+        .filter(|_| store.facts.sql.is_none())?;
+    entries.remove(at);
+    Some(format!("`pause` is left out: {} gets each transaction as one call", store.entry.name))
 }
 
 /// Lowers the load of a workload to the limits of the store file.

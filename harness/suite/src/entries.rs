@@ -226,7 +226,7 @@ impl SystemEntry {
     pub(super) fn cannot_restart_with(&self, rule: &str) -> Option<String> {
         let description = self.description?;
         let (name, value) = rule.split_once('=')?;
-        if description.consistency_setting() == Some(name.trim()) {
+        if description.promise_follows(name.trim()) {
             return Some(format!(
                 "`{}` decides what the store promises, so it cannot change during a run",
                 name.trim()

@@ -413,8 +413,8 @@ impl SystemUse {
     /// The facts about the store. One that this release does not know has the usual ones.
     pub fn facts(&self) -> StoreFacts {
         let description = self.described.as_deref().cloned();
-        // Only the promise of a store file depends on the settings.
-        let follows_setting = description.as_ref().and_then(Description::consistency_setting).is_some();
+        // Only the promises of a store file depend on the settings.
+        let follows_setting = description.as_ref().is_some_and(Description::facts_follow_settings);
         let options = if follows_setting { self.options() } else { SystemOptions::default() };
         let built = stores::build(super::built_in_systems(), &self.system, description, &options);
         built.map(|system| system.facts()).unwrap_or_default()

@@ -112,6 +112,15 @@
         At the same time, T2 finds y empty, and appends 2 to x.
         Both commit, and a later transaction reads x = [2] and y = [1].
         In any serial order, T1 or T2 would have seen the other's append.
+    - name: total-balance
+      about: >-
+        Snapshot isolation and every stronger level keep the total, so a store that promises less gets this
+        check only if the suite names it. A transfer that is lost as a whole leaves the total as it is.
+      anomaly: |
+        The accounts 1, 2 and 3 are at 0.
+        Two concurrent transfers move 5 from account 1 to 2, and 7 from 1 to 3.
+        Both have read account 1 as 0, so the second write overwrites the first.
+        A read finds the balances -7, 5 and 7, which add up to 5.
     - name: echoes
       about: This is the check of Maelstrom's workload `echo`.
       anomaly: |

@@ -45,6 +45,10 @@ enum Protocol {
     Http,
     /// Commands of Redis (RESP)
     Redis,
+    /// SQL, over the protocol of PostgreSQL
+    Postgres,
+    /// SQL, over the protocol of MySQL
+    Mysql,
     /// A client program of your own, for every other protocol
     Program,
     /// Your node speaks the protocol of Maelstrom
@@ -86,6 +90,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let task = if args.like.is_some() || args.suite {
         "change it as you need"
+    } else if matches!(args.from, Protocol::Postgres | Protocol::Mysql) {
+        "check the lines marked with <-"
     } else if args.tutorial {
         "replace ./server by `python3 kv.py` in the line `start`"
     } else {
@@ -115,6 +121,8 @@ fn template(args: &Args) -> StoreFiles {
     let (text, client) = match (args.from, args.language) {
         (Protocol::Http, _) => (include_str!("http.yaml"), None),
         (Protocol::Maelstrom, _) => (include_str!("maelstrom.yaml"), None),
+        (Protocol::Postgres, _) => (include_str!("postgres.yaml"), None),
+        (Protocol::Mysql, _) => (include_str!("mysql.yaml"), None),
         (Protocol::Redis, _) => (include_str!("redis.yaml"), None),
         (Protocol::Program, Language::Python) => (
             include_str!("program.yaml"),
@@ -143,6 +151,8 @@ mod tests {
         for text in [
             include_str!("http.yaml"),
             include_str!("redis.yaml"),
+            include_str!("postgres.yaml"),
+            include_str!("mysql.yaml"),
             include_str!("program.yaml"),
             include_str!("maelstrom.yaml"),
         ] {

@@ -14,7 +14,8 @@ use super::node::Described;
 use super::outcome::Meaning;
 use super::probe::{ProbeError, says_yes};
 use super::program::NoAnswer;
-use super::wire::StoreAnswer;
+use super::sql;
+use super::store_answer::StoreAnswer;
 use super::{Action, CallStep, KnownAction, RequestTemplate, Transport};
 use crate::action::{ActionCall, Asked};
 use crate::error::ControlError;
@@ -232,7 +233,8 @@ impl Doing<'_> {
         let answer = self.ask(&step.request).await?;
         let is_refusal =
             answer.code.parse().is_ok_and(|status: u16| (300..500).contains(&status) && status != 408)
-                || matches!(step.request.how, Transport::Resp(_));
+                || matches!(step.request.how, Transport::Resp(_))
+                || sql::errors::is_read_only(&answer.code);
         match meaning(step, &answer, &self.values) {
             Meaning::Ok if is_as_wanted(step, &answer, &self.values) => {}
             Meaning::Unknown if answer.code == "202" => {}

@@ -6,7 +6,7 @@
 use serde_json::Value as Json;
 use vocabulary::{Op, Outcome, Reply, Value, padding};
 
-use super::{DIGEST, FUNCTIONS, LOCAL_READ};
+use super::{DIGEST, FUNCTIONS, ISOLATION_LEVEL, LOCAL_READ};
 use crate::client::unclear;
 use crate::drivers::values;
 use crate::obstacle::ANSWER_TO;
@@ -36,11 +36,11 @@ pub(super) fn has_value(op: &Op) -> bool {
 
 /// Whether the answer to this function of [`FUNCTIONS`] has a value.
 pub fn answers_with_a_value(function: &str) -> bool {
-    const WITH_A_VALUE: [&str; 12] = [
+    const WITH_A_VALUE: [&str; 13] = [
         "read", "members", "dequeue", "send", "poll", "txn", "acquire", "echo", "generate", "change",
-        "erase", "watch",
+        "erase", "watch", "balances",
     ];
-    [LOCAL_READ, DIGEST].contains(&function) || WITH_A_VALUE.contains(&function)
+    [LOCAL_READ, DIGEST, ISOLATION_LEVEL].contains(&function) || WITH_A_VALUE.contains(&function)
 }
 
 /// Whether "there is nothing" is a good answer to this call.
@@ -50,7 +50,7 @@ pub(super) fn may_find_nothing(op: &Op) -> bool {
 
 /// The reply of a call that took effect and answered this value. `Err` says which shape was expected.
 pub(super) fn reply(op: &Op, value: Value) -> Result<Reply, String> {
-    let wants_list = matches!(op.name(), "members" | "poll" | "txn" | "watch");
+    let wants_list = matches!(op.name(), "members" | "poll" | "txn" | "watch" | "balances");
     let value = match value {
         _ if !has_value(op) => return Ok(Reply::Done),
         Value::Nil if wants_list => Value::List(Vec::new()),
@@ -70,6 +70,10 @@ pub(super) fn reply(op: &Op, value: Value) -> Result<Reply, String> {
         "send" | "acquire" | "change" => (matches!(value, Value::Int(_)), "a whole number"),
         "poll" => {
             (items(&value).is_some_and(|pairs| pairs.iter().all(is_pair)), "a list of [offset, message]")
+        }
+        "balances" => {
+            let is_balance = |pair: &Value| matches!(items(pair), Some([_, Value::Int(_)]));
+            (items(&value).is_some_and(|pairs| pairs.iter().all(is_balance)), "a list of [account, balance]")
         }
         "txn" => (has_same_steps(op, &value), "its steps, with the values that were read"),
         _ => return Ok(Reply::Value(value)),

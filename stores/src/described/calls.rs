@@ -4,6 +4,7 @@
 //! has several requests, it has no effect until it comes to the deciding request ([`steps`]).
 
 mod pages;
+mod transaction;
 
 use std::cmp::Ordering;
 use std::net::{IpAddr, SocketAddr};
@@ -13,14 +14,17 @@ use std::time::{Duration, Instant};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::Value as Json;
+use vocabulary::sql::TransactionOptions;
 use vocabulary::{Op, Outcome, ProcessId, Reply, Value, lease, padding};
 
 use super::answers::{self, text_of, value_of};
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
+use super::sql::{Database, statements};
+use super::store_answer::{Body, Caveat, StoreAnswer};
 use super::tls::Tls;
 use super::watch::{Watch, Watches};
-use super::wire::{Body, Caveat, Session, StoreAnswer, Wire};
+use super::wire::{Session, Wire};
 use super::{CallStep, CallTemplate, Description, RequestTemplate, Transport, steps};
 use crate::client::{Client, Completion, unclear};
 use crate::drivers::http::HttpError;
@@ -39,6 +43,9 @@ pub(super) struct TemplateClient {
     addresses: Vec<(NodeId, IpAddr)>,
     op_timeout: Duration,
     watches: Watches,
+    options: TransactionOptions,
+    /// The call that reads the isolation level back, if the client speaks SQL.
+    level_call: Option<CallTemplate>,
 }
 
 /// How a call ended at one node.
@@ -55,6 +62,10 @@ enum Ending {
     },
     /// The call changed nothing, and is not tried at another node.
     Refused(String),
+    /// The transaction was rolled back because of another one. The client stays with its node.
+    Conflict(String),
+    /// The time was over before the transaction could commit. The next call begins at the next node.
+    TimedOut(String),
     /// The call may have changed something.
     Unclear(String),
 }
@@ -77,14 +88,26 @@ impl TemplateClient {
             addresses: members.to_vec(),
             op_timeout,
             watches: Watches::default(),
+            options: TransactionOptions::default(),
+            level_call: None,
         }
+    }
+
+    /// Lets the client send SQL, if the store has a database.
+    pub(super) fn with_database(self, database: Option<&Arc<Database>>, options: TransactionOptions) -> Self {
+        let level_call = database.map(|database| statements::level_call(database.dialect));
+        Self { wire: self.wire.with_database(database), options, level_call, ..self }
+    }
+
+    fn call_of(&self, op: &Op) -> Option<&CallTemplate> {
+        self.description.client.calls.iter().chain(&self.level_call).find(|call| call.op == op.name())
     }
 
     async fn perform(&self, op: &Op) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
-        let mut call_route = self.route.call_route();
-        let call = self.description.client.calls.iter().find(|call| call.op == op.name());
-        let Some(call) = call else {
+        let mut call_route =
+            if self.reads_at_home(op) { self.route.detour_from_home() } else { self.route.call_route() };
+        let Some(call) = self.call_of(op) else {
             let why = format!("{} has no `{}`", self.description.name, op.name());
             return Completion { outcome: Outcome::Failed(why), node: None };
         };
@@ -107,6 +130,14 @@ impl TemplateClient {
                     Ending::Reply(reply) => {
                         call_route.succeeded();
                         return Completion { outcome: Outcome::Ok(reply), node };
+                    }
+                    Ending::Conflict(why) => {
+                        call_route.succeeded();
+                        return Completion { outcome: Outcome::Failed(why), node };
+                    }
+                    Ending::TimedOut(why) => {
+                        call_route.leave();
+                        return Completion { outcome: Outcome::Failed(why), node };
                     }
                     Ending::NoEffect(_) | Ending::Redirect { .. } if call_route.go_on() => continue,
                     Ending::NoEffect(why) | Ending::Refused(why) | Ending::Redirect { why, .. } => {
@@ -161,6 +192,9 @@ impl TemplateClient {
         let address = self.addresses.iter().find(|(node, _)| *node == id).map(|(_, address)| *address);
         let Some(address) = address else { return Ending::NoEffect(format!("{id} has no address")) };
         let node = SocketAddr::new(address, self.description.of(id).client.port);
+        if let Some(pool) = self.wire.sql.as_ref().filter(|_| call.is_sql()) {
+            return self.in_transaction(pool, node, (call, op), deadline).await;
+        }
         let mut values = self.placeholders(op);
         if let (Some(revision), [step]) = (watched_revision(op), &call.steps[..]) {
             fill_own(step, &mut values);
@@ -171,6 +205,18 @@ impl TemplateClient {
                 Err(why) => Ending::NoEffect(why),
             };
         }
+        self.requests(node, is_asked, (call, op), values, deadline).await
+    }
+
+    /// Sends the requests of a call to one node, one after the other.
+    async fn requests(
+        &self,
+        node: SocketAddr,
+        is_asked: bool,
+        (call, op): (&CallTemplate, &Op),
+        mut values: PlaceholderValues,
+        deadline: Instant,
+    ) -> Ending {
         let mut session = Session::default();
         let mut done = None;
         let deciding = steps::deciding(&call.steps);

@@ -9,7 +9,7 @@ use hyper::header::HOST;
 use hyper::{Request, Response, Uri};
 use hyper_util::rt::TokioIo;
 
-use super::wire::Stream;
+use super::stream::Stream;
 use crate::drivers::http::{HttpError, HttpRequest, HttpResponse};
 
 /// One connection. It is closed when this and the body of its last response are gone.

@@ -175,7 +175,6 @@ impl Description {
                 .as_ref()
                 .map(|_| self.front().repair_procedure.facts())
                 .unwrap_or_default(),
-            isolation: self.isolation.clone(),
             exercise: self.maelstrom,
             node_names: if self.maelstrom.is_some() { self.first_node.note() } else { None },
             has_registers: self.has("write") && self.has("read"),

@@ -125,7 +125,8 @@ fn is_one_word(value: &str) -> bool {
         && !shell::has_syntax(&value.replace(parts, "").replace('?', ""))
 }
 
-fn replace(
+/// The text in which `write` has put the value of each placeholder.
+pub(super) fn replace(
     text: &str,
     values: &PlaceholderValues,
     mut write: impl FnMut(&Placeholder<'_>, &str, &mut String),

@@ -13,7 +13,7 @@ use reqwest::header::{
 use serde::de::IgnoredAny;
 
 use super::fill::{Escaping, PlaceholderValues, fill, placeholders};
-use super::wire::{Body, Caveat, StoreAnswer};
+use super::store_answer::{Body, Caveat, StoreAnswer};
 use crate::drivers::http::{HttpError, HttpRequest, HttpResponse};
 
 pub(super) fn request(

@@ -10,7 +10,7 @@ use serde_json::Value as Json;
 
 use super::MembershipQuestion;
 use super::answers::text_of;
-use super::wire::StoreAnswer;
+use super::store_answer::StoreAnswer;
 use crate::ids::NodeId;
 use crate::order::{MemberChange, MemberRole};
 use crate::view::Membership;

@@ -11,7 +11,7 @@
 //! * `launch` writes the files of a node, and builds its command for a first start, a restart or a join.
 //! * `probe` asks a node whether it is ready, whether it leads, and for its status. `actions` sends an
 //!   operator's requests. The requests of both travel over the control link, which no fault cuts.
-//! * There are three kinds of clients. `calls` sends the requests of the file, through `wire`. `program`
+//! * There are three kinds of clients. `calls` sends the requests of the file, through `wire` or `sql`. `program`
 //!   passes each call to the user's own program as a line of JSON. `maelstrom` speaks Maelstrom's protocol.
 //! * `facts` derives what the store supports, so that an unfit suite is refused before anything starts.
 //!
@@ -50,7 +50,10 @@ mod replica;
 mod resp;
 pub mod services;
 mod shell;
+pub mod sql;
 pub mod steps;
+mod store_answer;
+mod stream;
 mod tls;
 mod watch;
 mod wire;
@@ -58,6 +61,7 @@ mod wire;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
+use vocabulary::sql::Level;
 
 use crate::facts::CallLimits;
 pub use crate::facts::Keeps;
@@ -137,8 +141,11 @@ pub struct Description {
     pub converges_ns: Option<u64>,
     /// How long a replica of the healed cluster may lack a write, in nanoseconds; 0: not stated.
     pub catch_up_ns: u64,
-    /// The isolation level that its transactions promise. `None`: the strictest.
+    /// The isolation level that its transactions promise, or the placeholder of a setting that has such words.
     pub isolation: Option<String>,
+    /// The promises for single levels of SQL.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub isolation_by_level: Vec<(Level, String)>,
     /// The exercise, if `start` is a program that speaks the protocol of Maelstrom.
     pub maelstrom: Option<maelstrom::Exercise>,
     /// The name of the first node for a Maelstrom program.
@@ -193,9 +200,16 @@ impl Description {
         self.client.calls.iter().any(|call| call.op == function)
     }
 
-    /// The name of the setting that `consistency` follows.
-    pub fn consistency_setting(&self) -> Option<&str> {
-        self.consistency.as_deref()?.strip_prefix('{')?.strip_suffix('}')
+    /// Whether this setting decides what the store promises, so that it must keep its value.
+    pub fn promise_follows(&self, setting: &str) -> bool {
+        let level = self.client.sql.iter().map(|sql| &sql.level);
+        let mut promises = self.consistency.iter().chain(&self.isolation).chain(level);
+        promises.any(|text| placeholders(text).any(|found| found.name == setting))
+    }
+
+    /// Whether any of the facts about the store depends on its settings.
+    pub fn facts_follow_settings(&self) -> bool {
+        self.client.sql.is_some() || self.settings.iter().any(|setting| self.promise_follows(&setting.name))
     }
 }
 
@@ -300,7 +314,7 @@ impl RequestTemplate {
                 [path, body].into_iter().chain(headers.iter().map(|(_, value)| value)).collect()
             }
             Transport::Resp(words) | Transport::Run(words) => words.iter().collect(),
-            Transport::Line(text) | Transport::Call(text) => vec![text],
+            Transport::Sql(text) | Transport::Line(text) | Transport::Call(text) => vec![text],
             Transport::Client => Vec::new(),
         }
         .into_iter()
@@ -321,6 +335,8 @@ pub enum Transport {
     },
     /// By the protocol of Redis: the words of one command.
     Resp(Vec<String>),
+    /// One or more statements of SQL, over the protocol of the connection line.
+    Sql(String),
     /// A line over TCP. What comes back until the node closes the connection is the answer.
     Line(String),
     /// A command on this host. It must print the answer and exit with code 0.
@@ -354,6 +370,9 @@ pub struct ClientDescription {
     /// Whether the port speaks TLS.
     pub tls: bool,
     pub limits: CallLimits,
+    /// The connection line, and the keys that go with it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sql: Option<sql::SqlClient>,
 }
 
 /// One function of the store.
@@ -362,8 +381,16 @@ pub struct ClientDescription {
 pub struct CallTemplate {
     /// The name of the function in histories: `read`, `write`, `cas`...
     pub op: String,
-    /// The requests, which go to the same node one after the other. A program has none.
+    /// The requests, which go to the same node one after the other. A program has none. Nor has the `txn` of a SQL client, which uses
+    /// the statements of `read`, `append` and `write`.
     pub steps: Vec<CallStep>,
+}
+
+impl CallTemplate {
+    /// Whether a SQL client runs this call as a transaction.
+    pub fn is_sql(&self) -> bool {
+        self.steps.iter().all(|step| matches!(step.request.how, Transport::Sql(_)))
+    }
 }
 
 /// One request of a call.
@@ -404,8 +431,11 @@ pub struct Paging {
     pub more: String,
 }
 
+/// The function that returns the isolation level of a SQL client's transactions, as the server reports it.
+pub const ISOLATION_LEVEL: &str = "isolation-level";
+
 /// The functions that a description can have, as histories name them. Each comes with the placeholders of its requests.
-pub const FUNCTIONS: [(&str, &[&str]); 25] = [
+pub const FUNCTIONS: [(&str, &[&str]); 27] = [
     ("read", &["key"]),
     (LOCAL_READ, &["key"]),
     (DIGEST, &[]),
@@ -421,6 +451,8 @@ pub const FUNCTIONS: [(&str, &[&str]); 25] = [
     ("send", &["key", "value"]),
     ("poll", &["key", "offset"]),
     ("txn", &["key", "steps"]),
+    ("transfer", &["key", "from", "to", "amount"]),
+    ("balances", &["key"]),
     ("acquire", &["key", "owner"]),
     ("release", &["key", "owner"]),
     ("fenced-write", &["key", "lock", "token", "value"]),

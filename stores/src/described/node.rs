@@ -5,9 +5,11 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
+
+use vocabulary::sql::TransactionOptions;
 
 use super::calls::TemplateClient;
 use super::commands::{self, resolve};
@@ -16,6 +18,7 @@ use super::maelstrom::Maelstrom;
 use super::probe::{Subject, Watcher};
 use super::program::{Launch, ProgramClient};
 use super::replica::{LOCAL_READ, LocalReads};
+use super::sql::Database;
 use super::tls::{self, Tls};
 use super::{Description, MemberList, MemberScope, launch};
 use crate::action::ActionCall;
@@ -25,6 +28,7 @@ use crate::error::ControlError;
 use crate::facts::{Consistency, StoreFacts};
 use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
+use crate::isolation::SqlFacts;
 use crate::node_directory::DataLocation;
 use crate::order::Order;
 use crate::system::{
@@ -45,6 +49,8 @@ pub struct Described {
     pub(super) watcher: Watcher,
     pub(super) maelstrom: Option<Arc<Maelstrom>>,
     pub(super) tls: Arc<Tls>,
+    database: Option<Arc<Database>>,
+    transaction_options: OnceLock<TransactionOptions>,
     /// How many nodes were started.
     pub(super) starts: AtomicU64,
 }
@@ -69,9 +75,37 @@ impl Described {
         let tls = Arc::<Tls>::default();
         let maelstrom =
             description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
-        let description = Arc::new(description);
-        let watcher = Watcher::new(Arc::clone(&tls));
-        Ok(Self { description, settings, capabilities, watcher, maelstrom, tls, starts: AtomicU64::new(0) })
+        let database = description
+            .client
+            .sql
+            .as_ref()
+            .map(|sql| Database::new(sql, &settings))
+            .transpose()?
+            .map(Arc::new);
+        Ok(Self {
+            description: Arc::new(description),
+            settings,
+            capabilities,
+            watcher: Watcher::new(Arc::clone(&tls), database.as_ref()),
+            maelstrom,
+            tls,
+            database,
+            transaction_options: OnceLock::new(),
+            starts: AtomicU64::new(0),
+        })
+    }
+
+    /// `None` if a client program makes the calls, and SQL serves only the probes and actions.
+    fn sql_facts(&self) -> Option<SqlFacts> {
+        let store = &self.description;
+        let database = self.database.as_ref().filter(|_| store.client.program.is_empty())?;
+        Some(SqlFacts {
+            dialect: database.dialect,
+            level: database.level,
+            reads: database.reads,
+            has_one_primary: store.front().leader.is_some() || store.sizes == [1],
+            stated: store.isolation_by_level.clone(),
+        })
     }
 
     /// The placeholders that are the same for all nodes.
@@ -252,12 +286,20 @@ impl System for Described {
     }
 
     fn facts(&self) -> StoreFacts {
-        let word = match self.description.consistency_setting() {
-            Some(setting) => self.settings.get(setting),
-            None => self.description.consistency.as_ref(),
-        };
-        let consistency = word.and_then(|word| Consistency::named(word)).unwrap_or_default();
-        StoreFacts { consistency, ..self.description.facts(&self.capabilities) }
+        let filled =
+            |text: &Option<String>| text.as_ref().map(|text| fill(text, &self.settings, Escaping::Plain));
+        StoreFacts {
+            consistency: filled(&self.description.consistency)
+                .and_then(|word| Consistency::named(&word))
+                .unwrap_or_default(),
+            isolation: filled(&self.description.isolation),
+            sql: self.sql_facts(),
+            ..self.description.facts(&self.capabilities)
+        }
+    }
+
+    fn use_transaction_options(&self, options: TransactionOptions) {
+        self.transaction_options.get_or_init(|| options);
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
@@ -306,10 +348,11 @@ impl System for Described {
     fn prepare<'a>(&'a self, nodes: &'a [NodeSpec], deadline: Instant) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
             let is_called = |node: &&NodeSpec| !self.serving(&[(node.id, node.address)]).is_empty();
-            let Some(first) = nodes.iter().find(is_called) else { return Ok(()) };
+            let called = Vec::from_iter(nodes.iter().filter(is_called).map(|node| self.subject(node)));
+            let Some(first) = called.first() else { return Ok(()) };
             let members: Vec<(NodeId, IpAddr)> = nodes.iter().map(|node| (node.id, node.address)).collect();
-            let program = self.program_client(&members, first.id, PREPARE_LIMIT);
-            self.watcher.prepare(self.subject(first), program, deadline).await
+            let program = self.program_client(&members, first.node, PREPARE_LIMIT);
+            self.watcher.prepare(&called, &program, deadline).await
         })
     }
 
@@ -326,7 +369,10 @@ impl System for Described {
         let description = Arc::clone(&self.description);
         let settings = self.settings.clone();
         let tls = Arc::clone(&self.tls);
-        Arc::new(TemplateClient::new((description, tls), settings, &self.serving(members), home, op_timeout))
+        let client =
+            TemplateClient::new((description, tls), settings, &self.serving(members), home, op_timeout);
+        let options = self.transaction_options.get().copied().unwrap_or_default();
+        Arc::new(client.with_database(self.database.as_ref(), options))
     }
 
     fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {

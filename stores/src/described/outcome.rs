@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::fill::{Escaping, PlaceholderValues, fill};
-use super::wire::{Caveat, StoreAnswer};
+use super::store_answer::{Caveat, StoreAnswer};
 
 /// The response matchers of one request, by the meaning that they give to an answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct Meanings {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Pattern {
-    /// The status of HTTP; the first word of an error of RESP, or a reply that is no text: `nil`, `0`, `OK`.
+    /// The status of HTTP; the first word of an error of RESP, or a reply that is no text: `nil`, `0`, `OK`; the code of an error of SQL.
     pub code: String,
     /// A part of the answer's text.
     pub has: String,
@@ -56,7 +56,7 @@ impl Pattern {
         self.code.is_empty() || fill(&self.code, values, Escaping::Plain) == answer.code
     }
 
-    fn fits(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
+    pub(super) fn fits(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
         let has = |text: &String| answer.text.contains(&fill(text, values, Escaping::Plain));
         self.fits_code(answer, values) && has(&self.has) && !self.lacks.as_ref().is_some_and(has)
     }

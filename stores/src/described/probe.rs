@@ -5,6 +5,7 @@
 
 mod command;
 mod explain;
+mod prepare;
 mod status;
 
 use std::collections::BTreeMap;
@@ -13,14 +14,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
-use serde_json::json;
 
 use super::commands::resolve;
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::members::Roster;
-use super::program::{NoAnswer, ProgramClient};
+use super::sql::Database;
+use super::store_answer::StoreAnswer;
 use super::tls::Tls;
-use super::wire::{StoreAnswer, Wire};
+use super::wire::Wire;
 use super::{Description, Probe, RequestTemplate, Transport};
 use crate::drivers::http::HttpError;
 use crate::ids::{CONTROL, NodeId};
@@ -32,8 +33,6 @@ use explain::Question;
 const FRESH: Duration = Duration::from_secs(10);
 /// How long after its answer a fresh look is expected to come again.
 const RENEWAL: Duration = Duration::from_millis(500);
-/// The pause between two attempts to prepare a new cluster.
-const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a question may take that only explains something.
 const EXPLAIN_LIMIT: Duration = Duration::from_secs(1);
 
@@ -115,8 +114,8 @@ struct LastAnswer {
 }
 
 impl Watcher {
-    pub(super) fn new(tls: Arc<Tls>) -> Self {
-        let wire = Wire::for_observer(CONTROL.into(), tls);
+    pub(super) fn new(tls: Arc<Tls>, database: Option<&Arc<Database>>) -> Self {
+        let wire = Wire::for_observer(CONTROL.into(), tls).with_database(database);
         let roster = Mutex::default();
         Self {
             wire,
@@ -221,47 +220,6 @@ impl Watcher {
         all.sort_by_key(|diagnosis| std::cmp::Reverse(diagnosis.outlook));
         let causes: Vec<&str> = all.iter().map(|diagnosis| diagnosis.cause.as_str()).collect();
         all.first().map(|first| Obstacle::new(causes.join("\n"), (first.outlook, &first.cure)))
-    }
-
-    /// Repeats the request that makes a new cluster usable, until it succeeds. `program` speaks for the clients.
-    pub(super) async fn prepare(
-        &self,
-        subject: Subject<'_>,
-        program: ProgramClient,
-        deadline: Instant,
-    ) -> Result<(), String> {
-        let Some(probe) = &subject.store.prepare else { return Ok(()) };
-        loop {
-            let heard = match &probe.request.how {
-                Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
-                    Ok(answer) if answer.get("ok").is_some_and(|ok| *ok != false) => return Ok(()),
-                    Ok(answer) => Err(ProbeError::Failed(answer.to_string())),
-                    Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => Err(ProbeError::Failed(why)),
-                },
-                Transport::Run(_) => {
-                    self.ask_now(&subject, &probe.request, Instant::now() + command::LIMIT).await
-                }
-                _ => self.send(&subject, &probe.request, deadline).await,
-            };
-            if heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, &subject.names)) {
-                return Ok(());
-            }
-            let mut obstacle = subject.question("prepare", probe).obstacle(&heard);
-            obstacle.cause.push_str(&crate::printed::last_output_of_client());
-            if Instant::now() + PREPARE_INTERVAL >= deadline {
-                // The last request may have had no time left, which says less than the answer before it.
-                let obstacle =
-                    if heard.is_err() { self.why_unprepared().unwrap_or(obstacle) } else { obstacle };
-                return Err(format!("the new cluster could not be prepared: {obstacle}"));
-            }
-            *self.unprepared.lock() = Some(obstacle);
-            tokio::time::sleep(PREPARE_INTERVAL).await;
-        }
-    }
-
-    /// Why the last try to prepare the cluster failed.
-    pub(super) fn why_unprepared(&self) -> Option<Obstacle> {
-        self.unprepared.lock().clone()
     }
 
     /// Sends a probe. A command gives its latest answer without waiting, or `None` if it has no recent

@@ -11,7 +11,8 @@ use std::task::{Context, Waker};
 
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
-use super::wire::{Caveat, StoreAnswer, Stream};
+use super::store_answer::{Caveat, StoreAnswer};
+use super::stream::Stream;
 use reply::Reply;
 
 /// A connection to one node.
@@ -133,7 +134,7 @@ mod tests {
     use std::time::Instant;
 
     use super::*;
-    use crate::described::wire::connect;
+    use crate::described::stream::connect;
 
     const COMMAND: &[u8] = b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n";
 

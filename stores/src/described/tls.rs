@@ -17,11 +17,12 @@ use rcgen::{
     KeyPair, KeyUsagePurpose,
 };
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
+
+use super::stream::Stream;
 
 /// The placeholders of the files, and their names in a folder of certificates.
 pub const TLS_FILES: [(&str, &str); 4] =
@@ -118,7 +119,7 @@ impl Tls {
     }
 
     /// Shakes hands with the node at this address, and offers the certificate of the clients.
-    pub(super) async fn secure(&self, stream: TcpStream, address: IpAddr) -> io::Result<SecureStream> {
+    pub(super) async fn secure(&self, stream: Stream, address: IpAddr) -> io::Result<SecureStream> {
         self.authority()?.connector.connect(address.into(), stream).await.map(SecureStream)
     }
 }
@@ -127,7 +128,7 @@ impl Tls {
 ///
 /// Such an end proves as little as that of a plain TCP connection, and is treated in the same way. The protocol above notices an
 /// answer that is shorter than its length, and one without a length counts only if the node still serves.
-pub(super) struct SecureStream(TlsStream<TcpStream>);
+pub(super) struct SecureStream(TlsStream<Stream>);
 
 impl AsyncRead for SecureStream {
     fn poll_read(

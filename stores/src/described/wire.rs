@@ -1,4 +1,4 @@
-//! One request of a description to one node, and the answer in one form, however it travelled.
+//! One request of a description to one node, over whichever protocol it names.
 //!
 //! Invariant: a request is sent at most once. [`HttpError::NotSent`] is said only if none of it was.
 
@@ -10,111 +10,21 @@ use std::time::{Duration, Instant};
 use hyper::Response;
 use hyper::body::Incoming;
 use parking_lot::Mutex;
-use serde_json::Value as Json;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::{TcpSocket, TcpStream};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::exchange::{self, Exchange};
 use super::fill::{Escaping, PlaceholderValues, fill};
-use super::json_pointer::{point, point_in_text};
 use super::resp::Connection;
+use super::sql::{Database, Pool};
+use super::store_answer::{Body, StoreAnswer};
+use super::stream::{Stream, connect};
 use super::tls::Tls;
 use super::{RequestTemplate, Transport, http};
-use crate::drivers::http::{Http, HttpError, HttpRequest, HttpResponse, note_lack};
+use crate::drivers::http::{Http, HttpError, HttpRequest, HttpResponse};
 use crate::obstacle::{NO_ANSWER_IN_TIME, NO_CONNECTION_IN_TIME};
-
-/// A connection, with or without TLS.
-pub(super) type Stream = Box<dyn Duplex>;
-pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
-impl<T: AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for T {}
 
 /// The longest answer to a line over TCP, in bytes.
 const LINE_ANSWER_MAX: u64 = 1 << 20;
-
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct StoreAnswer {
-    /// The answer in one word, if it is not a text: `404`, `nil`, `READONLY`.
-    pub(super) code: String,
-    /// Whether its protocol calls it a success.
-    pub(super) good: bool,
-    pub(super) text: String,
-    /// The parts of the answer, if the protocol has any.
-    pub(super) json: Option<Json>,
-    pub(super) body: Body,
-    pub(super) caveat: Option<Caveat>,
-    /// Where a redirect of HTTP leads.
-    pub(super) location: Option<String>,
-}
-
-/// Whether the text of an answer is what the store meant to say.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) enum Body {
-    #[default]
-    Whole,
-    /// Only the end of the connection marks its end. A node that dies also ends its connections.
-    UntilClose,
-    /// The body has this content or transfer coding, and is not decoded.
-    Encoded(String),
-}
-
-/// Why an answer is no plain success, although it is no error.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Caveat {
-    /// The answer proves no effect, for this reason, unless the file lists it under `ok`.
-    Unproven(&'static str),
-    /// The command waits for `EXEC`.
-    Queued,
-    /// `EXEC` ran no command, because a watched key had changed.
-    Aborted,
-    /// A write with a condition was not done.
-    Declined,
-    /// A command of a transaction failed with this error, and others did not.
-    Partly(String),
-}
-
-impl StoreAnswer {
-    /// The part at a pointer such as `/kv/value`.
-    pub(super) fn part(&self, pointer: &str) -> Option<Json> {
-        match &self.json {
-            Some(json) => point(json, pointer),
-            None => point_in_text(&self.text, pointer),
-        }
-    }
-}
-
-/// The pointer to the first field that `fits`, by its name and its value. It looks into objects, and not into lists.
-pub(super) fn find_field(json: &Json, fits: &dyn Fn(&str, &Json) -> bool) -> Option<String> {
-    json.as_object()?.iter().find_map(|(name, value)| {
-        if fits(name, value) {
-            return Some(format!("/{name}"));
-        }
-        find_field(value, fits).map(|rest| format!("/{name}{rest}"))
-    })
-}
-
-/// Connects to a node until `deadline`, from this address if one is given.
-pub(super) async fn connect(
-    node: SocketAddr,
-    own: Option<IpAddr>,
-    deadline: Instant,
-) -> Result<TcpStream, HttpError> {
-    let attempt = async {
-        let socket = if node.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-        if let Some(own) = own {
-            socket.bind(SocketAddr::new(own, 0))?;
-        }
-        let stream = socket.connect(node).await?;
-        stream.set_nodelay(true)?;
-        Ok(stream)
-    };
-    match tokio::time::timeout_at(deadline.into(), attempt).await {
-        Ok(connected) => connected.map_err(|error: std::io::Error| {
-            note_lack(&error);
-            HttpError::NotSent(error.to_string())
-        }),
-        Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
-    }
-}
 
 /// The connections of one client, or of the watcher that probes the nodes.
 pub(super) struct Wire {
@@ -123,6 +33,8 @@ pub(super) struct Wire {
     idle: Mutex<BTreeMap<SocketAddr, Connection>>,
     /// The idle connections of HTTP over TLS.
     idle_https: Mutex<BTreeMap<SocketAddr, Exchange>>,
+    /// `None` unless the store file has a connection line.
+    pub(super) sql: Option<Pool>,
     tls: Arc<Tls>,
     /// The address that connections come from.
     own: Option<IpAddr>,
@@ -144,6 +56,7 @@ impl Wire {
             tls,
             idle: Mutex::default(),
             idle_https: Mutex::default(),
+            sql: None,
             own: None,
             connect_timeout: op_timeout / 2,
         }
@@ -157,9 +70,17 @@ impl Wire {
             tls,
             idle: Mutex::default(),
             idle_https: Mutex::default(),
+            sql: None,
             own: Some(own),
             connect_timeout: Duration::from_secs(1),
         }
+    }
+
+    /// Lets it send SQL, if the store has a database.
+    pub(super) fn with_database(self, database: Option<&Arc<Database>>) -> Self {
+        let pool =
+            |database| Pool::new(Arc::clone(database), Arc::clone(&self.tls), self.own, self.connect_timeout);
+        Self { sql: database.map(pool), ..self }
     }
 
     /// Sends a request and reads the whole answer.
@@ -202,6 +123,12 @@ impl Wire {
                     words.iter().map(|word| fill(word, values, Escaping::Plain)).collect();
                 self.resp(session, node, is_secure, &words, deadline).await
             }
+            Transport::Sql(text) => match &self.sql {
+                Some(pool) => {
+                    pool.ask((node, is_secure), &pool.database.statement(text, values), deadline).await
+                }
+                None => Err(HttpError::NotSent("`client` has no connection line for SQL".to_owned())),
+            },
             Transport::Line(line) => {
                 let line = fill(line, values, Escaping::Plain);
                 let late = || HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned());
@@ -269,7 +196,7 @@ impl Wire {
         if !is_secure {
             return Ok(Box::new(stream));
         }
-        match tokio::time::timeout_at(deadline.into(), self.tls.secure(stream, node.ip())).await {
+        match tokio::time::timeout_at(deadline.into(), self.tls.secure(Box::new(stream), node.ip())).await {
             Ok(Ok(stream)) => Ok(Box::new(stream)),
             Ok(Err(error)) => Err(HttpError::NotSent(format!("the handshake of TLS failed: {error}"))),
             Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
@@ -332,6 +259,7 @@ impl Wire {
     }
 }
 
-fn address(node: SocketAddr, request: &RequestTemplate) -> SocketAddr {
+/// Where a request to this node goes.
+pub(super) fn address(node: SocketAddr, request: &RequestTemplate) -> SocketAddr {
     if request.port == 0 { node } else { SocketAddr::new(node.ip(), request.port) }
 }

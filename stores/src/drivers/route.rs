@@ -26,6 +26,8 @@ pub(crate) struct CallRoute<'a> {
     at: usize,
     visited: Vec<bool>,
     hints_left: u32,
+    /// Whether the call has no say in where the next one begins.
+    is_detour: bool,
 }
 
 impl Route {
@@ -47,12 +49,17 @@ impl Route {
         self.route_from(self.home)
     }
 
+    /// Like [`Self::route_from_home`], but the next call begins where it would have begun without this one.
+    pub(crate) fn detour_from_home(&self) -> CallRoute<'_> {
+        CallRoute { is_detour: true, ..self.route_from_home() }
+    }
+
     fn route_from(&self, at: usize) -> CallRoute<'_> {
         let mut visited = vec![false; self.members.len()];
         if let Some(visited) = visited.get_mut(at) {
             *visited = true;
         }
-        CallRoute { route: self, at, visited, hints_left: HINTS_MAX }
+        CallRoute { route: self, at, visited, hints_left: HINTS_MAX, is_detour: false }
     }
 }
 
@@ -69,12 +76,23 @@ impl CallRoute<'_> {
 
     /// The node here answered: the next call begins here.
     pub(crate) fn succeeded(&self) {
-        self.route.first.store(self.at, Ordering::Relaxed);
+        self.begin_next_at(self.at);
     }
 
     /// The node here gave no answer: the next call begins at home again.
     pub(crate) fn failed(&self) {
-        self.route.first.store(self.route.home, Ordering::Relaxed);
+        self.begin_next_at(self.route.home);
+    }
+
+    /// The node here has used up the time of the call: the next call begins at the next node.
+    pub(crate) fn leave(&self) {
+        self.begin_next_at((self.at + 1) % self.visited.len());
+    }
+
+    fn begin_next_at(&self, position: usize) {
+        if !self.is_detour {
+            self.route.first.store(position, Ordering::Relaxed);
+        }
     }
 
     /// Goes to this node; false if the call has followed enough hints, or the hint leads nowhere new.

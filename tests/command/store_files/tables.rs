@@ -27,7 +27,11 @@ fn every_check_has_a_correct_store_and_two_different_broken_ones() {
 
 #[test]
 fn every_row_has_a_correct_store_and_a_weak_one_that_it_tells_apart() {
-    let rows: BTreeSet<String> = answers::rows().unwrap().iter().map(answers::Row::id).collect();
+    let needs_sql = |row: &answers::Row| {
+        row.topic == suite::scenario::Topic::Transactions && row.situation.cell != "default"
+    };
+    let rows: BTreeSet<String> =
+        answers::rows().unwrap().iter().filter(|row| !needs_sql(row)).map(answers::Row::id).collect();
     let table = scenario_rows::all();
     assert_eq!(table.iter().map(|twins| twins.row.to_owned()).collect::<BTreeSet<_>>(), rows);
     for Twins { row, correct, weak } in table {

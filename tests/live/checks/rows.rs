@@ -221,6 +221,7 @@ fn workloads() -> Vec<Row> {
         ("delivery", "queue", "unordered", "forgets"),
         ("log-order", "log, keys: 1", "gaps+short-pages", "skips"),
         ("isolation", "transactions", "async", "stale"),
+        ("total-balance", "bank, keys: 1", "async", "halves-transfer"),
         ("echoes", "echo", "async", "garbles"),
         ("unique-ids", "unique-ids", "gaps", "repeats"),
         ("watch-order", "watch, keys: 1, mix: { change: 3, watch: 1 }", "gaps+short-pages", "skips"),

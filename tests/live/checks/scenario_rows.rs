@@ -2,7 +2,7 @@
 //!
 //! Invariant: a weak twin differs from the correct one only in its weakness. `tests/store/traits.py` describes the habits and the bugs.
 
-use self::Outcome::{NeedsOperator, Passes, Stalls, Unsafe};
+use self::Outcome::{NeedsOperator, Passes, Stalls, Unsafe, UnsafeWithoutFault};
 
 /// What a row says about a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,6 +13,7 @@ pub(super) enum Outcome {
     Stalls,
     NeedsOperator,
     Unsafe,
+    UnsafeWithoutFault,
 }
 
 /// The settings of `tests/store/cluster.yaml`.
@@ -29,7 +30,7 @@ pub(super) struct Twins {
 }
 
 pub(super) fn all() -> Vec<Twins> {
-    [crashes, processes, network, disk_faults, damaged_files, snapshots, clocks, operations]
+    [crashes, processes, network, disk_faults, damaged_files, snapshots, clocks, operations, transactions]
         .iter()
         .flat_map(|rows| rows().into_iter().flatten())
         .collect()
@@ -185,5 +186,13 @@ fn operations() -> Vec<Vec<Twins>> {
         bug(&["leader-transfer/follower"], "none", "hasty-transfer+elects-anyone", Unsafe),
         bug(&["new-address/follower"], "failover", "resolves-once", NeedsOperator),
         bug(&["big-value/leader"], "failover", "truncates", Unsafe),
+    ]
+}
+
+/// The other cells ask for a level of SQL. `tests/live/stores/sql.rs` runs them on real servers.
+fn transactions() -> Vec<Vec<Twins>> {
+    vec![
+        bug(&["isolation-levels/default"], "failover", "stale", UnsafeWithoutFault),
+        habit(&["isolation-in-failover/default"], "failover", "failover+async", Unsafe),
     ]
 }

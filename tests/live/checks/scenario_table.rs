@@ -81,6 +81,7 @@ fn outcome(done: &Done) -> Option<Outcome> {
         ("stalls", 99) => Some(Outcome::Stalls),
         ("needs-operator", 99) => Some(Outcome::NeedsOperator),
         ("unsafe", 1) => Some(Outcome::Unsafe),
+        ("unsafe-without-fault", 1) => Some(Outcome::UnsafeWithoutFault),
         _ => None,
     }
 }

@@ -4,6 +4,7 @@
 //! [`registry`]. The reference pages, `raftcheck list` and the suite reader take everything from there.
 
 mod append;
+mod bank;
 mod counter;
 mod echo;
 mod lease;
@@ -76,6 +77,7 @@ pub fn registry() -> &'static [WorkloadKind] {
         unique_ids::KIND,
         watch::KIND,
         lease::KIND,
+        bank::KIND,
     ]
 }
 
@@ -121,6 +123,7 @@ mod tests {
             include_str!("unique_ids.rs"),
             include_str!("watch.rs"),
             include_str!("lease.rs"),
+            include_str!("bank.rs"),
         ];
         for (kind, source) in registry().iter().zip(sources) {
             assert_eq!(example_in_header(source), kind.example, "{}", kind.name);

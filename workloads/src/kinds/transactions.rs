@@ -6,12 +6,12 @@
 //!
 //! The key of a call names a group of four lists or registers, and all steps of a transaction stay in that group. The store sees
 //! only the numbers of those lists or registers, which are unique in the run. With `write-once`, a share of the transactions that
-//! write get a group of their own.
+//! write get a group of their own. With `read-only`, a share of the transactions only reads, and reads several members of its group.
 
 use std::collections::BTreeMap;
 
-use vocabulary::params::{Params, Setting, SettingType};
-use vocabulary::{Key, Op, Outcome, ProcessId, Value, WRITE_ONCE_PREFIX};
+use vocabulary::params::{Param, Params, Setting, SettingType};
+use vocabulary::{Key, Op, Outcome, ProcessId, Value, WRITE_ONCE_PREFIX, sql};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;
@@ -43,6 +43,10 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
             doc: "The most steps of one transaction.",
         },
         write_once::SETTING,
+        READ_ONLY,
+        sql::PAUSE,
+        sql::LEVEL,
+        sql::READS,
     ],
     functions: |_| WORDS.to_vec(),
     model: "transactions",
@@ -51,6 +55,13 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
 };
 
 const WORDS: [&str; 1] = ["txn"];
+
+const READ_ONLY: Setting = Setting {
+    name: "read-only",
+    kind: SettingType::Ratio,
+    default: Some("0%"),
+    doc: "The share of the transactions that read several keys and write none. A long fork needs two such readers.",
+};
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
     Ok(Box::new(Transactions {
@@ -61,6 +72,8 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         steps: settings::count(params, "steps")?.clamp(1, 8) as u32,
         groups: BTreeMap::new(),
         once: WriteOnce::new(params, clients),
+        // Stored plans may lack the setting.
+        read_only: if let Some(Param::Number(share)) = params.0.get(READ_ONLY.name) { *share } else { 0.0 },
         clients: BTreeMap::new(),
     }))
 }
@@ -75,6 +88,7 @@ struct Transactions {
     /// For each group, the number of its first member.
     groups: BTreeMap<Key, i64>,
     once: WriteOnce,
+    read_only: f64,
     /// The client of each process whose call is open.
     clients: BTreeMap<ProcessId, usize>,
 }
@@ -97,9 +111,15 @@ impl Workload for Transactions {
             digit
         };
         let mut drawn = Vec::new();
-        for _ in 0..=choose(self.steps) {
-            let member = i64::from(choose(GROUP));
-            drawn.push((member, (choose(2) != 0).then(|| self.values.fresh(cx.client))));
+        // The highest bits decide this, so that a share of 0 leaves the transactions of a seed as they are.
+        if f64::from(draw.pick) < self.read_only * (f64::from(u32::MAX) + 1.0) {
+            let first = choose(GROUP);
+            drawn.extend((0..self.steps.min(GROUP)).map(|step| (i64::from((first + step) % GROUP), None)));
+        } else {
+            for _ in 0..=choose(self.steps) {
+                let member = i64::from(choose(GROUP));
+                drawn.push((member, (choose(2) != 0).then(|| self.values.fresh(cx.client))));
+            }
         }
         let written = drawn.iter().find_map(|(_, value)| value.as_ref());
         let once = written.and_then(|value| self.once.key_for(cx.client, value));
@@ -128,5 +148,26 @@ impl Workload for Transactions {
             call("txn", key, Value::List(steps.collect()))
         };
         shared.chain(self.once.final_reads()).map(read).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{is_write, testing};
+
+    #[test]
+    fn the_read_only_share_reads_whole_groups() {
+        let whole_reads = |share: f64| {
+            let mut params = testing::defaults(&KIND);
+            params.0.insert(READ_ONLY.name.to_owned(), Param::Number(share));
+            let calls = testing::run(&KIND, &params, 5, 3, 2000).calls;
+            let has_all_steps =
+                |op: &Op| matches!(op, Op::Other { argument: Value::List(steps), .. } if steps.len() == 4);
+            calls.iter().filter(|call| !is_write(&call.op) && has_all_steps(&call.op)).count()
+        };
+        assert!(whole_reads(0.0) < 80);
+        assert!((1100..1350).contains(&whole_reads(0.6)));
+        assert_eq!(whole_reads(1.0), 2000);
     }
 }

@@ -82,6 +82,18 @@ fn final_polls_reach_the_end_where_the_store_promises_it() {
 }
 
 #[test]
+fn the_balances_of_a_bank_add_up_to_zero() {
+    let read = |balances: &str| {
+        on("total-balance", &format!("n1 b transfer [1 2 5] -> ?; n2 b balances nil -> {balances}"))
+    };
+    assert_holds(&read("[[1 -5] [2 5]]"));
+    assert_violated(&read("[[1 -5] [2 12]]"), "an amount of 7 has appeared");
+    assert_violated(&read("[[1 -5]]"), "an amount of 5 has vanished");
+    assert_undecided(&read("[]"), "no reads that show a transfer");
+    assert_undecided(&read("[5]"), "is no list of [account, balance]");
+}
+
+#[test]
 fn ids_differ() {
     assert_holds(&on(
         "unique-ids",

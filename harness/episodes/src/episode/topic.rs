@@ -8,7 +8,7 @@ use suite::{FaultPlan, FaultStep};
 use super::{Draft, Guide};
 use crate::optional_fault::OptionalFault;
 use crate::options::TopicOptions;
-use crate::subject::can_spare_a_node;
+use crate::subject::{can_spare_a_node, is_of_transactions};
 use crate::topic::EpisodeTopic;
 use crate::{fault_patterns, leases};
 
@@ -37,6 +37,7 @@ impl Draft<'_> {
             EpisodeTopic::ShortTermsByPartitions => self.of_short_terms("$short-term-by-partitions", options),
             EpisodeTopic::ShortTermsByCrashes => self.of_short_terms("$short-term-by-crashes", options),
             EpisodeTopic::SingleNode => self.of_single_node(options),
+            EpisodeTopic::Contention => Some(self.of_contention()),
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
             EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
@@ -151,8 +152,10 @@ impl Draft<'_> {
         let base = self.subject.bases.iter().find(|base| base.workload.kind == self.suite.workload.kind);
         let Some(base) = base.filter(|base| !leases::has_leases(base)) else { return };
         let (options, workload) = (self.options, &mut self.suite.workload);
-        // The first workload of a kind has its usual mix. The others have fewer updates.
-        workload.settings.clone_from(&base.workload.settings);
+        // The first workload of a kind has its usual mix. The others have fewer updates. Transactions keep what they have drawn.
+        if !is_of_transactions(base) {
+            workload.settings.clone_from(&base.workload.settings);
+        }
         let clients_min = options.racing_clients_min.min(self.facts.limits.clients.unwrap_or(usize::MAX));
         workload.clients = workload.clients.max(clients_min);
         let full_rate =

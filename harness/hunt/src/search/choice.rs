@@ -10,6 +10,7 @@ use episodes::method::Method;
 use episodes::situations::PairCounts;
 use episodes::situations::choice::PairChooser;
 use episodes::strategy::Strategy;
+use episodes::subject::is_of_transactions;
 use episodes::topic::EpisodeTopic;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
@@ -24,6 +25,8 @@ const GUIDE_SEED: u64 = 0x67_7569_6465;
 const RACING_CLIENTS_EVERY: usize = 4;
 /// One in this many episodes with crash points has a cluster of one node, if the store file allows that.
 const SINGLE_NODE_EVERY: usize = 8;
+/// One in this many episodes of transactions without faults has the workload `bank`, if the store can take it.
+const BANK_EVERY: usize = 5;
 
 /// The choices so far.
 #[derive(Default)]
@@ -126,6 +129,13 @@ impl Hunt<'_> {
         let topic = topics[turn.checked_rem(topics.len())?];
         guide.topic = Some(topic);
         guide.has_single_node = topic == EpisodeTopic::SingleNode;
+        if topic == EpisodeTopic::Contention {
+            let subject = self.subject();
+            let bases = Vec::from_iter(subject.bases.iter().filter(|base| is_of_transactions(base)));
+            // Lists show every anomaly that a bank does, apart from those of a read of many rows.
+            let base = if turn % BANK_EVERY == BANK_EVERY - 1 { bases.last() } else { bases.first() };
+            guide.workload = base.map(|base| base.workload.kind.clone());
+        }
         if topic == EpisodeTopic::LongAbsence {
             // A store has separate code to restore each kind of data from a snapshot, so the workloads take turns.
             let absences = topics.iter().cycle().take(turn).filter(|earlier| **earlier == topic).count();

@@ -40,11 +40,12 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 13] = [
+const STRATEGIES: [Strategy; 14] = [
     Calibration,
     Retests,
     Findings,
     Requested,
+    Transactions,
     Rounds,
     CrashPoints,
     Patterns,
@@ -72,6 +73,9 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // What the user has asked for comes early and often.
         Requested => 100.0,
         Leaks if subject.fails_on_leaks => 100.0,
+        // A store with transactions gets this on top of the others.
+        Transactions if subject.has_transactions() => 50.0,
+        Transactions => 0.0,
         // The bundled node has failpoints and faults on single messages, which only the patterns use.
         CrashPoints if subject.has_failpoints() => 10.0,
         Patterns if subject.has_failpoints() => 29.0,

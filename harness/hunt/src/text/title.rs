@@ -19,7 +19,7 @@ use crate::finding::Finding;
 const QUOTE_COLUMNS: usize = 100;
 
 /// What the violation of a check means. Any other check is called by its name.
-const VIOLATIONS: [(&str, &str, &str); 32] = [
+const VIOLATIONS: [(&str, &str, &str); 33] = [
     (WRONG_VALUE, "客户端得到了错误的应答", "A client got a wrong answer"),
     (RECOVERS, "集群没有恢复", "The cluster did not recover"),
     (NODE_STAYS_DOWN, "节点没有恢复", "A node did not come back"),
@@ -89,6 +89,7 @@ const VIOLATIONS: [(&str, &str, &str); 32] = [
         "Two nodes applied different entries at the same index",
     ),
     (names::TERM_MONOTONIC, "节点的任期回退", "A node's term went back"),
+    (names::TOTAL_BALANCE, "转账改变了余额的总和", "Transfers changed the total of the balances"),
     (names::UNIQUE_IDS, "同一个 id 被分配了两次", "The same id was given out twice"),
     (names::VOTE_ONCE, "节点在同一任期投了两次票", "A node voted twice in the same term"),
     (names::WATCH_ORDER, "watch 的事件丢失、重复或乱序", "A watch lost, repeated or reordered events"),

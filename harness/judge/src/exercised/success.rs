@@ -29,7 +29,7 @@ const CALM_CALLS_MIN: u64 = 8;
 /// A client with this many successes, and no more failures, has a node that serves it.
 const CLIENT_SUCCESSES_MIN: u64 = 3;
 /// The functions that a correct store may refuse most of the time: for a conflict, an empty queue or a compacted revision.
-const CONDITIONAL: [&str; 5] = ["cas", "acquire", "txn", "dequeue", "watch"];
+const CONDITIONAL: [&str; 6] = ["cas", "acquire", "txn", "transfer", "dequeue", "watch"];
 /// The functions that a correct store may refuse every time, because each holder may have outlasted its lock or lease.
 const OF_HOLDERS: [&str; 3] = ["release", "fenced-write", "renew-lease"];
 /// The steps that only make a call.

@@ -2,12 +2,15 @@
 
 use checker::params::{Param, Params};
 use checker::properties::names;
+use checker::transactions::{Anomaly, Isolation};
 use script::model::{Finish, Script};
 use stores::facts::Consistency;
+use stores::isolation::{Reads, TransactionOptions};
 use stores::system::StoreFacts;
 
 use super::steps::HasSteps;
 use super::system::SystemSection;
+use super::workload::WorkloadSection;
 use super::{named, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::entries::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
@@ -28,12 +31,13 @@ const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
 /// The checks that a store with `consistency: read-after-write` may violate, because they compare one read with another.
 pub const BEYOND_READ_AFTER_WRITE: [&str; 2] = [names::LINEARIZABLE, names::MONOTONIC_READS];
 /// The checks of functions that no step calls, or only beside their workload.
-const NOT_FOR_STEPS: [&str; 8] = [
+const NOT_FOR_STEPS: [&str; 9] = [
     names::CONVERGES,
     names::WATCH_ORDER,
     names::DELIVERY,
     names::LOG_ORDER,
     names::ISOLATION,
+    names::TOTAL_BALANCE,
     names::ECHOES,
     names::UNIQUE_IDS,
     names::LEASE_EXPIRY,
@@ -68,7 +72,11 @@ impl Suite {
     pub fn loss_settings(&self) -> Params {
         match self.checks.iter().find(|used| used.check == names::LOST_COMMITS) {
             Some(used) => used.settings.clone(),
-            None => Params(promised(&self.system.facts(), names::LOST_COMMITS).into_iter().collect()),
+            None => Params(
+                promised(&self.system.facts(), TransactionOptions::default(), names::LOST_COMMITS)
+                    .into_iter()
+                    .collect(),
+            ),
         }
     }
 }
@@ -78,7 +86,9 @@ impl SystemSection<'_> {
     fn facts(&self) -> Option<StoreFacts> {
         let mut facts = self.entry?.facts.clone();
         if let Some(system) = &self.value {
-            facts.consistency = system.facts().consistency;
+            let chosen = system.facts();
+            (facts.consistency, facts.isolation, facts.sql) =
+                (chosen.consistency, chosen.isolation, chosen.sql);
         }
         Some(facts)
     }
@@ -89,10 +99,11 @@ pub(super) fn read(
     scripted: HasSteps,
     finish: Finish,
     system: &SystemSection<'_>,
-    workload: Option<&WorkloadEntry>,
+    workload: &WorkloadSection<'_>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
+    let (workload, options) = (workload.entry, workload.transaction_options);
     let is_eventual = system.entry.and_then(|system| system.facts.converges_ns).is_some();
     // Steps may call any function of a store. Their operations determine the model.
     let fits_calls = |check: &str| match workload {
@@ -119,7 +130,10 @@ pub(super) fn read(
                 "use the workload `register`, `set`, `append`, `counter` or `log`, or name the `checks`",
             ));
         }
-        let checks = all_that_fit(system, finish, &fits, vocabulary, out);
+        if fits(names::TOTAL_BALANCE) {
+            refuse_bank_at_weak_level(suite, system, options, out);
+        }
+        let checks = all_that_fit(system, finish, &fits, options, vocabulary, out);
         return if workload.is_some() || scripted == HasSteps::Yes { checks } else { None };
     };
     let before = out.len();
@@ -132,7 +146,7 @@ pub(super) fn read(
     }
     let mut checks: Vec<CheckUse> = Vec::new();
     for item in list {
-        let Some(check) = check(item, system, workload, vocabulary, out) else { continue };
+        let Some(check) = check(item, system, workload, options, vocabulary, out) else { continue };
         if checks.iter().any(|known| known.check == check.check) {
             let message = format!("the check `{}` stands here twice", check.check);
             out.push(Diagnostic::new(item.place.clone(), message).label("again here"));
@@ -140,6 +154,27 @@ pub(super) fn read(
         checks.push(check);
     }
     (out.len() == before).then_some(checks)
+}
+
+/// A level that allows lost updates allows the total of a bank to change. Reads at a replica do not, because it applies whole commits.
+fn refuse_bank_at_weak_level(
+    suite: &Fields<'_>,
+    system: &SystemSection<'_>,
+    options: TransactionOptions,
+    out: &mut Diagnostics,
+) {
+    let at_primary = TransactionOptions { reads: Some(Reads::Primary), ..options };
+    let promise = system.facts().and_then(|facts| facts.promised_isolation(at_primary));
+    if let Some(level) =
+        promise.as_deref().and_then(Isolation::named).filter(|level| !level.forbids(Anomaly::LostUpdate))
+    {
+        let message = format!(
+            "this store promises only `{}`, under which the total of a bank may change",
+            level.name()
+        );
+        let help = "ask for a stronger `level`. To see the total change all the same, write `checks: [total-balance]`";
+        out.push(Diagnostic::new(suite.place().clone(), message).help(help));
+    }
 }
 
 /// A feature of the steps that some checks of the history do not support.
@@ -248,6 +283,7 @@ fn all_that_fit(
     system: &SystemSection<'_>,
     finish: Finish,
     fits_model: &dyn Fn(&str) -> bool,
+    options: TransactionOptions,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
@@ -271,7 +307,7 @@ fn all_that_fit(
         let place = super::SourceSpan::file(0..0);
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
         let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
-        settings.0.extend(promised(&facts, check.entry.name));
+        settings.0.extend(promised(&facts, options, check.entry.name));
         let timeout_ns = super::known(TIMEOUT);
         checks.push(CheckUse { check: check.entry.name.to_owned(), named: false, timeout_ns, settings });
     }
@@ -279,7 +315,7 @@ fn all_that_fit(
 }
 
 /// The settings with which a check asks no more and no less than the store promises.
-fn promised(store: &StoreFacts, check: &str) -> Vec<(String, Param)> {
+fn promised(store: &StoreFacts, options: TransactionOptions, check: &str) -> Vec<(String, Param)> {
     let word = |word: &str| Param::Text(word.to_owned());
     let settings = match check {
         names::LEASE_EXPIRY => vec![
@@ -289,7 +325,7 @@ fn promised(store: &StoreFacts, check: &str) -> Vec<(String, Param)> {
         names::LOST_COMMITS if store.consistency == Consistency::ReadAfterWrite => {
             vec![("updates", Some(word("acknowledged")))]
         }
-        names::ISOLATION => vec![("level", store.isolation.as_deref().map(word))],
+        names::ISOLATION => vec![("level", store.promised_isolation(options).map(Param::Text))],
         // Maelstrom is content if any node delivers a message.
         names::LOG_ORDER if store.exercise.is_some() => vec![("tail", Some(word("at-some-node")))],
         names::LOG_ORDER => vec![("tail", store.converges_ns.map(|_| word("at-each-node")))],
@@ -302,6 +338,7 @@ fn check(
     node: &YamlNode,
     system: &SystemSection<'_>,
     workload: Option<&WorkloadEntry>,
+    options: TransactionOptions,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<CheckUse> {
@@ -339,7 +376,7 @@ fn check(
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
     let LocatedSettings { mut params, places } = read?;
-    let promised = system.facts().into_iter().flat_map(|facts| promised(&facts, named.name));
+    let promised = system.facts().into_iter().flat_map(|facts| promised(&facts, options, named.name));
     params.0.extend(promised.filter(|(setting, _)| !places.contains_key(setting.as_str())));
     Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
 }

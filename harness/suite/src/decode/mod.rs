@@ -135,7 +135,7 @@ fn suite(
     exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     script.into_iter().for_each(|script| workload.come_after(script));
     let finish = script.map_or(Finish::Heal, |script| script.finish);
-    let checks = checks::read(&mut fields, scripted, finish, &system, workload.entry, vocabulary, out);
+    let checks = checks::read(&mut fields, scripted, finish, &system, &workload, vocabulary, out);
     script
         .into_iter()
         .for_each(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));

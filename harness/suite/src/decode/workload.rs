@@ -2,12 +2,13 @@
 
 use checker::params::Params;
 use script::model::Script;
+use stores::isolation::TransactionOptions;
 use util::suggest;
 
 use super::steps::HasSteps;
 use super::system::SystemSection;
 use super::{Timed, known, misfit, unknown};
-use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, StoreLack};
 use crate::entries::{Vocabulary, WorkloadEntry};
 use crate::fields::{Fields, scalar};
 use crate::model::{SCRIPTED, WorkloadUse};
@@ -41,6 +42,7 @@ pub(super) struct WorkloadSection<'v> {
     pub(super) clients: Option<usize>,
     pub(super) rate: Option<Rate>,
     pub(super) op_timeout: Option<Timed>,
+    pub(super) transaction_options: TransactionOptions,
 }
 
 impl WorkloadSection<'_> {
@@ -94,6 +96,8 @@ pub(super) fn read<'v>(
         out.push(misfit(&why, &read, &kind.value.place));
     }
     functions(found, &read, system, &kind.value.place, out);
+    workload.transaction_options = TransactionOptions::of(&read.params);
+    refuse_options_without_sql(workload.transaction_options, system, &kind.value.place, out);
     let called = (found.functions)(&read.params);
     if scripted == HasSteps::No && called.iter().all(|function| READS.contains(function)) {
         let message = "these clients only read, and without writes no answer can be wrong";
@@ -112,6 +116,24 @@ pub(super) fn read<'v>(
         });
     }
     workload
+}
+
+/// Only raftcheck's own SQL client can choose a level or a node, or pause within a transaction.
+fn refuse_options_without_sql(
+    options: TransactionOptions,
+    system: &SystemSection<'_>,
+    place: &SourceSpan,
+    out: &mut Diagnostics,
+) {
+    if let Some(store) = system.entry.filter(|store| store.facts.sql.is_none())
+        && options != TransactionOptions::default()
+    {
+        let why =
+            format!("`level`, `reads` and `pause` need a SQL client, and {} has none", store.entry.name);
+        out.push(
+            Diagnostic::new(place.clone(), &why).help("remove them").lacks([StoreLack::Unsupported(why)]),
+        );
+    }
 }
 
 fn clients(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<usize> {

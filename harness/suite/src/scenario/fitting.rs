@@ -9,7 +9,7 @@ use stores::described::Keeps;
 use super::calls::StoreCalls;
 use super::failovers::{self, FAILOVER_NS_MIN};
 use super::outline::{self, ParsedScenario, SITUATION};
-use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Unfit, size};
+use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, size};
 use crate::adapt::{self, entry_mut, move_to, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan, StoreLack};
 use crate::entries::{SystemEntry, Vocabulary};
@@ -93,6 +93,11 @@ impl Fitter<'_> {
         let Some(store) = self.vocabulary.system(name) else {
             return Err(Unfit::Invalid(self.mistake(format!("there is no store `{name}`"))));
         };
+        // Most stores have no transactions, so their files lack nothing.
+        if self.parsed.scenario.topic == Topic::Transactions && !store.capabilities.ops.contains(&"txn") {
+            let why = "the store file describes no transactions. If the store has them, add `txn` or `sql` under `client`";
+            return Err(Unfit::Unsupported(why.to_owned()));
+        }
         let nodes = size::nodes(situation.size, &store.facts, self.replaced.nodes);
         let nodes = nodes.ok_or(Unfit::Size(situation.size))?;
         let failover_ns = self.replaced.failover_ns.or(store.facts.failover_ns).unwrap_or_default();
@@ -209,6 +214,7 @@ impl Fitter<'_> {
         let kind = scalar_at(workload, "kind").unwrap_or_default().to_owned();
         if kind == written_kind {
             fill_in(workload, &written);
+            adapt::drop_pause(workload, store);
         }
         StoreCalls { store, workload: &kind }.fit(root, out);
         decode::drop_uncalled(root);

@@ -61,6 +61,7 @@ pub enum Topic {
     Disks,
     Clocks,
     Operations,
+    Transactions,
 }
 
 /// What one cell does to the cluster, and what the store is entitled to meanwhile.
@@ -82,6 +83,9 @@ pub struct Situation {
     pub is_race: bool,
     /// Whether the question asks how slow the store gets.
     pub is_about_slowness: bool,
+    /// Whether the cell injects no fault, so that it needs no control run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_without_fault: bool,
     /// Sentences by label. Each is true of a run in which the step with that label was done.
     pub reports: BTreeMap<String, Report>,
 }

@@ -13,12 +13,13 @@ use crate::language::Bilingual;
 use crate::tree::{self, YamlNode, YamlValue};
 use crate::{characters, encoding};
 
-pub(crate) const TOPICS: [(&str, Topic); 5] = [
+pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("nodes", Topic::Nodes),
     ("network", Topic::Network),
     ("disks", Topic::Disks),
     ("clocks", Topic::Clocks),
     ("operations", Topic::Operations),
+    ("transactions", Topic::Transactions),
 ];
 pub(crate) const HITS: [(&str, Hits); 4] =
     [("one", Hits::One), ("minority", Hits::Minority), ("majority", Hits::Majority), ("all", Hits::All)];
@@ -127,6 +128,7 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
         possible(&mut fields, WORST_CASE, None, out, |node, out| worst_case(node, out).map(Some));
     let is_race = one_of(&mut fields, "race", false, FLAGS, out);
     let is_about_slowness = one_of(&mut fields, "slowness", false, FLAGS, out);
+    let is_without_fault = one_of(&mut fields, "without-fault", false, FLAGS, out);
     let reports = possible(&mut fields, "reports", BTreeMap::new(), out, reports);
     fields.finish(out);
     Some(Situation {
@@ -141,6 +143,7 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
         worst_case: worst_case?,
         is_race: is_race?,
         is_about_slowness: is_about_slowness?,
+        is_without_fault: is_without_fault?,
         reports: reports?,
     })
 }

@@ -70,6 +70,7 @@ fn situation() -> Value {
             "slowness",
             json!({ "description": "Whether the answer reports latency and rate.", "type": "boolean" }),
         ),
+        ("without-fault", json!({ "description": "Whether the cell injects no fault.", "type": "boolean" })),
         ("reports", reports),
     ];
     let mut properties = both();

@@ -77,6 +77,7 @@ fn every_example_is_read_and_its_own() {
         let store = match workload.entry.name {
             "append" => "raftkv",
             "watch" => "etcd-gateway",
+            "bank" => "postgres",
             _ => "redis-sentinel",
         };
         format!("{}{}", on(store), workload.entry.example)

@@ -283,6 +283,9 @@ impl Session<'_> {
                 "\nThe command was interrupted, so the situations that had not finished have no answer.\n"
             ));
         }
+        for answered in &outcome.questions {
+            self.print(&show::isolation(&answered.answers, language));
+        }
         self.print(&show::summary(&outcome.questions, args, language));
         for sentence in outcome.questions.iter().filter_map(|answered| answered.conclusion(language)) {
             self.print(&format!("\n{sentence}\n"));

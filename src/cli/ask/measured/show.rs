@@ -227,6 +227,7 @@ fn topic(topic: Topic, language: Language) -> String {
         Topic::Disks => localized!(language, "磁盘", "Disks"),
         Topic::Clocks => localized!(language, "时钟", "Clocks"),
         Topic::Operations => localized!(language, "运维操作", "Operations"),
+        Topic::Transactions => localized!(language, "事务", "Transactions"),
     }
 }
 
@@ -239,6 +240,12 @@ fn tally<'a>(answers: impl Iterator<Item = &'a Answer>, language: Language) -> S
         localized!(language, "{verdict} {count} 次", "{verdict} {count}")
     });
     counts.collect::<Vec<_>>().join(&localized!(language, "，", ", "))
+}
+
+/// The table of isolation levels, if these answers have any.
+pub(super) fn isolation(answers: &[Answer], language: Language) -> String {
+    let table = answers::isolation_table(answers, language);
+    if table.is_empty() { String::new() } else { format!("\n{}", table.terminal(style())) }
 }
 
 /// The verdicts of several questions in one line, and how to find out whether a pass was luck.

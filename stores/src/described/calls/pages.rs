@@ -15,7 +15,8 @@ use crate::described::Paging;
 use crate::described::answers::text_of;
 use crate::described::fill::PlaceholderValues;
 use crate::described::outcome::Meaning;
-use crate::described::wire::{Session, StoreAnswer, find_field};
+use crate::described::store_answer::{StoreAnswer, find_field};
+use crate::described::wire::Session;
 use crate::drivers::http::HttpError;
 use crate::obstacle::{ANSWER_HAS_NO, excerpt};
 

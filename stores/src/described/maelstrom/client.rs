@@ -15,7 +15,7 @@ use super::raw::{Object, exact};
 use super::{CLIENT_PORT, Exercise, Maelstrom, client_name, logs};
 use crate::client::{Client, Completion, unclear};
 use crate::described::answers::{acknowledged, arguments};
-use crate::described::wire::connect;
+use crate::described::stream::connect;
 use crate::drivers::http::HttpError;
 use crate::ids::{BoxFuture, NodeId};
 use crate::obstacle::NO_ANSWER_IN_TIME;

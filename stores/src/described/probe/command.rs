@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::{ProbeError, ProbeResult};
-use crate::described::wire::StoreAnswer;
+use crate::described::store_answer::StoreAnswer;
 use crate::obstacle::excerpt;
 use crate::printed::Printed;
 use crate::system::NodeHosts;

@@ -138,7 +138,7 @@ impl Question<'_> {
                 format!("{method} {}", fill(path, self.names, Escaping::Url))
             }
             Transport::Resp(words) | Transport::Run(words) => fill_all(words, self.names).join(" "),
-            Transport::Line(line) => fill(line, self.names, Escaping::Plain),
+            Transport::Sql(text) | Transport::Line(text) => fill(text, self.names, Escaping::Plain),
             Transport::Client | Transport::Call(_) => String::new(),
         })
     }
@@ -164,7 +164,7 @@ fn nearly<'t>(text: &'t str, wanted: &str, same: impl Fn(&char, &char) -> bool) 
 mod tests {
     use super::*;
     use crate::described::RequestTemplate;
-    use crate::described::wire::StoreAnswer;
+    use crate::described::store_answer::StoreAnswer;
 
     fn obstacle(has: &str, status: u16, text: &str) -> Obstacle {
         let probe = Probe {

@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 use super::{ProbeResult, Subject, Watcher, says_yes, term, word};
 use crate::described::fill::{Escaping, fill};
 use crate::described::members::membership;
-use crate::described::wire::{StoreAnswer, connect};
+use crate::described::store_answer::StoreAnswer;
+use crate::described::stream::connect;
 use crate::described::{KnownAction, RequestTemplate, StatusField, Transport};
 use crate::ids::CONTROL;
 use crate::order::OrderKind;
@@ -169,7 +170,7 @@ impl Watcher {
         for (field, place) in fields {
             let Some(word) = word(&fill(place, &subject.names, Escaping::Plain), answer) else { continue };
             // Text that ends with its connection may be cut off in the middle of its last number.
-            if answer.body != crate::described::wire::Body::Whole && answer.text.ends_with(&word) {
+            if answer.body != crate::described::store_answer::Body::Whole && answer.text.ends_with(&word) {
                 continue;
             }
             let number = crate::logs::number(&word);

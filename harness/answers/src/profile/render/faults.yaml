@@ -7,7 +7,7 @@ failover-row: unavailability-during-election/leader
 kinds:
   - en: leader crash
     zh: leader 崩溃
-    rows: [unavailability-during-election, crash-loop, ttl-lease-clock/failover]
+    rows: [unavailability-during-election, crash-loop, ttl-lease-clock/failover, isolation-in-failover]
   - en: power loss
     zh: 断电
     rows: [power-loss-whole-rack, correlated-failure-3-of-5, single-node-durability, wal-torn-tail, fsync-eio/then-power-loss]
@@ -58,3 +58,6 @@ kinds:
   - en: large values
     zh: 大 value
     rows: [big-value]
+  - en: concurrent transactions
+    zh: 并发事务
+    rows: [isolation-levels]

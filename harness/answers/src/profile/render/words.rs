@@ -71,6 +71,7 @@ pub(super) fn topic(topic: Topic, language: Language) -> String {
         Topic::Disks => localized!(language, "磁盘", "Disks"),
         Topic::Clocks => localized!(language, "时钟", "Clocks"),
         Topic::Operations => localized!(language, "运维操作", "Operations"),
+        Topic::Transactions => localized!(language, "事务", "Transactions"),
     }
 }
 
