@@ -249,16 +249,20 @@ class TrackRecord(unittest.TestCase):
         before = PAGE.read_text()
         (work / "page.md").write_text(before)
         (work / "score.md").write_text(Score(KNOWN, {"kv-2": Result([group(needs=[], point=None)])}).markdown())
-        score.output(sys.executable, STORES / "track-record", "--current", work / "score.md", "--page", work / "page.md")
+        score.output(sys.executable, STORES / "track-record", "--current", work / "score.md", "--page", work / "page.md",
+                     "--scores", work)
         after = (work / "page.md").read_text()
         written = self.part(after, "current versions")
-        self.assertIn("* kv-2: `lost` (wrong-answer; no fault)", written.splitlines())
+        self.assertIn("* kv-2: `lost` (wrong-answer; no fault)", (work / "current.md").read_text().splitlines())
+        self.assertNotIn("### Not traced", written)
         self.assertEqual(after.replace(written, self.part(before, "current versions")), before)
 
     def test_the_page_agrees_with_the_catalogue_and_with_its_totals(self) -> None:
         bugs = {bug.what: bug for bug in known_bugs.load().bugs}
-        for name in ["current versions", "old versions"]:
-            lines = self.part(PAGE.read_text(), name).splitlines()
+        for name in ["current", "old"]:
+            whole = (STORES / f"benchmark/scores/{name}.md").read_text().replace("](../../", "](../../real-stores/")
+            self.assertTrue(whole.startswith(self.part(PAGE.read_text(), f"{name} versions")))
+            lines = whole.splitlines()
             _, *rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
             shown = [bugs[row[1]] for row in rows]
             self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])

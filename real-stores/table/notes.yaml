@@ -112,10 +112,6 @@
 - { column: "NATS, defaults", row: fsync-eio/then-power-loss, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 - { column: "NATS, defaults", row: single-node-durability, kind: documented, link: *lazy-sync-link, text: *lazy-sync }
 
-- { column: "NATS, defaults", row: correlated-failure-3-of-5/one, kind: remark,
-    link: "https://github.com/nats-io/nats-server/issues/7567",
-    text: "The replicas can also still differ at the end of a run, so that only some have the last writes before the power failure, although the run of this cell did not show it. Jepsen has reported such a split brain. It was not seen with `sync_interval: always`." }
-
 - { column: "NATS, defaults", row: log-tail-truncated/worst-case, kind: outside-fault-model,
     brief: diverged replicas,
     text: &diverged "The damaged node helps to elect a leader that lacks the latest writes. One replica keeps them, so the answer to a direct read depends on the replica." }
@@ -230,10 +226,6 @@
     text: &serializable "The old leader answers reads after it was replaced. Transactions are serializable, but not linearizable." }
 - { column: dqlite, row: lease-read-clock, kind: documented, link: *serializable-link, text: *serializable }
 - { column: dqlite, row: read-local-deposed-leader, kind: documented, link: *serializable-link, text: *serializable }
-
-- { column: dqlite, row: asymmetric-link/incoming, verdict: safe, kind: suspected-bug,
-    link: "https://github.com/canonical/go-dqlite/blob/master/driver/driver.go",
-    text: "A write that was sent once can take effect twice here, and so replace a later one, although the run of this cell did not show it. The likely cause is that the driver reports a lost leadership as a bad connection, which makes `database/sql` send the statement again." }
 
 - { column: dqlite, row: first-start-crash, verdict: needs-operator, kind: suspected-bug,
     text: "A kill between the creation of `info.yaml` and that of `cluster.yaml` leaves a directory that go-dqlite refuses." }

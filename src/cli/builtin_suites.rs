@@ -41,6 +41,23 @@ impl BuiltinSuite {
     }
 }
 
+/// Whether a word of the command line stands for a built-in suite. A file or folder of that name comes first.
+pub(super) fn is_meant(word: &std::path::Path) -> bool {
+    !word.exists() && word.to_str().and_then(find).is_some()
+}
+
+/// Whether a store can run the built-in suite of this name.
+pub(super) fn fits(
+    name: &str,
+    replaced: suite::Replaced<'_>,
+    sets: &[String],
+    vocabulary: &suite::Vocabulary,
+) -> bool {
+    find(name).is_some_and(|built_in| {
+        suite::read_file_for(replaced, name, built_in.text.as_bytes(), sets, vocabulary).is_ok()
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::{SHORT, all, find};

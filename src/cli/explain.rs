@@ -80,13 +80,21 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         from.zip(timeline.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
     let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
     let width = report::terminal::width(&std::io::stdout()).unwrap_or(Focus::default().width);
-    let title = run.title.filter(|_| args.check.is_none()).map(|title| wrap(&(title + "\n"), width));
+    let of_violation = timeline.violation.as_ref().map(|violation| violation.title.clone());
+    let title =
+        run.title.filter(|_| args.check.is_none()).or(of_violation).map(|title| wrap(&(title + "\n"), width));
     let title = title.unwrap_or_default();
     let lines = (args.lines as usize).saturating_sub(title.lines().count());
     let focus = Focus { from, to, nodes: args.node.clone(), lines, width };
     stdout::print(&title);
     stdout::print(&timeline.text(&focus, Style::of(&std::io::stdout())));
     Ok(Exit::AsExpected)
+}
+
+/// The title of the violation of this check, as the page of the run has it.
+pub(super) fn title(run: &Path, check: &judge::Check) -> Option<String> {
+    let (dir, judgement) = read(run).ok()?;
+    Some(RunTimeline::from_check(&dir, &judgement, Some(check)).violation?.title)
 }
 
 /// The draft of a bug report about a run.

@@ -23,7 +23,7 @@ use super::reference;
 use super::setting_text::{default, form};
 
 const OLDER_NAMES: &str = "\
-Older names, which still work:
+Other names, which also work:
   [TOPIC]
           - systems: write stores";
 

@@ -10,6 +10,7 @@ mod builtin_suites;
 mod check;
 mod check_docs;
 mod child;
+mod default_store;
 mod demo;
 mod doctor;
 mod explain;
@@ -181,7 +182,7 @@ pub struct Output {
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
     /// Show every check, threshold and step, also those that went as expected
-    #[arg(long, overrides_with = "all_checks")]
+    #[arg(long = "verbose", alias = "all-checks", overrides_with = "all_checks")]
     pub all_checks: bool,
 }
 
@@ -212,13 +213,14 @@ impl Rows {
 
 /// The definition of the whole command line, with its help arranged for display.
 pub fn command() -> clap::Command {
-    help::arrange(Cli::command())
+    help::arrange(Cli::command(), help::Length::Full)
 }
 
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
     runs::interrupt::stop_ignoring_ctrl_c();
-    let exit = match command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+    let command = help::arrange(Cli::command(), help::Length::asked_by(std::env::args_os()));
+    let exit = match command.try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
         // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {

@@ -30,10 +30,13 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     }
     let bytes = bytes.map_err(|error| {
         let names: Vec<&str> = vocabulary.systems.iter().map(|system| system.entry.name).collect();
-        Failure::usage(format!(
-            "{shown}: {error}\n  a store is a file, or one of the built-in ones: {}",
-            names.join(", ")
-        ))
+        let file = PathBuf::from(format!("{shown}.yaml"));
+        let help = if file.is_file() {
+            format!("did you mean {}?", shell::path(&file))
+        } else {
+            format!("a store is a file, or one of the built-in ones: {}", names.join(", "))
+        };
+        Failure::usage(format!("{shown}: {error}\n  {help}"))
     })?;
     let folder = path.parent().unwrap_or(Path::new("."));
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
@@ -68,4 +71,8 @@ fn is_suite(bytes: &[u8]) -> bool {
 /// Whether a file that was given as a suite describes a store.
 pub(super) fn is_store_file(bytes: &[u8]) -> bool {
     !suite::has_system(bytes) && suite::has_any_key(bytes, &["start", "client", "maelstrom"])
+}
+
+pub(super) fn is_yaml(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
 }

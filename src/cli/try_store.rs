@@ -11,7 +11,7 @@ use util::exit::{Exit, Failure};
 use util::files::named;
 use util::{files, shell};
 
-use super::{builtin_suites, failure};
+use super::{builtin_suites, default_store, failure};
 use crate::interrupt;
 use crate::interrupt::runner;
 
@@ -21,8 +21,8 @@ const NODES: u16 = 3;
 /// The arguments of `raftcheck try`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// A store file, or the name of a built-in store
-    #[arg(value_name = "FILE|NAME", required_unless_present = "store_option")]
+    /// A store file, or the name of a built-in store [default: the store file of this folder]
+    #[arg(value_name = "FILE|NAME")]
     store: Option<PathBuf>,
     /// The store, given as an option
     #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
@@ -38,15 +38,11 @@ pub(super) struct Args {
     out: PathBuf,
 }
 
-impl Args {
-    fn store(&self) -> &Path {
-        self.store.as_deref().or(self.store_option.as_deref()).expect("clap demands one of them")
-    }
-}
-
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let name = args.store().display().to_string();
-    let vocabulary = super::stores::with_file(suite::vocabulary(), args.store(), &name)?;
+    let named = args.store.clone().or(args.store_option.clone());
+    let store = named.clone().map_or_else(|| default_store::required("try"), Ok)?;
+    let name = store.display().to_string();
+    let vocabulary = super::stores::with_file(suite::vocabulary(), &store, &name)?;
     let mut suite = read(args, &name, &vocabulary)?;
     let directory = fresh(&args.out.join("try").join(&suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
@@ -62,38 +58,40 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&store.count_nodes_from_n1());
         exit = carry_out(&fresh(&directory)?, &suite)?;
     }
+    let next = match named.is_none() && default_store::exists() {
+        true => Some("raftcheck hunt".to_owned()),
+        false => first_run(args, &store, suite.system.nodes, &vocabulary),
+    };
     if exit == Exit::AsExpected
-        && let Some(command) = next_command(args, &name, suite.system.nodes, &vocabulary)
+        && let Some(command) = next
     {
+        let command = command + &options(args);
         terminal::print(&format!("\nNow break it: {command}\n"));
     }
     Ok(exit)
 }
 
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
-fn next_command(args: &Args, name: &str, nodes: u16, vocabulary: &suite::Vocabulary) -> Option<String> {
-    let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(name) };
-    let fits = |built_in: &builtin_suites::BuiltinSuite| {
-        // A file or folder of that name would be run instead.
-        !Path::new(built_in.name()).exists()
-            && suite::read_file_for(
-                replaced,
-                built_in.name(),
-                built_in.text.as_bytes(),
-                &args.set,
-                vocabulary,
-            )
-            .is_ok()
+fn first_run(args: &Args, store: &Path, nodes: u16, vocabulary: &suite::Vocabulary) -> Option<String> {
+    let name = store.display().to_string();
+    let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(&name) };
+    // A file or folder of that name would be run instead.
+    let fits = |suite: &&str| {
+        !Path::new(suite).exists() && builtin_suites::fits(suite, replaced, &args.set, vocabulary)
     };
-    let names = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]);
-    let suite = names.filter_map(builtin_suites::find).find(fits)?;
-    let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(args.store()));
+    let suite = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]).find(fits)?;
+    Some(format!("raftcheck run {suite} --store {}", shell::path(store)))
+}
+
+/// The options that the next command needs to test the same cluster, each with a leading space.
+fn options(args: &Args) -> String {
+    let mut command = String::new();
     command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
     command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
     if args.out != Path::new(OUT) {
         command += &format!(" --out {}", shell::path(&args.out));
     }
-    Some(command)
+    command
 }
 
 /// The smallest suite of this store: its `system` is what is tried.

@@ -243,6 +243,11 @@ pub trait System: Send + Sync {
 
     fn capabilities(&self) -> Capabilities;
 
+    /// What `{members}` stands for at this node, if the store has a store file.
+    fn member_list(&self, _node: &NodeSpec) -> Option<String> {
+        None
+    }
+
     /// The other facts that the harness needs about the store.
     fn facts(&self) -> StoreFacts {
         self.capabilities().facts()

@@ -4,8 +4,8 @@ version: 1
 name: cascading-gc-pauses
 scenario:
   topic: nodes
-  en: Is it safe if long pauses move from node to node?
-  zh: 长时间停顿在节点间轮流发生，安全吗？
+  en: Is it safe if nodes are paused for a long time?
+  zh: 节点长时间停顿，安全吗？
 steps:
   - let: { V: 0 }
   - for-each: { N: "L, peers(L)" }
@@ -37,3 +37,23 @@ matrix:
       hits: all
       size: 2+
       race: true
+  - cell: follower
+    situation:
+      en: A follower is paused, and resumes after the others have moved on
+      zh: follower 被暂停，在其他节点继续工作之后才恢复
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - get: { at: F, key: marker, client: reader }
+        optional: true
+      - pause: F
+        label: fault
+      - parallel:
+          - - call: hold
+          - - call: overwrite-from
+              with: { node: F, base: 1000 }
+      - call: queue-calls
+        with: { node: F, value: 1000 }
+      - resume: F
+        label: healed

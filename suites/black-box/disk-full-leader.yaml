@@ -3,8 +3,8 @@ version: 1
 name: disk-full-leader
 scenario:
   topic: disks
-  en: What happens if the leader's disk is full?
-  zh: leader 的磁盘写满时会怎样？
+  en: What happens if a disk is full?
+  zh: 磁盘写满时会怎样？
 procedures:
   # Small values come first. They reach all nodes, and so use up the last page of every log alike.
   fill:
@@ -41,6 +41,21 @@ matrix:
       - call: hold
       - heal: all
         worst-case: true
+      - heal: fault
+        label: healed
+  - cell: follower
+    situation:
+      en: A follower's disk is full for a while
+      zh: follower 的磁盘一度写满
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { disk-full: { target: F, limit: none } }
+        label: fault
+      - call: fill
+        with: { node: L, base: 0 }
+      - call: hold
       - heal: fault
         label: healed
   - cell: all

@@ -27,6 +27,19 @@ matrix:
         worst-case: true
       - heal: fault
         label: healed
+  - cell: follower
+    situation:
+      en: One fsync of a follower fails
+      zh: follower 的一次 fsync 失败
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { disk-error: { target: F, on: sync, errors: 1, limit: none } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed
   - cell: then-power-loss
     situation:
       en: Syncs fail on all nodes, and then they lose power

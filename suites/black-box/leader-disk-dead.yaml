@@ -1,10 +1,10 @@
-# Breaks the disk of the leader. A leader that goes on sending heartbeats is not replaced, although it cannot write.
+# Breaks the disk of one node. A leader that goes on sending heartbeats is not replaced, although it cannot write.
 version: 1
 name: leader-disk-dead
 scenario:
   topic: disks
-  en: What happens if the leader's disk hangs or fails?
-  zh: leader 的磁盘卡死或损坏时会怎样？
+  en: What happens if a disk hangs or fails?
+  zh: 磁盘卡死或出错时会怎样？
 matrix:
   - cell: hangs
     situation:
@@ -37,5 +37,31 @@ matrix:
       - call: hold
       - heal: all
         worst-case: true
+      - heal: fault
+        label: healed
+  - cell: follower-hangs
+    situation:
+      en: A follower's syncs hang
+      zh: follower 的 sync 卡住
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { disk-slow: { target: F, hold: syncs, limit: none } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed
+  - cell: follower-fails
+    situation:
+      en: A follower's writes and syncs fail with EIO
+      zh: follower 的写入和 sync 因 EIO 失败
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { disk-error: { target: F, on: [write, sync], limit: none } }
+        label: fault
+      - call: hold
       - heal: fault
         label: healed

@@ -26,3 +26,16 @@ matrix:
       worst-case:
         with: { en: if the followers lag behind, zh: follower 落后时 }
         without: { en: if the followers are up to date, zh: follower 没有落后时 }
+  - cell: follower
+    situation:
+      en: A follower's file system is read-only for a while
+      zh: follower 的文件系统一度只读
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { disk-full: { target: F, as: read-only, limit: none } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed

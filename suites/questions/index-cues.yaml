@@ -23,6 +23,7 @@ words:
   data: data, write, record, update, commit, transaction, anything, key, message, 数据, 写, 提交, 记录
   definition: what is, what s, what does, define, definition, explain, model, 什么是, 是什么, 什么叫, 意思, 定义, 解释, 模型
   delay: latency, 延迟, 时延, !disk latency, !fsync latency, !io latency, !network latency, !盘延迟, !网络延迟
+  deploy: deploy, deployment, rollout, roll out, upgrade, release, new build, new binary, 发布, 部署, 升级, 上线
   descriptors: file descriptor, open files, ulimit, emfile, fd, fds, 文件描述符, 句柄, too many connections, connection limit, 连接数
   disk: disk, drive, ssd, volume, storage, ebs, io, i o, file system, filesystem, 盘, 存储卷, 文件系统, hdd, nvme, pvc, raid, 存储设备
   durable: durable, durability, data safe, writes safe, rpo, 持久性, 数据安全, 数据可靠, 可靠性
@@ -57,6 +58,7 @@ words:
   node: node, server, machine, host, member, instance, box, vm, pod, majority, minority, quorum, 节点, 机器, 台, 服务器, 实例, 成员, 集群, 多数, replica, follower, leader, primary, master, standby, secondary, slave, process, 主, 从节点, 从库, 备机, 备库, 副本, 进程, 虚拟机
   one-node: one node, one server, one machine, one member, one host, a node, a server, a machine, a member, 一台, 一个节点, 某个节点, 某台
   one-way: one way, asymmetric, one direction, unidirectional, but not receive, but cannot receive, but can t receive, but not send, but cannot send, but can t send, only send, only receive, inbound, outbound, incoming, outgoing, not the other way, not vice versa, 单向, 单通, 非对称, 只能发, 只能收, 能发不能收, 能收不能发, 收不到但, 单方向, 一个方向, 但收不到, 但发不出
+  oom-kill: oom kill, oom killer, oomkill, oomkilled, killed by the oom, killed for memory, oom 杀, 被 oom
   other-subject: upgrade, compaction, compact, defrag, migration, shard, paxos, 升级, 压缩, 迁移, 分片
   outcome: take effect, took effect, taken effect, go through, gone through, went through, applied, committed, succeed, 生效, 成功, 写进
   packet-loss: packet loss, lossy, reorder, drops messages, message loss, 丢包, 乱序, 重复包, lose packets, drop packets, packets are lost, packets get lost, packets are dropped, packets get dropped, packet drop, dropped packets, duplicate packets, of packets, of the packets, out of order
@@ -64,6 +66,7 @@ words:
   partial: but both, everything else, other links, all other connections, 但都能, 其他都通, 其他链路, 其余链路, 互相不通
   partition: partition, split, isolate, cut off, unplug, unreachable, disconnect, netsplit, firewall, loses network, network outage, network failure, network fails, network goes down, 分区, 隔离, 断网, 脑裂, 失联, 网络断, 网络中断, 拔网线, 网线, cannot talk, can t talk, cannot reach, can t reach, cannot see, can t see, cannot communicate, lose contact, lost contact, lose connectivity, lost connectivity, iptables, 不通, 连不上, 断开, 无法通信, 不能通信, 防火墙, !隔离级别, !隔离性, !快照隔离, !事务隔离
   pause: pause, gc, garbage collection, freeze, frozen, sigstop, suspend, hang, stop the world, hung, stw, live migration, froze, 暂停, 卡顿, 卡住, 卡死, 冻结, 停顿, 假死, 挂起
+  pre-vote: prevote, pre vote, 预投票, 预选
   persist: persist, persistent, durable, forget, forgets, forgot, lose, lost, store, 持久化, 丢, 落盘, 忘
   power: power, blackout, plug, pdu, 断电, 掉电, 停电, 电源, 没电, 跳闸, 拔电, !powered off, !power off, !power on, !power it on, !power up, !power back on, !plug in
   rate: runs fast, runs slow, run too fast, run too slow, ticks, drift, 走得快, 走得慢, 走快, 走慢, 漂移
@@ -89,6 +92,7 @@ words:
   truncated: truncate, tail, cut short, last few, last entries, last records, 截断, 尾部, 末尾, 最后几条
   ttl: ttl, expire, expiry, expiration, 过期时间, 提前过期
   value: value, payload, write, key, object, blob, request, 值, 写, 请求
+  versions: version, mixed, old and new, different, differ, incompatible, semantics, logic, rule, format, old node, new code, new command, behaviour, behavior, 版本, 新旧, 不同, 不一样, 不兼容, 逻辑, 规则, 格式, 新命令
   vote: vote, votedfor, voted for, 投票, 选票
   wipe: wipe, erase, empty disk, blank disk, empty data, rm rf, reformat, its data, their data, its disk, their disks, data directory, data dir, 清空, 被删, 删了, 误删, 格式化, 空磁盘, 数据目录, reinstall, reimage, reprovision, comes back empty, came back empty, comes up empty, starts empty, restarts empty, empty volume, its volume, lost its state, ephemeral, emptydir, no data, 重装, 数据没了, 数据全没, 数据丢光, 空盘, 新盘, 换盘, 空数据
   write: write, put, request, 写, 请求
@@ -112,6 +116,12 @@ contrasts: [but, just, only, 而是, 只是, 但]
 # Situations that have no scenario, although one has similar words. Such a question gets candidates.
 unanswered:
   - [pause, all, node, no rolling, no leader-hit, no follower-hit, no one-node]
+
+# Questions that assume something, and the meaning that says it. Without that meaning, a text does not get their answer:
+# "is a rolling deploy safe" must not be answered with the "no" for versions whose rules differ.
+premises:
+  prevote-mixed-upgrade: pre-vote
+  rolling-upgrade-mixed-rules: versions
 
 # A broad question, and the meanings that a text must all have. Apart from `filler`, the text may have no other meaning.
 broad:
@@ -141,6 +151,9 @@ cues:
   - [power-loss-whole-rack, power]
   - [read-only-fs, read-only]
   - [disk-full-leader, disk, full]
+  # The OOM killer sends SIGKILL, and no allocation fails.
+  - [unavailability-during-election, oom-kill, leader]
+  - [one-of-three-down, oom-kill]
   - [memory-exhaustion, memory, shortage]
   - [fd-and-connection-exhaustion, descriptors]
   - [cpu-starvation, cpu]
@@ -173,6 +186,7 @@ cues:
   - [crash-loop, loop, crash]
   - [crash-loop, loop, restart]
   - [rolling-restart, rolling, restart]
+  - [rolling-restart, rolling, deploy, no versions, no pre-vote]
   - [rolling-restart, graceful, crash]
   - [new-address, address, no clone, no partition]
   - [config-change-in-partition, member, partition]

@@ -181,7 +181,7 @@ fn completions_are_for_the_shell_that_was_asked_for() {
 fn mistakes_in_arguments_are_usage_errors() {
     typed(&[]).exits(USAGE).complains("Usage: raftcheck");
     typed(&["fly"]).exits(USAGE).complains("unrecognized subcommand 'fly'");
-    typed(&["run"]).exits(USAGE).complains("<FILE|DIR|NAME>");
+    typed(&["run"]).exits(USAGE).complains("this folder has no store file");
     typed(&["run", "x.yaml", "--fly"]).exits(USAGE).complains("unexpected argument '--fly'");
     typed(&["run", "x.yaml", "--seed", "many"]).exits(USAGE).complains("--seed");
     typed(&["run", "x.yaml", "--runs", "0"]).exits(USAGE).complains("--runs");

@@ -13,6 +13,7 @@ mod support;
 mod ask;
 mod cli;
 mod damaged_runs;
+mod default_store;
 mod designs;
 mod explain;
 mod findings;

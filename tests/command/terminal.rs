@@ -107,8 +107,8 @@ fn the_help_and_the_docs_use_the_words_of_the_field() {
 fn the_options_have_one_name_for_each_idea() {
     for name in commands(&raftcheck::cli::command()) {
         let help = typed(&format!("{name} --help")).exits(0).stdout;
-        let options = help.split("Older names").next().unwrap();
-        for old in ["--json", "--rule", "--repeat", "systems"] {
+        let options = help.split("Other names").next().unwrap();
+        for old in ["--json", "--rule", "--repeat", "systems", "--all-checks", "--details", "--forget"] {
             assert!(!options.contains(old), "{name} has {old}\n{help}");
         }
     }
@@ -125,7 +125,14 @@ fn both_names_of_an_option_are_understood() {
             format!("raftcheck {command} --id n1 --members n1=127.0.0.1 --data-dir d --rule a=1 --set b=2");
         assert_eq!(rules(&line), ["a=1", "b=2"]);
     }
-    for line in ["doctor --json", "doctor --format json", "list systems", "list stores"] {
+    for line in [
+        "doctor --json",
+        "doctor --format json",
+        "list systems",
+        "list stores",
+        "run --all-checks --duration 5s",
+        "hunt --details --forget",
+    ] {
         let words = ["raftcheck"].into_iter().chain(line.split(' '));
         assert!(raftcheck::cli::command().try_get_matches_from(words).is_ok(), "{line}");
     }

@@ -19,7 +19,7 @@ const FLIP_BITS: &str = "flip-bits: { node: n1, file: raft }";
 
 /// Runs the suite, and checks that `raftcheck check` gives the same result afterwards.
 fn run(project: &Project) -> Done {
-    let done = project.typed("run s.yaml --all-checks");
+    let done = project.typed("run s.yaml --verbose");
     check(&project.latest_run()).exits(done.code());
     done
 }

@@ -34,7 +34,7 @@ fn a_pass_is_a_few_lines_and_claims_nothing_for_a_check_of_nothing() {
     assert!(!text.contains(place.path().to_str().unwrap()), "{text}");
     assert!(status.lines().any(|line| line.contains('/') && line.contains(" s  pause")), "{status}");
 
-    let all = finish(raftcheck(&["check", "--all-checks"]).arg(place.only_run())).exits(0);
+    let all = finish(raftcheck(&["check", "--verbose"]).arg(place.only_run())).exits(0);
     let all = all.prints("ok election-safety").prints("-- lease-overlap: nothing to judge").stdout;
     assert!(!all.contains("found in 0 "), "{all}");
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -55,7 +55,5 @@ fn a_violation_ends_with_the_next_command_and_the_verdict_and_no_narrower_check_
         text.contains(&format!("NEXT: raftcheck explain {near}\nFAIL violated: ")) && !text.contains("  ok "),
         "{text}"
     );
-    finish(raftcheck(&["check", "--all-checks"]).arg(&run))
-        .exits(1)
-        .prints("-- stale-read: no violation found");
+    finish(raftcheck(&["check", "--verbose"]).arg(&run)).exits(1).prints("-- stale-read: no violation found");
 }

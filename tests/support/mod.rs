@@ -175,7 +175,7 @@ impl Place {
     /// `raftcheck run` of a suite with this text. It prints every check.
     pub(crate) fn command(&self, suite: &str, arguments: &[&str]) -> Command {
         let file = self.write("suite.yaml", suite);
-        let mut command = raftcheck(&["run", "--all-checks"]);
+        let mut command = raftcheck(&["run", "--verbose"]);
         command.arg(file).arg("--out").arg(self.out()).args(arguments);
         command
     }

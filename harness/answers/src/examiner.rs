@@ -220,9 +220,11 @@ impl Bench {
         if let Some(control) = saved.controls.iter().find(fits) {
             return Ok(control.clone());
         }
-        let mut suite = self.subject.control_suite(self.failover.ns())?;
+        // The check `isolation` cannot judge a history that has a plain write.
+        let transactions = Some(like.workload.kind.as_str()).filter(|kind| *kind == "transactions");
+        let mut suite = self.subject.control_suite_with(transactions, self.failover.ns())?;
         suite.system = like.system.clone();
-        if suite.workload.kind != like.workload.kind || asked_level(like).is_some() {
+        if suite.workload.kind != like.workload.kind || transactions.is_some() {
             suite.workload = like.workload.clone();
             suite.checks.clone_from(&like.checks);
         }

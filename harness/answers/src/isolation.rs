@@ -66,9 +66,14 @@ impl IsolationReport {
             _ => None,
         });
         let lost_name = Bilingual::new(|language| localized!(language, "提交丢失", "lost commit"));
-        let mut anomalies =
-            Vec::from_iter(lost.map(|proof| ProvenAnomaly::new("lost-commit".to_owned(), lost_name, proof)));
-        for (anomaly, proof) in &survey.anomalies {
+        // The proof of a loss names its key and its value, and refers to no transaction.
+        let loss = |proof| ProvenAnomaly {
+            transactions: Vec::new(),
+            ..ProvenAnomaly::new("lost-commit".to_owned(), lost_name, proof)
+        };
+        let mut anomalies = Vec::from_iter(lost.map(loss));
+        // The cycles assume that committed writes stay, so after a loss they may be its mere consequence.
+        for (anomaly, proof) in survey.anomalies.iter().filter(|_| lost.is_none()) {
             anomalies.push(ProvenAnomaly::new(anomaly.to_string(), usual_name(*anomaly), proof));
         }
         let options = TransactionOptions::of(&plan.suite.workload.settings);
@@ -195,7 +200,13 @@ fn add_proofs(document: &mut Document, reports: &[&IsolationReport], language: L
             }
             shown.push(name);
             let (name, level) = (name.text(language), report.asked_for(language));
-            document.heading(2, localized!(language, "{name}（{id}），{level}", "{name} ({id}) at {level}"));
+            let is_named_by_id = *id == name.replace(' ', "-");
+            let name = if is_named_by_id {
+                name.to_owned()
+            } else {
+                localized!(language, "{name}（{id}）", "{name} ({id})")
+            };
+            document.heading(2, localized!(language, "{name}，{level}", "{name} at {level}"));
             let numbered =
                 (1..).zip(transactions).map(|(number, steps)| Text::Quoted(format!("T{number}: {steps}")));
             document.list(numbered.chain([Text::Quoted(format!("{proof}."))]));

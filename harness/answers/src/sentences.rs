@@ -33,7 +33,10 @@ impl Answer {
             .filter(|_| has_fault || self.verdict.severity() > Verdict::UnsafeWithoutFault.severity())
         {
             let service = self.known_service(numbers);
-            lines.push(join([losses(numbers, language), staleness(numbers, language)], language));
+            // The proof of a lost commit has the number of all lost updates.
+            if self.isolation.is_none() || numbers.lost_writes.is_none_or(|lost| lost == 0) {
+                lines.push(join([losses(numbers, language), staleness(numbers, language)], language));
+            }
             lines.push(self.frequencies(language));
             lines.push(join([availability(&service, language), failures(numbers, language)], language));
             lines.extend(partial_outages(numbers, language));
@@ -478,7 +481,7 @@ fn trouble(report: &NodeReport, numbers: &Numbers, language: Language) -> String
         None if is_dead && (report.has_exited || report.restart.is_some()) => {
             localized!(language, "{node} 退出了，重启也没有用", "{node} exited, and a restart did not help")
         }
-        None if report.is_absent => localized!(language, "{node} 没有恢复", "{node} did not come back"),
+        None if report.is_absent => localized!(language, "{node} 没有恢复", "{node} did not recover"),
         None if matches!(numbers.recovery, Some(Recovery::AfterRestart | Recovery::NodeStaysDown)) => {
             localized!(
                 language,

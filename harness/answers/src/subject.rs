@@ -72,7 +72,20 @@ impl Subject {
 
     /// The suite of a run without faults. It fails if the store cannot even run that.
     pub fn control_suite(&self, failover_ns: Option<u64>) -> Result<Suite, Failure> {
-        match self.fit(&rows::control()?, Case::Worst, failover_ns)? {
+        self.control_suite_with(None, failover_ns)
+    }
+
+    /// The same with this kind of workload, and without the steps whose calls its checks could not judge.
+    pub(crate) fn control_suite_with(
+        &self,
+        workload: Option<&str>,
+        failover_ns: Option<u64>,
+    ) -> Result<Suite, Failure> {
+        match self.fit_with(
+            &rows::control()?,
+            Case::Worst,
+            Replaced { workload, failover_ns, ..Replaced::default() },
+        )? {
             Ok(fitted) => Ok(fitted.suite),
             Err(obstacle) => {
                 let store = self.store.as_deref().unwrap_or("the bundled node");
@@ -89,8 +102,16 @@ impl Subject {
         case: Case,
         failover_ns: Option<u64>,
     ) -> Result<Result<Fitted, NotTested>, Failure> {
-        let replaced =
-            Replaced { store: self.store.as_deref(), nodes: self.nodes, failover_ns, ..Replaced::default() };
+        self.fit_with(row, case, Replaced { failover_ns, ..Replaced::default() })
+    }
+
+    fn fit_with(
+        &self,
+        row: &Row,
+        case: Case,
+        replaced: Replaced<'_>,
+    ) -> Result<Result<Fitted, NotTested>, Failure> {
+        let replaced = Replaced { store: self.store.as_deref(), nodes: self.nodes, ..replaced };
         let source = ScenarioSource {
             file: &row.question,
             bytes: row.text.as_bytes(),

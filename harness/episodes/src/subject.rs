@@ -266,6 +266,11 @@ impl Subject {
 
     /// Leaves these faults and actions out of every episode.
     pub fn leave_out(&mut self, names: &[String]) -> Result<(), Failure> {
+        // The id of a finding calls that fault `slow-disk`.
+        let usual_name = |name: &String| match name.as_str() {
+            "slow-disk" => "disk-slow".to_owned(),
+            name => nemesis::faults::registry_name(name).to_owned(),
+        };
         let facts = self.suite().system.facts();
         let mut known: Vec<&str> = match self.faults {
             FaultSource::Patterns => [
@@ -281,7 +286,11 @@ impl Subject {
         };
         known.sort_unstable();
         known.dedup();
-        match names.iter().find(|name| !known.contains(&name.as_str())) {
+        let is_known = |name: &String| known.contains(&name.as_str());
+        let names = Vec::from_iter(
+            names.iter().map(|name| if is_known(name) { name.clone() } else { usual_name(name) }),
+        );
+        match names.iter().find(|name| !is_known(name)) {
             Some(_) if known.is_empty() => {
                 Err(Failure::usage("this suite runs as it is, so --without cannot change it"))
             }
@@ -291,7 +300,7 @@ impl Subject {
                 one_of(&known)
             ))),
             None => {
-                self.without = names.to_vec();
+                self.without = names;
                 Ok(())
             }
         }

@@ -223,7 +223,7 @@ fn symptom(record: &RunRecord) -> &'static str {
     match (record.recovered_after, &record.read_outage) {
         (None, _) => "no write was acknowledged",
         (Some(_), Some(_)) => "no read was answered",
-        (Some(_), None) => "a node did not come back",
+        (Some(_), None) => "a node did not recover",
     }
 }
 

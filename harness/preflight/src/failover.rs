@@ -20,8 +20,13 @@ const RECOVERY: Duration = Duration::from_secs(60);
 
 impl Trial {
     /// Kills a node, waits until writes succeed again, and starts it again. `Err` says what did not happen.
-    /// `oldest` is the first update of the trial.
-    pub(super) async fn failover(&self, killed: NodeId, oldest: Op) -> Result<(), String> {
+    /// `oldest` is the first update of the trial. `unchecked` is emptied if another node shows it, which proves the replication.
+    pub(super) async fn failover(
+        &self,
+        killed: NodeId,
+        oldest: Op,
+        unchecked: &mut Vec<NodeId>,
+    ) -> Result<(), String> {
         let others: Vec<NodeId> = self.nodes().filter(|node| *node != killed).collect();
         if others.is_empty() {
             say(
@@ -50,7 +55,9 @@ impl Trial {
             })
         })?;
         say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
-        self.read_at_survivors(oldest.clone(), &others).await;
+        if self.read_at_survivors(oldest.clone(), &others).await {
+            unchecked.clear();
+        }
         if self.facts.keeps == Keeps::Nothing {
             say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
             return Ok(());
@@ -65,9 +72,9 @@ impl Trial {
 
     /// Says whether a write has outlived the kill. If only the leader answers reads, nothing else shows that the store replicates.
     /// A loss is no mistake in the store file, because the replication may be asynchronous.
-    async fn read_at_survivors(&self, update: Op, survivors: &[NodeId]) {
+    async fn read_at_survivors(&self, update: Op, survivors: &[NodeId]) -> bool {
         let (Op::Write { key, value }, true) = (update, self.clients.functions.contains(&"read")) else {
-            return;
+            return false;
         };
         let read = Op::Read { key };
         let mut lacking = None;
@@ -76,7 +83,8 @@ impl Trial {
             let node = node.unwrap_or(client.0);
             match outcome {
                 Outcome::Ok(Reply::Value(seen)) if seen == value => {
-                    return say("shared", &format!("{node} returns a write from before the kill"));
+                    say("replicas", &format!("{node} has a write that was acknowledged before the kill"));
+                    return true;
                 }
                 Outcome::Ok(_) => lacking = Some(node),
                 _ => {}
@@ -89,6 +97,7 @@ impl Trial {
                 &format!("{node} does not return a write that was acknowledged before the kill:\n{hint}"),
             );
         }
+        false
     }
 
     /// Warns if the restarted node answers without a write from before the kill. Another node may have answered the last read.

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use checker::history::Outcome;
+use recording::warm_up_failure::CallErrors;
 use stores::facts::Speaker;
 use stores::system::{NodeId, Outlook, Role, View};
 
@@ -21,6 +22,28 @@ const SHORT_LAG: Duration = Duration::from_secs(1);
 const KEYS: i64 = 16;
 
 impl Trial {
+    /// The lines to add if no update succeeds because the nodes may not have found one another.
+    pub(super) async fn advice_on_members(&self, errors: &CallErrors) -> Option<String> {
+        let nodes = Vec::from_iter(self.nodes());
+        let has_other_advice =
+            errors.most_frequent().is_some_and(|words| self.facts.speaker.advice(words).is_some());
+        if nodes.len() < 2
+            || has_other_advice
+            || self.ended(&nodes).is_some()
+            || !self.claims().await.is_empty()
+        {
+            return None;
+        }
+        let members = self.system.member_list(&self.cluster.spec(nodes[0])?)?;
+        let seen = if self.system.capabilities().roles { "no node became the leader, so " } else { "" };
+        Some(format!(
+            "\n  {seen}the nodes may not reach one another. At {}, `{{members}}` is `{}`\n  \
+             to fix it: if your store expects another form, such as one with ports, change `members`",
+            nodes[0],
+            checker::history::visible(&members)
+        ))
+    }
+
     /// Waits until a node says that it leads. `Err` says why `leader:` does not fit.
     pub(super) async fn leader(&self) -> Result<Option<NodeId>, String> {
         if !self.system.capabilities().roles {

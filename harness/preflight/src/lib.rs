@@ -151,7 +151,10 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     let limit = limit + Duration::from_nanos(trial.facts.limits.start_ns.unwrap_or(0)) * nodes.len() as u32;
     let oldest = match trial.first_update(&nodes, 100, Duration::from_secs(limit.as_secs())).await {
         Ok(update) => update,
-        Err(errors) => return vec![format!("no update succeeded: {}", errors.explain(&trial.cluster))],
+        Err(errors) => {
+            let advice = trial.advice_on_members(&errors).await.unwrap_or_default();
+            return vec![format!("no update succeeded: {}{advice}", errors.explain(&trial.cluster))];
+        }
     };
     say("serves", &format!("the first update succeeded after {}", took(begun)));
     let leader = trial.leader().await;
@@ -165,10 +168,12 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
         return vec![format!("without any fault, {ended}")];
     }
     let mut mistakes = findings::mistakes(&evidence, trial.facts.speaker, trial.clients.lag);
+    let mut unchecked = Vec::new();
     if mistakes.is_empty() {
-        // Several leaders and replicas that differ are only consequences of that.
-        if let Err(unshared) = trial.sharing().await {
-            return vec![unshared];
+        match trial.sharing().await {
+            Ok(nodes) => unchecked = nodes,
+            // Several leaders and replicas that differ are only consequences of that.
+            Err(unshared) => return vec![unshared],
         }
         mistakes.extend(trial.replicas().await.err());
     }
@@ -179,13 +184,19 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
         Ok(leader) if mistakes.is_empty() => {
             let killed = leader.or(nodes.first().copied()).unwrap_or(NodeId(1));
             let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
-            mistakes.extend(trial.failover(killed, oldest).await.err().or_else(|| trial.ended(&others)));
+            mistakes.extend(
+                trial.failover(killed, oldest, &mut unchecked).await.err().or_else(|| trial.ended(&others)),
+            );
             if mistakes.is_empty() {
                 mistakes.extend(trial.actions().await);
                 mistakes.extend(trial.storage());
             }
         }
         Ok(_) => {}
+    }
+    if !unchecked.is_empty() {
+        let nodes = Vec::from_iter(unchecked.iter().map(NodeId::to_string)).join(" ");
+        say("replicas", &format!("not checked at {nodes}, which answered no read of another node's update"));
     }
     findings::advice(&evidence, trial.facts.speaker)
         .iter()

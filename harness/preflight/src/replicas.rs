@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use checker::history::{Key, Op, Outcome, Reply, Value};
 use stores::described::{DIGEST, LOCAL_READ};
 use stores::system::Direct;
+use stores::system::NodeId;
 
 use super::calls::NodeClient;
 use super::pace::back_off;
@@ -26,12 +27,12 @@ const WITHOUT_LEADER: &str = "without `leader` or `catch-up`, a replica may lack
 const FIRST_SYNC: Duration = Duration::from_secs(10);
 
 impl Trial {
-    /// Checks that the nodes of each shard have the same data. `Err` is the mistake.
-    pub(super) async fn sharing(&self) -> Result<(), String> {
+    /// Checks that the nodes of each shard have the same data, and returns those at which no read could show that. `Err` is the mistake.
+    pub(super) async fn sharing(&self) -> Result<Vec<NodeId>, String> {
         // A Maelstrom program may meet a weak isolation level without any replication.
         let is_weak = self.facts.isolation.as_ref().is_some_and(|level| !level.ends_with("serializable"));
         if self.facts.exercise.is_some() && is_weak {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let mut shards: BTreeMap<Option<String>, Vec<&NodeClient>> = BTreeMap::new();
         for client in &self.at_nodes {
@@ -39,11 +40,14 @@ impl Trial {
             self.cluster.observe(client.0, CALL_LIMIT).await;
             shards.entry(self.system.shard(client.0)).or_default().push(client);
         }
+        let mut unchecked = Vec::new();
         for nodes in shards.into_values() {
             let sharing = Sharing { clients: &self.clients, nodes, limit: self.replica_lag() + FIRST_SYNC };
-            sharing.check(&self.groups).await?.iter().for_each(|sentence| say("shared", sentence));
+            let (sentences, nodes) = sharing.check(&self.groups).await?;
+            sentences.iter().for_each(|sentence| say("replicas", sentence));
+            unchecked.extend(nodes);
         }
-        Ok(())
+        Ok(unchecked)
     }
 
     /// Tries the calls `local-read` and `digest`, which the audit uses, at every node. `Err` describes the

@@ -50,8 +50,8 @@ enum Seen {
 }
 
 impl<'a> Sharing<'a> {
-    /// Returns the sentences that say what was and was not checked. `Err` is the mistake.
-    pub(super) async fn check(&self, groups: &[Group]) -> Result<Vec<String>, String> {
+    /// Returns the sentences that say what was checked, and the nodes at which nothing was. `Err` is the mistake.
+    pub(super) async fn check(&self, groups: &[Group]) -> Result<(Vec<String>, Vec<NodeId>), String> {
         let mut probes = Vec::new();
         for group in groups {
             probes.extend(self.probes_of(*group).await);
@@ -65,13 +65,15 @@ impl<'a> Sharing<'a> {
             |node: &NodeId| probes.iter().any(|probe| probe.reader.0 == *node && probe.seen == Seen::Present);
         let others = self.nodes.iter().map(|(node, _)| *node).filter(|node| !witnesses.contains(node));
         let (checked, unchecked): (Vec<NodeId>, Vec<NodeId>) = others.partition(has_returned);
+        if probes.is_empty() {
+            return Ok(Default::default());
+        }
         let sentences = [
             (checked, "a read at", " returns what another node acknowledged"),
-            (unchecked, "not checked at", ", which answered no read of another node's update"),
             (witnesses, "no read at", " returns data. Give a witness a role that clients do not call"),
         ];
-        let needed = sentences.iter().filter(|(nodes, ..)| !nodes.is_empty() && !probes.is_empty());
-        Ok(needed.map(|(nodes, start, end)| format!("{start} {}{end}", list(nodes))).collect())
+        let needed = sentences.iter().filter(|(nodes, ..)| !nodes.is_empty());
+        Ok((needed.map(|(nodes, start, end)| format!("{start} {}{end}", list(nodes))).collect(), unchecked))
     }
 
     /// Pairs each node with the nearest one before it that takes updates. However the nodes are split, some pair spans the gap.

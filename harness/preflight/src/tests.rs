@@ -234,7 +234,8 @@ async fn shared(stores: &[usize], group: Group, twist: Twist) -> Result<String, 
     };
     let clients = Clients::new((1..).zip(stores).map(node).collect(), FUNCTIONS, Duration::ZERO);
     let sharing = Sharing { clients: &clients, nodes: clients.all.iter().collect(), limit: Duration::ZERO };
-    sharing.check(&[group]).await.map(|sentences| sentences.join("\n"))
+    let (sentences, unchecked) = sharing.check(&[group]).await?;
+    Ok(format!("{}\n{} unchecked", sentences.join("\n"), unchecked.len()))
 }
 
 #[tokio::test]
@@ -265,7 +266,7 @@ async fn nodes_that_lag_or_refuse_and_a_witness_are_not_taken_for_unconnected_on
     };
     let correct: [(Twist, &str); 3] = [
         (lags_by_one_read, "a read at n1 n2 n3"),
-        (|node, op, _| (node != 2).then(|| error(op, "421")), "not checked at n1 n2 n3"),
+        (|node, op, _| (node != 2).then(|| error(op, "421")), "3 unchecked"),
         (|node, op, _| (node == 3 && op.is_read()).then(|| answer(Value::Nil)), "no read at n3"),
     ];
     for (twist, expected) in correct {

@@ -177,9 +177,11 @@ pub(crate) fn read(
         ["read", "members", "dequeue", "poll", "txn", "balances", "acquire", "echo", "generate", "watch"];
     if !reads.into_iter().any(has) && has_connection_line == sql.is_some() {
         let message = "the client reads nothing, so that no run could show anything";
-        out.push(
-            Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
-        );
+        let help = match sql {
+            Some(_) => "add `read` to `calls`. `txn` needs `read` and `append`",
+            None => "add `read: { get: \"/kv/{key}\" }`",
+        };
+        out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
     }
     let refusals = shared.into_iter().filter(|row| row.name == "failed").collect();
     let shared =

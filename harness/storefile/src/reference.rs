@@ -7,14 +7,26 @@ use super::{calls, hunt, logs, names, node, operator, repair, requests, roles, s
 
 const HEAD: &str = "# The keys of a store file
 
-`raftcheck list store-keys --markdown` writes this page. [Your own store](../start/your-store.md) is the tutorial. Only `name`, `client` and a command
+`raftcheck list store-keys --markdown` writes this page. [Your own store](../start/your-store.md) is the guide. Only `name`, `client` and a command
 for the nodes are required. `raftcheck schema --store` prints a JSON schema for your editor.
 ";
+
+/// The page begins with these.
+const FIRST_KEYS: [&str; 10] =
+    ["name", "start", "members", "client", "nodes", "ready", "leader", "startup", "settings", "version"];
 
 /// The keys of one map.
 type Keys = fn() -> Vec<KeyDoc>;
 
-const SECTIONS: [(&str, &str, Keys); 25] = [
+fn first_keys() -> Vec<KeyDoc> {
+    let mut keys = Vec::from_iter(store::store_keys().into_iter().chain(node::node_keys()));
+    keys.retain(|key| FIRST_KEYS.contains(&key.name));
+    keys.sort_by_key(|key| FIRST_KEYS.iter().position(|name| *name == key.name));
+    keys
+}
+
+const SECTIONS: [(&str, &str, Keys); 26] = [
+    ("The first ten keys", "Most stores need no others. The sections below have all keys.", first_keys),
     ("The store", "", store::store_keys),
     ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
     ("A node", "These keys stand at the top of the file, or in a role.", node::node_keys),

@@ -83,38 +83,7 @@ pub(crate) fn request(
     out: &mut Diagnostics,
 ) -> Option<RequestTemplate> {
     let before = out.len();
-    let mut found = Vec::new();
-    for method in METHODS {
-        if let Some(entry) = fields.take(method) {
-            let path = path(&entry.value, known, out).unwrap_or_default();
-            let body = String::new();
-            let headers = Vec::new();
-            found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
-        }
-    }
-    if let Some(entry) = RESP.take(fields) {
-        found.push((entry, resp(&entry.value, known, out)));
-    }
-    let texts = [
-        (SQL, "a statement of SQL", Transport::Sql as fn(String) -> Transport),
-        (LINE, "a line", Transport::Line),
-    ];
-    for (key, expected, transport) in texts {
-        if let Some(entry) = key.take(fields) {
-            let text =
-                scalar(&entry.value, expected, out).map(|scalar| scalar.text.clone()).unwrap_or_default();
-            known.check_sent(&text, &entry.value.place, out);
-            found.push((entry, transport(text)));
-        }
-    }
-    if let Some(entry) = RUN.take(fields) {
-        found.push((entry, Transport::Run(words(&entry.value, known, out))));
-    }
-    if let Some(entry) = CALL.is_in(fields).then(|| CALL.take(fields)).flatten() {
-        let function =
-            scalar(&entry.value, "a function of the client program", out).map(|scalar| scalar.text.clone());
-        found.push((entry, Transport::Call(function.unwrap_or_default())));
-    }
+    let mut found = transports(fields, known, out);
     let body = BODY.take(fields).and_then(|entry| {
         let text = match entry.value.value {
             YamlValue::Null => String::new(),
@@ -161,6 +130,47 @@ pub(crate) fn request(
         out.warn(Diagnostic::new(entry.key_place.clone(), message).help("leave them out: they are for HTTP"));
     }
     Some(RequestTemplate { how, port: port.unwrap_or(0), tls })
+}
+
+/// Each key that names a kind of request, with that request.
+fn transports<'n>(
+    fields: &mut Fields<'n>,
+    known: &KnownNames,
+    out: &mut Diagnostics,
+) -> Vec<(&'n MapEntry, Transport)> {
+    let mut found = Vec::new();
+    for method in METHODS {
+        if let Some(entry) = fields.take(method) {
+            let path = path(&entry.value, known, out).unwrap_or_default();
+            let body = String::new();
+            let headers = Vec::new();
+            found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
+        }
+    }
+    if let Some(entry) = RESP.take(fields) {
+        found.push((entry, resp(&entry.value, known, out)));
+    }
+    let texts = [
+        (SQL, "a statement of SQL", Transport::Sql as fn(String) -> Transport),
+        (LINE, "a line", Transport::Line),
+    ];
+    for (key, expected, transport) in texts {
+        if let Some(entry) = key.take(fields) {
+            let text =
+                scalar(&entry.value, expected, out).map(|scalar| scalar.text.clone()).unwrap_or_default();
+            known.check_sent(&text, &entry.value.place, out);
+            found.push((entry, transport(text)));
+        }
+    }
+    if let Some(entry) = RUN.take(fields) {
+        found.push((entry, Transport::Run(words(&entry.value, known, out))));
+    }
+    if let Some(entry) = CALL.is_in(fields).then(|| CALL.take(fields)).flatten() {
+        let function =
+            scalar(&entry.value, "a function of the client program", out).map(|scalar| scalar.text.clone());
+        found.push((entry, Transport::Call(function.unwrap_or_default())));
+    }
+    found
 }
 
 /// Whether a request goes to a port of the node.
@@ -260,9 +270,13 @@ pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut D
     }
     if name == "leader" && has.is_none() && lacks.is_none() {
         let message = "`leader` does not name the text in a leader's answer";
-        out.push(
-            Diagnostic::new(node.place.clone(), message).help("add for example `has: '\"role\":\"leader\"'`"),
-        );
+        let help = match request.as_ref().map(|request| &request.how) {
+            Some(Transport::Sql(_)) => {
+                "add for example `has: t` for PostgreSQL's true, or `has: \"1\"` for MySQL's"
+            }
+            _ => "add for example `has: '\"role\":\"leader\"'`",
+        };
+        out.push(Diagnostic::new(node.place.clone(), message).help(help));
     }
     fields.finish(out);
     Some(Probe {

@@ -5,7 +5,7 @@
 
 use percent_encoding::percent_decode_str;
 use stores::described::sql::statements::{self, TABLES};
-use stores::described::sql::{SqlClient, ends_transaction};
+use stores::described::sql::{SqlClient, ends_transaction, has_several_statements};
 use stores::described::{CallTemplate, Probe, RequestTemplate, StoreSetting, Transport};
 use stores::isolation::{Dialect, Level, Reads};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
@@ -175,7 +175,18 @@ pub(crate) fn own_call(
 ) -> CallTemplate {
     let statements = Vec::from_iter(statements_of(&call));
     if statements.is_empty() {
+        if call.steps.iter().any(|step| matches!(step.request.how, Transport::Resp(_))) {
+            let message = format!("`{}` is a command of Redis, and the client speaks SQL", call.op);
+            out.push(Diagnostic::new(node.place.clone(), message).help("write it as `{ sql: STATEMENT }`"));
+        }
         return call;
+    }
+    if statements::condition_of(&call.op).is_some()
+        && statements.iter().any(|text| has_several_statements(text, dialect))
+    {
+        let help = "write a list with one `{ sql: STATEMENT }` for each, so that raftcheck sees whether the condition has matched a row";
+        let message = format!("a request of `{}` has several statements", call.op);
+        out.push(Diagnostic::new(node.place.clone(), message).help(help));
     }
     if !call.is_sql() {
         let help = "write each of its requests as `{ sql: STATEMENT }`, because they run in one transaction";
@@ -294,6 +305,8 @@ mod tests {
             (format!("{line}, reads: '{{level}}'"), "needs a setting `level`"),
             (format!("{line}, write: {{ sql: 'INSERT INTO t VALUES (1); COMMIT' }}"), "ends a transaction"),
             (format!("{line}, write: [{{ sql: 'SELECT 1' }}, {{ get: /x }}]"), "mixes SQL"),
+            (format!("{line}, cas: {{ sql: 'UPDATE t SET v = 1; SELECT 1' }}"), "has several statements"),
+            (format!("{line}, read: SELECT 1"), "is a command of Redis"),
             (format!("{line}, calls: [read, write, enqueue]"), "has no default statement"),
             ("port: 1, read: { sql: 'SELECT 1' }, write: { put: /x }".to_owned(), "no connection line"),
             (

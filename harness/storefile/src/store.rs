@@ -11,7 +11,7 @@ use yaml::fields::{Fields, scalar};
 use yaml::tree::YamlNode;
 use yaml::words::{DIRECTORY_NAMES, names_a_directory};
 
-use super::forms::{Choice, Command, Custom, Delay, Mode, Size, Text, Time};
+use super::forms::{Choice, Command, Custom, Delay, Flag, Mode, Size, Text, Time};
 use super::key::{Key, key, keys};
 use super::known::KnownNames;
 use super::shape::{either, map, object, some, text, texts, words};
@@ -27,6 +27,9 @@ keys! {
 
     /// The name of the store in reports.
     const NAME: Key<Text> = key("name", Text);
+
+    /// With `true`, a command that names no store tests this one, if it runs in the folder of this file.
+    const DEFAULT: Key<Flag> = key("default", Flag);
 
     /// One sentence about the store.
     const ABOUT: Key<Text> = key("about", Text);
@@ -156,8 +159,32 @@ pub(crate) fn read(
     let roles = roles::read(ROLES.take(&mut fields), &mut fields, shared.role.as_ref(), out);
     store.sizes = roles::sizes(NODES.take(&mut fields), &roles, out);
     store.hunt = hunt::read(HUNT.take(&mut fields), &roles, out);
+    let parts = read_roles(&store, &roles, has_client, (&shared, &chosen), out)?;
+    if roles.is_empty() {
+        node::read(&mut fields, &mut store, &roles, &shared, &chosen, out);
+        add_default_ready(&mut store, &shared);
+    }
+    store.roles = parts;
+    refuse_mixtures(&mut fields, &store, out);
+    if has_client && !shared.has_connection_line {
+        refuse_sql_without_connection(root, &store, out);
+    }
+    fields.finish(out);
+    let uses_files = TLS_FILES.iter().any(|(name, _)| nothing.file_has(&format!("{{{name}}}")));
+    store.has_certificates = store.client.tls || uses_files;
+    (name.is_some() && has_client).then_some(store)
+}
+
+/// The description of each role: that of the store, with the keys of the role's nodes.
+fn read_roles(
+    store: &Description,
+    roles: &[roles::RoleKeys],
+    has_client: bool,
+    (shared, chosen): (&calls::Shared, &KnownNames),
+    out: &mut Diagnostics,
+) -> Option<Vec<NodeRole>> {
     let mut parts = Vec::new();
-    for role in &roles {
+    for role in roles {
         let mut part = store.clone();
         part.client.calls.clear();
         part.client.port = role.port.unwrap_or(if role.is_backstage { 0 } else { store.client.port });
@@ -166,10 +193,10 @@ pub(crate) fn read(
         for key in roles::role_keys() {
             fields.take(key.name);
         }
-        node::read(&mut fields, &mut part, &roles, &shared, &chosen, out);
+        node::read(&mut fields, &mut part, roles, shared, chosen, out);
         fields.finish(out);
         if !role.is_backstage {
-            add_default_ready(&mut part, &shared);
+            add_default_ready(&mut part, shared);
         }
         if part.client.port == 0
             && has_client
@@ -188,19 +215,7 @@ pub(crate) fn read(
             description: part,
         });
     }
-    if roles.is_empty() {
-        node::read(&mut fields, &mut store, &roles, &shared, &chosen, out);
-        add_default_ready(&mut store, &shared);
-    }
-    store.roles = parts;
-    refuse_mixtures(&mut fields, &store, out);
-    if has_client && !shared.has_connection_line {
-        refuse_sql_without_connection(root, &store, out);
-    }
-    fields.finish(out);
-    let uses_files = TLS_FILES.iter().any(|(name, _)| nothing.file_has(&format!("{{{name}}}")));
-    store.has_certificates = store.client.tls || uses_files;
-    (name.is_some() && has_client).then_some(store)
+    Some(parts)
 }
 
 fn add_default_ready(part: &mut Description, shared: &calls::Shared) {
@@ -237,6 +252,8 @@ fn name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
 
 /// The keys that say what the store is, and what it promises.
 fn read_promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Diagnostics) {
+    // Only the command line needs its value, and a run must not depend on it.
+    DEFAULT.read(fields, out);
     [store.about, store.install] = [ABOUT, INSTALL].map(|key| key.read(fields, out).unwrap_or_default());
     store.maelstrom = MAELSTROM.read(fields, out);
     if MAELSTROM.is_in(fields) {

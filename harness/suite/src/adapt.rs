@@ -76,6 +76,18 @@ fn own_size(root: &YamlNode) -> Option<u16> {
     scalar_at(entry(root, "system")?, "nodes")?.parse().ok()
 }
 
+/// The names of the checks of a suite. Those of a suite for the bundled store are left out, because they mostly need its trace.
+pub(crate) fn checks_for_any_store(root: &YamlNode) -> Vec<String> {
+    let is_bundled = entry(root, "system").and_then(|system| scalar_at(system, "use"))
+        == Some(stores::registry::BUNDLED.name);
+    let checks = entry(root, "checks").filter(|_| !is_bundled).map_or(&[][..], crate::fields::items);
+    let name = |check: &YamlNode| match &check.value {
+        YamlValue::Scalar(word) => Some(word.text.clone()),
+        _ => check.entries().first().map(|entry| entry.key.clone()),
+    };
+    checks.iter().filter_map(name).collect()
+}
+
 /// Removes the rules of the store that a suite was written for.
 pub(crate) fn drop_rules(root: &mut YamlNode) {
     if let Some(YamlNode { value: YamlValue::Map(system), .. }) = entry_mut(root, &["system"]) {
@@ -310,6 +322,8 @@ fn setting<'n>(fault: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
     entry(&named.first()?.value, key)
 }
 
+const WITHOUT_CAS: &str = "kind: register, mix: { read: 5, write: 4 }";
+
 /// Replaces the workload if the user names another one, or if the store does not have its functions.
 fn calls(
     workload: &mut YamlNode,
@@ -320,6 +334,9 @@ fn calls(
     notes: &mut Vec<String>,
 ) {
     let YamlValue::Map(entries) = &mut workload.value else { return };
+    let is_register =
+        |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(word) if word.text == "register");
+    let was_register = entries.iter().any(|entry| entry.key == "kind" && is_register(&entry.value));
     let wanted = match (kind, store.facts.exercise) {
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
@@ -335,7 +352,16 @@ fn calls(
         CLIENTS.contains(&entry.key.as_str()) && new.iter().all(|other| other.key != entry.key)
     });
     entries.extend(new);
-    notes.push(format!("the workload for {} is `{wanted}`", store.entry.name));
+    notes.push(match wanted.as_str() {
+        WITHOUT_CAS if !store.capabilities.ops.contains(&"cas") && was_register => {
+            "no compare-and-set is tested, because the store file has no `cas`".to_owned()
+        }
+        WITHOUT_CAS if kind.is_none() => format!(
+            "the clients only read and write, because {} lacks the calls of this suite",
+            store.entry.name
+        ),
+        _ => format!("the workload for {} is `{wanted}`", store.entry.name),
+    });
 }
 
 /// The entries of a workload that the store can perform. `None` if it can perform the given one, or none at all.
@@ -359,15 +385,13 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
         return Some("kind: lease, renewed: 0".to_owned());
     }
     if !is_eventual && ["read", "write"].iter().all(has) && !has(&"cas") {
-        return Some("kind: register, mix: { read: 5, write: 4 }".to_owned());
+        return Some(WITHOUT_CAS.to_owned());
     }
     match vocabulary.workloads.iter().find(|workload| fits(workload) && is_judged(workload)) {
         Some(workload) => Some(format!("kind: {}", workload.entry.name)),
         None if has(&"acquire") => Some("kind: lock, writes: plain".to_owned()),
         None if vocabulary.workload(&kind.text).is_some_and(fits) => None,
-        None if ["read", "write"].iter().all(has) => {
-            Some("kind: register, mix: { read: 5, write: 4 }".to_owned())
-        }
+        None if ["read", "write"].iter().all(has) => Some(WITHOUT_CAS.to_owned()),
         None => ["read", "append"].iter().all(has).then(|| "kind: append".to_owned()),
     }
 }

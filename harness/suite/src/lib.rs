@@ -114,9 +114,11 @@ pub fn read_file_for(
         return scenario::fit_all(replaced, file, bytes, sets, vocabulary);
     }
     let mut notes = Vec::new();
+    let mut named_checks = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
         let store = replaced.store.and_then(|name| vocabulary.system(name));
         if store.is_some() {
+            named_checks = adapt::checks_for_any_store(root);
             adapt::drop_rules(root);
         }
         if let Some(nodes) = replaced.nodes.or_else(|| adapt::size_for(root, store?)) {
@@ -127,6 +129,13 @@ pub fn read_file_for(
         }
     };
     let read = read_tree(file, bytes, sets, vocabulary, adapt)?;
+    let is_made =
+        |name: &String| read.suites.iter().flat_map(|suite| &suite.checks).any(|used| used.check == *name);
+    for name in named_checks.iter().filter(|name| !is_made(name)) {
+        notes.push(format!(
+            "`{name}` is not checked: with --store, a run makes the default checks of its workload"
+        ));
+    }
     Ok((read, notes))
 }
 
@@ -150,6 +159,18 @@ pub fn has_any_key(bytes: &[u8], keys: &[&str]) -> bool {
     let mut out = Diagnostics::default();
     let root = tree::parse(&encoding::text(bytes, &mut out), &mut out);
     root.is_some_and(|root| keys.iter().any(|key| root.entry(key).is_some()))
+}
+
+/// Whether a file says `default: true`. A broken file counts too, so that its errors are shown, and no other store is tested instead.
+pub fn is_default_store(bytes: &[u8]) -> bool {
+    let mut out = Diagnostics::default();
+    let text = encoding::text(bytes, &mut out);
+    let Some(root) = tree::parse(&text, &mut out) else {
+        return text.lines().any(|line| line.trim_end() == "default: true");
+    };
+    let is_true =
+        |node: &tree::YamlNode| matches!(&node.value, tree::YamlValue::Scalar(word) if word.text == "true");
+    root.entry("name").is_some() && root.entry("default").is_some_and(|entry| is_true(&entry.value))
 }
 
 /// Whether a file is a suite and no store file.

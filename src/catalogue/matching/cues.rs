@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use serde::Deserialize;
 
+use super::index::{self, Ranking};
 use super::terms::{stem, words};
 
 /// The meaning of the words that any question may have.
@@ -37,6 +38,8 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) contrasts: Vec<String>,
     /// Each is a list of meanings, as in a cue, that together describe a situation without a scenario.
     pub(in crate::catalogue) unanswered: Vec<Vec<String>>,
+    /// For each question that assumes something, the meaning that a text must have to get its answer.
+    pub(in crate::catalogue) premises: BTreeMap<String, String>,
     /// Each is a scenario, followed by the meanings that must all occur. `no MEANING` must not occur.
     pub(in crate::catalogue) cues: Vec<Vec<String>>,
     /// The cues for broad questions. Each is the id of a question, followed by the meanings that must all
@@ -89,9 +92,19 @@ impl Cues {
         self.unanswered.iter().any(|wanted| fits(wanted, meanings))
     }
 
-    /// The scenario of the first cue that fits these meanings.
-    pub(super) fn scenario(&self, meanings: &[&str]) -> Option<&str> {
-        self.first_cue(|wanted| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str())
+    /// The scenarios of the cues that fit these meanings, the most specific one first.
+    pub(super) fn scenarios(&self, meanings: &[&str]) -> Vec<&str> {
+        let cues = self.cues.iter().filter_map(|cue| cue.split_first());
+        cues.filter(|(_, wanted)| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str()).collect()
+    }
+
+    /// The ranking of a text, without the questions whose premise it does not state.
+    pub(super) fn rank(&self, text: &str) -> Ranking {
+        let mentions = self.mentions(&words(text));
+        let is_stated = |premise: &String| mentions.iter().any(|mention| mention.meaning == premise);
+        let mut ranking = index::rank(text);
+        ranking.entries.retain(|(_, heading)| self.premises.get(heading.id).is_none_or(is_stated));
+        ranking
     }
 
     /// The scenario and the meanings of the first cue whose meanings pass the test.

@@ -14,6 +14,8 @@ mod wording;
 #[cfg(test)]
 mod tests;
 
+use std::sync::LazyLock;
+
 pub use affected::Affected;
 pub(super) use cues::Cues;
 pub use index::Heading;
@@ -66,11 +68,11 @@ trait Matcher {
     fn offered(&self, entries: &[Scored], text: &str, count: usize) -> Vec<&'static Heading>;
 }
 
-struct WholeCatalogue;
+struct WholeCatalogue(Cues);
 
 impl Matcher for WholeCatalogue {
     fn rank(&self, text: &str) -> Ranking {
-        index::rank(text)
+        self.0.rank(text)
     }
 
     fn known(&self, text: &str) -> Option<&'static str> {
@@ -83,7 +85,10 @@ impl Matcher for WholeCatalogue {
 }
 
 pub fn find(query: &str) -> QueryResult {
-    find_by(query, &WholeCatalogue)
+    // The file is part of the program, and a test reads it.
+    static CATALOGUE: LazyLock<WholeCatalogue> =
+        LazyLock::new(|| WholeCatalogue(super::data::items("index-cues.yaml", None).unwrap_or_default()));
+    find_by(query, &*CATALOGUE)
 }
 
 fn find_by(query: &str, matcher: &dyn Matcher) -> QueryResult {

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use answers::{Row, Subject};
+use answers::{NotTested, Row, Subject};
 use util::exit::Failure;
 
-use super::index::{self, Heading, Ranking, Scored, rank};
+use super::index::{self, Heading, Ranking, Scored};
 use super::wording::Wording;
 use super::{LEAD_MIN, Matcher, QueryResult, find_by};
 use crate::catalogue::black_box::{BlackBoxIndex, Mismatch, Relation};
@@ -79,6 +79,18 @@ impl<'a> StoreCatalogue<'a> {
         self.first_runnable(self.index.link(id)?.targets.iter().flat_map(|target| self.index.rows_of(target)))
     }
 
+    /// The scenario of the first cue that fits. A store without a leader gets a later one that it can run, unless the words name a role.
+    fn cued_scenario(&self, wording: &Wording<'_>) -> Option<&str> {
+        let scenarios = self.index.cues.scenarios(&wording.meanings);
+        let first = *scenarios.first()?;
+        let lacks_leader = |row: &Row| matches!(self.subject.obstacle(row), Ok(Some(NotTested::MissingKeys { keys })) if keys == ["leader"]);
+        if wording.role.is_some() || !self.index.rows_of(first).into_iter().all(lacks_leader) {
+            return Some(first);
+        }
+        let can_run = |scenario: &&str| self.first_runnable(self.index.rows_of(scenario)).is_some();
+        scenarios.into_iter().find(can_run).or(Some(first))
+    }
+
     /// Puts the scenario of a cue first. The ranking stays in doubt if the wordings do not support that scenario.
     fn follow_cue(&self, ranking: &mut Ranking, cued: &'static Heading) {
         let Some(&(best, first)) = ranking.entries.first() else { return };
@@ -100,8 +112,8 @@ impl Matcher for StoreCatalogue<'_> {
     fn rank(&self, text: &str) -> Ranking {
         let wording = self.index.wording(text);
         let (mut ranking, scenario) = match &wording.named_fault {
-            Some(fault) => (rank(&fault.text), Some(fault.scenario)),
-            None => (rank(text), self.index.cues.scenario(&wording.meanings)),
+            Some(fault) => (self.index.cues.rank(&fault.text), Some(fault.scenario)),
+            None => (self.index.cues.rank(text), self.cued_scenario(&wording)),
         };
         let cued = scenario.and_then(Heading::of);
         if let Some(cued) = cued {

@@ -41,7 +41,7 @@ pub(super) struct Args {
     /// Your question, in English or Chinese. Or its name, or its number (S1-023)
     #[arg(value_name = "QUESTION")]
     query: Vec<String>,
-    /// Measure the answer on this store: a store file, or the name of a built-in store
+    /// Measure the answer on this store file or built-in store [default: the store file with `default: true`]
     #[arg(long, value_name = "FILE|NAME", conflicts_with = "results")]
     store: Option<PathBuf>,
     /// Replace a setting of that store
@@ -137,7 +137,12 @@ impl Args {
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let args = &store_file::take_from_query(args)?;
+    let mut args = store_file::take_from_query(args)?;
+    // `--results` keeps the answers of the bundled store.
+    if args.store.is_none() && args.results.is_none() {
+        args.store = super::default_store::instead_of_bundled("ask --store")?;
+    }
+    let args = &args;
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
     if args.names_store() {
         return measured::main(args, language);

@@ -9,7 +9,7 @@ use util::exit::Failure;
 
 use super::Args;
 use crate::catalogue::{Heading, is_chinese};
-use crate::cli::stores;
+use crate::cli::stores::{self, is_yaml};
 
 /// The arguments with the store file moved from the question to `--store`.
 pub(super) fn take_from_query(args: &Args) -> Result<Args, Failure> {
@@ -38,10 +38,6 @@ pub(super) fn take_from_query(args: &Args) -> Result<Args, Failure> {
     }
     let query = words.into_iter().map(str::to_owned).collect();
     Ok(Args { store: Some(store), query, ..args.clone() })
-}
-
-fn is_yaml(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
 }
 
 fn is_store_file(path: &Path) -> bool {

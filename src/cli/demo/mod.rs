@@ -27,7 +27,7 @@ pub(super) struct Args {
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
     /// Show every check, also those that went as expected
-    #[arg(long)]
+    #[arg(long = "verbose", alias = "all-checks")]
     all_checks: bool,
 }
 

@@ -30,7 +30,7 @@ pub(super) struct Args {
     #[command(flatten)]
     rows: Rows,
     /// Show every check, also those that work
-    #[arg(long)]
+    #[arg(long = "verbose", alias = "all-checks")]
     all_checks: bool,
     /// Try what has to be tried inside a sandbox
     #[arg(long, hide = true)]

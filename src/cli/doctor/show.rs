@@ -15,7 +15,7 @@ pub(super) fn problems(diagnoses: &[Diagnosis]) -> String {
         diagnoses.iter().partition(|diagnosis| diagnosis.works);
     let rows: String = missing.into_iter().map(row).collect();
     let others = counted(working.len() as u64, "checks");
-    format!("{}\n\n{rows}{others} passed (--all-checks shows each)\n", conclusion(diagnoses))
+    format!("{}\n\n{rows}{others} passed (--verbose shows each)\n", conclusion(diagnoses))
 }
 
 /// The conclusion, and every finding.

@@ -1,8 +1,11 @@
 //! The help: commands in groups, and one name for each idea.
 //!
-//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of `--help` gives its new
-//! name. You may still find it in a script.
+//! `-h` shows what a new user needs, and `--help` everything.
+//!
+//! Invariant: another name of an option keeps working, but no list of options has it. Only a footnote of `--help` gives it, because
+//! you may still find it in a script.
 
+use std::ffi::OsString;
 use std::fmt::Write as _;
 
 use clap::{Arg, ArgAction, Command};
@@ -25,19 +28,60 @@ pub(super) const GROUPS: [Group; 5] = [
     ("Set up your shell and editor", &["completions", "man", "schema"]),
 ];
 
+/// `-h` names these commands on one line.
+const RARE_COMMANDS: [&str; 6] = ["replay", "report", "summary", "completions", "man", "schema"];
+
+/// Which help is printed. Both accept the same command lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Length {
+    Short,
+    Full,
+}
+
+impl Length {
+    pub(super) fn asked_by(words: impl ExactSizeIterator<Item = OsString>) -> Self {
+        let is_bare = words.len() == 1;
+        if is_bare || words.take_while(|word| word != "--").any(|word| word == "-h") {
+            Self::Short
+        } else {
+            Self::Full
+        }
+    }
+}
+
 /// A heading, and the names of its commands.
 type Group = (&'static str, &'static [&'static str]);
 
 /// The command line as people see it.
-pub(super) fn arrange(command: Command) -> Command {
+pub(super) fn arrange(command: Command, length: Length) -> Command {
     let header = command.get_styles().get_header();
     let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{{before-help}}{header}Options:{header:#}\n{{options}}{{after-help}}"
     );
-    let before = commands(&command);
+    let before = commands(&command, length);
     let after = format!("{FIRST_STEPS}\n\n{}", exit_codes());
     let command = command.help_template(template).before_help(before).after_help(after);
-    command.mut_subcommands(with_one_name).mut_subcommands(with_sections)
+    let arranged = if length == Length::Short { with_essentials } else { with_sections };
+    command.mut_subcommands(with_one_name).mut_subcommands(arranged)
+}
+
+/// Hides all but the essential options of a command.
+fn with_essentials(command: Command) -> Command {
+    let name = command.get_name().to_owned();
+    let Some((_, essentials)) = sections::ESSENTIALS.iter().find(|(command, _)| *command == name) else {
+        return command;
+    };
+    let header = *command.get_styles().get_header();
+    let examples = match sections::PAGES.iter().find(|page| page.command == name) {
+        Some(page) => format!("{header}Examples:{header:#}\n{}\n\n", page.examples),
+        None => command.get_after_help().map(|text| format!("{}\n\n", text.ansi())).unwrap_or_default(),
+    };
+    let shown = |arg: Arg| match essentials.iter().position(|name| arg.get_long() == Some(name)) {
+        Some(at) => arg.help_heading(None).display_order(at),
+        None if arg.is_positional() => arg,
+        None => arg.hide(true),
+    };
+    command.mut_args(shown).after_help(format!("{examples}`raftcheck {name} --help` lists all options."))
 }
 
 /// The names of the commands that `--help` lists, in its order.
@@ -69,7 +113,7 @@ fn exit_codes() -> String {
     text
 }
 
-/// Sorts the options of a large command into sections, and adds its examples. Both `-h` and `--help` then print the compact form, because
+/// Sorts the options of a large command into sections, and adds its examples. `--help` then prints the compact form, because
 /// the long one spends three lines on each option.
 fn with_sections(command: Command) -> Command {
     let Some(page) = sections::PAGES.iter().find(|page| page.command == command.get_name()) else {
@@ -96,17 +140,21 @@ fn with_sections(command: Command) -> Command {
 }
 
 /// The list of the commands in their groups.
-fn commands(command: &Command) -> String {
+fn commands(command: &Command, length: Length) -> String {
     let header = command.get_styles().get_header();
     let literal = command.get_styles().get_literal();
-    let width = user_commands().map(str::len).max().unwrap_or(0);
+    let is_listed = |name: &&str| length == Length::Full || !RARE_COMMANDS.contains(name);
+    let width = user_commands().filter(is_listed).map(str::len).max().unwrap_or(0);
     let mut text = format!("{header}Commands:{header:#}\n");
-    for (job, names) in GROUPS {
+    for (job, names) in GROUPS.into_iter().filter(|(_, names)| names.iter().any(is_listed)) {
         let _ = writeln!(text, " {header}{job}{header:#}");
-        for name in names {
+        for name in names.iter().copied().filter(is_listed) {
             let _ = writeln!(text, "  {literal}{name:width$}{literal:#}  {}", about(command, name));
         }
         text.push('\n');
+    }
+    if length == Length::Short {
+        let _ = write!(text, " {header}More{header:#}\n  {literal}{}{literal:#}", RARE_COMMANDS.join(", "));
     }
     text.trim_end().to_owned()
 }
@@ -121,7 +169,7 @@ fn with_one_name(command: Command) -> Command {
     }
     let before = command.get_after_long_help().or(command.get_after_help());
     let before = before.map(|text| format!("{}\n\n", text.ansi())).unwrap_or_default();
-    command.after_long_help(format!("{before}Older names, which still work:{older}"))
+    command.after_long_help(format!("{before}Other names, which also work:{older}"))
 }
 
 /// The lines of the footnote for one option.

@@ -8,6 +8,20 @@ pub(super) struct Page {
     pub(super) examples: &'static str,
 }
 
+/// The options that `-h` shows beside itself, for each command that has more.
+pub(super) const ESSENTIALS: [(&str, [&str; 5]); 10] = [
+    ("ask", ["store", "set", "list", "runs", "dry-run"]),
+    ("check", ["model", "consistency", "input-format", "html", "format"]),
+    ("explain", ["check", "from", "to", "node", "lines"]),
+    ("hunt", ["for", "keep-going", "without", "set", "junit"]),
+    ("init", ["from", "language", "like", "tutorial", "suite"]),
+    ("profile", ["vary", "set", "question", "baseline", "out"]),
+    ("replay", ["runs", "speed", "store", "set", "jobs"]),
+    ("run", ["store", "set", "runs", "for", "junit"]),
+    ("shrink", ["for", "to", "check", "store", "set"]),
+    ("up", ["nodes", "set", "disks", "do", "attach"]),
+];
+
 pub(super) const PAGES: [Page; 4] = [
     Page {
         command: "hunt",
@@ -15,14 +29,14 @@ pub(super) const PAGES: [Page; 4] = [
             ("The search", &["for", "keep-going", "shrink", "seed", "jobs", "speed"]),
             ("The store", &["set", "vary", "nodes", "upgrade-from", "store", "cell"]),
             ("Faults and checks", &["without", "with", "fail-on-leaks", "clients-only", "no-coverage"]),
-            ("Earlier hunts", &["found", "no-found", "forget"]),
+            ("Earlier hunts", &["found", "no-found", "fresh"]),
             ("On several machines", &["part", "merge"]),
-            ("Output", &["details", "lang", "out", "format", "junit", "help"]),
+            ("Output", &["verbose", "lang", "out", "format", "junit", "help"]),
         ],
-        examples: "  raftcheck hunt my-kv.yaml                     stop at the first bug
-  raftcheck hunt my-kv.yaml --keep-going        list all bugs of 10 minutes
-  raftcheck hunt my-kv.yaml --without clock     leave out a fault
-  raftcheck hunt mixed --store my-kv.yaml       use the faults of a suite",
+        examples: "  raftcheck hunt                      stop at the first bug
+  raftcheck hunt --keep-going         list all bugs of 10 minutes
+  raftcheck hunt --without clock      leave out a fault
+  raftcheck hunt etcd-gateway         hunt another store",
     },
     Page {
         command: "run",
@@ -32,10 +46,10 @@ pub(super) const PAGES: [Page; 4] = [
             ("Known findings", &["found", "no-found"]),
             ("On several machines", &["part", "merge"]),
             ("Debugging", &["pcap", "keep-running"]),
-            ("Output", &["all-checks", "out", "format", "junit", "help"]),
+            ("Output", &["verbose", "out", "format", "junit", "help"]),
         ],
-        examples: "  raftcheck run partition                       a built-in suite
-  raftcheck run partition --store my-kv.yaml    the same on your store
+        examples: "  raftcheck run                                 the gate for your store
+  raftcheck run partition --store my-kv.yaml    one built-in suite
   raftcheck run suites --junit junit.xml        a folder of suites, in CI
   raftcheck run flaky.yaml --runs 20            how often does it fail?",
     },
@@ -70,7 +84,22 @@ pub(super) const PAGES: [Page; 4] = [
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::PAGES;
+    use clap::CommandFactory;
+
+    use super::{ESSENTIALS, PAGES};
+    use crate::cli::{Cli, help};
+
+    #[test]
+    fn the_short_help_of_each_command_has_at_most_six_options() {
+        let short = help::arrange(Cli::command(), help::Length::Short);
+        let shown = |name: &str| {
+            let arguments = short.find_subcommand(name).unwrap().get_arguments();
+            BTreeSet::from_iter(arguments.filter(|arg| !arg.is_hide_set()).filter_map(|arg| arg.get_long()))
+        };
+        // clap adds `--help` later.
+        help::user_commands().for_each(|name| assert!(shown(name).len() <= 5, "{name}"));
+        ESSENTIALS.iter().for_each(|(name, options)| assert_eq!(shown(name), BTreeSet::from(*options)));
+    }
 
     #[test]
     fn every_option_of_these_commands_is_in_a_section() {

@@ -10,6 +10,7 @@ pub(super) mod shrink;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use ::stores::registry::BUNDLED;
 use checker::verdict::counted;
 use runs::run_pool::RunPool;
 use runs::workers::{Capacity, Processes};
@@ -17,7 +18,7 @@ use suite::localized;
 
 use self::live::LiveView;
 use super::run::sources;
-use super::{amount, builtin_suites, failure, kept_suites, stores};
+use super::{amount, builtin_suites, default_store, failure, kept_suites, stores};
 use crate::episodes::optional_fault::OptionalFault;
 use crate::episodes::options::SearchOptions;
 use crate::episodes::subject::Subject;
@@ -41,11 +42,11 @@ use crate::{interrupt, runs, stdout};
 /// The arguments of `raftcheck hunt`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// A store or a suite, as a file or by name. A suite gives its store, workload, faults and checks
-    #[arg(value_name = "STORE|SUITE", default_value = "raftkv")]
-    subject: PathBuf,
+    /// A store or a suite, as a file or by name. A suite gives its store, workload, faults and checks [default: the store file with `default: true`, or else raftkv]
+    #[arg(value_name = "STORE|SUITE")]
+    subject: Option<PathBuf>,
     /// How long to search
-    #[arg(long = "for", value_name = "TIME", default_value = "10m", value_parser = amount::duration)]
+    #[arg(long = "for", aliases = ["duration", "time-limit"], value_name = "TIME", default_value = "10m", value_parser = amount::duration)]
     limit: Duration,
     /// Use the whole time, and list the findings by their causes. Accepted findings fail nothing
     #[arg(long, conflicts_with = "shrink")]
@@ -105,10 +106,10 @@ pub(super) struct Args {
     #[arg(long)]
     no_found: bool,
     /// Do not use what the earlier hunts in the --out folder have measured and tried
-    #[arg(long)]
+    #[arg(long = "fresh", alias = "forget")]
     forget: bool,
     /// List all that was and was not tested. By default, only the overview does
-    #[arg(long)]
+    #[arg(long = "verbose", alias = "details")]
     details: bool,
     /// The language of the progress and the result in the terminal
     #[arg(long, value_enum, default_value = "en")]
@@ -148,6 +149,24 @@ fn exit(result: Result<Exit, Failure>) -> Exit {
 }
 
 impl Args {
+    fn subject(&self) -> &Path {
+        self.subject.as_deref().unwrap_or(Path::new(BUNDLED.name))
+    }
+
+    /// A built-in suite names no store of the user's, so it gets the default store too.
+    fn with_default_store(&self) -> Result<Self, Failure> {
+        let mut args = self.clone();
+        match &self.subject {
+            _ if self.store.is_some() => {}
+            None => args.subject = default_store::instead_of_bundled("hunt")?,
+            Some(word) if builtin_suites::is_meant(word) => {
+                args.store = default_store::instead_of_bundled(&format!("hunt {} --store", word.display()))?;
+            }
+            Some(_) => {}
+        }
+        Ok(args)
+    }
+
     /// The result for people. `results` are those that its known findings may have come from.
     fn text(&self, summary: &Summary, results: &[StoredResult]) -> String {
         let detail = if self.details { Detail::All } else { Detail::Short };
@@ -190,13 +209,15 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         return merge::main(args);
     }
     let out = &args.common.out;
+    let args =
+        &args.with_default_store().inspect_err(|failure| ResultFile::fail_early(out, args.part, failure))?;
     let (subject, wanted) =
         configured_subject(args).inspect_err(|failure| ResultFile::fail_early(out, args.part, failure))?;
     super::can_write_runs(out, [subject.suite().title()])
         .inspect_err(|failure| ResultFile::fail_early(out, args.part, failure))?;
     let seed = args.seed.unwrap_or_else(runs::random_seed);
     let Selection { mut subjects, left_out } =
-        kept_suites::select(&[wanted], args.found.as_deref(), &[&args.subject]);
+        kept_suites::select(&[wanted], args.found.as_deref(), &[args.subject()]);
     let own = subjects.swap_remove(0);
     let key = own.name();
     // From here on, no earlier pass is the newest result of this part, even if the build of the store fails or is killed.
@@ -374,9 +395,9 @@ fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) ->
 
 /// Reads the subject, and returns it with the key to its kept suites.
 fn subject(args: &Args) -> Result<(Subject, Wanted), Failure> {
-    let word = args.subject.display().to_string();
+    let word = args.subject().display().to_string();
     let vocabulary = suite::vocabulary();
-    let is_suite = match std::fs::read(&args.subject) {
+    let is_suite = match std::fs::read(args.subject()) {
         _ if vocabulary.system(&word).is_some() => false,
         Ok(bytes) => suite::has_system(&bytes),
         Err(_) => builtin_suites::find(&word).is_some(),
@@ -388,7 +409,7 @@ fn subject(args: &Args) -> Result<(Subject, Wanted), Failure> {
         let wanted = Wanted::new(&subject.suite().system, None, &args.set);
         return Ok((subject, wanted));
     }
-    let source = sources::of(std::slice::from_ref(&args.subject))?;
+    let source = sources::of(&[args.subject().to_owned()])?;
     let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
     let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced)?;
     let Some(one) = cells.iter().find(|loaded| loaded.suite.cell == args.cell) else {

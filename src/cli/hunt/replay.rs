@@ -31,7 +31,8 @@ const WAS_STOPPED: &str = "stopped at another violation. --whole plays the whole
 /// The arguments of `raftcheck replay`.
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Args {
-    /// The directory of a run, or the id of a finding
+    /// The directory of a run, the id of a finding, or `latest` for the newest run with a violation
+    #[arg(default_value = rundir::layout::LATEST)]
     run: PathBuf,
     /// How often to run it
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u16).range(1..))]

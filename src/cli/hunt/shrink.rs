@@ -35,7 +35,8 @@ const RESULT: &str = "shrunk.json";
 /// The arguments of `raftcheck shrink`.
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Args {
-    /// The directory of a run with a violation, or the id of a finding
+    /// The directory of a run, the id of a finding, or `latest` for the newest run with a violation
+    #[arg(default_value = rundir::layout::LATEST)]
     run: PathBuf,
     #[command(flatten)]
     options: Options,

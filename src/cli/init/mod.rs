@@ -11,6 +11,7 @@ use suite::shipped;
 use util::exit::{Exit, Failure};
 
 const TUTORIAL_STORE: &str = include_str!("../../../docs/tutorial/kv.py");
+const MARK: &str = "# In this folder, a command that names no store tests this one.\ndefault: true\n";
 
 /// The arguments of `raftcheck init`.
 #[derive(Clone, Debug, clap::Args)]
@@ -72,12 +73,17 @@ fn name(text: &str) -> Result<String, String> {
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let file = format!("{}.yaml", args.name);
-    let (text, programs) = match &args.like {
+    let (mut text, programs) = match &args.like {
         Some(store) => copy(store, &args.name),
         None if args.suite => (suite(args), Vec::new()),
         None if args.tutorial => (template(args).0, vec![("kv.py", TUTORIAL_STORE)]),
         None => template(args),
     };
+    let is_default = !args.suite && !super::default_store::exists();
+    if is_default {
+        let name = format!("\nname: {}\n", args.name);
+        text = text.replacen(&name, &format!("{name}{MARK}"), 1);
+    }
     let files = [vec![(file.as_str(), text.as_str())], programs].concat();
     if let Some((path, _)) = files.iter().find(|(path, _)| Path::new(path).exists()) {
         return Err(Failure::usage(format!(
@@ -98,7 +104,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         "fill in the lines marked with <-"
     };
     let next = if args.suite { "run" } else { "try" };
-    terminal::print(&format!("Now {task}, and type: raftcheck {next} {file}\n"));
+    let argument = if is_default { String::new() } else { format!(" {file}") };
+    terminal::print(&format!("Now {task}, and type: raftcheck {next}{argument}\n"));
     Ok(Exit::AsExpected)
 }
 

@@ -22,7 +22,7 @@ pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
         runs.iter().map(|run| count(run)).fold(0, u64::saturating_add).to_string()
     };
     let mut facts = vec![
-        ("calls", total(|run| run.judged.calls.ok)),
+        ("acknowledged calls", total(|run| run.judged.calls.ok)),
         ("faults", total(|run| run.judged.faults.installed)),
         ("leader changes", total(|run| run.judged.exercised.leader_changes.unwrap_or(0))),
         ("restarts", total(|run| run.judged.exercised.restarts.unwrap_or(0))),
@@ -64,12 +64,13 @@ fn findings(folder: &Path, runs: &[&StoredRun]) -> Vec<Finding> {
             .filter(|check| check.is_unexpected())
             .min_by_key(|check| severity(check));
         let Some(check @ Check { verdict: Verdict::Violated(found), .. }) = worst else { continue };
-        let title = format!("{} was violated in {}, on {}", check.name, run.judged.suite, run.judged.cluster);
-        let finding = findings.entry((severity(check), title.clone())).or_insert_with(|| Finding {
-            severity: severity(check).text(),
-            title,
-            sentences: vec![found.summary.clone()],
-            ..Finding::default()
+        let place = format!("{} was violated in {}, on {}", check.name, run.judged.suite, run.judged.cluster);
+        let finding = findings.entry((severity(check), place.clone())).or_insert_with(|| {
+            let (title, sentences) = match crate::cli::explain::title(&run.directory, check) {
+                Some(title) => (title, vec![format!("{place}."), found.summary.clone()]),
+                None => (place, vec![found.summary.clone()]),
+            };
+            Finding { severity: severity(check).text(), title, sentences, ..Finding::default() }
         });
         finding.count += 1;
         finding.runs.push(run.link(folder));

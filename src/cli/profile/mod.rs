@@ -39,8 +39,8 @@ const MEASURING: [&str; 16] = [
 /// The arguments of `raftcheck profile`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Store files, or names of built-in stores. Each is a column of the table
-    #[arg(value_name = "STORE", required_unless_present_any = ["store", "columns", "merge", "show"])]
+    /// Store files, or names of built-in stores. Each is a column of the table [default: the store file of this folder]
+    #[arg(value_name = "STORE")]
     stores: Vec<PathBuf>,
     /// Add a store as the last column; may be given several times
     #[arg(long, value_name = "FILE")]

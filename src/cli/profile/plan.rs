@@ -29,7 +29,10 @@ pub(super) struct TitledSubject {
 
 impl Request {
     pub(super) fn of(args: &Args, baseline: Option<&Baseline>) -> Result<Self, Failure> {
-        let stores = [args.stores.as_slice(), args.store.as_slice()].concat();
+        let mut stores = [args.stores.as_slice(), args.store.as_slice()].concat();
+        if stores.is_empty() && args.columns.is_none() {
+            stores.push(crate::cli::default_store::required("profile")?);
+        }
         let file = match &args.columns {
             Some(file) => ColumnsFile::read(file)?,
             None => ColumnsFile { columns: ColumnPlan::of_stores(&stores), ..ColumnsFile::default() },

@@ -8,6 +8,21 @@ This page shows what `raftcheck COMMAND --help` prints. [Exit codes](exit-codes.
 
 ";
 
+const DEFAULT_STORE: &str = "
+## The default store
+
+`raftcheck init` writes `default: true` into the first store file of a folder. In that folder, a command that names no store tests this one, and says so in its first line.
+
+| command | with that mark | without it |
+|---|---|---|
+| `try`, `profile`, and `run` without a suite | the default store | the only store file of the folder |
+| `hunt`, `ask`, `up`, and `run` with built-in suites | the default store | the bundled store, with a note that names the store files of the folder |
+| `run` or `hunt` with a suite file | the store of that suite | the same |
+
+`run` without a suite is the gate for CI. It runs the kept suites, and then those of `partition`, `kill` and `pause` that fit the store.
+To test the bundled store in a project, name it as `raftkv`. For the answers about Raft with their explanations, run `ask` in another folder.
+";
+
 const DEVELOPMENT: &str = "
 ## Commands for developing raftcheck
 
@@ -24,6 +39,7 @@ pub(in crate::cli) fn page() -> String {
     for (job, names) in help::GROUPS {
         page += &format!("* **{job}:** {}\n", section_links(names.iter().copied()));
     }
+    page += DEFAULT_STORE;
     for name in help::user_commands() {
         page += &format!("\n## {name}\n\n{}", code_block("text", &help::text(&command, name)));
     }

@@ -1,6 +1,7 @@
 //! `raftcheck run`: suites in, verdicts and an exit code out.
 
 mod cells;
+mod defaults;
 mod dry;
 mod failover;
 pub(super) mod gate;
@@ -43,8 +44,8 @@ use crate::interrupt::runner;
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`)
-    #[arg(required_unless_present_any = ["command", "merge"], value_name = "FILE|DIR|NAME")]
+    /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`) [default: the gate, which is partition, kill and pause]
+    #[arg(value_name = "FILE|DIR|NAME")]
     paths: Vec<PathBuf>,
     /// The seed of the first run; random if not given
     #[arg(long)]
@@ -53,7 +54,7 @@ pub(super) struct Args {
     #[arg(long, alias = "repeat", value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     runs: u64,
     /// How long the faults of each run go on, such as 10s
-    #[arg(long = "for", value_name = "DURATION", value_parser = load::duration)]
+    #[arg(long = "for", aliases = ["duration", "time-limit"], value_name = "DURATION", value_parser = load::duration)]
     duration_ns: Option<u64>,
     /// How many clients call at once
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=workloads::CLIENTS_MAX as u64))]
@@ -74,11 +75,11 @@ pub(super) struct Args {
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
-    /// Run the suites on this store instead of their own: a store file, or the name of a built-in store
+    /// Run the suites on this store file or built-in store. By default, built-in suites take the store file with `default: true`
     #[arg(long, value_name = "FILE|NAME")]
     store: Option<PathBuf>,
-    /// With --store: run this workload instead of the workload of the suites
-    #[arg(long, value_name = "KIND", requires = "store", value_parser = workload_names())]
+    /// On your store, run this workload instead of the workload of the suites
+    #[arg(long, value_name = "KIND", value_parser = workload_names())]
     workload: Option<String>,
     /// The number of nodes for the suites. A cell with its own number keeps it
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
@@ -147,7 +148,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if !args.merge.is_empty() {
         return merge::main(args);
     }
-    let args = &with_suites_after_dashes(args.clone());
+    let args = &defaults::apply(with_suites_after_dashes(args.clone()))?;
     let part_file =
         args.part.filter(|_| !args.dry_run).map(|part| PartFile::begin(args, part)).transpose()?;
     let mut loaded = wanted(args)?;

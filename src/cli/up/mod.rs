@@ -43,9 +43,9 @@ Examples:
 #[command(group = clap::ArgGroup::new("guest").multiple(true).args(["attach", "steps", "socket"])
     .conflicts_with_all(["store", "store_option", "nodes", "spares", "set", "checks", "disks", "clocks", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
 pub(super) struct Args {
-    /// A store file, or the name of a built-in store
-    #[arg(value_name = "FILE|NAME", default_value = "raftkv")]
-    store: PathBuf,
+    /// A store file, or the name of a built-in store [default: the store file with `default: true`, or else raftkv]
+    #[arg(value_name = "FILE|NAME")]
+    store: Option<PathBuf>,
     /// The store, given as an option
     #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
     store_option: Option<PathBuf>,
@@ -105,7 +105,10 @@ pub(super) struct Args {
 
 impl Args {
     fn store(&self) -> &Path {
-        self.store_option.as_deref().unwrap_or(&self.store)
+        self.store_option
+            .as_deref()
+            .or(self.store.as_deref())
+            .unwrap_or(Path::new(::stores::registry::BUNDLED.name))
     }
 }
 
@@ -114,6 +117,11 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.attach || args.socket.is_some() || !args.steps.is_empty() {
         return attach(args);
     }
+    let mut args = args.clone();
+    if args.store.is_none() && args.store_option.is_none() {
+        args.store = super::default_store::instead_of_bundled("up")?;
+    }
+    let args = &args;
     let (suite, text) = opening(args)?;
     super::can_write_runs(&args.out, [suite.title()])?;
     args.output.can_write()?;

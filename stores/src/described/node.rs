@@ -298,6 +298,10 @@ impl System for Described {
         }
     }
 
+    fn member_list(&self, node: &NodeSpec) -> Option<String> {
+        self.node_placeholders(node).remove("members")
+    }
+
     fn use_transaction_options(&self, options: TransactionOptions) {
         self.transaction_options.get_or_init(|| options);
     }

@@ -44,10 +44,10 @@ fn only_what_the_store_can_run_is_offered() {
         let question = listed["questions"].as_array().unwrap().iter().find(|question| question["id"] == *id);
         question.is_some_and(|question| question["measured"]["rows"][0]["verdict"].is_null())
     };
-    let unclear = json(&["a follower has filled its disk", "--json"], 64);
+    let unclear = json(&["a follower has run out of file descriptors", "--json"], 64);
     let candidates = unclear["candidates"].as_array().unwrap();
     assert!(candidates.len() == 5 && candidates.iter().all(|question| can_run(&question["id"])), "{unclear}");
-    finish(&mut ask(&place, &["a follower has filled its disk"]))
+    finish(&mut ask(&place, &["a follower has run out of file descriptors"]))
         .exits(64)
         .prints("You ask about a follower");
     let menu =

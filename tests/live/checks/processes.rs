@@ -14,7 +14,7 @@ fn a_node_that_drains_for_longer_than_the_grace_period_is_restarted() {
 /// Only the long episode that follows a growth can fail this hunt.
 fn hunt_for_leaks(setting: &str) -> Done {
     let place = twin("echo").rate(40).suite(&pauses(12)).place();
-    place.typed(&format!("hunt suite.yaml --fail-on-leaks --jobs 1 --for 60s --details --set {setting}"))
+    place.typed(&format!("hunt suite.yaml --fail-on-leaks --jobs 1 --for 60s --verbose --set {setting}"))
 }
 
 #[test]

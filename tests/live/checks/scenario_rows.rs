@@ -87,7 +87,8 @@ fn processes() -> Vec<Vec<Twins>> {
     let exhausted = "leaks-connections+hangs-on-errors+blind-heartbeats";
     vec![
         bug(&paused, "failover", "leader-reads", Unsafe),
-        bug(&["cpu-starvation/leader"], "failover", "watchdog", NeedsOperator),
+        bug(&["cpu-starvation/leader", "cpu-starvation/follower"], "failover", "watchdog", NeedsOperator),
+        bug(&["cascading-gc-pauses/follower", "memory-exhaustion/follower"], "failover", "needs-all", Stalls),
         bug(&["fd-and-connection-exhaustion/leader"], "failover", exhausted, Stalls),
         bug(&["rolling-restart/sigterm"], "failover", "botches-shutdown@n3", NeedsOperator),
     ]
@@ -116,6 +117,12 @@ fn network() -> Vec<Vec<Twins>> {
 fn disk_faults() -> Vec<Vec<Twins>> {
     let failing =
         ["disk-full-leader/leader", "fsync-eio/once", "leader-disk-dead/fails", "read-only-fs/leader"];
+    let at_a_follower = [
+        "disk-full-leader/follower",
+        "fsync-eio/follower",
+        "leader-disk-dead/follower-fails",
+        "read-only-fs/follower",
+    ];
     let stuck = ["leader-disk-dead/hangs", "slow-disk-leader/leader-very-slow"];
     vec![
         bug(&failing, "failover", "hangs-on-errors+blind-heartbeats", Stalls),
@@ -125,6 +132,8 @@ fn disk_faults() -> Vec<Vec<Twins>> {
             "ignores-disk-errors",
             Unsafe,
         ),
+        bug(&at_a_follower, "failover", "hangs-on-errors+needs-all", Stalls),
+        bug(&["leader-disk-dead/follower-hangs"], "failover", "needs-all", Stalls),
         bug(&stuck, "failover", "blind-heartbeats", Stalls),
         bug(&["slow-disk-leader/leader"], "failover", "syncs-often+blind-heartbeats", Stalls),
         bug(&["slow-disk-leader/follower"], "failover", "syncs-often+blind-heartbeats+needs-all", Stalls),

@@ -84,7 +84,7 @@ fn all_commands_share_one_measurement_until_the_store_changes() {
         assert_reuse(&place, command, true);
     }
     // This hunt ends before an election timeout, so it has no time of its own to save.
-    let forgetful = place.typed("hunt store.yaml --speed 1x --jobs 1 --for 1s --forget --out runs").exits(4);
+    let forgetful = place.typed("hunt store.yaml --speed 1x --jobs 1 --for 1s --fresh --out runs").exits(4);
     assert!(!forgetful.stderr.contains(REUSED), "{forgetful}");
     assert_eq!(saved_samples(&place), saved);
     place.write("raft.py", fs::read_to_string(place.path().join("raft.py")).unwrap() + "# An edit.\n");

@@ -46,8 +46,7 @@ fn a_fresh_checkout_trusts_a_fix_only_on_the_build_that_has_shown_it() {
     project.typed(&format!("run {KEPT}")).exits(1).prints("back again: mine");
 
     project.release(CORRECT);
-    let other = project.typed("run s.yaml --out fresh").exits(0).prints("not reproduced: mine");
-    other.prints("has passed 1 run on this build");
+    project.typed("run s.yaml --out fresh").exits(0).prints("fixed earlier, and passed again: mine");
     let environment = crate::support::json(&project.file("fresh/mine/latest/env.json"));
     let build = environment["fingerprint"].as_str().unwrap();
     project.write(KEPT, &format!("# state: fixed\n# fixed-in: {build}\n{kept}"));

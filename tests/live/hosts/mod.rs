@@ -25,7 +25,7 @@ fn scripted(script: &str, steps: &[&str]) -> Project {
 }
 
 fn run(project: &Project) -> Done {
-    project.typed("run s.yaml --all-checks")
+    project.typed("run s.yaml --verbose")
 }
 
 #[test]

@@ -189,9 +189,9 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
         .prints(&format!("x {epoch}: soon"))
         .prints(&format!("x {identity}: later"))
         .prints("not found this time:\n  wrong-value+kill")
-        .prints("which --details and the overview list");
+        .prints("which --verbose and the overview list");
     project
-        .typed("hunt --merge raftcheck-runs/hunt-1-of-1.json --details")
+        .typed("hunt --merge raftcheck-runs/hunt-1-of-1.json --verbose")
         .exits(0)
         .prints("Tested:\n  faults injected: ")
         .prints("power-failure, clock, disk-error, disk-full: left out by --without");

@@ -28,7 +28,7 @@ fn restarted_cluster(store: Twin) -> Finished {
 #[test]
 fn a_node_that_refuses_calls_after_its_restart_has_not_come_back() {
     let Finished { place, done, .. } = restarted_follower(store().bugs("serves-once")).exits(1);
-    done.prints("violated: recovers").prints("n3 did not come back").prints("A restart did not help");
+    done.prints("violated: recovers").prints("n3 did not recover").prints("A restart did not help");
     support::check(&place.only_run()).exits(1);
 }
 
@@ -38,7 +38,7 @@ fn a_node_that_hangs_in_its_start_has_not_come_back() {
     restarted_follower(store)
         .done
         .exits(1)
-        .prints("n3 did not come back")
+        .prints("n3 did not recover")
         .prints("does not say that it is ready");
 }
 
@@ -191,5 +191,5 @@ fn a_member_that_was_removed_and_added_again_has_to_come_back() {
         .bugs("serves-once");
     let (remove, add) = ("remove-member: { at: n1, node: n3 }", "add-member: { at: n1, node: n3 }");
     let run = store.steps(&[&writes(5), "get: { key: k, at: n3 }", remove, add, "kill: n3"]).run();
-    run.done.exits(1).prints("n3 did not come back");
+    run.done.exits(1).prints("n3 did not recover");
 }

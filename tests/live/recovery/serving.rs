@@ -32,14 +32,14 @@ fn a_refusal_may_move_with_the_leadership() {
 fn a_follower_that_refuses_beside_a_quiet_leader_has_not_come_back() {
     let store = quiet_leader(store().nodes(3)).bugs("serves-once");
     let run = store.faults(&["kill: { target: n3, for: 100ms }", "wait: healed"]).run().exits(1);
-    run.done.prints(" n3 did not come back").prints("2 nodes served them at one instant, and now only 1");
+    run.done.prints(" n3 did not recover").prints("2 nodes served them at one instant, and now only 1");
 }
 
 #[test]
 fn two_followers_that_refuse_have_not_come_back_although_only_the_leader_serves() {
     let kills = ["kill: { target: n2, for: 100ms }", "wait: healed", "kill: { target: n3, for: 100ms }"];
     let run = store().nodes(3).bugs("serves-once").faults(&[&kills[..], &["wait: healed"]].concat()).run();
-    run.done.exits(1).prints("n2 n3 did not come back");
+    run.done.exits(1).prints("n2 n3 did not recover");
 }
 
 /// The limit on clients keeps raftcheck from counting before the faults.
@@ -61,7 +61,7 @@ fn without_a_count_a_node_that_refuses_in_every_role_has_not_come_back() {
         uncounted(without_leader().habits("failover+shares-log").bugs("serves-once")).steps(&steps).run();
     run.done
         .exits(1)
-        .prints("n3 did not come back")
+        .prints("n3 did not recover")
         .prints("Pauses that change the roles of the nodes did not");
 }
 
@@ -130,13 +130,13 @@ fn stuck_follower(store: Twin) -> Twin {
 #[test]
 fn a_replica_that_lags_and_completes_no_majority_has_not_come_back() {
     let run = stuck_follower(store().suite("audit: { keys: 5, within: 3s }")).run().exits(1);
-    run.done.prints("n3 did not come back").prints("With n2 in its place, one did");
+    run.done.prints("n3 did not recover").prints("With n2 in its place, one did");
 }
 
 #[test]
 fn a_node_that_completes_no_majority_is_accused_only_if_it_is_known_to_vote() {
     let listed = std::thread::spawn(|| stuck_follower(store().store(MEMBERSHIP)).run());
-    stuck_follower(store()).run().exits(0).notes("If n3 is a voter with data, it has not come back");
+    stuck_follower(store()).run().exits(0).notes("If n3 is a voter with data, it has not recovered");
     listed.join().expect("a run").done.exits(1).prints("it is listed as a voter");
 }
 

@@ -29,7 +29,7 @@ fn run(exercise: &str, quality: &str, more: &str) -> Done {
         std::fs::write(folder.path().join(name), text).expect("written");
     }
     let arguments =
-        ["run", "short.yaml", "--store", "store.yaml", "--seed", "1", "--out", "runs", "--all-checks"];
+        ["run", "short.yaml", "--store", "store.yaml", "--seed", "1", "--out", "runs", "--verbose"];
     let done = finish(raftcheck(&arguments).current_dir(folder.path()));
     // The page of a run that passes marks no key as violated, although many of its reads are old.
     if quality == "right" {

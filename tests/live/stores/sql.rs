@@ -28,6 +28,7 @@ fn run_steps(place: &Place, steps: &str) {
 /// The key of a write chooses what happens at its `COMMIT`. No standby exists, so a synchronous commit waits for ever.
 const POSTGRES_TRAPS: &str = r#"prepare:
   sql: >-
+    CREATE SCHEMA app;
     CREATE TABLE traps (k text);
     CREATE FUNCTION trap() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
       IF NEW.k LIKE 'code-%' THEN RAISE 'trapped' USING ERRCODE = substr(NEW.k, 6);
@@ -46,6 +47,10 @@ const POSTGRES_TRAPS: &str = r#"prepare:
 client:
   tls: true
   failed: P0002
+  cas:
+    - sql: UPDATE raftcheck_kv SET v = {new} WHERE k = {key} AND v = {expected}
+    - sql: DELETE FROM traps WHERE false
+  session: SET search_path = app, public
   write:
     - sql: INSERT INTO raftcheck_kv VALUES ({key}, {value}) ON CONFLICT (k) DO UPDATE SET v = excluded.v
     - sql: SELECT pg_sleep(CASE {key} WHEN 'slow' THEN 600 ELSE 0 END), 1 / CASE {key} WHEN 'early' THEN 0 ELSE 1 END
@@ -69,6 +74,10 @@ fn postgres_with_tls_and_scram_gives_each_error_its_outcome() {
     let steps = r#"
   - put: { key: "it's \\", value: "\"a'b\"", expect: ok }
   - get: { key: "it's \\", sees: "\"a'b\"" }
+  - put: { key: swapped, value: 15, expect: ok }
+  - cas: { key: swapped, from: 15, to: 16, expect: ok }
+  - cas: { key: swapped, from: 15, to: 17 }
+  - get: { key: swapped, sees: 16 }
   - put: { key: early, value: 2, expect: failed }
   - put: { key: slow, value: 3, timeout: 1s, expect: failed }
   - put: { key: code-40001, value: 4, expect: failed }
@@ -102,7 +111,7 @@ fn mariadb_with_tls_and_a_password_rolls_back_after_the_error_of_a_statement() {
     if lacks_program("mariadb-install-db", "the errors of MariaDB") {
         return;
     }
-    let tls = "    ssl-cert={cert}\n    ssl-key={cert-key}\n    require-secure-transport\n    log-bin\n";
+    let tls = "    ssl-cert={cert}\n    ssl-key={cert-key}\n    ssl-ca={ca}\n    require-secure-transport\n    log-bin\n";
     let steps = r#"
   - put: { key: code-1205, value: 1, client: one, expect: failed }
   - put: { key: "it's \\", value: "\"a'b\"", client: one, expect: ok }

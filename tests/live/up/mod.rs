@@ -57,7 +57,7 @@ fn the_verdict_leaves_out_the_waits_of_a_program() {
     let done =
         typed(&Place::new(), "", &[&["--nodes", "1"], &program[..]].concat()).exits(0).prints("put: {");
     assert!(!done.stdout.contains("wait:"), "{done}");
-    let all = [&["--nodes", "1", "--all-checks"], &program[..]].concat();
+    let all = [&["--nodes", "1", "--verbose"], &program[..]].concat();
     typed(&Place::new(), "", &all).exits(0).prints("wait: running(n1)");
 }
 

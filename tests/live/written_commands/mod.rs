@@ -1,12 +1,11 @@
 //! Runs the commands of both READMEs and of the tutorial as they are written there, and the guides' live examples.
 //!
-//! Invariant: a shell gets the text of the page, plus a directory for `RUN`. A command that no table below names is a live test, so a
+//! Invariant: a shell gets the text of the page. A command that no table below names is a live test, so a
 //! new one cannot be forgotten.
 
 mod page;
 
 use std::fs;
-use std::os::unix::fs::symlink;
 use std::path::Path;
 
 use page::{Command, Edit, Instruction, instructions};
@@ -19,21 +18,26 @@ const READMES: [&str; 2] = [include_str!("../../../README.md"), include_str!("..
 const TUTORIAL: &str = include_str!("../../../docs/start/tutorial.md");
 
 /// The commands that are not run, by their first words, each with its reason.
-const EXCEPTIONS: [(&str, &str); 3] = [
+const EXCEPTIONS: [(&str, &str); 4] = [
     ("cargo run -- run suites/partition.yaml", "a test must not build; `.ci/run` runs it"),
     ("cargo test --workspace", "`.ci/run` runs it"),
     ("cargo install", "it builds for minutes, and writes into the home directory"),
+    ("raftcheck ask which isolation", "it needs a database, and the recipe for SQL has it as a live example"),
 ];
 
 /// The commands that take minutes or need pytest, by their first words, each with the options that shorten it.
-const SLOW: [(&str, &str); 6] = [
-    ("raftcheck up my-kv.yaml", ""),
+const SLOW: [(&str, &str); 7] = [
+    ("raftcheck up --", ""),
     ("raftcheck run", ""),
-    ("raftcheck ask --store", ""),
+    ("raftcheck ask what if", ""),
+    ("raftcheck ask leader", ""),
     ("raftcheck profile", " --question one-of-three-down"),
     ("raftcheck hunt", " --for 2m"),
     ("raftcheck shrink", ""),
 ];
+
+/// The commands that stand after `raftcheck init`, by their first words.
+const IN_A_PROJECT: [&str; 7] = ["try", "run", "ask what if", "ask leader", "profile", "up --", "hunt"];
 
 /// The sample that the READMEs check. It has a violation.
 const HISTORY: (&str, &str) = ("docs/stale-read.edn", include_str!("../../../docs/stale-read.edn"));
@@ -59,7 +63,7 @@ impl Reader {
         fs::create_dir_all(self.place.path().join("docs")).expect("create");
         self.place.write(HISTORY.0, HISTORY.1);
         self.place.write("test_own.py", OWN_TEST);
-        if line.contains("my-kv.yaml") {
+        if IN_A_PROJECT.iter().any(|words| line.starts_with(&format!("raftcheck {words}"))) {
             self.types("raftcheck init my-kv --tutorial", &[]).exits(0);
             for edit in edits_of_the_tutorial().iter().filter(|edit| edit.file == "kv.py") {
                 self.edits(edit);
@@ -67,11 +71,10 @@ impl Reader {
             let script = self.place.write("server.sh", "#!/bin/sh\nexec python3 \"${0%/*}/kv.py\" \"$@\"\n");
             install(&script, &self.place.path().join("server"));
         }
-        if line.ends_with(" RUN") {
+        if ["raftcheck explain", "raftcheck shrink"].contains(&line) {
             let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/cli/demo/scenario.yaml");
             fs::copy(scenario, self.place.path().join("bug.yaml")).expect("copy");
             self.types("raftcheck run bug.yaml --cell local-reads", &[]).exits(0);
-            symlink("raftcheck-runs/demo/local-reads/latest", self.place.path().join("RUN")).expect("link");
         }
     }
 }
@@ -141,10 +144,12 @@ fn the_tutorial_ends_with_a_green_gate() {
             Instruction::Run(command) => {
                 let shows =
                     |word: &str| command.output.iter().any(|line| line.trim_start().starts_with(word));
-                let mut done = reader.types(&command.line, &command.input).exits(i32::from(shows("FAIL")));
+                let is_long = command.line == "raftcheck hunt" && shows("fixed:");
+                let line = format!("{}{}", command.line, if is_long { " --for 1m" } else { "" });
+                let mut done = reader.types(&line, &command.input).exits(i32::from(shows("FAIL")));
                 if shows("fixed:") && done.stdout.contains("not reproduced:") {
-                    // The page says to hunt for longer then.
-                    done = reader.types(&command.line.replace(" --for 1m", ""), &[]).exits(0);
+                    // A rare finding needs the whole time that the page gives it.
+                    done = reader.types(&command.line, &[]).exits(0);
                 }
                 for word in ["FAIL", "PASS", "fixed:"].into_iter().filter(|word| shows(word)) {
                     done = done.prints(word);

@@ -303,7 +303,7 @@ impl Hunt<'_> {
         Ok(match Rate::new(RECOVERS, &runs) {
             rate if rate.failed > 0 => None,
             _ if runs.len() < STALL_RUNS => Some(NO_TIME_FOR_NEW_RUNS),
-            _ => Some("the cluster recovered too late once, and that did not come back"),
+            _ => Some("the cluster recovered too late once, and that was not reproduced"),
         })
     }
 }

@@ -22,7 +22,7 @@ impl Finding {
             return Some(localized!(
                 language,
                 "在 {runs}中都未复现。要尝试更久：raftcheck shrink {run} --for 10m",
-                "It did not come back in {runs}. To try for longer: raftcheck shrink {run} --for 10m"
+                "It was not reproduced in {runs}. To try for longer: raftcheck shrink {run} --for 10m"
             ));
         }
         let FailureRate { failed, runs } = self.rate?;

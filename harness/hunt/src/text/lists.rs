@@ -207,7 +207,7 @@ impl Summary {
         }
         ranked.sort_by_key(|(priority, _)| *priority);
         let in_details =
-            localized!(language, "见 --details 或总览页面", "which --details and the overview list");
+            localized!(language, "见 --verbose 或总览页面", "which --verbose and the overview list");
         first(ranked.into_iter().map(|(_, line)| line).collect(), GAPS_SHOWN, &in_details, language)
     }
 

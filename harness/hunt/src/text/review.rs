@@ -17,8 +17,11 @@ pub fn known_findings(reviews: &[Review], language: Language) -> Vec<String> {
             Some(title) => format!("{title} [{}]", bug.id),
             None => bug.id.clone(),
         };
-        let (state, name, evidence) =
-            (bug.state().words_in(language), visible(&name), bug.sentence(language));
+        let (state, name) = (bug.words_in(language), visible(&name));
+        if bug.has_passed_again() {
+            return localized!(language, "{state}：{name}", "{state}: {name}");
+        }
+        let evidence = bug.sentence(language);
         localized!(language, "{state}：{name}\n    {evidence}", "{state}: {name}\n    {evidence}")
     };
     per_bug(reviews).iter().map(entry).collect()
@@ -39,6 +42,24 @@ impl FindingState {
 }
 
 impl Review {
+    /// Whether its fix was shown on another build, and its suite has passed on this one too. That is the usual case in CI,
+    /// where each build differs.
+    fn has_passed_again(&self) -> bool {
+        self.fixed_elsewhere
+            && self.state() == FindingState::NotReproduced
+            && self.runs.passed > 0
+            && self.runs.failed == 0
+    }
+
+    pub(super) fn words_in(&self, language: Language) -> &'static str {
+        if self.has_passed_again() {
+            let (zh, en) = ("此前已修复，再次通过", "fixed earlier, and passed again");
+            localized!(language, zh, en)
+        } else {
+            self.state().words_in(language)
+        }
+    }
+
     /// The evidence for its state.
     pub fn sentence(&self, language: Language) -> String {
         let sentences =

@@ -22,7 +22,7 @@ const QUOTE_COLUMNS: usize = 100;
 const VIOLATIONS: [(&str, &str, &str); 33] = [
     (WRONG_VALUE, "客户端得到了错误的应答", "A client got a wrong answer"),
     (RECOVERS, "集群没有恢复", "The cluster did not recover"),
-    (NODE_STAYS_DOWN, "节点没有恢复", "A node did not come back"),
+    (NODE_STAYS_DOWN, "节点没有恢复", "A node did not recover"),
     (NEVER_FORMS, "集群始终没有启动成功", "The cluster never came up"),
     (names::COMMIT_ADVANCES, "节点停止了提交", "A node stopped committing"),
     (

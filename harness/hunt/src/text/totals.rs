@@ -47,6 +47,10 @@ impl Summary {
             "{subject}：{episodes}，{faults}，{calls}，用时 {time}",
             "{subject}: {episodes}, {faults}, {calls} in {time}"
         )];
+        // How far the search has got matters only if it has found nothing.
+        if detail != Detail::All && !self.findings.is_empty() {
+            return totals.concat();
+        }
         if self.episodes > 0
             && let Some(exercised) = &self.exercised
         {

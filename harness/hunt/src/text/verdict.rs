@@ -29,7 +29,7 @@ impl Summary {
             Exit::Differs
                 if self.findings.iter().all(Finding::never_came_back) && !self.findings.is_empty() =>
             {
-                ("FAIL", "发现违例，但未能复现", "found a violation, which did not come back")
+                ("FAIL", "发现违例，但未能复现", "found a violation, which was not reproduced")
             }
             Exit::Differs => ("FAIL", "发现违例", "found a violation"),
             Exit::Thresholds => {
@@ -77,17 +77,17 @@ impl Summary {
 
     /// "; 2 known findings: 1 not reproduced, 1 fixed", for those that were not found again.
     fn about_known(&self, language: Language) -> String {
-        let states: Vec<FindingState> = self.not_found_again().iter().map(Review::state).collect();
-        let number = states.len() as u64;
-        match states.first() {
+        let known = self.not_found_again();
+        let number = known.len() as u64;
+        match known.first().map(|first| first.words_in(language)) {
             None => String::new(),
-            Some(first) if states.iter().all(|state| state == first) => {
-                let (findings, state) = (count(number, Noun::Findings, language), first.words_in(language));
+            Some(state) if known.iter().all(|review| review.words_in(language) == state) => {
+                let findings = count(number, Noun::Findings, language);
                 localized!(language, "；{findings}{state}", "; {findings} {state}")
             }
             Some(_) => {
                 let findings = count(number, Noun::KnownFindings, language);
-                let states = by_state(states.into_iter(), language);
+                let states = by_state(known.iter().map(Review::state), language);
                 localized!(language, "；{findings}：{states}", "; {findings}: {states}")
             }
         }

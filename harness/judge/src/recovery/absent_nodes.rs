@@ -32,7 +32,7 @@ pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode],
     }
     let waited = seconds(proven.iter().map(|silent| silent.after_ns).min().unwrap_or(0));
     let mut summary = format!(
-        "{} did not come back in the {waited} after everything was healed",
+        "{} did not recover in the {waited} after everything was healed",
         list(&Vec::from_iter(proven.iter().map(|silent| silent.node)))
     );
     if proven.iter().any(|silent| silent.restart.is_none_or(|restart| restart.is_running)) {
@@ -150,7 +150,7 @@ pub(super) fn remarks(plan: &Plan, record: &RunRecord) -> Vec<String> {
     for node in &record.uncounted_nodes {
         remarks.push(format!(
             "no write succeeded while the majority depended on {node}, although one did with another node in its place. If {node} \
-             is a voter with data, it has not come back. A `commit` under `status` in the store file would decide that"
+             is a voter with data, it has not recovered. A `commit` under `status` in the store file would decide that"
         ));
     }
     for node in &record.read_only_nodes {

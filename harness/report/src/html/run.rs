@@ -225,10 +225,13 @@ fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [Verdic
 fn facts(run: &RunData<'_>) -> Vec<(&'static str, String)> {
     let judged = run.judged;
     let calls = judged.calls;
+    // The audit and the probes of the nodes come after the last call of the clients.
+    let ends = run.phases.iter().map(|phase| phase.at).chain(judged.first_violation);
+    let lasted = ends.fold(judged.lasted, u64::max);
     let mut facts = vec![
         ("cluster", judged.cluster.clone()),
         ("expected", judged.expect.clone()),
-        ("lasted", format!("{:.1} s", judged.lasted as f64 / 1e9)),
+        ("lasted", format!("{:.1} s", lasted as f64 / 1e9)),
         (
             "operations",
             format!(
@@ -243,8 +246,12 @@ fn facts(run: &RunData<'_>) -> Vec<(&'static str, String)> {
     ];
     if let Some(rules) = &run.plan.suite.system.rules {
         let set: Vec<String> = rules.set.iter().map(|(name, value)| format!("{name}: {value}")).collect();
-        let rest = if set.is_empty() { String::new() } else { format!("; {}", set.join(", ")) };
-        facts.push(("rules", clip(&format!("preset {}{rest}", rules.preset), LONG)));
+        if run.plan.suite.system.described.is_none() {
+            let rest = if set.is_empty() { String::new() } else { format!("; {}", set.join(", ")) };
+            facts.push(("rules", clip(&format!("preset {}{rest}", rules.preset), LONG)));
+        } else if !set.is_empty() {
+            facts.push(("settings", clip(&set.join(", "), LONG)));
+        }
     }
     if let Some(at) = judged.first_violation {
         facts.push(("first violation", format!("complete after {:.3} s", at as f64 / 1e9)));

@@ -72,7 +72,7 @@ fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> 
     let mut text = String::new();
     if !parts.is_empty() {
         let mark = if has_violation(judged) { style.faint("--") } else { style.good("ok") };
-        let _ = writeln!(text, "  {mark} {} {}", parts.join(", "), style.faint("(--all-checks shows each)"));
+        let _ = writeln!(text, "  {mark} {} {}", parts.join(", "), style.faint("(--verbose shows each)"));
     }
     if !idle.is_empty() {
         let _ = writeln!(text, "  {} nothing to judge for {}", style.faint("--"), names(&idle));

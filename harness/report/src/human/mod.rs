@@ -249,11 +249,7 @@ fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
         let others: Vec<StepRecord> =
             judged.steps.iter().filter(|step| step.came != StepStatus::Done).cloned().collect();
         let done = counted((judged.steps.len() - others.len()) as u64, "steps");
-        return format!(
-            "  {done} done {}\n{}",
-            style.faint("(--all-checks shows each)"),
-            steps(&others, style)
-        );
+        return format!("  {done} done {}\n{}", style.faint("(--verbose shows each)"), steps(&others, style));
     }
     steps(&judged.steps, style)
 }

@@ -60,7 +60,9 @@ fn promise(check: &str) -> &str {
             "once the faults are over, every node comes back, and the cluster serves reads and writes"
         }
         judge::NODES_STAY_UP => "a node starts after a crash, and keeps running unless a fault kills it",
-        _ => checker::properties::find(check).map_or("the suite names this check", |kind| kind.summary),
+        judge::AUDIT => "every replica has the acknowledged data, even if no client reads from it",
+        judge::COMMAND => "the command that runs beside the faults exits with 0",
+        _ => suite::vocabulary().check(check).map_or("the suite expects this", |check| check.entry.summary),
     }
 }
 

@@ -460,7 +460,7 @@ impl<'a> Search<'a> {
         }
         let runs = counted(self.table.runs() as u64, "runs");
         let why = format!(
-            "the violation did not come back in {runs}, so it cannot be shrunk. The recorded run still proves it. Try a \
+            "the violation was not reproduced in {runs}, so it cannot be shrunk. The recorded run still proves it. Try a \
                  longer --for, or hunt for another run"
         );
         Failure::new(Exit::Inconclusive, why)

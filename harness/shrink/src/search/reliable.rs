@@ -138,7 +138,7 @@ impl Goal<'_> {
         if draft.is_long() && !self.forms.is_only_finding && !draft.parts().iter().any(|part| part.is_point) {
             let plain = self.forms.plainer(&draft.suite).into_iter().map(Draft::from);
             let with_faults = plain.filter(|plain| plain.faults() > 0 && self.size(plain) < self.size(draft));
-            usual.splice(..0, with_faults.map(|plain| ("a plain suite".to_owned(), plain)));
+            usual.splice(..0, with_faults.map(|plain| ("simpler faults".to_owned(), plain)));
         }
         if draft.suite.start_files().is_some() {
             // A suite that needs no saved files is the better regression test: the files may hold the damage already.
@@ -195,7 +195,7 @@ impl Goal<'_> {
         if !self.forms.is_only_finding {
             let plain = self.forms.plainer(&draft.suite).into_iter().map(Draft::from);
             let has_faults = |plain: &Draft| plain.faults() > 0 || draft.faults() == 0;
-            stronger.extend(plain.filter(has_faults).map(|plain| ("a plain suite".to_owned(), plain)));
+            stronger.extend(plain.filter(has_faults).map(|plain| ("simpler faults".to_owned(), plain)));
         }
         stronger
     }

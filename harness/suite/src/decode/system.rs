@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use cluster::network::NetworkKind;
+use stores::facts::Speaker;
 use util::suggest;
 
 use super::{misfit, programs, unknown};
@@ -186,8 +187,10 @@ fn rules(
     let before = out.len();
     let given = fields.take("rules");
     let system = system?;
+    // The bundled stores have protocol rules and presets. A store file has settings.
+    let noun = if system.facts.speaker == Speaker::BuiltIn { RULE } else { "setting" };
     let Some(rule_book) = &system.rules else {
-        let message = format!("`{}` has no rules that could be switched", system.entry.name);
+        let message = format!("`{}` has no {noun}s that could be switched", system.entry.name);
         if let Some(given) = given {
             out.push(Diagnostic::new(given.key_place.clone(), message.clone()));
         }
@@ -208,7 +211,7 @@ fn rules(
                     value: &value.text,
                     value_place: entry.value.place.clone(),
                 };
-                rule(rule_book, &text, &mut rules, out);
+                rule((rule_book, noun), &text, &mut rules, out);
             }
         }
         Some((_, given)) => {
@@ -219,7 +222,9 @@ fn rules(
     for (index, set) in sets.iter().enumerate() {
         let Some((name, value)) = set.split_once('=') else {
             let place = SourceSpan::set(index, 0..set.len());
-            out.push(Diagnostic::new(place, "`--set` takes `rule=value`").label("there is no `=`"));
+            out.push(
+                Diagnostic::new(place, format!("`--set` takes `{noun}=value`")).label("there is no `=`"),
+            );
             continue;
         };
         let text = RuleText {
@@ -228,7 +233,7 @@ fn rules(
             value,
             value_place: SourceSpan::set(index, name.len() + 1..set.len()),
         };
-        rule(rule_book, &text, &mut rules, out);
+        rule((rule_book, noun), &text, &mut rules, out);
     }
     if out.len() == before
         && let Err(why) = (rule_book.validate)(&rules)
@@ -247,7 +252,14 @@ struct RuleText<'t> {
     value_place: SourceSpan,
 }
 
-fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mut Diagnostics) {
+const RULE: &str = "rule";
+
+fn rule(
+    (rule_book, noun): (&RuleBook, &str),
+    text: &RuleText<'_>,
+    rules: &mut RuleUse,
+    out: &mut Diagnostics,
+) {
     let RuleText { name, value, .. } = *text;
     if name == "preset" {
         let presets: Vec<&str> = rule_book.presets.iter().map(|(preset, _)| preset.as_str()).collect();
@@ -260,8 +272,8 @@ fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mu
     }
     let Some(known) = rule_book.rules.iter().find(|rule| rule.name == name) else {
         let mut names: Vec<&str> = rule_book.rules.iter().map(|rule| rule.name.as_str()).collect();
-        names.push("preset");
-        out.push(unknown(&text.name_place, "rule", name, &names));
+        names.extend((noun == RULE).then_some("preset"));
+        out.push(unknown(&text.name_place, noun, name, &names));
         return;
     };
     match (rule_book.check)(name, value) {
@@ -283,9 +295,9 @@ fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mu
         Err(_) => {
             let values: Vec<&str> = known.values.iter().map(String::as_str).collect();
             let label = suggest::did_you_mean(value, &values)
-                .unwrap_or_else(|| "not a value of this rule".to_owned());
+                .unwrap_or_else(|| format!("not a value of this {noun}"));
             let form = if values.is_empty() { known.form.clone() } else { suggest::one_of(&values) };
-            let message = format!("the rule `{name}` cannot be `{value}`");
+            let message = format!("the {noun} `{name}` cannot be `{value}`");
             let help = format!("it is {form}; the default is `{}`", known.default);
             out.push(Diagnostic::new(text.value_place.clone(), message).label(label).help(help));
         }

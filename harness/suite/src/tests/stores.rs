@@ -150,7 +150,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
     assert!(suite.checks.iter().any(|check| check.check == "linearizable"));
     assert!(
         notes.iter().any(|note| note.contains("transfer-leader"))
-            && notes.iter().any(|note| note.contains("mix: { read: 5, write: 4 }")),
+            && notes.iter().any(|note| note.contains("no compare-and-set is tested")),
         "{notes:?}"
     );
 }

@@ -40,11 +40,11 @@ struct Transaction<'t> {
 /// The function, the key and the value of each step of a `txn`.
 fn steps_of(op: &Op) -> Option<Vec<[&Value; 3]>> {
     let Op::Other { argument: Value::List(steps), .. } = op else { return None };
-    let parts = |step| match step {
-        &Value::List(ref parts) if parts.len() == 3 => Some([&parts[0], &parts[1], &parts[2]]),
+    let parts = steps.iter().map(|step| match step {
+        Value::List(parts) if parts.len() == 3 => Some([&parts[0], &parts[1], &parts[2]]),
         _ => None,
-    };
-    steps.iter().map(parts).collect::<Option<_>>().filter(|_| op.name() == "txn")
+    });
+    parts.collect::<Option<_>>().filter(|_| op.name() == "txn")
 }
 
 fn only_reads(op: &Op) -> bool {
@@ -89,6 +89,11 @@ impl TemplateClient {
         };
         let work = self.before_commit(&pool.database, &mut connection, call, op);
         let reply = match timeout_at(deadline.into(), work).await {
+            // A mismatch says that nothing has changed, whatever the other statements have done.
+            Ok(Ok(mismatch @ Reply::Mismatch(_))) => {
+                release(pool, node, connection, deadline).await;
+                return Ending::Reply(mismatch);
+            }
             Ok(Ok(reply)) => reply,
             Ok(Err(Stop::Ended(ending))) => {
                 release(pool, node, connection, deadline).await;
@@ -196,6 +201,7 @@ impl TemplateClient {
                     Ending::Reply(Reply::Value(value)) if matches!(op.name(), "read" | LOCAL_READ) => {
                         reply = Reply::Value(list_in(value));
                     }
+                    Ending::Reply(mismatch @ Reply::Mismatch(_)) => return Ok(mismatch),
                     Ending::Reply(own) => reply = own,
                     // The rollback takes the doubt away.
                     Ending::Unclear(why) => return Err(refused(why)),

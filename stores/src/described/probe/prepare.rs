@@ -35,10 +35,12 @@ impl Watcher {
             ..Probe::default()
         };
         self.repeat(("sql", &probe(pool.database.create_tables(tables))), called, program, deadline).await?;
-        let shows_tables = probe(format!("SELECT 1 FROM {} LIMIT 1", tables.join(", ")));
+        let shows_tables = probe(pool.database.find_tables(tables));
         for node in called {
             self.repeat(("sql", &shows_tables), std::slice::from_ref(node), program, deadline).await?;
         }
+        // The probes must not inherit what `session` has set.
+        pool.close_all();
         Ok(())
     }
 

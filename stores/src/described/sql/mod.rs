@@ -28,7 +28,7 @@ use super::outcome::Pattern;
 use crate::isolation::Dialect;
 pub(super) use connection::{Connection, Response};
 pub(super) use pool::{LoginError, Pool};
-pub use quoting::ends_transaction;
+pub use quoting::{ends_transaction, has_several_statements};
 
 /// The SQL keys of `client`. The texts may hold the placeholders of settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +105,7 @@ impl Database {
         quoting::fill_statement(text, values, &self.settings, self.dialect)
     }
 
-    /// The query that creates those of raftcheck's tables that have these names.
+    /// The query that creates those of raftcheck's tables that have these names. It runs `session`, which may choose their schema.
     pub(super) fn create_tables(&self, names: &[String]) -> String {
         let database = quoting::mysql_identifier(&self.name);
         let mut query = match self.dialect {
@@ -114,8 +114,19 @@ impl Database {
                 vec![format!("CREATE DATABASE IF NOT EXISTS {database}"), format!("USE {database}")]
             }
         };
+        query.extend_from_slice(&self.session);
         let wanted = statements::TABLES.iter().filter(|table| names.iter().any(|name| name == table.name));
         query.extend(wanted.map(|table| table.create(self.dialect)));
-        query.join("; ")
+        joined(&query)
     }
+
+    /// The query that fails unless a client finds these tables.
+    pub(super) fn find_tables(&self, names: &[String]) -> String {
+        joined(&[&self.session[..], &[format!("SELECT 1 FROM {} LIMIT 1", names.join(", "))]].concat())
+    }
+}
+
+/// One query of these statements. Each ends its line, because it may end with a comment.
+fn joined(statements: &[String]) -> String {
+    Vec::from_iter(statements.iter().map(|statement| statement.trim().trim_end_matches(';'))).join("\n;")
 }

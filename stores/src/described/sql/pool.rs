@@ -139,6 +139,10 @@ impl Pool {
         }
     }
 
+    pub(in super::super) fn close_all(&self) {
+        self.slots.lock().clear();
+    }
+
     /// Sends the query of a probe or an action, outside of any transaction of raftcheck. A refused login is its answer.
     pub(in super::super) async fn ask(
         &self,

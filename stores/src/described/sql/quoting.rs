@@ -85,6 +85,10 @@ pub(super) fn mysql_identifier(name: &str) -> String {
     format!("`{}`", escaped(name, '`', Dialect::MySql))
 }
 
+pub fn has_several_statements(text: &str, dialect: Dialect) -> bool {
+    scan(text, dialect).0.split(';').filter(|statement| !statement.trim().is_empty()).count() > 1
+}
+
 /// Whether one of the statements in this text begins or ends a transaction.
 pub fn ends_transaction(text: &str, dialect: Dialect) -> bool {
     let code = scan(text, dialect).0.to_ascii_uppercase();

@@ -117,10 +117,28 @@ fn step(statement: &str) -> CallStep {
     CallStep { request: RequestTemplate::of(Transport::Sql(statement.to_owned())), ..CallStep::default() }
 }
 
-/// A call of these statements. Unless a step says otherwise, its value is the first column, a read without a row has found nothing,
+/// The placeholder that the condition of a conditional function uses.
+pub fn condition_of(function: &str) -> Option<&'static str> {
+    match function {
+        "cas" => Some("{expected}"),
+        "fenced-write" => Some("{token}"),
+        "acquire" => Some("{owner}"),
+        _ => None,
+    }
+}
+
+/// A call of these statements. The first one with the condition decides it, or else the last one. Unless a step says otherwise, its value is the first column, a read without a row has found nothing,
 /// and a `cas` without a matched row has found another value.
 pub fn call(function: &str, mut steps: Vec<CallStep>) -> CallTemplate {
-    let deciding = steps.iter().position(|step| step.changes).unwrap_or(steps.len().saturating_sub(1));
+    let compares = |step: &CallStep| match (&step.request.how, condition_of(function)) {
+        (Transport::Sql(text), Some(placeholder)) => text.contains(placeholder),
+        _ => false,
+    };
+    let named = steps.iter().position(|step| step.changes).or_else(|| steps.iter().position(compares));
+    if let Some(at) = named {
+        steps[at].changes = true;
+    }
+    let deciding = named.unwrap_or(steps.len().saturating_sub(1));
     for (at, step) in steps.iter_mut().enumerate() {
         if step.value.is_empty() {
             step.value = match function {

@@ -32,7 +32,7 @@ fn have_like_service(one: &Service, other: &Service) -> bool {
             .is_none_or(|(one, other)| are_close(one, other, LATENCY_DIFFERENCE_US_MIN))
 }
 
-pub(super) fn are_like_outages(one: Outage, other: Outage) -> bool {
+fn are_like_outages(one: Outage, other: Outage) -> bool {
     let own_ms = |outage: Outage| outage.after_healing_ms.unwrap_or(outage.ms);
     (one.lasted_until_healing, one.has_ended) == (other.lasted_until_healing, other.has_ended)
         && are_close(own_ms(one), own_ms(other), OUTAGE_DIFFERENCE_MS_MIN)

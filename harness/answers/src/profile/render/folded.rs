@@ -53,8 +53,8 @@ impl Table {
     pub(super) fn page_legend(&self) -> Vec<String> {
         let folding = localized!(
             self.language,
-            "每个存储占一列，表头列出各配置之间不同的设置，完整的设置见概要。只有结果不同时，单元格才分别列出各个配置；否则给出的是第一个配置的数字。",
-            "Each store has one column, whose header has the settings in which its configurations differ. The summary has all settings. \
+            "每个存储占一列，表头列出各配置之间不同的设置，完整的设置见“存储”一节。只有结果不同时，单元格才分别列出各个配置；否则给出的是第一个配置的数字。",
+            "Each store has one column, whose header has the settings in which its configurations differ. \"Stores\" has all settings. \
              A cell names the configurations only if their results differ. Otherwise it has the numbers of the first one."
         );
         self.is_folded().then_some(folding).into_iter().chain(self.legend.clone()).collect()
@@ -89,7 +89,7 @@ impl Table {
             let lines = first.further_settings().map(|setting| code(setting)).collect();
             return PageColumn { title: first.title.clone(), lines, members };
         }
-        // The summary lists all settings once. This header is repeated above each section, so it stays short.
+        // The list of the stores has all settings once. This header is repeated above each section, so it stays short.
         let is_shared =
             |setting: &String| members.iter().all(|member| self.headings[*member].settings.contains(setting));
         let line = |position: &usize| {

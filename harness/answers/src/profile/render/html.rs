@@ -97,10 +97,10 @@ impl Table {
             label: label.map(str::to_owned),
             tone: match cell.verdict {
                 Some(Verdict::Safe) => Some(Tone::Good),
-                Some(Verdict::Unsafe | Verdict::UnsafeWithoutFault) => Some(Tone::Bad),
+                Some(Verdict::Unsafe) => Some(Tone::Bad),
                 Some(Verdict::Stalls) => Some(Tone::Expected),
                 Some(Verdict::NeedsOperator) => Some(Tone::Unclear),
-                Some(Verdict::NotTested) | None => None,
+                Some(Verdict::NotTested | Verdict::UnsafeWithoutFault) | None => None,
             },
             word: cell.word.clone(),
             link: cell.page.clone(),

@@ -5,7 +5,7 @@
 use suite::scenario::FaultModel;
 use suite::{Language, localized};
 
-use super::words::VERDICTS;
+use super::words::{self, VERDICTS};
 use super::{OUTSIDE_MARK, noise};
 use crate::Verdict;
 use crate::profile::Profile;
@@ -37,7 +37,7 @@ pub(super) fn lines(profile: &Profile, language: Language) -> Vec<String> {
     let mut lines = limits(profile, language);
     for verdict in VERDICTS {
         if profile.answers().any(|answer| answer.verdict == verdict) {
-            let word = verdict.word(language);
+            let word = words::verdict(verdict, language);
             let meaning = meaning(verdict, language);
             lines.push(localized!(language, "`{word}`：{meaning}", "`{word}`: {meaning}"));
         }
@@ -82,7 +82,7 @@ fn meaning(verdict: Verdict, language: Language) -> String {
         Verdict::NeedsOperator => localized!(
             language,
             "有节点或整个集群没有自行恢复，或有节点崩溃而故障无法解释。",
-            "a node or the whole cluster did not come back by itself, or a node crashed and the fault does not explain that."
+            "a node or the whole cluster did not recover by itself, or a node crashed and the fault does not explain that."
         ),
         Verdict::Unsafe => localized!(
             language,

@@ -172,7 +172,7 @@ impl Table {
         let parts: Vec<&str> = noted.chain([measured.as_str()]).filter(|part| !part.is_empty()).collect();
         TableCell {
             verdict: Some(answer.verdict),
-            word: answer.verdict.word(language).to_owned(),
+            word: words::verdict(answer.verdict, language),
             brief: plain(&parts.join(&localized!(language, "，", ", "))),
             details,
             page: answer.page.clone(),

@@ -181,9 +181,9 @@ impl Table {
     fn cell_lines(&self, cell: &TableCell, detail: Detail, style: Style) -> Vec<String> {
         let mut text = match cell.verdict {
             Some(Verdict::Safe) => style.good(&cell.word),
-            Some(Verdict::Unsafe | Verdict::UnsafeWithoutFault) => style.bad(&cell.word),
+            Some(Verdict::Unsafe) => style.bad(&cell.word),
             Some(Verdict::Stalls | Verdict::NeedsOperator) => style.warn(&cell.word),
-            Some(Verdict::NotTested) | None => style.faint(&cell.word),
+            Some(Verdict::NotTested | Verdict::UnsafeWithoutFault) | None => style.faint(&cell.word),
         };
         if detail == Detail::WithNumbers && !cell.brief.is_empty() {
             let brief = &cell.brief;

@@ -22,6 +22,14 @@ pub(super) const VERDICTS: [Verdict; 6] = [
     Verdict::NotTested,
 ];
 
+/// The word in a cell. The summary says once that a store is wrong without any fault, so its cells say only what their fault did.
+pub(super) fn verdict(verdict: Verdict, language: Language) -> String {
+    match verdict {
+        Verdict::UnsafeWithoutFault => localized!(language, "无额外损害", "no added harm"),
+        other => other.word(language).to_owned(),
+    }
+}
+
 pub(super) fn title(headings: &[Heading], language: Language) -> String {
     let stores = list(&headings.iter().map(|heading| heading.title.clone()).collect::<Vec<_>>(), language);
     localized!(language, "{stores} 在故障下的表现", "Profile of {stores}")
@@ -166,7 +174,7 @@ pub(super) fn store(column: &Column, heading: &Heading, language: Language) -> S
     for verdict in VERDICTS {
         let count = answers.iter().filter(|answer| answer.verdict == verdict).count();
         if count > 0 {
-            counts.push(format!("{count} × {}", verdict.word(language)));
+            counts.push(format!("{count} × {}", self::verdict(verdict, language)));
         }
     }
     if !counts.is_empty() {

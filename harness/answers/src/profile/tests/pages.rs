@@ -62,13 +62,7 @@ fn a_terminal_shows_the_summary_and_both_results_of_each_cell() {
 fn a_summary_claims_nothing_about_rows_without_a_verdict() {
     let mut profile = only(&["Fir, defaults"]);
     profile.columns[0].cells.retain(|id, _| id == "lock-fencing/holder");
-    assert!(summary_of(&profile, "Fir").ends_with("| not tested | not tested | not asked |"));
-
-    // A setting gets no credit for a loss that its column was never tested for.
-    let mut profile = only(&["Elm, defaults", "Elm, safest"]);
-    profile.columns[1].cells.retain(|id, _| id == "power-loss-whole-rack/all");
-    let line = summary_of(&profile, "Elm, safest");
-    assert!(line.contains("0 of 1 situation<") && line.contains("data loss: 1 → 0"), "{line}");
+    assert!(summary_of(&profile, "Fir").ends_with("| not tested | not tested | not asked | 0 of 1 |"));
 }
 
 fn answer_at<'a>(profile: &'a mut Profile, column: usize, id: &str) -> &'a mut Answer {
@@ -76,21 +70,10 @@ fn answer_at<'a>(profile: &'a mut Profile, column: usize, id: &str) -> &'a mut A
 }
 
 #[test]
-fn a_summary_compares_the_same_situations_and_hides_no_loss() {
+fn a_summary_counts_a_loss_that_other_columns_were_not_tested_for() {
     let mut profile = only(&["Oak, defaults", "Elm, defaults"]);
     profile.columns[0].cells.remove("power-loss-whole-rack/all");
-    assert!(summary_of(&profile, "Elm").contains("3 of 8 situations; 1 of 1 other<"));
-}
-
-#[test]
-fn neither_a_race_nor_another_name_for_the_damage_is_an_effect_of_settings() {
-    // One of the four losses was seen in only two of three runs.
-    let mut profile = only(&["Elm, defaults", "Elm, safest"]);
-    answer_at(&mut profile, 0, "restore-from-backup-all/all").violations = violations("stale-read");
-    answer_at(&mut profile, 0, "restore-from-backup-all/all").numbers =
-        Some(Numbers { lost_writes: Some(0), stale_reads: Some(9), ..Numbers::default() });
-    let line = summary_of(&profile, "Elm, safest");
-    assert!(line.ends_with("<sub>data loss: 3 → 0</sub> |"), "{line}");
+    assert!(summary_of(&profile, "Elm").contains("| **yes, in 4**"));
 }
 
 #[test]
@@ -119,7 +102,7 @@ fn a_cell_shows_no_time_that_is_within_the_noise() {
 fn a_summary_tells_of_stale_reads_that_need_no_fault() {
     let mut profile = only(&["Oak, defaults"]);
     first_answer(&mut profile).without_fault = violations("stale-read");
-    assert!(summary_of(&profile, "Oak").contains("| **even without a fault**"));
+    assert!(summary_of(&profile, "Oak").contains("| **yes, even without a fault**"));
 }
 
 #[test]
@@ -130,5 +113,5 @@ fn columns_without_labels_show_neither_paths_nor_an_unknown_version() {
     for page in [table.markdown(), table.html(), table.terminal(None, Style::Plain)] {
         assert!(!page.contains("/opt/") && !page.contains("version unknown"), "{page}");
     }
-    assert!(summary_of(&profile, "Elm, safest").contains("| `wait=1`<br>"));
+    assert!(table.markdown().contains("`wait=1`"));
 }
