@@ -36,9 +36,9 @@ pub struct IsolationReport {
 /// An anomaly with the shortest proof that the run has.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProvenAnomaly {
-    /// Its name in the checker, such as `G-single`.
+    /// The anomaly's name in the checker, such as `G-single`.
     pub id: String,
-    /// Its usual name, such as "read skew".
+    /// The anomaly's usual name, such as "read skew".
     pub name: Bilingual,
     /// The transactions of the proof, which calls them T1, T2 and so on.
     pub transactions: Vec<String>,

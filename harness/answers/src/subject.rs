@@ -75,7 +75,7 @@ impl Subject {
         self.control_suite_with(None, failover_ns)
     }
 
-    /// The same with this kind of workload, and without the steps whose calls its checks could not judge.
+    /// The suite of a run without faults for this kind of workload, without the steps whose calls its checks could not judge.
     pub(crate) fn control_suite_with(
         &self,
         workload: Option<&str>,

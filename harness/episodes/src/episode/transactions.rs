@@ -58,7 +58,7 @@ impl Draft<'_> {
         }
     }
 
-    /// As many transactions as the store file allows, all on one group of keys at a time.
+    /// Plans an episode without faults, with as many transactions as the store file allows, all on one group of keys at a time.
     pub(super) fn of_contention(&mut self) -> FaultPlan {
         let (limits, speed) = (self.facts.limits, self.suite.system.speed);
         let workload = &mut self.suite.workload;

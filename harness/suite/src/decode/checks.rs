@@ -172,7 +172,7 @@ fn refuse_bank_at_weak_level(
             "this store promises only `{}`, under which the total of a bank may change",
             level.name()
         );
-        let help = "ask for a stronger `level`. To see the total change all the same, write `checks: [total-balance]`";
+        let help = "ask for a stronger `level`. To check the total at this level anyway, write `checks: [total-balance]`";
         out.push(Diagnostic::new(suite.place().clone(), message).help(help));
     }
 }

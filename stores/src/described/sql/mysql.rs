@@ -33,7 +33,7 @@ const CAPABILITIES: CapabilityFlags = CapabilityFlags::CLIENT_PROTOCOL_41
 const OK: u8 = 0x00;
 const MORE_DATA: u8 = 0x01;
 const NULL: u8 = 0xFB;
-/// It ends columns and rows. During a login, it asks for another kind of login.
+/// The first byte of the packet that ends the columns or the rows. During a login, that packet asks for another kind of login.
 const END: u8 = 0xFE;
 const ERROR: u8 = 0xFF;
 
