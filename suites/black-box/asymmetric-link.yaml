@@ -1,4 +1,4 @@
-# Drops the packets between the leader and the other nodes in one direction.
+# Drops the packets between one node and the others in one direction.
 version: 1
 name: asymmetric-link
 scenario:
@@ -26,3 +26,29 @@ matrix:
       role: leader
       size: 2+
     values: { links: L -> others(L) }
+  - cell: follower-incoming
+    situation:
+      en: A follower can send, but receives nothing from the other nodes
+      zh: 一个 follower 能发送，但收不到其他节点的数据
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - cut: others(F) -> F
+        label: fault
+      - call: hold
+      - heal: all
+        label: healed
+  - cell: follower-outgoing
+    situation:
+      en: A follower can receive, but its packets reach no other node
+      zh: 一个 follower 能接收，但它发出的数据到不了其他节点
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - cut: F -> others(F)
+        label: fault
+      - call: hold
+      - heal: all
+        label: healed

@@ -1,4 +1,4 @@
-# Moves the wall clock of the leader by an hour. It jumps the other way when the fault ends.
+# Moves the wall clock of one node by an hour. It jumps the other way when the fault ends.
 # A key is overwritten after each jump, which a store loses if it orders writes by their timestamps.
 version: 1
 name: clock-jump-forward-back
@@ -7,14 +7,15 @@ scenario:
   en: Is it safe if a clock jumps?
   zh: 时钟跳变时，安全吗？
 steps:
-  - fault: { clock: { target: L, change: "${{ change }}", by: 1h } }
+  - let: { Skewed: "${{ node }}" }
+  - fault: { clock: { target: Skewed, change: "${{ change }}", by: 1h } }
     label: fault
-  - put: { at: L, key: marker, value: 2, client: writer }
+  - put: { at: Skewed, key: marker, value: 2, client: writer }
     optional: true
   - call: hold
   - heal: fault
     label: healed
-  - put: { at: L, key: marker, value: 3, client: writer }
+  - put: { at: Skewed, key: marker, value: 3, client: writer }
     optional: true
 matrix:
   - cell: forward
@@ -22,10 +23,24 @@ matrix:
       en: The leader's wall clock jumps forward by an hour
       zh: leader 的墙上时钟向前跳一小时
       role: leader
-    values: { change: forward }
+    values: { node: L, change: forward }
   - cell: back
     situation:
       en: The leader's wall clock jumps back by an hour
       zh: leader 的墙上时钟向后跳一小时
       role: leader
-    values: { change: back }
+    values: { node: L, change: back }
+  - cell: follower-forward
+    situation:
+      en: A follower's wall clock jumps forward by an hour
+      zh: 一个 follower 的墙上时钟向前跳一小时
+      role: follower
+      size: 2+
+    values: { node: first(peers(L)), change: forward }
+  - cell: follower-back
+    situation:
+      en: A follower's wall clock jumps back by an hour
+      zh: 一个 follower 的墙上时钟向后跳一小时
+      role: follower
+      size: 2+
+    values: { node: first(peers(L)), change: back }

@@ -1,4 +1,4 @@
-# Kills one node eight times, alternately during its recovery and after it.
+# Kills one node again and again, alternately during its recovery and after it.
 # In the worst case, the loop begins with a crash while the followers lag, after which the node is down long enough to be replaced.
 version: 1
 name: crash-loop
@@ -40,3 +40,23 @@ matrix:
       worst-case:
         with: { en: with 300 ms of lag, zh: 复制延迟 300 ms 时 }
         without: { en: if the followers are up to date, zh: follower 没有落后时 }
+  - cell: follower
+    situation:
+      en: A follower is killed and restarted again and again
+      zh: 一个 follower 被反复 kill 并重启
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { kill: { target: F, limit: none } }
+        label: fault
+      - wait: 1 failover
+      - heal: fault
+      - repeat: 4
+        do:
+          - wait: 30ms
+          - restart: { node: F, expect: any }
+          - wait: 1 failover
+          - restart: { node: F, expect: any }
+      - wait: 100ms
+        label: healed

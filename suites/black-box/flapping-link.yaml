@@ -1,4 +1,4 @@
-# Takes the links of the leader down and up. They stay down just long enough for an election to begin.
+# Takes the links of one node down and up. They stay down just long enough for an election to begin.
 version: 1
 name: flapping-link
 scenario:
@@ -20,3 +20,16 @@ matrix:
       role: leader
       size: 2+
       race: true
+  - cell: follower
+    situation:
+      en: A follower's links keep going down and up
+      zh: 一个 follower 的链路时断时续
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { flap: { target: F, down: 1 failover, up: 0.5 failovers } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed

@@ -1,4 +1,4 @@
-# Silently drops the packets of the existing connections between the leader and the other nodes. New connections work.
+# Silently drops the packets of the existing connections between one node and the others. New connections work.
 version: 1
 name: network-half-open
 scenario:
@@ -18,3 +18,16 @@ matrix:
       zh: leader 与其他节点的现有连接挂起，新连接仍可用
       role: leader
       size: 2+
+  - cell: follower
+    situation:
+      en: A follower's connections to the other nodes hang, while new connections work
+      zh: 一个 follower 与其他节点的现有连接挂起，新连接仍可用
+      role: follower
+      size: 2+
+    steps:
+      - let: { F: first(peers(L)) }
+      - fault: { connections: { target: F, how: stall } }
+        label: fault
+      - call: hold
+      - heal: fault
+        label: healed

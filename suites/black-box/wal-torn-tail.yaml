@@ -42,3 +42,29 @@ matrix:
         with: { en: if the followers lag behind, zh: follower 落后时 }
         without: { en: if the followers are up to date, zh: follower 没有落后时 }
       race: true
+  - cell: follower
+    situation:
+      en: A follower loses power in the middle of a write
+      zh: 一个 follower 在写入途中断电
+      role: follower
+      size: 2+
+      brief: true
+    steps:
+      - let: { F: first(peers(L)) }
+      - wait: 1ms
+        label: fault
+      - fault: { disk-slow: { target: F, sync: 500ms, limit: none } }
+        label: slow
+      - let: { V: 0 }
+      - repeat: 4
+        do:
+          - let: { V: V + 1 }
+          - begin: { put: { at: L, key: large, value: V, bytes: 16KiB, timeout: 3s } }
+            optional: true
+          - wait: 200ms
+      - fault: { power-failure: { target: F, unsynced: some, keep: 100%, torn: 100%, limit: none } }
+        label: power_failure
+      - heal: power_failure
+        label: healed
+      - heal: slow
+        label: healed

@@ -105,7 +105,7 @@ def ask_leader(function, key, value):
         leader = RAFT.leader
         if leader in (ADDRESS, None):
             return RAFT.propose(function, key, value)
-    return ask_peer(leader, "propose", [function, key, value])
+    return ask_peer(leader, "propose", [function, key, value, RAFT.now() if has("stamps-on-arrival") else None])
 
 
 def ask_peer(peer, kind, request):

@@ -135,7 +135,7 @@ class Raft:
         recent = [sent for sent in self.confirmed.values() if time.monotonic() - sent < LEASE]
         return len(recent) + 1 >= self.quorum() and self.disk.term_at(self.commit) == self.disk.term
 
-    def propose(self, function, key, value):
+    def propose(self, function, key, value, arrival=None):
         """The status and the answer of a call."""
         is_removed = self.address not in self.members and function != "configure"
         if self.role != "leader" or is_removed or time.monotonic() < self.closed_until:
@@ -144,7 +144,7 @@ class Raft:
             return self.replica.read_locally(function, key)
         term, index = place = (self.disk.term, len(self.disk.log) + 1)
         self.answers[place] = None
-        self.append(index - 1, [[term, [function, key, value, self.now()]]])
+        self.append(index - 1, [[term, [function, key, value, arrival or self.now()]]])
         self.advance()
         timeout, no_answer = (0.5, NOT_LEADER) if has("denies-timeouts") else (COMMIT_TIMEOUT, UNKNOWN)
         self.changed.wait_for(lambda: self.answers[place] or self.disk.term != term, timeout)

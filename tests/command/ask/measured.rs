@@ -44,12 +44,12 @@ fn only_what_the_store_can_run_is_offered() {
         let question = listed["questions"].as_array().unwrap().iter().find(|question| question["id"] == *id);
         question.is_some_and(|question| question["measured"]["rows"][0]["verdict"].is_null())
     };
-    let unclear = json(&["a follower has run out of file descriptors", "--json"], 64);
+    let unclear = json(&["the leader restarts with an empty disk", "--json"], 64);
     let candidates = unclear["candidates"].as_array().unwrap();
     assert!(candidates.len() == 5 && candidates.iter().all(|question| can_run(&question["id"])), "{unclear}");
-    finish(&mut ask(&place, &["a follower has run out of file descriptors"]))
+    finish(&mut ask(&place, &["the leader restarts with an empty disk"]))
         .exits(64)
-        .prints("You ask about a follower");
+        .prints("You ask about the leader");
     let menu =
         finish(&mut ask(&place, &["--browse", "change", "service"])).exits(0).prints("rolling-restart");
     assert!(!menu.stdout.contains("add-empty-server") && !menu.stdout.contains("prevote"), "{menu}");

@@ -71,25 +71,29 @@ fn crashes() -> Vec<Vec<Twins>> {
         "correlated-failure-3-of-5/one",
         "correlated-failure-3-of-5/majority",
     ];
+    let torn = ["wal-torn-tail/leader", "wal-torn-tail/follower"];
     vec![
         habit(&of_the_leader, "failover", "failover+async", Unsafe),
         bug(&without_power, "failover", "never-syncs", Unsafe),
         bug(&["one-of-three-down/follower", "one-of-three-down/minority"], "failover", "needs-all", Stalls),
+        bug(&["crash-loop/follower"], "failover", "never-restarts", NeedsOperator),
         bug(&["node-rejoin-catchup/follower"], "failover", "stays-behind@n2", Stalls),
         bug(&["reads-after-restart/all"], "failover", "serves-early", Unsafe),
         bug(&["first-start-crash/one"], "failover", "half-made", NeedsOperator),
-        bug(&["wal-torn-tail/leader"], "failover+block-aligned", "refuses-torn-tail", NeedsOperator),
+        bug(&torn, "failover+block-aligned", "refuses-torn-tail", NeedsOperator),
     ]
 }
 
 fn processes() -> Vec<Vec<Twins>> {
     let paused = ["cascading-gc-pauses/each-node", "zombie-leader-resume/leader"];
     let exhausted = "leaks-connections+hangs-on-errors+blind-heartbeats";
+    let exhausted_follower = "leaks-connections+hangs-on-errors+needs-all";
     vec![
         bug(&paused, "failover", "leader-reads", Unsafe),
         bug(&["cpu-starvation/leader", "cpu-starvation/follower"], "failover", "watchdog", NeedsOperator),
         bug(&["cascading-gc-pauses/follower", "memory-exhaustion/follower"], "failover", "needs-all", Stalls),
         bug(&["fd-and-connection-exhaustion/leader"], "failover", exhausted, Stalls),
+        bug(&["fd-and-connection-exhaustion/follower"], "failover", exhausted_follower, Stalls),
         bug(&["rolling-restart/sigterm"], "failover", "botches-shutdown@n3", NeedsOperator),
     ]
 }
@@ -99,7 +103,10 @@ fn network() -> Vec<Vec<Twins>> {
         ["asymmetric-link/incoming", "asymmetric-link/outgoing", "read-local-deposed-leader/leader"];
     let cut_off = ["minority-leader-writes/leader", "flapping-link/leader"];
     let campaigning = ["partial-three-node-chain/one-link", "rejoin-term-inflation/follower"];
+    let at_a_follower = ["asymmetric-link/follower-incoming", "asymmetric-link/follower-outgoing"];
     vec![
+        bug(&at_a_follower, "none", "needs-all", Stalls),
+        bug(&["flapping-link/follower"], "none", "impatient+needs-all", Stalls),
         bug(&deposed, "failover", "leader-reads", Unsafe),
         habit(&cut_off, "failover", "failover+async", Unsafe),
         bug(&campaigning, "failover", "slow-reelection:1", Stalls),
@@ -110,6 +117,7 @@ fn network() -> Vec<Vec<Twins>> {
         habit(&["retry-duplicate/append"], "failover+deduplicates", "failover", Unsafe),
         // An election would bring new connections, and so hide these bugs.
         bug(&["network-half-open/leader"], "none", "waits-forever", Stalls),
+        bug(&["network-half-open/follower"], "none", "waits-forever+needs-all", Stalls),
         bug(&["message-loss-dup-reorder/all", "wan-deployment/all"], "none", "impatient", Stalls),
     ]
 }
@@ -174,7 +182,9 @@ fn snapshots() -> Vec<Vec<Twins>> {
 
 fn clocks() -> Vec<Vec<Twins>> {
     let jumps = ["clock-jump-forward-back/forward", "clock-jump-forward-back/back"];
+    let at_a_follower = ["clock-jump-forward-back/follower-forward", "clock-jump-forward-back/follower-back"];
     vec![
+        bug(&at_a_follower, "failover+stamps-on-arrival", "last-write-wins", Unsafe),
         bug(&jumps, "failover", "last-write-wins", Unsafe),
         bug(&["lease-read-clock/leader"], "failover", "lease-reads", Unsafe),
         bug(&["lock-fencing/holder"], "failover+expiring-locks", "ignores-tokens", Unsafe),
