@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ASSERTIONS_VARIABLE, Restart};
 use crate::assertion_files::AssertionGuard;
+use crate::logs::SERVICE_EXIT;
 
 /// The hidden command that runs [`run`].
 pub(super) const COMMAND: &str = "node-services";
@@ -131,7 +132,7 @@ impl Supervised<'_> {
         }
         let _ = writeln!(
             io::stderr(),
-            "[raftcheck: the service {} ended ({status}), and is started again]",
+            "{SERVICE_EXIT}{} ended ({status}), and is started again]",
             self.header.name
         );
         self.command = self.restart_command;

@@ -9,7 +9,10 @@ use regex::bytes::{Captures, Regex, RegexBuilder};
 use serde::{Deserialize, Serialize};
 use vocabulary::event::EventKind;
 
-/// Lines that are worth a note in any store: panics, failed assertions, reports of sanitizers, and a service that was restarted.
+/// Begins the line with which a node's supervisor reports that it restarts a service. Stored logs have it, so it does not change.
+pub const SERVICE_EXIT: &str = "[raftcheck: the service ";
+
+/// Lines that are worth a note in any store: panics, failed assertions, reports of sanitizers, and [`SERVICE_EXIT`].
 const TROUBLE: &str = concat!(
     r"^panic: |panicked at |^fatal error: |\bPANIC\b|\bCRITICAL\b|\bBUG: |Assertion .*failed|ASSERTION FAILED|AssertionError",
     r"|Check failed: |(ERROR|WARNING): \w+Sanitizer|: runtime error: |WARNING: DATA RACE|^\[raftcheck: the service "

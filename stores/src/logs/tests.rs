@@ -148,6 +148,7 @@ fn panics_and_reports_of_sanitizers_are_notes_in_any_store() {
     for line in [
         "thread 'main' panicked at src/a.rs:1:1:",
         "panic: oh",
+        &format!("{SERVICE_EXIT}kv ended (exit status: 1), and is started again]"),
         "==1==ERROR: AddressSanitizer: heap-use-after-free",
         "a: a.c:1: f: Assertion `x' failed.",
     ] {

@@ -21,7 +21,7 @@ use rundir::timed_log::{self, ExitCause, LineKind, TIMED_LOG};
 use rundir::{CrashEffect, FaultSpan, Nanos, RunRecord, StepRecord};
 use script::model::Verb;
 use serde::{Deserialize, Serialize};
-use stores::logs::without_colours;
+use stores::logs::{SERVICE_EXIT, without_colours};
 use suite::Suite;
 
 use self::traces::Trace;
@@ -37,8 +37,6 @@ const TEXT_BYTES_MAX: usize = 200;
 const AFTERMATH_NS: Nanos = 3_000_000_000;
 /// The faults that make system calls fail, besides those of the class of disk errors.
 const LIMITS: [&str; 2] = ["descriptors", "memory"];
-/// What the supervisor prints when a service has exited.
-const SERVICE_EXIT: &[u8] = b"[raftcheck: the service ";
 
 /// What tells one exception from another. It has no line number, so it survives edits of the store.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -210,7 +208,7 @@ fn read(file: &Path) -> Vec<u8> {
 fn is_exit(kind: LineKind, text: &[u8]) -> bool {
     match kind {
         LineKind::End => ExitCause::parse(&String::from_utf8_lossy(text)) == Some(ExitCause::Unrequested),
-        _ => text.starts_with(SERVICE_EXIT),
+        _ => text.starts_with(SERVICE_EXIT.as_bytes()),
     }
 }
 
