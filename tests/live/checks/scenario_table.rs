@@ -58,6 +58,17 @@ fn an_answer_says_what_was_done_and_what_was_asked() {
     assert!(numbers["recovery"] == "node-stays-down" && numbers["calls"] != 0, "{numbers}");
 }
 
+#[test]
+#[ignore = "slow: the row has a failover and a control run"]
+fn a_lost_commit_is_not_also_listed_as_the_cycles_that_follow_from_it() {
+    let store = Store { habits: "failover+async", bugs: "none" };
+    let done = ask("isolation-in-failover/default", store, Outcome::Unsafe);
+    let document: Value = serde_json::from_str(&done.stdout).unwrap_or_else(|_| panic!("{done}"));
+    let anomalies = &document["questions"][0]["measured"]["rows"][0]["isolation"]["anomalies"];
+    let ids = Vec::from_iter(anomalies.as_array().into_iter().flatten().map(|anomaly| &anomaly["id"]));
+    assert_eq!(ids, ["lost-commit"], "{done}");
+}
+
 /// A row may take several runs, each of which has its own deadlines. So this waits without one.
 fn ask(row: &str, store: Store, expected: Outcome) -> Done {
     let place = twin(REGISTER).place();

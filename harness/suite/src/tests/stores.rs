@@ -156,6 +156,18 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
 }
 
 #[test]
+fn a_check_that_another_store_does_not_get_is_named_in_a_note() {
+    let suite = "version: 1\nname: theirs\nsystem: { use: etcd-gateway }\nworkload: { kind: register }\n\
+                 duration: 10s\nchecks: [linearizable, exactly-once]\n";
+    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let replaced = crate::Replaced::store("my-kv.yaml");
+    let read = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &vocabulary);
+    let (_, notes) = read.unwrap_or_else(|problems| panic!("{problems}"));
+    let dropped = Vec::from_iter(notes.iter().filter(|note| note.contains("is not checked")));
+    assert!(matches!(dropped[..], [note] if note.starts_with("`exactly-once`")), "{notes:?}");
+}
+
+#[test]
 fn every_general_suite_fits_other_sizes_and_other_stores() {
     let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
     let folder = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites")).unwrap();
