@@ -38,7 +38,8 @@ impl Ticks {
 /// The ticks with all freezes until now, and that instant.
 fn ticks() -> (MutexGuard<'static, Ticks>, Instant) {
     let mut ticks = TICKS.lock();
-    let now = Instant::now();
+    // The waits sleep by tokio's clock. It differs from that of the host only in a test that has paused it.
+    let now = tokio::time::Instant::now().into_std();
     ticks.look_for_freeze(now);
     (ticks, now)
 }
