@@ -52,9 +52,15 @@ class Group:
         return named[1] if named else ""
 
     @property
-    def node_logged(self) -> str:
-        log = Path(self.directory, "nodes", self.absent_node, "timed.log")
-        return log.read_text(errors="replace") if log.exists() else ""
+    def node_logged(self) -> list[str]:
+        """The log of the one node that has not recovered, or that of each node if the cluster takes no writes."""
+        node = "*" if self.proof.startswith("no write was acknowledged") else self.absent_node
+        logs = Path(self.directory).glob(f"nodes/{node}/timed.log") if node else []
+        return [log.read_text(errors="replace") for log in logs]
+
+    def texts(self, field: str) -> list[str]:
+        """A pattern for the field has to match one of these."""
+        return self.node_logged if field == "node_logged" else [getattr(self, field)]
 
     @property
     def logged(self) -> str:
@@ -107,7 +113,7 @@ class Matcher:
         incidental = {STALL} - set(group.proven_needs)
         if not self.needs <= set(group.needs) <= self.needs | self.may_need | incidental:
             return False
-        return all(pattern.search(getattr(group, field)) for field, pattern in self.patterns.items())
+        return all(any(map(pattern.search, group.texts(field))) for field, pattern in self.patterns.items())
 
 
 @dataclass(frozen=True)

@@ -27,6 +27,7 @@ match = [
   { symptom = '^(wrong-value|recovers)$', needs = ["kill"] },
   { symptom = 'index # is out of range', needs = [], may_need = ["kill"] },
   { symptom = '^node-stays-down$', node_logged = 'restart required', needs = ["kill"] },
+  { symptom = '^recovers$', node_logged = '(?s)founder.*damaged', needs = ["kill"] },
 ]
 """)
 
@@ -101,7 +102,7 @@ class Suites(unittest.TestCase):
     def test_each_violated_check_needs_a_match(self) -> None:
         self.assertEqual(suites(run("differs", stale_read="", commit_advances="")).exit_code(), 1)
 
-    def test_an_outage_of_the_cluster_is_traced_only_through_a_crash(self) -> None:
+    def test_an_outage_of_the_cluster_is_traced_through_a_crash(self) -> None:
         self.assertEqual(suites(run("differs", recovers="")).exit_code(), 1)
         self.assertEqual(suites(run("differs", recovers="", nodes_stay_up="index 17 is out of range")).traced, 1)
         self.assertEqual(suites(run("differs", recovers="", nodes_stay_up="out of memory")).exit_code(), 1)
@@ -115,6 +116,21 @@ class Suites(unittest.TestCase):
             outage = {**run("differs", recovers=""), "directory": str(folder)}
             outage["checks"][-1]["verdict"]["summary"] = f"{nodes} did not recover in the 9 s after everything was healed"
             self.assertEqual(suites(outage).traced, traced, nodes)
+
+    def test_an_outage_of_the_cluster_is_traced_through_the_log_of_one_node(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        no_writes = "no write was acknowledged in the 9s after everything was healed"
+        for summary, logs, traced in [
+            (no_writes, ["waiting", "founder, damaged"], 1),
+            (no_writes, ["founder", "damaged"], 0),
+            ("n1 n3 did not recover", ["waiting", "founder, damaged"], 0),
+        ]:
+            for node, line in zip(["n1", "n2"], logs, strict=True):
+                (folder / "nodes" / node).mkdir(parents=True, exist_ok=True)
+                (folder / "nodes" / node / "timed.log").write_text(line)
+            outage = {**run("differs", recovers=""), "directory": str(folder)}
+            outage["checks"][-1]["verdict"]["summary"] = summary
+            self.assertEqual(suites(outage).traced, traced, (summary, logs))
 
     def test_few_runs_may_lack_a_verdict(self) -> None:
         counts = suites(run(), run("vacuous"))
