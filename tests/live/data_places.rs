@@ -55,6 +55,35 @@ fn a_wipe_proves_nothing_about_data() -> Vec<Case> {
     ]
 }
 
+/// A checkpoint leaves a journal empty, and so does a kill in the middle of a rewrite.
+#[cases]
+fn a_synced_file_is_data_unless_it_is_gone_or_was_always_empty() -> Vec<Case> {
+    const STEPS: &[&str] = &[
+        "{ fault: { disk-slow: { target: n1, sync: 1ms, limit: none } }, label: slow }",
+        "put: { at: n1, key: trigger, value: 1, expect: ok }",
+        r#"wait: events(n1, log, has = "checkpoint", since = slow) > 0"#,
+    ];
+    let case = |name: &str, content: &'static str, checkpoint: &'static str, code| {
+        Case::new(name, move || {
+            if !lacks_fuse("a slow disk") {
+                let script = format!(
+                    "(
+                        until grep -qs trigger $DATA/raft; do :; done
+                        for round in 1 2; do printf '{content}' | dd of=$SHARED/journal conv=fsync; done
+                        {checkpoint} $SHARED/journal; echo checkpoint
+                    ) &"
+                );
+                project(&script, "none", STEPS).typed("run s.yaml").exits(code);
+            }
+        })
+    };
+    vec![
+        case("emptied", "entry", "truncate -s 0", 4),
+        case("deleted", "entry", "rm", 0),
+        case("always_empty", "", "truncate -s 0", 0),
+    ]
+}
+
 #[test]
 fn a_wipe_reaches_data_in_the_working_directory() {
     project("DATA=db", "none", WIPE).typed("run s.yaml").exits(1).prints("lost-commits");

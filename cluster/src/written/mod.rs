@@ -60,6 +60,7 @@ struct WrittenFile {
     is_beside: bool,
     /// The program that first opened the file for writing.
     writer: Option<PathBuf>,
+    /// Whether the file has been seen with content, and still exists. It may be empty now, after a checkpoint or in the middle of a rewrite.
     has_content: bool,
     /// Whether the file holds changes from before this start.
     is_inherited: bool,
@@ -79,13 +80,20 @@ impl WrittenFile {
         fs::symlink_metadata(self.path_for_harness(path)).ok().filter(Metadata::is_file)
     }
 
+    /// Looks for the node's changes before its next call runs, because that call may truncate the file.
+    fn note_content(&mut self, path: &Path) {
+        if self.used.is_changed && !self.has_content && !self.is_beside {
+            self.has_content = self.metadata(path).is_some_and(|found| found.len() > 0);
+        }
+    }
+
     /// Notes what the node has done through its descriptors, which is not watched.
     fn refresh(&mut self, path: &Path, serving_since: Option<SystemTime>) {
         let Some(found) = self.metadata(path) else {
             self.has_content &= self.used.is_volatile;
             return;
         };
-        self.has_content = found.len() > 0;
+        self.has_content |= found.len() > 0;
         if let Some(since) = serving_since {
             self.used.is_changed |= found.modified().is_ok_and(|time| time > since)
                 || self.first_length.is_some_and(|length| length != found.len());

@@ -71,6 +71,7 @@ impl WriteWatch {
         }
         let file = state.files.get_mut(&path)?;
         file.root = root;
+        file.note_content(&path);
         match &call.access {
             access if access.only_reads() => {
                 file.used.is_read |= file.used.is_changed;
