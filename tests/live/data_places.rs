@@ -57,30 +57,65 @@ fn a_wipe_proves_nothing_about_data() -> Vec<Case> {
 
 /// A checkpoint leaves a journal empty, and so does a kill in the middle of a rewrite.
 #[cases]
-fn a_synced_file_is_data_unless_it_is_gone_or_was_always_empty() -> Vec<Case> {
+fn a_journal_in_the_shared_folder() -> Vec<Case> {
     const STEPS: &[&str] = &[
         "{ fault: { disk-slow: { target: n1, sync: 1ms, limit: none } }, label: slow }",
         "put: { at: n1, key: trigger, value: 1, expect: ok }",
         r#"wait: events(n1, log, has = "checkpoint", since = slow) > 0"#,
     ];
-    let case = |name: &str, content: &'static str, checkpoint: &'static str, code| {
+    const SYNCED: &str = "write(fd, b'entry'); fsync(fd); fsync(fd); ftruncate(fd, 0)";
+    // A run has a restart only if the store has a `recovery`.
+    let case = |name: &str, flags: &'static str, work: &'static str, recovery: Option<&'static str>, code| {
         Case::new(name, move || {
-            if !lacks_fuse("a slow disk") {
-                let script = format!(
-                    "(
-                        until grep -qs trigger $DATA/raft; do :; done
-                        for round in 1 2; do printf '{content}' | dd of=$SHARED/journal conv=fsync; done
-                        {checkpoint} $SHARED/journal; echo checkpoint
-                    ) &"
-                );
-                project(&script, "none", STEPS).typed("run s.yaml").exits(code);
+            if lacks_fuse("a slow disk") {
+                return;
             }
+            let script = format!(
+                "if test -e $SHARED/journal; then {}; else
+                    {{ until grep -qs trigger $DATA/raft; do :; done; echo; }} | /usr/bin/python3 -S $FOLDER/writer.py &
+                    until test -e $SHARED/journal; do :; done
+                fi",
+                recovery.unwrap_or("true")
+            );
+            let restart: &[&str] = if recovery.is_some() { &["kill: n1", "start: n1"] } else { &[] };
+            let project = project(&script, "none", &[STEPS, restart].concat());
+            let start = format!("path = environ['SHARED'] + '/journal'; fd = open(path, O_CREAT | {flags})");
+            project.write(
+                "writer.py",
+                &format!("from os import *\n{start}\ninput()\n{work}\nprint('checkpoint')"),
+            );
+            project.typed("run s.yaml").exits(code);
         })
     };
+    let read = Some("cat $SHARED/journal");
     vec![
-        case("emptied", "entry", "truncate -s 0", 4),
-        case("deleted", "entry", "rm", 0),
-        case("always_empty", "", "truncate -s 0", 0),
+        case("is_data_if_emptied", "O_WRONLY", SYNCED, None, 4),
+        case("is_data_if_the_restart_found_it_empty", "O_WRONLY", SYNCED, Some("true"), 4),
+        case("is_data_with_o_dsync", "O_WRONLY | O_DSYNC", "write(fd, b'entry')", None, 4),
+        case("is_data_if_truncated_and_read", "O_WRONLY", "write(fd, b'entry'); ftruncate(fd, 0)", read, 4),
+        case(
+            "is_data_if_reopened_and_read",
+            "O_WRONLY",
+            "write(fd, b'entry'); open(path, O_WRONLY | O_TRUNC)",
+            read,
+            4,
+        ),
+        case(
+            "is_data_if_replaced_and_read",
+            "O_WRONLY",
+            "write(fd, b'entry'); unlink(path); open(path, O_WRONLY | O_CREAT)",
+            read,
+            4,
+        ),
+        case(
+            "is_no_data_if_the_restart_ignored_its_content",
+            "O_WRONLY | O_DSYNC",
+            "write(fd, b'entry')",
+            Some("true"),
+            0,
+        ),
+        case("is_no_data_if_deleted", "O_WRONLY | O_DSYNC", "write(fd, b'entry'); unlink(path)", None, 0),
+        case("is_no_data_if_always_empty", "O_WRONLY", "fsync(fd); fsync(fd); ftruncate(fd, 0)", read, 0),
     ]
 }
 

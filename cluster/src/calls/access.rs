@@ -1,4 +1,4 @@
-//! The system calls that show which files a program uses: opens, renames, syncs and the dropping of cached pages.
+//! The system calls that show which files a program uses: opens, renames, syncs, truncations, removals and the dropping of cached pages.
 //!
 //! Deliberately not seen: io_uring.
 
@@ -38,11 +38,20 @@ const CALLS: &[(libc::c_long, Kind, bool)] = &[
     (libc::SYS_rename, Kind::Rename, false),
 ];
 
-/// A filter that hands the opens, the renames, `sync` and `POSIX_FADV_DONTNEED` over, and leaves all other calls to `rest`.
+/// The calls that truncate or remove a file.
+const DISCARDS: &[libc::c_long] = &[
+    libc::SYS_ftruncate,
+    libc::SYS_truncate,
+    libc::SYS_unlinkat,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_unlink,
+];
+
+/// A filter that hands all these calls, `sync` and `POSIX_FADV_DONTNEED` over, and leaves all other calls to `rest`.
 pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
     let mut tests = vec![LOAD_CALL];
     let hand_over = op(RETURN, libc::SECCOMP_RET_USER_NOTIF);
-    for call in CALLS.iter().map(|(call, ..)| *call).chain([libc::SYS_sync]) {
+    for call in CALLS.iter().map(|(call, ..)| *call).chain(DISCARDS.iter().copied()).chain([libc::SYS_sync]) {
         tests.extend([jump(EQUAL, call as u32, 0, 1), hand_over]);
     }
     tests.extend([jump(EQUAL, SYS_FADVISE as u32, 0, 3), argument(3)]);
@@ -59,6 +68,8 @@ pub(crate) enum Access {
         from: PathBuf,
     },
     Sync,
+    /// A truncation or a removal.
+    Discard,
     /// `syncfs`. The path is that of its descriptor in `/proc`.
     SyncFileSystem,
     /// `sync`. The path is that of the root directory in `/proc`.
@@ -77,6 +88,11 @@ impl Access {
 
     pub(crate) fn only_reads(&self) -> bool {
         matches!(self, Self::Open { .. }) && !self.has(libc::O_WRONLY | libc::O_RDWR)
+    }
+
+    /// Whether the call can be part of storing data.
+    pub(crate) fn may_store(&self) -> bool {
+        !self.only_reads() && *self != Self::Discard
     }
 }
 
@@ -106,6 +122,9 @@ impl AccessCall {
         if let Some(sync) = changes.iter().find(|change| change.operation == Operation::Sync) {
             return Some(Self { thread, path: sync.path.clone(), access: Access::Sync });
         }
+        if DISCARDS.contains(&call.number()) {
+            return Some(Self { thread, path: changes.first()?.path.clone(), access: Access::Discard });
+        }
         let &(_, kind, has_directories) = CALLS.iter().find(|(number, ..)| *number == call.number())?;
         let path = |nth: usize| match has_directories {
             true => absolute(thread, arguments[2 * nth] as i32, read_path(thread, arguments[2 * nth + 1])?),
@@ -132,7 +151,7 @@ impl AccessCall {
         let resolved = match self.access {
             Access::Sync | Access::SyncFileSystem | Access::SyncAll | Access::Evict { .. } => None,
             Access::Rename { .. } => view::resolve_directories(self.thread, &self.path),
-            Access::Open { .. } => view::resolve(self.thread, &self.path),
+            Access::Open { .. } | Access::Discard => view::resolve(self.thread, &self.path),
         };
         resolved.unwrap_or_else(|| self.path.clone())
     }

@@ -15,6 +15,10 @@ pub(super) struct FileUse {
     pub(super) is_changed: bool,
     /// How often the node has synced the file while it served.
     pub(super) syncs: u64,
+    /// Whether the node has opened the file with `O_SYNC` or `O_DSYNC`, so that each write is a sync.
+    pub(super) is_synchronous: bool,
+    /// Whether each restart has found the file empty, and so had no reason to read it. `None` until one has found the file.
+    pub(super) is_empty_at_restarts: Option<bool>,
     /// Whether the node has opened the changed file only to read it.
     pub(super) is_read: bool,
     /// Whether the node has read the changes after a restart.
@@ -33,11 +37,16 @@ pub(super) struct NodeUse {
 }
 
 impl FileUse {
+    pub(super) fn note_restart(&mut self, is_empty: bool) {
+        *self.is_empty_at_restarts.get_or_insert(true) &= is_empty;
+    }
+
     pub(super) fn is_data(self, node: NodeUse) -> bool {
         let is_only_copy = !node.has_other_data;
         // A backup or a secret is synced once.
-        let is_synced = self.syncs > 1;
-        let may_be_needed = !node.has_restarted || self.is_volatile;
+        let is_synced = self.syncs > 1 || self.is_synchronous;
+        let may_be_needed =
+            !node.has_restarted || self.is_volatile || self.is_empty_at_restarts == Some(true);
         let is_accessory = (self.is_volatile || self.is_shared) && !is_only_copy && !is_synced;
         match self.purpose {
             _ if !self.is_changed || is_accessory => false,
@@ -65,6 +74,9 @@ mod tests {
             ("a file for each key", Unknown, "changed read restarted", true),
             ("a second folder of data", Unknown, "changed recovered restarted other", true),
             ("a separate journal", Unknown, "changed synced other", true),
+            ("a journal with O_DSYNC", Unknown, "changed synchronous other", true),
+            ("a journal after a checkpoint", Unknown, "changed synced empty restarted other", true),
+            ("an emptied scratch file", Unknown, "changed empty restarted other", false),
             ("a scratch file", Unknown, "changed read other", false),
             ("shared memory", Unknown, "changed volatile recovered restarted other", false),
             ("a late secret", Unknown, "changed shared recovered restarted other", false),
@@ -89,6 +101,8 @@ mod tests {
                 is_shared: has("shared"),
                 is_changed: has("changed"),
                 syncs: if has("synced") { 9 } else { 0 },
+                is_synchronous: has("synchronous"),
+                is_empty_at_restarts: has("restarted").then(|| has("empty")),
                 is_read: has("read"),
                 is_recovered: has("recovered"),
                 is_replayed: has("replayed"),

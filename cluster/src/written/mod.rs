@@ -62,6 +62,8 @@ struct WrittenFile {
     writer: Option<PathBuf>,
     /// Whether the file has been seen with content, and still exists. It may be empty now, after a checkpoint or in the middle of a rewrite.
     has_content: bool,
+    /// Whether the file was empty at the last look.
+    is_empty: bool,
     /// Whether the file holds changes from before this start.
     is_inherited: bool,
     /// When the node opened those changes for both reading and writing. Many loggers do that, and never read.
@@ -80,10 +82,21 @@ impl WrittenFile {
         fs::symlink_metadata(self.path_for_harness(path)).ok().filter(Metadata::is_file)
     }
 
-    /// Looks for the node's changes before its next call runs, because that call may truncate the file.
-    fn note_content(&mut self, path: &Path) {
-        if self.used.is_changed && !self.has_content && !self.is_beside {
-            self.has_content = self.metadata(path).is_some_and(|found| found.len() > 0);
+    /// Looks for the node's changes before its next call runs, because that call may truncate or remove the file.
+    /// A volatile file is left out, because it goes with its node, and so cannot be told from one that the node has deleted.
+    fn note_content(&mut self, path: &Path, serving_since: Option<SystemTime>) {
+        if !(self.has_content || self.is_beside || self.used.is_volatile)
+            && let Some(found) = self.metadata(path)
+        {
+            self.note_change(&found, serving_since);
+            self.has_content = self.used.is_changed && found.len() > 0;
+        }
+    }
+
+    fn note_change(&mut self, found: &Metadata, serving_since: Option<SystemTime>) {
+        if let Some(since) = serving_since {
+            self.used.is_changed |= found.modified().is_ok_and(|time| time > since)
+                || self.first_length.is_some_and(|length| length != found.len());
         }
     }
 
@@ -93,11 +106,9 @@ impl WrittenFile {
             self.has_content &= self.used.is_volatile;
             return;
         };
-        self.has_content |= found.len() > 0;
-        if let Some(since) = serving_since {
-            self.used.is_changed |= found.modified().is_ok_and(|time| time > since)
-                || self.first_length.is_some_and(|length| length != found.len());
-        }
+        self.is_empty = found.len() == 0;
+        self.has_content |= !self.is_empty;
+        self.note_change(&found, serving_since);
         if let Some(before) = self.reopened {
             let hides_reads = match self.is_beside {
                 true => self.used.purpose != Purpose::Log,
@@ -155,6 +166,9 @@ impl WrittenFiles {
         if state.serving_since.is_none() {
             state.serving_since = Some(SystemTime::now());
             state.lives += 1;
+            for file in state.files.values_mut().filter(|file| file.used.is_changed) {
+                file.used.note_restart(file.is_empty);
+            }
             for (path, file) in state.files.iter_mut().filter(|(_, file)| !file.is_beside) {
                 file.first_length = file.metadata(path).map(|found| found.len());
             }

@@ -1,4 +1,4 @@
-//! Follows the opens, renames and syncs of one start of a node.
+//! Follows the opens, renames, syncs, truncations and removals of one start of a node.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -45,7 +45,7 @@ impl WriteWatch {
 
     fn note_in_data(&self, path: &Path, access: &Access) {
         let purpose = Purpose::of(path);
-        if purpose == Purpose::Runtime || access.only_reads() {
+        if purpose == Purpose::Runtime || !access.may_store() {
             return;
         }
         let mut state = self.files.locked();
@@ -56,9 +56,10 @@ impl WriteWatch {
 
     fn note_outside(&mut self, call: &AccessCall, path: PathBuf) -> Option<()> {
         let root = self.root_of(call.thread)?;
-        let new = if call.access.only_reads() { None } else { self.new_file(call, &path, &root) };
+        let new = if call.access.may_store() { self.new_file(call, &path, &root) } else { None };
         let mut state = self.files.locked();
-        let is_serving = state.serving_since.is_some();
+        let serving_since = state.serving_since;
+        let is_serving = serving_since.is_some();
         let moved = match &call.access {
             Access::Rename { from } => {
                 state.move_directory(from, &path);
@@ -71,7 +72,8 @@ impl WriteWatch {
         }
         let file = state.files.get_mut(&path)?;
         file.root = root;
-        file.note_content(&path);
+        file.note_content(&path, serving_since);
+        file.used.is_synchronous |= call.access.has(libc::O_DSYNC) && call.access.may_store();
         match &call.access {
             access if access.only_reads() => {
                 file.used.is_read |= file.used.is_changed;
@@ -79,6 +81,7 @@ impl WriteWatch {
                 file.used.is_replayed |= file.is_inherited && file.writer == program_of(call.thread);
                 return Some(());
             }
+            Access::Discard => return Some(()),
             Access::Sync => file.used.syncs += u64::from(is_serving),
             Access::Rename { .. } => {
                 file.is_inherited = moved.as_ref().is_some_and(|moved| moved.is_inherited);
@@ -117,6 +120,7 @@ impl WriteWatch {
             is_beside: beside.is_some(),
             writer: program_of(call.thread),
             has_content: false,
+            is_empty: false,
             is_inherited: false,
             reopened: None,
             first_length: None,
@@ -138,7 +142,7 @@ impl CallHandler for WriteWatch {
     }
 
     fn sees_access(&mut self, call: &AccessCall) {
-        if is_of_kernel(&call.path) || (call.access.only_reads() && self.files.locked().files.is_empty()) {
+        if is_of_kernel(&call.path) || (!call.access.may_store() && self.files.locked().files.is_empty()) {
             return;
         }
         let path = call.resolved();
