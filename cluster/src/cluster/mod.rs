@@ -12,6 +12,7 @@ mod deaths;
 mod disk_blame;
 mod edits;
 mod functions;
+mod interruptions;
 mod lines;
 mod log_files;
 mod log_keeper;
@@ -65,6 +66,7 @@ use crate::usage::ResourceUsage;
 pub use copies::link_folder;
 pub use deaths::ProcessDeath;
 pub use functions::{WatchedCoverage, WatchedFunction};
+pub use interruptions::InterruptibleNode;
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
@@ -521,10 +523,7 @@ impl Cluster {
 
     /// False if [`Self::process_deaths`] may lack some, because a process could not be traced.
     pub fn sees_all_deaths(&self) -> bool {
-        let sees_all = |node: &NodeHost| {
-            !node.deaths.has_gaps() && node.lock().as_ref().is_none_or(|process| process.sees_all_exits())
-        };
-        self.system.is_one_process() || self.nodes.iter().all(sees_all)
+        self.system.is_one_process() || self.nodes.iter().all(NodeHost::was_always_traced)
     }
 
     /// Says which node has used a timer or a clock that does not follow its faster or moved clocks, and what to do. Such a run

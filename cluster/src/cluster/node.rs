@@ -314,6 +314,20 @@ impl NodeHost {
         self.stalls.note_failure(status, &said);
     }
 
+    /// Whether each of its processes has been traced, in each life.
+    pub(super) fn was_always_traced(&self) -> bool {
+        !self.deaths.has_gaps() && self.lock().as_ref().is_none_or(|process| process.sees_all_exits())
+    }
+
+    /// Whether one of these texts is in the last output of any life.
+    pub(super) fn has_printed_any(&self, texts: &[&str]) -> bool {
+        let lives = self.printed_before.lock().len();
+        (0..lives)
+            .flat_map(|life| self.streams(Some(life)))
+            .flat_map(|(path, part)| logs::lines_in(path, part, usize::MAX))
+            .any(|line| texts.iter().any(|text| line.contains(text)))
+    }
+
     /// The one line that best explains why this life of the node ended.
     pub(super) fn exit_message(&self, life: Option<usize>) -> Option<String> {
         crate::crash_message::of(

@@ -104,6 +104,8 @@ pub struct NodeProcess {
     members: Members,
     inner: Mutex<Inner>,
     traced: Option<Arc<TracerState>>,
+    /// Whether some of its system calls wait for the harness.
+    is_intercepted: bool,
     /// Whether it never starts another process.
     is_alone: bool,
     exit: watch::Sender<Option<ExitStatus>>,
@@ -184,6 +186,7 @@ impl NodeProcess {
         let mut child = prepare(command, netns, home, interposers.machine, &output, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
+        let is_intercepted = listening.is_some();
         let heard = listening.map_or(Ok(()), CallListening::confirm);
         let found = heard.and_then(|()| Ok((open_pidfd(leader)?, Members::new(leader, mark, netns)?)));
         let (pidfd, members) = match found {
@@ -197,8 +200,8 @@ impl NodeProcess {
         let (exit, _) = watch::channel(None);
         let traced = tracer.as_ref().map(Tracer::state).filter(|state| state.has_seized());
         let inner = Mutex::new(Inner { exits: interposers.exits.cloned(), ..Inner::default() });
-        let process =
-            Arc::new(Self { leader, members, inner, traced, is_alone: interposers.exits.is_none(), exit });
+        let is_alone = interposers.exits.is_none();
+        let process = Arc::new(Self { leader, members, inner, traced, is_intercepted, is_alone, exit });
         if let Some((exits, to)) =
             tracer.as_mut().and_then(Tracer::take_exits).zip(interposers.exits.cloned())
         {
@@ -496,6 +499,10 @@ impl NodeProcess {
         if let Some((status, exits)) = failed.zip(self.lock().exits.as_ref()) {
             let _ = exits.send(ProcessExit { at: Instant::now(), status, program, stat: *zombie });
         }
+    }
+
+    pub(crate) fn is_intercepted(&self) -> bool {
+        self.is_intercepted
     }
 
     /// Whether the exit of each of its processes is seen.

@@ -35,6 +35,12 @@ pub(super) struct Finished<'a> {
     pub(super) reached: &'a Reached,
 }
 
+fn add_remark(summary: &mut Summary, remark: &str) {
+    if summary.remarks.iter().all(|known| known != remark) {
+        summary.remarks.push(remark.to_owned());
+    }
+}
+
 impl Finished<'_> {
     pub(super) fn add_to(&self, summary: &mut Summary) {
         let mut exercised = self.exercised();
@@ -52,6 +58,7 @@ impl Finished<'_> {
         }
         self.add_logged_lines(summary);
         self.add_interventions(summary);
+        self.record.and_then(judge::unknown_reach).into_iter().for_each(|remark| add_remark(summary, remark));
         self.count_evidence(&mut exercised, &mut summary.scope);
         for span in run_files::fault_spans(self.judged) {
             match span.outcome {
@@ -98,9 +105,7 @@ impl Finished<'_> {
                     "the cluster stayed down after all nodes had been down, so its `repair` was run"
                 }
             };
-            if summary.remarks.iter().all(|known| known != remark) {
-                summary.remarks.push(remark.to_owned());
-            }
+            add_remark(summary, remark);
         }
     }
 

@@ -5,41 +5,72 @@ use rundir::RunRecord;
 
 use crate::Check;
 
-/// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full.
+/// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full or after EINTR.
 const OF_SERVICE: [&str; 6] =
     [crate::RECOVERS, crate::NODES_STAY_UP, COMMIT_ADVANCES, "never", "live", "audit"];
 
-/// Why this run says nothing about the store, if so: its disk was too small, or a breakpoint has changed its code.
+/// Why this run says nothing about the store, if so: its disk was too small, a call on a file was interrupted, or a breakpoint has
+/// changed its code.
 pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
+    let loss_of_service = || has_only_lost_service(checks).then(|| cause_of_lost_service(record)).flatten();
+    let filled_disk = record.filled_disk.map(|disk| disk.to_string());
+    filled_disk.or_else(loss_of_service).or_else(|| record.breakpoint_doubt.clone())
+}
+
+/// What raftcheck has done that explains an outage or an exit, but no wrong answer.
+pub(crate) fn cause_of_lost_service(record: &RunRecord) -> Option<String> {
+    let interrupted = record.interruptible_node.filter(|node| node.has_logged_eintr);
+    record.nearly_filled_disk.map(|disk| disk.to_string()).or(interrupted.map(|node| node.to_string()))
+}
+
+/// A remark on a violation that stands, although EINTR may have caused it.
+pub(crate) fn possible_interruption(record: &RunRecord, checks: &[Check]) -> Option<String> {
+    let node = record.interruptible_node?;
+    let may_explain = |check: &Check| check.is_violated() && (node.has_logged_eintr || is_of_service(check));
+    checks.iter().any(may_explain).then(|| node.to_string())
+}
+
+fn has_only_lost_service(checks: &[Check]) -> bool {
     let mut violated = checks.iter().filter(|check| check.is_violated()).peekable();
-    let has_only_lost_service =
-        violated.peek().is_some() && violated.all(|check| OF_SERVICE.contains(&check.name.as_str()));
-    if let Some(disk) = record.filled_disk {
-        Some(disk.to_string())
-    } else if has_only_lost_service && let Some(disk) = record.nearly_filled_disk {
-        Some(disk.to_string())
-    } else {
-        record.breakpoint_doubt.clone()
-    }
+    violated.peek().is_some() && violated.all(is_of_service)
+}
+
+fn is_of_service(check: &Check) -> bool {
+    OF_SERVICE.contains(&check.name.as_str())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_nearly_full_disk_explains_only_a_loss_of_service() {
-        let nearly_filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 4096}"#).unwrap();
-        let record = RunRecord { nearly_filled_disk, ..RunRecord::empty() };
-        let has_doubt = |violated: &[&str]| {
-            let check = |name: &&str| {
-                Check::new(name, crate::Expected::Holds, crate::violated(String::new(), Vec::new()))
-            };
-            of_run(&record, &Vec::from_iter(violated.iter().map(check))).is_some()
+    /// The checks of a pass, of an outage, and of an outage with a wrong answer.
+    fn runs() -> [Vec<Check>; 3] {
+        let check = |name: &&str| {
+            Check::new(name, crate::Expected::Holds, crate::violated(String::new(), Vec::new()))
         };
+        [&[][..], &["recovers"], &["recovers", "lost-commits"]].map(|names| names.iter().map(check).collect())
+    }
+
+    fn interruptible(has_logged_eintr: bool) -> RunRecord {
+        let node = serde_json::json!({ "node": 1, "has_logged_eintr": has_logged_eintr });
+        RunRecord { interruptible_node: serde_json::from_value(node).unwrap(), ..RunRecord::empty() }
+    }
+
+    #[test]
+    fn a_nearly_full_disk_or_a_logged_eintr_explains_only_a_loss_of_service() {
+        let nearly_filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 4096}"#).unwrap();
+        for record in [RunRecord { nearly_filled_disk, ..RunRecord::empty() }, interruptible(true)] {
+            assert_eq!(runs().map(|checks| of_run(&record, &checks).is_some()), [false, true, false]);
+        }
+    }
+
+    #[test]
+    fn an_eintr_that_nobody_has_logged_is_only_a_remark() {
+        let record = interruptible(false);
+        assert_eq!(runs().map(|checks| of_run(&record, &checks)), [None, None, None]);
         assert_eq!(
-            [&[][..], &["recovers"], &["recovers", "lost-commits"]].map(has_doubt),
-            [false, true, false]
+            runs().map(|checks| possible_interruption(&record, &checks).is_some()),
+            [false, true, true]
         );
     }
 }

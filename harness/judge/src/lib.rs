@@ -63,6 +63,7 @@ pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
+pub use exercised::vacuity::unknown_reach;
 pub use exercised::{
     CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
     Skipped, clause,
@@ -185,8 +186,8 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
     let doubt = recorded.record.as_ref().and_then(|record| doubt::of_run(record, &checks));
     if unscaled.is_some() || doubt.is_some() {
-        // The harness has set the clocks of a node against its timers, has changed its code, or has given it
-        // too small a disk.
+        // The harness has set the clocks of a node against its timers, has changed its code, has given it too small
+        // a disk, or has interrupted its calls.
         checks.clear();
     }
 
@@ -335,7 +336,10 @@ fn remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &RecordedRun) -> V
     let mut remarks = promise::remarks(suite, checks, recorded);
     remarks.extend(recovery::remarks(plan, recorded));
     remarks.extend(vacuity::untested_faults(plan, recorded));
-    remarks.extend(vacuity::unknown_reach(recorded));
+    if let Some(record) = &recorded.record {
+        remarks.extend(unknown_reach(record).map(str::to_owned));
+        remarks.extend(doubt::possible_interruption(record, checks));
+    }
     remarks.extend(reported::skipped_lines(recorded));
     remarks.extend(exercised::faults::idle_steps(plan, recorded));
     remarks.extend(exercised::faults::unreached_places(plan, recorded));

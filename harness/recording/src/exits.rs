@@ -227,6 +227,7 @@ impl Exits {
         record.breakpoint_doubt = self.cluster.breakpoint_doubt();
         record.filled_disk = self.cluster.filled_disk();
         record.nearly_filled_disk = self.cluster.nearly_filled_disk();
+        record.interruptible_node = self.cluster.interruptible_node();
         let death = |death: ProcessDeath| DeathRecord {
             node: death.node,
             at: self.clock.at(death.at),

@@ -54,6 +54,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         are_disks_unused: cluster.are_disks_unused(),
         filled_disk: cluster.filled_disk(),
         nearly_filled_disk: cluster.nearly_filled_disk(),
+        interruptible_node: cluster.interruptible_node(),
         is_reach_unknown: cluster.is_reach_unknown(),
         stalled_places: stalled.collect(),
         has_stalls_in_stripped_file: cluster.has_stalls_in_stripped_file(),

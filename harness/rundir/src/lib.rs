@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
-pub use cluster::cluster::{FilledDisk, UnreachedData};
+pub use cluster::cluster::{FilledDisk, InterruptibleNode, UnreachedData};
 pub use cluster::control::NewMemberExits;
 use cluster::crash_message::Alarm;
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
@@ -182,6 +182,9 @@ pub struct RunRecord {
     /// The disk that its node has found nearly full. That may explain an outage or an exit, but no wrong answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nearly_filled_disk: Option<FilledDisk>,
+    /// A node in which raftcheck may have caused EINTR. If it has logged that error, this explains an outage or an exit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interruptible_node: Option<InterruptibleNode>,
     /// Whether there were disk faults, and the host did not allow a search for such data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_reach_unknown: bool,
@@ -323,6 +326,7 @@ impl RunRecord {
             are_disks_unused: false,
             filled_disk: None,
             nearly_filled_disk: None,
+            interruptible_node: None,
             catch_up: None,
             points: Vec::new(),
             strikes: Vec::new(),

@@ -7,7 +7,7 @@
 //   rechecks       Like race, but correct: it always compares again.
 //   forks          Each connection gets a process.
 //   traps          Each request executes a breakpoint of its own, and its handler must see it.
-//   ticks          A timer interrupts it all the time, and it aborts if that lets a write to its file fail.
+//   ticks          From its first key on, a timer interrupts it all the time. It aborts if a write to its file fails.
 //   checks-itself  It aborts if its code has changed.
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -117,10 +117,12 @@ static void *check_code(void *nothing) {
 
 // Only this thread takes the signals of the timer.
 static void *write_under_ticks(void *nothing) {
+    int file = fileno(tmpfile());
+    while (!shared->cells[0].key[0]) usleep(1000);
     sigaction(SIGALRM, &(struct sigaction){ .sa_handler = note_trap }, NULL);
     setitimer(ITIMER_REAL, &(struct itimerval){ { 0, 500 }, { 0, 500 } }, NULL);
-    int file = fileno(tmpfile());
     while (pwrite(file, "x", 1, 0) == 1) usleep(100);
+    perror("pwrite");
     abort();
     return nothing;
 }

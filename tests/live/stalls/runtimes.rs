@@ -1,7 +1,7 @@
-//! Correct programs that a tracer could misread: one with a leak sanitizer, and one whose main thread has exited.
+//! Correct programs that a tracer could misread: one with a leak sanitizer, one under a debugger, and one whose main thread has exited.
 
 use super::{GET, PUT, STORE, place, run, scenario, stall};
-use crate::support::not_tested;
+use crate::support::{lacks_program, not_tested};
 
 const START: &str = "{folder}/cell {address} {mode}; exit $?";
 
@@ -27,4 +27,20 @@ fn a_leak_check_that_the_tracer_prevents_is_no_failure_of_the_store() {
     };
     outcome("").exits(0);
     outcome("LSAN_OPTIONS=").prints("no verdict: the leak sanitizer of n1 failed");
+}
+
+#[test]
+fn eintr_in_a_node_under_a_debugger_is_no_failure_of_the_store() {
+    let Some(place) = place("-g").filter(|_| !lacks_program("strace", "a node under a debugger")) else {
+        return;
+    };
+    let outcome = |redirection: &str| {
+        let start = format!("exec strace -o /dev/null {{folder}}/cell {{address}} {{mode}} {redirection}");
+        place.write("cell.yaml", STORE.replace("keeps: nothing\n", "").replace(START, &start));
+        let armed = "{ fault: { crash-at: { point: rename none, limit: none } }, label: armed }";
+        let steps = scenario(&[armed, "put: { at: n1, key: k, value: 1 }", "wait: exited(n1)"]);
+        run(&place, "ticks", &format!("{steps}\nfinish: as-is"))
+    };
+    outcome("").exits(2).prints("no verdict: n1 has logged EINTR");
+    outcome("2>/dev/null").exits(1).prints("n1 may have got EINTR");
 }

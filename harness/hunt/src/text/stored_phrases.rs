@@ -120,6 +120,10 @@ const CATALOGUE: &[(&str, &str)] = &[
         "--for 太短，来不及测量存储的故障切换时间，所以按 1s 计",
     ),
     (
+        "not checked: whether the disk faults reached all data of the nodes. That needs seccomp, and no RAFTCHECK_TRACER=off",
+        "未检查磁盘故障是否触及了节点的全部数据。这需要 seccomp，并且不能设置 RAFTCHECK_TRACER=off",
+    ),
+    (
         "nodes made no progress after a disk error, and were restarted",
         "有节点在磁盘错误后停止工作，已将其重启",
     ),

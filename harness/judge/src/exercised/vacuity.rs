@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use checker::history::{Operation, visible};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, FaultSpan, Nanos};
+use rundir::{FaultOutcome, FaultSpan, Nanos, RunRecord};
 
 use super::{Exercised, Skipped};
 use crate::evidence::RecordedRun;
@@ -73,9 +73,9 @@ pub(crate) fn untested_faults(plan: &Plan, recorded: &RecordedRun) -> Option<Str
 }
 
 /// A remark on disk faults that may have missed the data.
-pub(crate) fn unknown_reach(recorded: &RecordedRun) -> Option<String> {
+pub fn unknown_reach(record: &RunRecord) -> Option<&'static str> {
     let remark = "not checked: whether the disk faults reached all data of the nodes. That needs seccomp, and no RAFTCHECK_TRACER=off";
-    recorded.record.as_ref()?.is_reach_unknown.then(|| remark.to_owned())
+    record.is_reach_unknown.then_some(remark)
 }
 
 fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {
