@@ -8,50 +8,58 @@ use super::Cluster;
 use super::node::NodeHost;
 use crate::system::NodeId;
 
-/// The name of the error, and its text as C and Go write it.
-const EINTR: [&str; 3] = ["EINTR", "Interrupted system call", "interrupted system call"];
-
 /// A node whose calls on files can fail with EINTR because of the harness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct InterruptibleNode {
     pub node: NodeId,
-    /// Whether its output mentions that error.
+    /// Whether it has logged that error, and no node has crashed without doing so.
     pub has_logged_eintr: bool,
 }
 
 impl std::fmt::Display for InterruptibleNode {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let got = if self.has_logged_eintr { "has logged" } else { "may have got" };
-        write!(
-            f,
-            "{} {got} EINTR, which raftcheck can cause in the file calls of a node that it does not trace. Allow ptrace, and run \
-             without a debugger, a leak sanitizer or RAFTCHECK_TRACER=off, or give the signal handlers SA_RESTART",
-            self.node
+        let node = self.node;
+        match self.has_logged_eintr {
+            true => write!(
+                f,
+                "{node} has logged EINTR, and a node crashed or stopped serving. It ran without the tracer"
+            )?,
+            false => write!(f, "{node} ran without the tracer")?,
+        }
+        f.write_str(
+            ", so raftcheck may have made a call on a file fail with EINTR. To rule that out, allow ptrace, and run without \
+             a debugger, a leak sanitizer or RAFTCHECK_TRACER=off",
         )
     }
 }
 
 impl NodeHost {
-    fn interruptible(&self) -> Option<InterruptibleNode> {
+    fn is_interruptible(&self) -> bool {
         let is_intercepted = self.lock().as_ref().is_some_and(|process| process.is_intercepted());
-        (is_intercepted && !self.was_always_traced())
-            .then(|| InterruptibleNode { node: self.host(), has_logged_eintr: self.has_printed_any(&EINTR) })
+        is_intercepted && !self.was_always_traced()
+    }
+
+    fn has_logged_eintr(&self) -> bool {
+        self.read_logs(false);
+        self.tail().eintr.was_logged()
     }
 }
 
 impl Cluster {
-    /// The first such node that has logged EINTR, or else the first such node.
+    /// The node that matters most of those whose calls the harness may have interrupted.
     pub fn interruptible_node(&self) -> Option<InterruptibleNode> {
         // The bundled stores and etcd need no tracer, because their signal handlers have `SA_RESTART`.
         if self.system.is_one_process() {
             return None;
         }
-        self.nodes.iter().filter_map(NodeHost::interruptible).min_by_key(|node| !node.has_logged_eintr)
-    }
-
-    /// The first such node that has logged EINTR.
-    pub fn interrupted_node(&self) -> Option<InterruptibleNode> {
-        self.interruptible_node().filter(|node| node.has_logged_eintr)
+        let interruptible = || self.nodes.iter().filter(|node| node.is_interruptible());
+        let logging: Vec<&NodeHost> = interruptible().filter(|node| node.has_logged_eintr()).collect();
+        let (node, has_logged_eintr) =
+            match self.nodes.iter().find(|node| !node.tail().eintr.explains_all_failures()) {
+                Some(crashed) => (crashed.is_interruptible().then_some(crashed)?, false),
+                None => (logging.first().copied().or_else(|| interruptible().next())?, !logging.is_empty()),
+            };
+        Some(InterruptibleNode { node: node.host(), has_logged_eintr })
     }
 }

@@ -12,6 +12,7 @@ use std::time::Instant;
 use parking_lot::MutexGuard;
 
 use super::Cluster;
+use super::eintr_log::EintrLog;
 use super::log_files::{DataDirectory, LogFiles, NodeState};
 use super::node::NodeHost;
 use crate::output::{Arrived, Excuse, Line, LineBuffer, Origin};
@@ -52,6 +53,7 @@ pub(super) struct LogTail {
     patterns: Option<Vec<String>>,
     timed: Option<TimedLog>,
     pub(super) starts: u64,
+    pub(super) eintr: EintrLog,
     /// The life at the last reading.
     life: Option<Life>,
     /// Whether the node has exited, and everything is read.
@@ -220,6 +222,7 @@ impl LogTail {
                 lines.iter().filter(|line| !line.is_preview).map(|line| &line.text).collect();
             timed.write(Instant::now(), kind, &texts);
         }
+        lines.iter().for_each(|line| self.eintr.note_line(self.starts, &line.text));
         let bytes: usize = lines.iter().map(|line| line.text.len()).sum();
         if self.unread_bytes > UNREAD_BYTES_MAX {
             self.skipped_bytes += bytes as u64;

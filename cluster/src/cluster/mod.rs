@@ -11,6 +11,7 @@ mod damage;
 mod deaths;
 mod disk_blame;
 mod edits;
+mod eintr_log;
 mod functions;
 mod interruptions;
 mod lines;

@@ -312,20 +312,15 @@ impl NodeHost {
     pub(super) fn note_failure(&self, status: std::process::ExitStatus, life: Option<usize>) {
         let said = self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)).concat();
         self.stalls.note_failure(status, &said);
+        let mut tail = self.tail();
+        // The starts are counted from 1, and the lives from 0.
+        let start = life.map_or(tail.starts, |life| life as u64 + 1);
+        tail.eintr.note_failure(start);
     }
 
     /// Whether each of its processes has been traced, in each life.
     pub(super) fn was_always_traced(&self) -> bool {
         !self.deaths.has_gaps() && self.lock().as_ref().is_none_or(|process| process.sees_all_exits())
-    }
-
-    /// Whether one of these texts is in the last output of any life.
-    pub(super) fn has_printed_any(&self, texts: &[&str]) -> bool {
-        let lives = self.printed_before.lock().len();
-        (0..lives)
-            .flat_map(|life| self.streams(Some(life)))
-            .flat_map(|(path, part)| logs::lines_in(path, part, usize::MAX))
-            .any(|line| texts.iter().any(|text| line.contains(text)))
     }
 
     /// The one line that best explains why this life of the node ended.

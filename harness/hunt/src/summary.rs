@@ -107,6 +107,9 @@ pub struct Summary {
     /// then cannot pass.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unconfirmed_outage: bool,
+    /// Whether a crash or an outage has no verdict, because raftcheck may have caused it by EINTR. The hunt then cannot pass.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_failure_after_eintr: bool,
     /// The runs that may still become examples of findings. Only a hunt that is running, or was killed, has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub spare_runs: Vec<String>,
@@ -282,6 +285,7 @@ impl Summary {
         self.unfinished_runs.extend(other.unfinished_runs);
         self.spare_runs.extend(other.spare_runs);
         self.has_unconfirmed_outage |= other.has_unconfirmed_outage;
+        self.has_failure_after_eintr |= other.has_failure_after_eintr;
     }
 
     pub(crate) fn add_unfinished_work(&mut self, Bilingual { zh, en }: Bilingual) {
@@ -338,6 +342,7 @@ impl Summary {
             Exit::Interrupted
         } else if !self.missing.is_empty()
             || self.has_unconfirmed_outage
+            || self.has_failure_after_eintr
             || (sum(&self.undecided) > self.episodes / UNDECIDED_ONE_IN && !do_calls_fail)
         {
             Exit::Inconclusive

@@ -134,11 +134,12 @@ fn a_merge_passes_only_if_every_part_has_passed_on_one_build() {
         StoredResult::new(format!("hunt-{index}-of-2.json").into(), summary)
     };
     type Change<'a> = &'a dyn Fn(&mut Summary);
-    let rows: [(Change<'_>, Exit); 9] = [
+    let rows: [(Change<'_>, Exit); 10] = [
         (&|_| (), Exit::AsExpected),
         (&|old| (old.exercised, old.fingerprint) = (None, None), Exit::AsExpected),
         (&|short| short.exercised.as_mut().unwrap().counting = 2, Exit::Vacuous),
         (&|busy| busy.undecided.extend([("busy".to_owned(), 2)]), Exit::Inconclusive),
+        (&|untraced| untraced.has_failure_after_eintr = true, Exit::Inconclusive),
         (&|killed| (killed.unfinished, killed.interrupted) = (true, true), Exit::Inconclusive),
         (&|stopped| stopped.interrupted = true, Exit::Interrupted),
         (&|other| other.fingerprint = Some("0000000b".to_owned()), Exit::Usage),

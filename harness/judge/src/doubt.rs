@@ -23,20 +23,15 @@ pub(crate) fn cause_of_lost_service(record: &RunRecord) -> Option<String> {
     record.nearly_filled_disk.map(|disk| disk.to_string()).or(interrupted.map(|node| node.to_string()))
 }
 
-/// A remark on a violation that stands, although EINTR may have caused it.
+/// A remark on a crash or an outage that counts, although EINTR may have caused it.
 pub(crate) fn possible_interruption(record: &RunRecord, checks: &[Check]) -> Option<String> {
     let node = record.interruptible_node?;
-    let may_explain = |check: &Check| check.is_violated() && (node.has_logged_eintr || is_of_service(check));
-    checks.iter().any(may_explain).then(|| node.to_string())
+    has_only_lost_service(checks).then(|| node.to_string())
 }
 
 fn has_only_lost_service(checks: &[Check]) -> bool {
     let mut violated = checks.iter().filter(|check| check.is_violated()).peekable();
-    violated.peek().is_some() && violated.all(is_of_service)
-}
-
-fn is_of_service(check: &Check) -> bool {
-    OF_SERVICE.contains(&check.name.as_str())
+    violated.peek().is_some() && violated.all(|check| OF_SERVICE.contains(&check.name.as_str()))
 }
 
 #[cfg(test)]
@@ -70,7 +65,7 @@ mod tests {
         assert_eq!(runs().map(|checks| of_run(&record, &checks)), [None, None, None]);
         assert_eq!(
             runs().map(|checks| possible_interruption(&record, &checks).is_some()),
-            [false, true, true]
+            [false, true, false]
         );
     }
 }

@@ -13,7 +13,7 @@ use rundir::plan::Plan;
 use rundir::{CrashEffect, ExitRecord, RunRecord, Unformed};
 
 use super::clock::RunClock;
-use super::error::Result;
+use super::error::{RecordingError, Result};
 use super::faults::{FaultExecutor, FaultRequest};
 use super::points;
 
@@ -58,7 +58,7 @@ pub(super) enum AfterFailedStart {
     WarmUp { why_unprepared: String },
 }
 
-/// An error is returned unchanged if it says nothing about the store.
+/// Returns an error if the failure says nothing about the store.
 pub(super) fn after_failure(
     error: StartError,
     plan: &Plan,
@@ -99,9 +99,18 @@ pub(super) fn after_failure(
                 "a fault in the first start may have interrupted `prepare`, and a program may not be able to repeat its steps: {why}"
             ));
         }
-        error => return Err(error.into()),
+        error => return Err(with_interruption(error.into(), cluster)),
     }
     Ok(AfterFailedStart::End(Box::new(record)))
+}
+
+/// Begins a setup error with the EINTR that may explain it.
+pub(super) fn with_interruption(error: RecordingError, cluster: &Cluster) -> RecordingError {
+    let interrupted = cluster.interruptible_node().filter(|node| node.has_logged_eintr);
+    match (error, interrupted) {
+        (RecordingError::Setup(why), Some(node)) => RecordingError::Setup(format!("{node}\n{why}")),
+        (error, _) => error,
+    }
 }
 
 /// Records a cluster that did not come up after faults in its first start.

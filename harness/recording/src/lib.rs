@@ -333,9 +333,6 @@ async fn start(
         if let Some(disk) = cluster.filled_disk().or(cluster.nearly_filled_disk()) {
             return Err(RecordingError::Setup(format!("{disk}\n{error}")));
         }
-        if let Some(node) = cluster.interrupted_node() {
-            return Err(RecordingError::Setup(format!("{node}\n{error}")));
-        }
         match first_start::after_failure(error, plan, cluster, clock)? {
             AfterFailedStart::End(mut record) => {
                 record.note_timer_delay(timer_delay.mean_ns());
@@ -372,8 +369,7 @@ fn explain_failed_warm_up(
     if record.strikes.is_empty() {
         // The nodes must still run for this.
         let failure = warm_up_failure::warm_up_failed(errors, cluster);
-        let cause = cluster.interrupted_node().map(|node| format!("{node}\n")).unwrap_or_default();
-        return Some(RecordingError::Setup(cause + &failure));
+        return Some(first_start::with_interruption(RecordingError::Setup(failure), cluster));
     }
     let of_calls = format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
     first_start::note_unformed(record, cluster, Unformed { node: None, why: unprepared.unwrap_or(of_calls) });

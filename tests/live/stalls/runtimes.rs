@@ -34,13 +34,20 @@ fn eintr_in_a_node_under_a_debugger_is_no_failure_of_the_store() {
     let Some(place) = place("-g").filter(|_| !lacks_program("strace", "a node under a debugger")) else {
         return;
     };
-    let outcome = |redirection: &str| {
-        let start = format!("exec strace -o /dev/null {{folder}}/cell {{address}} {{mode}} {redirection}");
-        place.write("cell.yaml", STORE.replace("keeps: nothing\n", "").replace(START, &start));
+    let outcome = |before: &str, redirection: &str, steps: &[&str]| {
+        let start =
+            format!("{before} strace -o /dev/null {{folder}}/cell {{address}} {{mode}} {redirection}");
+        let store = STORE.replace("keeps: nothing", "logs: { files: cell.log }").replace(START, &start);
+        place.write("cell.yaml", store);
         let armed = "{ fault: { crash-at: { point: rename none, limit: none } }, label: armed }";
-        let steps = scenario(&[armed, "put: { at: n1, key: k, value: 1 }", "wait: exited(n1)"]);
+        let steps =
+            scenario(&[steps, &[armed, "put: { at: n1, key: k, value: 1 }", "wait: exited(n1)"]].concat());
         run(&place, "ticks", &format!("{steps}\nfinish: as-is"))
     };
-    outcome("").exits(2).prints("no verdict: n1 has logged EINTR");
-    outcome("2>/dev/null").exits(1).prints("n1 may have got EINTR");
+    for redirection in ["", "2>{data}/cell.log"] {
+        outcome("exec", redirection, &[]).exits(2).prints("no verdict: n1 has logged EINTR");
+    }
+    // A line of an earlier start does not explain a silent crash.
+    let once = "mkdir once 2>/dev/null && echo EINTR; exec";
+    outcome(once, "2>/dev/null", &["kill: n1", "start: n1"]).exits(1).prints("n1 ran without the tracer");
 }

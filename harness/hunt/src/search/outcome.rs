@@ -150,6 +150,10 @@ impl Hunt<'_> {
             && matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Inconclusive | Exit::Interrupted)
         {
             state.add_undecided(&judged.headline, run);
+            // The judge has dropped the checks of such a run, although its crash may be the store's own.
+            let interruptible = record.as_ref().and_then(|record| record.interruptible_node);
+            state.summary.has_failure_after_eintr |=
+                judged.checks.is_empty() && interruptible.is_some_and(|node| node.has_logged_eintr);
         }
         if state.summary.refers_to(judged) {
             run.keep();

@@ -55,6 +55,11 @@ impl Summary {
                 "有集群没有恢复，但还没来得及确认，时间就用完了",
                 "a cluster did not recover, and the time was over before that was confirmed",
             ),
+            Exit::Inconclusive if self.has_failure_after_eintr => (
+                "INCONCLUSIVE",
+                "有节点在记录 EINTR 之后崩溃或停止服务；请在启用 tracer 的情况下重新搜索",
+                "a node crashed or stopped serving after EINTR was logged, so hunt again with the tracer",
+            ),
             Exit::Inconclusive | Exit::Vacuous if self.exit_of_episodes() != self.exit() => (
                 if self.exit() == Exit::Vacuous { "VACUOUS" } else { "INCONCLUSIVE" },
                 "有分片没有通过",
