@@ -4,6 +4,7 @@
 //! the run and dies with it. Knows nothing of suites, faults or verdicts.
 
 pub mod bridge;
+mod bytes;
 mod calls;
 pub mod clock;
 pub mod cluster;

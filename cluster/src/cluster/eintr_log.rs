@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use memchr::memmem;
+use crate::bytes::contains;
 
 /// The name of the error, and its text as C and Go write it.
 const EINTR: [&str; 3] = ["EINTR", "Interrupted system call", "interrupted system call"];
@@ -18,7 +18,7 @@ pub(super) struct EintrLog {
 
 impl EintrLog {
     pub(super) fn note_line(&mut self, start: u64, line: &[u8]) {
-        if EINTR.iter().any(|text| memmem::find(line, text.as_bytes()).is_some()) {
+        if EINTR.iter().any(|text| contains(line, text.as_bytes())) {
             self.logged.insert(start);
         }
     }

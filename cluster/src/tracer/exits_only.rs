@@ -11,6 +11,7 @@ use std::os::unix::fs::FileExt;
 
 use super::calls::open;
 use super::follow::{Duties, Tracing};
+use crate::bytes::contains;
 
 /// In the dynamic string table, where each name has a zero byte before and after it.
 const NAMES: [&[u8]; 5] = [b"\0ptrace\0", b"libasan.so", b"liblsan.so", b"__asan_init", b"__lsan_init"];
@@ -88,11 +89,6 @@ fn dynamic_strings(program: &File) -> Option<(u64, u64)> {
 
 fn number(little_endian: &[u8]) -> u64 {
     little_endian.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
-}
-
-fn contains(text: &[u8], part: &[u8]) -> bool {
-    // SAFETY: both slices are as long as is said.
-    !unsafe { libc::memmem(text.as_ptr().cast(), text.len(), part.as_ptr().cast(), part.len()) }.is_null()
 }
 
 #[cfg(test)]
