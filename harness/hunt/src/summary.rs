@@ -358,7 +358,7 @@ pub(super) fn sum(counts: &BTreeMap<String, u64>) -> u64 {
     exercised::sum(counts.values())
 }
 
-fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {
+pub(super) fn add_new<T: PartialEq>(known: &mut Vec<T>, more: impl IntoIterator<Item = T>) {
     for item in more {
         if !known.contains(&item) {
             known.push(item);

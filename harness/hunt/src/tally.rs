@@ -17,7 +17,7 @@ use suite::Suite;
 use util::exit::Exit;
 use util::files::shown;
 
-use super::summary::Summary;
+use super::summary::{Summary, add_new};
 
 /// How many kinds of trouble in the logs a hunt lists.
 const LOGGED_MAX: usize = 8;
@@ -33,12 +33,6 @@ pub(super) struct Finished<'a> {
     pub(super) judged: &'a Judged,
     pub(super) record: Option<&'a RunRecord>,
     pub(super) reached: &'a Reached,
-}
-
-fn add_remark(summary: &mut Summary, remark: &str) {
-    if summary.remarks.iter().all(|known| known != remark) {
-        summary.remarks.push(remark.to_owned());
-    }
 }
 
 impl Finished<'_> {
@@ -58,7 +52,7 @@ impl Finished<'_> {
         }
         self.add_logged_lines(summary);
         self.add_interventions(summary);
-        self.record.and_then(judge::unknown_reach).into_iter().for_each(|remark| add_remark(summary, remark));
+        add_new(&mut summary.remarks, self.record.and_then(judge::unknown_reach).map(str::to_owned));
         self.count_evidence(&mut exercised, &mut summary.scope);
         for span in run_files::fault_spans(self.judged) {
             match span.outcome {
@@ -105,7 +99,7 @@ impl Finished<'_> {
                     "the cluster stayed down after all nodes had been down, so its `repair` was run"
                 }
             };
-            add_remark(summary, remark);
+            add_new(&mut summary.remarks, [remark.to_owned()]);
         }
     }
 
