@@ -8,7 +8,7 @@ from typing import Any
 
 BUGS = Path(__file__).with_name("bugs.toml")
 # The logs come last, because they are read only if the others match.
-PATTERNS = ("weight", "symptom", "point", "workload", "anomaly", "nodes", "proof", "node_logged", "logged")
+PATTERNS = ("weight", "symptom", "point", "workload", "anomaly", "nodes", "proof", "node_logged", "reader_logged", "logged")
 SOURCES = ("apt", "conda-forge", "debian-sid", "pip")
 STALL = "stall-thread"
 # A kept suite is handy if it has at most this many steps, and fails at least half of its runs.
@@ -57,6 +57,16 @@ class Group:
         node = "*" if self.proof.startswith("no write was acknowledged") else self.absent_node
         logs = Path(self.directory).glob(f"nodes/{node}/timed.log") if node else []
         return [log.read_text(errors="replace") for log in logs]
+
+    @property
+    def reader_logged(self) -> str:
+        """What the node that returned an older value has logged after that read. It is empty for any other proof."""
+        read = re.search(r"At ([\d.]+) s, (n\d+) returned the older value", self.proof)
+        if not read or not (log := Path(self.directory, "nodes", read[2], "timed.log")).exists():
+            return ""
+        text = log.read_text(errors="replace")
+        times = re.finditer(r"^ *(\d+\.\d+) ", text, re.MULTILINE)
+        return next((text[time.start() :] for time in times if float(time[1]) >= float(read[1])), "")
 
     def texts(self, field: str) -> list[str]:
         """A pattern for the field has to match one of these."""

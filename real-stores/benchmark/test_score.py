@@ -104,6 +104,23 @@ class Matching(unittest.TestCase):
             (run / "nodes" / node / "timed.log").write_bytes(line)
             self.assertEqual(matcher.matches(found), matches)
 
+    def test_a_matcher_can_demand_what_a_node_logged_after_its_stale_read(self):
+        matcher = known_bugs.parse_matcher({"weight": "wrong", "reader_logged": "no quorum", "needs": ["kill"]})
+        run = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for node, log in [("n1", "   9.500000 n1 err no quorum\n  12.000000 n1 err ready\n"), ("n2", "  12.000000 n2 err ready\n")]:
+            (run / "nodes" / node).mkdir(parents=True)
+            (run / "nodes" / node / "timed.log").write_text(log)
+        for proof, matches in [
+            ("At 9.000 s, n1 returned the older value 5", True),
+            ("At 10.000 s, n1 returned the older value 5", False),
+            ("At 9.000 s, n2 returned the older value 5", False),
+            ("At 9.000 s, n3 returned the older value 5", False),
+            ("n1 did not recover", False),
+        ]:
+            with self.subTest(proof):
+                found = Group.of({**finding(), "directory": str(run), "violated": [["linearizable", proof]]})
+                self.assertEqual(matcher.matches(found), matches)
+
     def test_a_logged_exception_counts_only_for_a_matcher_that_asks_for_one(self):
         logged = Group.of_exception({"type": "Oops", "frame": "sync", "first_after_seconds": 3, "directory": "runs/2"})
         matcher = {"symptom": "Oops at sync", "needs": []}
