@@ -1,9 +1,11 @@
 """Counts what the JSON results of raftcheck hold. A violation is a false alarm unless it matches a traced bug."""
 
 import itertools
+import json
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any
 
 from known_bugs import Bug, Group
@@ -64,8 +66,8 @@ def of_hunt(result: Json, code: int, bug_of: Tracer) -> Tally:
         tally.problems.append(result["error"])
     elif result["interrupted"]:
         tally.problems.append("the hunt was interrupted")
-    elif result.get("has_unconfirmed_outage"):
-        tally.problems.append("the hunt ended during an outage")
+    elif result.get("has_unconfirmed_outage") and not are_outages_traced(result.get("unfinished_runs", []), bug_of):
+        tally.problems.append("the hunt ended during an outage that matches no bug")
     elif code == 4 or tally.episodes < FEWEST_EPISODES or not tally.faults or not result["calls"]:
         tally.problems.append("the hunt tested too little. Give it more time with --for")
     elif tally.undecided > UNDECIDED_EPISODES * tally.episodes:
@@ -96,6 +98,18 @@ def is_traced(run: Json, check: Json, bug_of: Tracer) -> bool:
     sizes = range(1, len(classes) + 1) if classes else [0]
     triggers = (trigger for size in sizes for trigger in itertools.combinations(classes, size))
     return any(bug_of(replace(group, needs=trigger)) for trigger in triggers)
+
+
+def are_outages_traced(directories: list[str], bug_of: Tracer) -> bool:
+    """Whether each unfinished run was waiting for a node whose own log shows a traced bug. More time could only have found that bug."""
+    for directory in directories:
+        run = json.loads(Path(directory, "verdict.json").read_text())
+        reason = next((check["verdict"].get("reason", "") for check in run["checks"] if check["name"] == "recovers"), "")
+        if not (awaited := re.fullmatch(r"the run ended while it was waiting for (n\d+) to come back", reason)):
+            return False
+        if not is_traced(run, {"name": "recovers", "verdict": {"summary": f"{awaited[1]} did not recover"}}, bug_of):
+            return False
+    return bool(directories)
 
 
 def of_suites(result: Json, bug_of: Tracer) -> Tally:

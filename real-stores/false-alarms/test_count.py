@@ -84,6 +84,25 @@ class Hunts(unittest.TestCase):
             result = hunt(findings=[finding("wrong-value", "kill")], **lack)
             self.assertEqual(tally.of_hunt(result, 1, bug_of).exit_code(), 2, lack)
 
+    def test_an_unfinished_outage_is_traced_only_through_the_log_of_the_awaited_node(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+        def unfinished(name: str, reason: str) -> str:
+            for node, line in [("n1", "ready"), ("n2", "restart required")]:
+                (folder / name / "nodes" / node).mkdir(parents=True)
+                (folder / name / "nodes" / node / "timed.log").write_text(line)
+            checks = [{"name": "recovers", "verdict": {"verdict": "inconclusive", "reason": reason}}]
+            verdict = {**run("inconclusive"), "directory": str(folder / name), "checks": checks}
+            (folder / name / "verdict.json").write_text(json.dumps(verdict))
+            return str(folder / name)
+
+        known = unfinished("known", "the run ended while it was waiting for n2 to come back")
+        unknown = unfinished("unknown", "the run ended while it was waiting for n1 to come back")
+        cluster = unfinished("cluster", "no write was acknowledged")
+        for runs, code in [([known], 0), ([unknown], 2), ([cluster], 2), ([known, unknown], 2)]:
+            result = hunt(findings=[finding("wrong-value", "kill")], has_unconfirmed_outage=True, unfinished_runs=runs)
+            self.assertEqual(tally.of_hunt(result, 1, bug_of).exit_code(), code, runs)
+
     def test_a_hunt_without_a_verdict_does_not_pass(self) -> None:
         for code in (2, 4, 64, 70, 77, 130):
             self.assertEqual(tally.of_hunt(hunt(), code, bug_of).exit_code(), 2, code)
