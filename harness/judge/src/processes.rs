@@ -56,7 +56,10 @@ pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
             "while the cluster was down and waited for its `repair`, which is no violation",
         ),
         remarks_on_deaths(suite, record),
-        Vec::from_iter(hint_at_supervisor(suite, record)),
+        match record.interruptible_node.is_some_and(|node| node.has_logged_eintr) {
+            true => remarks_on_exits(&record.unexpected_exits, "after it had logged EINTR"),
+            false => Vec::from_iter(hint_at_supervisor(suite, record)),
+        },
     ]
     .concat()
 }

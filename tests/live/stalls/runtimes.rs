@@ -45,7 +45,10 @@ fn eintr_in_a_node_under_a_debugger_is_no_failure_of_the_store() {
         run(&place, "ticks", &format!("{steps}\nfinish: as-is"))
     };
     for redirection in ["", "2>{data}/cell.log"] {
-        outcome("exec", redirection, &[]).exits(2).prints("no verdict: n1 has logged EINTR");
+        outcome("exec", redirection, &[])
+            .exits(2)
+            .prints("no verdict: n1 has logged EINTR")
+            .prints("n1 exited (");
     }
     // A line of an earlier start does not explain a silent crash.
     let once = "mkdir once 2>/dev/null && echo EINTR; exec";
