@@ -58,6 +58,13 @@ fn a_wipe_proves_nothing_about_data() -> Vec<Case> {
 /// A checkpoint leaves a journal empty, and so does a kill in the middle of a rewrite.
 #[cases]
 fn a_journal_in_the_shared_folder() -> Vec<Case> {
+    #[derive(Clone, Copy, PartialEq)]
+    enum TakenFor {
+        Data,
+        Undecided,
+        NoData,
+    }
+    use TakenFor::{Data, NoData, Undecided};
     const STEPS: &[&str] = &[
         "{ fault: { disk-slow: { target: n1, sync: 1ms, limit: none } }, label: slow }",
         "put: { at: n1, key: trigger, value: 1, expect: ok }",
@@ -65,7 +72,11 @@ fn a_journal_in_the_shared_folder() -> Vec<Case> {
     ];
     const SYNCED: &str = "write(fd, b'entry'); fsync(fd); fsync(fd); ftruncate(fd, 0)";
     // A run has a restart only if the store has a `recovery`.
-    let case = |name: &str, flags: &'static str, work: &'static str, recovery: Option<&'static str>, code| {
+    let case = |name: &str,
+                flags: &'static str,
+                work: &'static str,
+                recovery: Option<&'static str>,
+                taken_for| {
         Case::new(name, move || {
             if lacks_fuse("a slow disk") {
                 return;
@@ -84,38 +95,73 @@ fn a_journal_in_the_shared_folder() -> Vec<Case> {
                 "writer.py",
                 &format!("from os import *\n{start}\ninput()\n{work}\nprint('checkpoint')"),
             );
-            project.typed("run s.yaml").exits(code);
+            let run = project.typed("run s.yaml").exits(if taken_for == Data { 4 } else { 0 });
+            let is_named = run.stdout.contains("not checked: whether n1 keeps data in {shared}/journal");
+            assert_eq!(is_named, taken_for == Undecided, "{}", run.stdout);
         })
     };
     let read = Some("cat $SHARED/journal");
     vec![
-        case("is_data_if_emptied", "O_WRONLY", SYNCED, None, 4),
-        case("is_data_if_the_restart_found_it_empty", "O_WRONLY", SYNCED, Some("true"), 4),
-        case("is_data_with_o_dsync", "O_WRONLY | O_DSYNC", "write(fd, b'entry')", None, 4),
-        case("is_data_if_truncated_and_read", "O_WRONLY", "write(fd, b'entry'); ftruncate(fd, 0)", read, 4),
+        case("is_data_if_emptied", "O_WRONLY", SYNCED, None, Data),
+        case("is_data_if_the_restart_found_it_empty", "O_WRONLY", SYNCED, Some("true"), Data),
+        case("is_data_with_o_dsync", "O_WRONLY | O_DSYNC", "write(fd, b'entry')", None, Data),
+        case(
+            "is_data_if_truncated_and_read",
+            "O_WRONLY",
+            "write(fd, b'entry'); ftruncate(fd, 0)",
+            read,
+            Data,
+        ),
         case(
             "is_data_if_reopened_and_read",
             "O_WRONLY",
             "write(fd, b'entry'); open(path, O_WRONLY | O_TRUNC)",
             read,
-            4,
+            Data,
         ),
         case(
             "is_data_if_replaced_and_read",
             "O_WRONLY",
             "write(fd, b'entry'); unlink(path); open(path, O_WRONLY | O_CREAT)",
             read,
-            4,
+            Data,
+        ),
+        case(
+            "is_data_if_renamed_into_place_with_o_dsync",
+            "O_WRONLY",
+            "fd = open(path + '.new', O_CREAT | O_WRONLY | O_DSYNC); rename(path + '.new', path); write(fd, b'entry')",
+            None,
+            Data,
+        ),
+        case("is_undecided_if_unsynced", "O_WRONLY", "write(fd, b'entry')", None, Undecided),
+        case(
+            "is_undecided_if_unsynced_and_empty_at_the_restart",
+            "O_WRONLY",
+            "write(fd, b'entry'); ftruncate(fd, 0)",
+            Some("true"),
+            Undecided,
         ),
         case(
             "is_no_data_if_the_restart_ignored_its_content",
             "O_WRONLY | O_DSYNC",
             "write(fd, b'entry')",
             Some("true"),
-            0,
+            NoData,
         ),
-        case("is_no_data_if_deleted", "O_WRONLY | O_DSYNC", "write(fd, b'entry'); unlink(path)", None, 0),
-        case("is_no_data_if_always_empty", "O_WRONLY", "fsync(fd); fsync(fd); ftruncate(fd, 0)", read, 0),
+        case(
+            "is_no_data_if_deleted",
+            "O_WRONLY | O_DSYNC",
+            "write(fd, b'entry'); unlink(path)",
+            None,
+            NoData,
+        ),
+        case(
+            "is_no_data_if_always_empty",
+            "O_WRONLY",
+            "fsync(fd); fsync(fd); ftruncate(fd, 0)",
+            read,
+            NoData,
+        ),
     ]
 }
 

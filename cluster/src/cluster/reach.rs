@@ -135,6 +135,14 @@ impl Cluster {
         self.nodes.iter().filter_map(NodeHost::own_disk).for_each(Disk::take_all_writes);
     }
 
+    /// The first files that the disk faults so far have left untouched, and that may or may not hold data.
+    pub fn possibly_unreached_data(&self) -> Option<UnreachedData> {
+        self.nodes.iter().find_map(|node| {
+            let paths = node.shown(node.written.undecided_beyond(node.written.faulted()?));
+            (!paths.is_empty()).then_some(UnreachedData { node: node.host(), paths })
+        })
+    }
+
     /// The data that the disk faults so far have left untouched.
     pub fn unreached_data(&self) -> Vec<UnreachedData> {
         self.nodes.iter().filter_map(|node| node.data_beyond(node.written.faulted()?)).collect()

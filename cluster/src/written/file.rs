@@ -41,12 +41,29 @@ impl FileUse {
         *self.is_empty_at_restarts.get_or_insert(true) &= is_empty;
     }
 
+    /// A backup or a secret is synced only once.
+    fn is_synced(self) -> bool {
+        self.syncs > 1 || self.is_synchronous
+    }
+
+    /// Whether no restart has shown that the node can do without the content of the file.
+    fn may_be_needed(self, node: NodeUse) -> bool {
+        !node.has_restarted || self.is_volatile || self.is_empty_at_restarts == Some(true)
+    }
+
+    /// Whether only a restart that finds content in the file could tell a journal from output.
+    pub(super) fn is_undecided(self, node: NodeUse) -> bool {
+        let may_be_journal = match self.purpose {
+            Purpose::Unknown => !self.is_volatile && !self.is_shared,
+            Purpose::Log => self.is_synced(),
+            Purpose::Runtime | Purpose::Cache => false,
+        };
+        self.is_changed && may_be_journal && self.may_be_needed(node) && !self.is_data(node)
+    }
+
     pub(super) fn is_data(self, node: NodeUse) -> bool {
         let is_only_copy = !node.has_other_data;
-        // A backup or a secret is synced once.
-        let is_synced = self.syncs > 1 || self.is_synchronous;
-        let may_be_needed =
-            !node.has_restarted || self.is_volatile || self.is_empty_at_restarts == Some(true);
+        let (is_synced, may_be_needed) = (self.is_synced(), self.may_be_needed(node));
         let is_accessory = (self.is_volatile || self.is_shared) && !is_only_copy && !is_synced;
         match self.purpose {
             _ if !self.is_changed || is_accessory => false,
@@ -94,21 +111,42 @@ mod tests {
             ("a cache", Cache, "changed recovered restarted other", false),
             ("the data of a cache server", Cache, "changed recovered restarted", true),
         ] {
-            let has = |fact| facts.contains(fact);
-            let file = FileUse {
-                purpose,
-                is_volatile: has("volatile"),
-                is_shared: has("shared"),
-                is_changed: has("changed"),
-                syncs: if has("synced") { 9 } else { 0 },
-                is_synchronous: has("synchronous"),
-                is_empty_at_restarts: has("restarted").then(|| has("empty")),
-                is_read: has("read"),
-                is_recovered: has("recovered"),
-                is_replayed: has("replayed"),
-            };
-            let node = NodeUse { has_other_data: has("other"), has_restarted: has("restarted") };
+            let (file, node) = uses(purpose, facts);
             assert_eq!(file.is_data(node), is_data, "{what}");
         }
+    }
+
+    #[test]
+    fn a_possible_journal_is_undecided_until_a_restart_finds_content_in_it() {
+        use Purpose::{Log, Unknown};
+        for (what, purpose, facts, is_undecided) in [
+            ("an unsynced journal", Unknown, "changed other", true),
+            ("the same after a checkpoint", Unknown, "changed empty restarted other", true),
+            ("a journal that is named like a log", Log, "changed synced other", true),
+            ("a file that a restart has ignored", Unknown, "changed restarted other", false),
+            ("known data", Unknown, "changed synced other", false),
+            ("ordinary output", Log, "changed other", false),
+            ("shared memory", Unknown, "changed volatile other", false),
+        ] {
+            let (file, node) = uses(purpose, facts);
+            assert_eq!(file.is_undecided(node), is_undecided, "{what}");
+        }
+    }
+
+    fn uses(purpose: Purpose, facts: &str) -> (FileUse, NodeUse) {
+        let has = |fact| facts.contains(fact);
+        let file = FileUse {
+            purpose,
+            is_volatile: has("volatile"),
+            is_shared: has("shared"),
+            is_changed: has("changed"),
+            syncs: if has("synced") { 9 } else { 0 },
+            is_synchronous: has("synchronous"),
+            is_empty_at_restarts: has("restarted").then(|| has("empty")),
+            is_read: has("read"),
+            is_recovered: has("recovered"),
+            is_replayed: has("replayed"),
+        };
+        (file, NodeUse { has_other_data: has("other"), has_restarted: has("restarted") })
     }
 }

@@ -30,6 +30,8 @@ pub(crate) enum Reach {
     NodeDirectory,
 }
 
+type Rule = fn(FileUse, NodeUse) -> bool;
+
 /// The files of one host, over all its starts.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WrittenFiles(Arc<Mutex<State>>);
@@ -140,14 +142,14 @@ impl State {
         }
     }
 
-    fn data(&self, is_beside: bool, has_other_data: bool) -> impl Iterator<Item = &PathBuf> {
+    fn select(&self, rule: Rule, is_beside: bool, has_other_data: bool) -> impl Iterator<Item = &PathBuf> {
         let node = NodeUse { has_other_data, has_restarted: self.lives > 1 };
-        let is_data = move |file: &WrittenFile| {
+        let is_selected = move |file: &WrittenFile| {
             file.is_beside == is_beside
                 && (file.has_content || file.used.is_recovered)
-                && file.used.is_data(node)
+                && rule(file.used, node)
         };
-        self.files.iter().filter(move |(_, file)| is_data(file)).map(|(path, _)| path)
+        self.files.iter().filter(move |(_, file)| is_selected(file)).map(|(path, _)| path)
     }
 }
 
@@ -194,7 +196,8 @@ impl WrittenFiles {
         let is_only_place = |file: &WrittenFile| {
             file.is_beside && (!state.has_opened_data || (file.used.is_changed && !state.has_changed_data))
         };
-        let has_data = state.files.values().any(is_only_place) || state.data(true, true).next().is_some();
+        let has_data = state.files.values().any(is_only_place)
+            || state.select(FileUse::is_data, true, true).next().is_some();
         state.had_data_beside |= has_data;
         state.had_data_beside
     }
@@ -213,12 +216,22 @@ impl WrittenFiles {
 
     /// The files with data that a fault of this reach leaves untouched.
     pub(crate) fn beyond(&self, reach: Reach) -> Vec<PathBuf> {
+        self.untouched(FileUse::is_data, reach)
+    }
+
+    /// The untouched files of which nothing has shown yet whether they hold data.
+    pub(crate) fn undecided_beyond(&self, reach: Reach) -> Vec<PathBuf> {
+        self.untouched(FileUse::is_undecided, reach)
+    }
+
+    fn untouched(&self, rule: Rule, reach: Reach) -> Vec<PathBuf> {
         let mut state = self.locked();
         state.refresh(false);
         let is_in_use = |file: &WrittenFile| file.is_beside && file.used.syncs > 0;
         let has_other_data = state.has_changed_data || state.files.values().any(is_in_use);
-        let beside = state.data(true, state.has_changed_data).filter(|_| reach == Reach::DataDirectory);
-        state.data(false, has_other_data).chain(beside).cloned().collect()
+        let beside =
+            state.select(rule, true, state.has_changed_data).filter(|_| reach == Reach::DataDirectory);
+        state.select(rule, false, has_other_data).chain(beside).cloned().collect()
     }
 
     /// The files outside `{data}` that the node has changed while it served. Those that faults reach are left out if it changes `{data}` too.

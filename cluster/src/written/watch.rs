@@ -87,6 +87,7 @@ impl WriteWatch {
                 file.is_inherited = moved.as_ref().is_some_and(|moved| moved.is_inherited);
                 file.used.is_changed |= file.is_inherited;
                 file.used.syncs += moved.as_ref().map_or(0, |moved| moved.used.syncs);
+                file.used.is_synchronous |= moved.as_ref().is_some_and(|moved| moved.used.is_synchronous);
                 file.used.is_recovered |= moved.is_some_and(|moved| moved.used.is_recovered);
             }
             access if access.has(libc::O_TRUNC) => file.is_inherited = false,

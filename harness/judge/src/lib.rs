@@ -338,6 +338,7 @@ fn remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &RecordedRun) -> V
     remarks.extend(vacuity::untested_faults(plan, recorded));
     if let Some(record) = &recorded.record {
         remarks.extend(unknown_reach(record).map(str::to_owned));
+        remarks.extend(vacuity::possibly_unreached_data(record));
         remarks.extend(doubt::possible_interruption(record, checks));
     }
     remarks.extend(reported::skipped_lines(recorded));

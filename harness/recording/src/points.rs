@@ -51,6 +51,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         points: points.collect(),
         strikes: hits.collect(),
         unreached_data: cluster.unreached_data(),
+        possibly_unreached_data: cluster.possibly_unreached_data(),
         are_disks_unused: cluster.are_disks_unused(),
         filled_disk: cluster.filled_disk(),
         nearly_filled_disk: cluster.nearly_filled_disk(),

@@ -173,6 +173,9 @@ pub struct RunRecord {
     /// The data that the disk faults of the run have not reached. Such a run cannot pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached_data: Vec<UnreachedData>,
+    /// Files that those faults have not reached either, and that may or may not hold data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub possibly_unreached_data: Option<UnreachedData>,
     /// Whether there were disk faults, and no node has changed any data on its disk.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub are_disks_unused: bool,
@@ -316,6 +319,7 @@ impl RunRecord {
             may_lack_deaths: false,
             unscaled_time: None,
             unreached_data: Vec::new(),
+            possibly_unreached_data: None,
             is_reach_unknown: false,
             breakpoint_doubt: None,
             stalled_places: BTreeMap::new(),

@@ -78,6 +78,17 @@ pub fn unknown_reach(record: &RunRecord) -> Option<&'static str> {
     record.is_reach_unknown.then_some(remark)
 }
 
+/// A remark on files that may be a journal. With known data beyond the faults, the run is vacuous anyway.
+pub(crate) fn possibly_unreached_data(record: &RunRecord) -> Option<String> {
+    let files = record.possibly_unreached_data.as_ref().filter(|_| record.unreached_data.is_empty())?;
+    Some(format!(
+        "not checked: whether {} keeps data in {}, which the disk faults did not reach. A `kill` in the suite can show that. \
+         If those files hold no data, list them under `not-data`",
+        files.node,
+        visible(&files.paths.join(", "))
+    ))
+}
+
 fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {
     spans.iter().any(|span| span.kind == kind && span.is_installed())
 }
