@@ -55,7 +55,11 @@ impl std::fmt::Display for FilledDisk {
 
 impl NodeHost {
     pub(super) fn data_beyond(&self, reach: Reach) -> Option<UnreachedData> {
-        let paths = self.shown(self.written.beyond(reach));
+        self.unreached(self.written.beyond(reach))
+    }
+
+    fn unreached(&self, paths: Vec<PathBuf>) -> Option<UnreachedData> {
+        let paths = self.shown(paths);
         (!paths.is_empty()).then_some(UnreachedData { node: self.host(), paths })
     }
 
@@ -137,10 +141,9 @@ impl Cluster {
 
     /// The first files that the disk faults so far have left untouched, and that may or may not hold data.
     pub fn possibly_unreached_data(&self) -> Option<UnreachedData> {
-        self.nodes.iter().find_map(|node| {
-            let paths = node.shown(node.written.undecided_beyond(node.written.faulted()?));
-            (!paths.is_empty()).then_some(UnreachedData { node: node.host(), paths })
-        })
+        self.nodes
+            .iter()
+            .find_map(|node| node.unreached(node.written.undecided_beyond(node.written.faulted()?)))
     }
 
     /// The data that the disk faults so far have left untouched.
