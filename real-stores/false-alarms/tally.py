@@ -101,7 +101,7 @@ def is_traced(run: Json, check: Json, bug_of: Tracer) -> bool:
 
 
 def are_outages_traced(directories: list[str], bug_of: Tracer) -> bool:
-    """Whether each unfinished run was waiting for a node whose own log shows a traced bug. More time could only have found that bug."""
+    """Whether each unfinished run was waiting for a node whose own log shows a traced bug. Its audit may not have run."""
     for directory in directories:
         run = json.loads(Path(directory, "verdict.json").read_text())
         reason = next((check["verdict"].get("reason", "") for check in run["checks"] if check["name"] == "recovers"), "")

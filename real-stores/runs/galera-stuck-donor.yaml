@@ -1,4 +1,4 @@
-# A donor never serves again, because its state transfer ends while it is cut off, and it does not report that end later.
+# A donor does not serve until a restart, because its state transfer ends while it is cut off, and it does not report that end later.
 version: 1
 name: galera-stuck-donor
 system: { use: galera, nodes: 3 }
