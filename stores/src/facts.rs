@@ -29,6 +29,8 @@ pub struct StoreFacts {
     pub leader_question: Option<LeaderQuestion>,
     /// Whether a command, and not a request, tells that some node is ready.
     pub is_ready_a_command: bool,
+    /// Whether a healthy follower is known to refuse calls and to name the leader.
+    pub followers_redirect: bool,
     pub keeps: Keeps,
     /// Whether the latency and the recovery time of the store are unknown. The harness then uses longer
     /// timeouts.

@@ -58,8 +58,11 @@ impl Timeline {
     pub(super) fn note_baseline(&mut self, baseline: Option<Baseline>) -> bool {
         // The replicas of a key may move to a shard of another size.
         let has_shards = self.facts.roles.iter().any(|role| role.has_shards);
-        let baseline = baseline.filter(|baseline| !has_shards || baseline.count.refusing.is_empty());
         let state = &mut self.state.baseline;
+        state.is_counted |= !state.is_closed && baseline.is_some();
+        let baseline = baseline.filter(|Baseline { count, .. }| {
+            count.serving.len() >= 2 && (!has_shards || count.refusing.is_empty())
+        });
         let serving =
             |baseline: &Option<Baseline>| baseline.as_ref().map_or(0, |known| known.count.serving.len());
         if !state.is_closed && serving(&baseline) > serving(&state.result) {

@@ -31,6 +31,8 @@ pub(super) struct Baseline {
 pub(super) struct BaselineState {
     /// `None` unless at least two nodes have served side by side.
     pub(super) result: Option<Baseline>,
+    /// Whether a count has ended in time, even if it gave no `result`.
+    pub(super) is_counted: bool,
     pub(super) task: JoinSet<()>,
     pub(super) is_closed: bool,
     /// Whether the warm-up waits for the first count.
@@ -67,11 +69,12 @@ impl Census {
         self.callers.remove(&node);
     }
 
-    /// The nodes that serve in two rounds in a row. One round is not enough, because a leader and its successor may both answer in it.
+    /// The nodes that serve, or `None` if none does. Several have to serve in two rounds in a row, because a leader and its successor
+    /// may both answer in one round.
     pub(super) async fn stable_count(&mut self, nodes: &[NodeId], read: &Op) -> Option<ServingCount> {
         let first = count(&self.take(nodes, read).await);
         if first.serving.len() < 2 {
-            return None;
+            return (!first.serving.is_empty()).then_some(first);
         }
         let second = count(&self.take(nodes, read).await);
         (first.serving == second.serving).then_some(second)

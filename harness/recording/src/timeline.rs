@@ -105,7 +105,7 @@ pub(super) enum Incoming {
     Preloaded,
     /// A step that adds writes or pauses them lets the next step follow.
     Written,
-    /// The nodes that serve were counted before the first fault. `None` if fewer than two do.
+    /// The nodes that serve were counted before the first fault. `None` if none does, or if they have changed meanwhile.
     Counted(Option<Baseline>),
     Intervened(Intervention),
     /// The first pass of the final reads has been judged. `None`: that gave no result.
@@ -294,6 +294,7 @@ impl Timeline {
             prober: self.prober.with_timeout_min(post_run_probes::OP_TIMEOUT_MIN),
             served: self.state.served,
             baseline: self.state.baseline.result,
+            is_counted: self.state.baseline.is_counted,
             timer_delay: self.timer_delay,
             first_freeze: self.state.freezes.start,
             members: self.members,

@@ -152,6 +152,9 @@ pub struct RunRecord {
     /// `None` unless at least two nodes were seen to serve side by side before the first fault.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub serving_before_faults: Option<ServingCount>,
+    /// The nodes that refused a read in the end, each with its answer, if the nodes that serve were not counted before the faults.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unexplained_refusals: Vec<(NodeId, String)>,
     /// What has happened to the members. Older runs have `None`, and only their `silent` says who was excused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub roster: Option<roster::Roster>,
@@ -313,6 +316,7 @@ impl RunRecord {
             uncounted_nodes: Vec::new(),
             read_only_nodes: Vec::new(),
             serving_before_faults: None,
+            unexplained_refusals: Vec::new(),
             roster: None,
             returns: Vec::new(),
             deaths: Vec::new(),

@@ -151,6 +151,7 @@ impl System for RaftKv {
 
     fn facts(&self) -> StoreFacts {
         StoreFacts {
+            followers_redirect: true,
             search: search::PROFILE,
             has_first_command: true,
             storage: edits::storage(),

@@ -66,6 +66,30 @@ fn without_a_count_a_node_that_refuses_in_every_role_has_not_come_back() {
         .prints("A restart did not help");
 }
 
+/// The scenario restarts n3 before any call, so nothing is counted.
+fn restart_at_once(store: Twin) -> Finished {
+    store.nodes(3).steps(&["kill: n3", &writes(5), "get: { key: k, at: n1 }"]).run()
+}
+
+#[test]
+fn without_a_count_a_node_that_never_serves_is_reported_as_not_checked() {
+    let run = restart_at_once(store().bugs("serves-once")).exits(0);
+    run.notes("not checked: whether n3 came back").notes("A `warm-up` lets raftcheck count");
+}
+
+#[test]
+fn without_a_count_nodes_that_serve_need_no_note() {
+    let run = restart_at_once(store()).exits(0);
+    assert!(!run.done.stdout.contains("came back"), "{}", run.done);
+}
+
+#[test]
+fn followers_need_no_note_if_only_the_leader_served_before_the_faults() {
+    let store = store().nodes(3).replace("failed: [", "failed: [307, ").habits("redirects");
+    let run = store.faults(&["kill: { target: n3, for: 100ms }", "wait: healed"]).run().exits(0);
+    assert!(!run.done.stdout.contains("not checked: whether n"), "{}", run.done);
+}
+
 /// Each node takes a write, and then n3 is restarted.
 fn restarted_writer(store: Twin) -> Finished {
     let writes_at =

@@ -9,7 +9,7 @@ use rundir::roster::{MemberState, Roster};
 use rundir::{Absence, Nanos, RunRecord, Silence, SilentNode};
 use stores::ids::list;
 use stores::system::StoreFacts;
-use suite::Suite;
+use suite::{SCRIPTED, Suite};
 
 use super::{excerpt, seconds};
 use crate::{undecided, violated};
@@ -184,5 +184,23 @@ pub(super) fn remarks(plan: &Plan, record: &RunRecord) -> Vec<String> {
             excerpt(answer)
         ));
     }
+    remarks.extend(unexplained_refusals(&plan.suite, record));
     remarks
+}
+
+/// A remark on the nodes that refuse reads, if nothing shows whether they are meant to.
+fn unexplained_refusals(suite: &Suite, record: &RunRecord) -> Option<String> {
+    let (node, answer) = record.unexplained_refusals.first()?;
+    let nodes = list(&Vec::from_iter(record.unexplained_refusals.iter().map(|(node, _)| *node)));
+    let cause = if suite.system.facts().limits.clients.is_some() {
+        "With `limits: { clients }`, raftcheck does not count the nodes that serve before the faults"
+    } else if suite.workload.kind == SCRIPTED {
+        "A `workload` with a `warm-up` lets raftcheck count the nodes that serve before the first fault"
+    } else {
+        "A `warm-up` lets raftcheck count the nodes that serve before the first fault"
+    };
+    Some(format!(
+        "not checked: whether {nodes} came back. {node} refused a read in the end ({}), but its role may explain that. {cause}",
+        excerpt(answer)
+    ))
 }

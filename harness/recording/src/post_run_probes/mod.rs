@@ -48,6 +48,8 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) served: Served,
     pub(super) dir: RunDir,
     pub(super) baseline: Option<Baseline>,
+    /// Whether the nodes that serve were counted before the faults, even if that gave no `baseline`.
+    pub(super) is_counted: bool,
     pub(super) timer_delay: TimerDelay,
     /// The number of the first freeze since the clients began.
     pub(super) first_freeze: usize,

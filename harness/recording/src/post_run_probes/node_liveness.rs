@@ -59,7 +59,32 @@ impl PostRunProbes<'_> {
         self.restart_nodes(record.silent.iter_mut().filter(is_restarted).collect()).await;
         if demands.every_node && self.demands_full_recovery() {
             record.read_only_nodes = self.read_only_nodes(record).await;
+            record.unexplained_refusals = self.unexplained_refusals(healed, record).await;
         }
+    }
+
+    /// The nodes that have answered no read since the healing and refuse one now, if no count from before the faults shows how many
+    /// nodes are meant to refuse.
+    async fn unexplained_refusals(&mut self, healed: Nanos, record: &RunRecord) -> Vec<(NodeId, String)> {
+        let (facts, roster) = (self.plan.suite.system.facts(), self.members.roster());
+        if self.is_counted || facts.followers_redirect {
+            return Vec::new();
+        }
+        let Some(read) = self.served.example(None, CallKind::Read) else { return Vec::new() };
+        let mut untested = self.cluster.nodes();
+        untested.retain(|&node| {
+            let is_meant_to_serve = facts.serves(node) && !roster.is_learner(node);
+            let is_decided = self.served.since(healed, node, CallKind::Read)
+                || record.silent.iter().any(|silent| silent.node == node);
+            is_meant_to_serve && !is_decided && self.must_return(node, record)
+        });
+        if untested.is_empty() {
+            return Vec::new();
+        }
+        let mut census = Census::new(self.prober.clone());
+        let answers =
+            self.wait.with("reading at each node", census.take(&untested, read)).await.unwrap_or_default();
+        answers.into_iter().filter_map(|(node, answer)| Some((node, answer.err()?))).collect()
     }
 
     /// The restarted nodes that served reads before the faults, and refuse a write that two other nodes take. None of them has ever
