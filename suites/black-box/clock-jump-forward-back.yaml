@@ -13,6 +13,8 @@ steps:
   - put: { at: Skewed, key: marker, value: 2, client: writer }
     optional: true
   - call: hold
+  # The next write would hide the loss of this one.
+  - call: read-everywhere
   - heal: fault
     label: healed
   - put: { at: Skewed, key: marker, value: 3, client: writer }
