@@ -51,7 +51,14 @@ impl Family for Moved {
     }
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
-        Box::pin(async { Ok(undo(self, control)?) })
+        Box::pin(async {
+            let undone = undo(self, control)?;
+            // Clocks change at an instant that lies a little ahead, and a call of the next step could arrive before it.
+            if let Some(effective) = undone.effective {
+                tokio::time::sleep_until(effective.into()).await;
+            }
+            Ok(undone)
+        })
     }
 }
 

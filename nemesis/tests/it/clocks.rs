@@ -59,6 +59,14 @@ async fn a_wall_clock_steps_and_comes_back() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_healing_does_not_end_before_the_clock_is_back() {
+    let model = Arc::new(Model::new(3));
+    let (nemesis, _) = install("clock: { target: leader, change: back, by: 3s }", &model).await;
+    let effective = end(&nemesis).await.undone.effective.expect("an instant");
+    assert!(tokio::time::Instant::now().into_std() >= effective);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_monotonic_clock_keeps_its_lead() {
     let model = Arc::new(Model::new(3));
     let (nemesis, injection) =

@@ -405,7 +405,8 @@ impl ClusterControl for Model {
         }
         self.state().perform(|state| {
             state.set_clock(node, family, setting);
-            Ok(Instant::now())
+            // As in a real cluster, the change takes effect a little later.
+            Ok(tokio::time::Instant::now().into_std() + Duration::from_micros(300))
         })
     }
 
