@@ -199,8 +199,10 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     let exceptions = Exceptions::of_run(suite, dir, recorded);
     let mut exercised =
         Exercised { logged, exceptions, audit: audit.coverage, ..Exercised::new(plan, recorded, &checks) };
-    let unchecked = [unchecked::omissions(plan, dir, recorded, &checks), audit.unchecked].concat();
-    remarks.extend(exercised.add_unchecked(unchecked));
+    let of_record = recorded.record.as_ref().map(|record| unchecked::of_record(suite, record));
+    let unchecked =
+        [unchecked::omissions(plan, dir, recorded, &checks), audit.unchecked, of_record.unwrap_or_default()];
+    remarks.extend(exercised.add_unchecked(unchecked.concat()));
     let vacuous = vacuity::vacuity(plan, recorded, &exercised)
         .or_else(|| guests::vacuity(suite, recorded))
         .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
@@ -337,8 +339,6 @@ fn remarks_on_limits(plan: &Plan, checks: &[Check], recorded: &RecordedRun) -> V
     remarks.extend(recovery::remarks(plan, recorded));
     remarks.extend(vacuity::untested_faults(plan, recorded));
     if let Some(record) = &recorded.record {
-        remarks.extend(unknown_reach(record).map(str::to_owned));
-        remarks.extend(vacuity::possibly_unreached_data(record));
         remarks.extend(doubt::possible_interruption(record, checks));
     }
     remarks.extend(reported::skipped_lines(recorded));

@@ -20,6 +20,7 @@ use stores::repair::RepairCause;
 use stores::system::NodeId;
 use suite::{Expect, SCRIPTED, Suite};
 
+pub(crate) use self::absent_nodes::unexplained_refusals;
 pub use self::absent_nodes::{describe_silence, is_in_doubt};
 use super::evidence::RecordedRun;
 use super::judged::{Check, Expected};

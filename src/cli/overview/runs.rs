@@ -10,6 +10,7 @@ use hunt::severity::Severity;
 use judge::Check;
 use report::html::overview::{Cell, Finding, Part, Reach, SuiteRuns};
 use rundir::layout::RunDir;
+use rundir::without_numbers;
 use util::exit::Exit;
 
 use super::folder::StoredRun;
@@ -42,8 +43,23 @@ pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
         findings: findings(folder, &runs),
         suites: suites(folder, all),
         reach: reach(&runs),
+        notes: unchecked(&runs),
         ..Part::default()
     }
+}
+
+/// What the runs have not checked, by suite. Notes that differ only in their numbers count as one, and the first of them is shown.
+fn unchecked(runs: &[&StoredRun]) -> Vec<String> {
+    let mut notes: BTreeMap<(&str, String), (u64, &str)> = BTreeMap::new();
+    for StoredRun { judged, .. } in runs {
+        let suite = judged.suite.split_once('/').map_or(judged.suite.as_str(), |(suite, _)| suite);
+        let own = judged.exercised.unchecked.iter().rev().map(|note| (without_numbers(note), note));
+        for (shape, note) in BTreeMap::from_iter(own) {
+            notes.entry((suite, shape)).or_insert((0, note)).0 += 1;
+        }
+    }
+    let line = |((suite, _), (count, note))| format!("{suite}, {}: {note}", counted(count, "runs"));
+    notes.into_iter().map(line).collect()
 }
 
 /// The runs of `ask` have links, and no verdict.

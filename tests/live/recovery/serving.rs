@@ -74,13 +74,17 @@ fn restart_at_once(store: Twin) -> Finished {
 #[test]
 fn without_a_count_a_node_that_never_serves_is_reported_as_not_checked() {
     let run = restart_at_once(store().bugs("serves-once")).exits(0);
-    run.notes("not checked: whether n3 came back").notes("A `warm-up` lets raftcheck count");
+    let run = run.notes("not checked: whether n3 came back").notes("A `warm-up` lets raftcheck count");
+    run.place.typed("report runs").exits(0);
+    let overview = std::fs::read_to_string(run.place.out().join("index.html")).unwrap();
+    assert!(overview.contains("1 run: not checked: whether n3 came back"), "{overview}");
 }
 
 #[test]
 fn without_a_count_nodes_that_serve_need_no_note() {
-    let run = restart_at_once(store()).exits(0);
-    assert!(!run.done.stdout.contains("came back"), "{}", run.done);
+    // With local reads, the answer of n3 does not depend on how soon it finds the leader.
+    let run = restart_at_once(store().habits("local-reads")).exits(0);
+    assert!(!run.done.stdout.contains("not checked: whether n"), "{}", run.done);
 }
 
 #[test]

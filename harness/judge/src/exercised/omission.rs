@@ -21,6 +21,8 @@ pub enum Item {
     /// A part of what a check can judge, such as one promise about leases. The check has judged the rest.
     PartOfCheck(String),
     Replica(NodeId),
+    /// The data that the nodes may keep where no disk fault reaches it.
+    DiskData,
     /// The calls of the clients, or those of one function.
     Calls(Option<String>),
     /// The keys of the store file that deliver reports, or this key, which makes a promise.

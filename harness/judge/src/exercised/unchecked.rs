@@ -10,19 +10,20 @@ use checker::params::Param;
 use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER};
 use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict;
-use rundir::is_between_final_reads;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
+use rundir::{RunRecord, is_between_final_reads};
 use stores::obstacle::excerpt;
 use stores::system::{NodeId, StoreFacts};
 use suite::{CheckUse, Expect, Language, Suite};
 use util::exit::Exit;
 
 use super::clients::is_observation;
+use super::vacuity::{possibly_unreached_data, unknown_reach};
 use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
-use crate::{Resource, doubt, leases, reported};
+use crate::{RECOVERS, Resource, doubt, leases, recovery, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
 const CALLS_MIN: u64 = 10;
@@ -56,6 +57,16 @@ pub(crate) fn omissions(
         omissions.extend(leases::unchecked(suite, recorded).into_iter().map(of_check(LEASE_EXPIRY)));
     }
     omissions
+}
+
+/// What the recorder itself could not find out: whether a node came back, and whether the disk faults reached all data.
+pub(crate) fn of_record(suite: &Suite, record: &RunRecord) -> Vec<Omission> {
+    let gaps = [
+        (Item::PartOfCheck(RECOVERS.to_owned()), recovery::unexplained_refusals(suite, record)),
+        (Item::DiskData, unknown_reach(record).map(str::to_owned)),
+        (Item::DiskData, possibly_unreached_data(record)),
+    ];
+    gaps.into_iter().filter_map(|(item, why)| Some(Omission::unjudged(item, why?))).collect()
 }
 
 /// What keeps the verdicts of a judged run from being evidence.
@@ -295,7 +306,6 @@ fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) 
 #[cfg(test)]
 mod tests {
     use checker::history::{Key, Op, ProcessId, Recorder, Reply, Value};
-    use rundir::RunRecord;
 
     use super::*;
     use crate::Expected;

@@ -184,12 +184,11 @@ pub(super) fn remarks(plan: &Plan, record: &RunRecord) -> Vec<String> {
             excerpt(answer)
         ));
     }
-    remarks.extend(unexplained_refusals(&plan.suite, record));
     remarks
 }
 
 /// A remark on the nodes that refuse reads, if nothing shows whether they are meant to.
-fn unexplained_refusals(suite: &Suite, record: &RunRecord) -> Option<String> {
+pub(crate) fn unexplained_refusals(suite: &Suite, record: &RunRecord) -> Option<String> {
     let (node, answer) = record.unexplained_refusals.first()?;
     let nodes = list(&Vec::from_iter(record.unexplained_refusals.iter().map(|(node, _)| *node)));
     let cause = if suite.system.facts().limits.clients.is_some() {
@@ -200,7 +199,7 @@ fn unexplained_refusals(suite: &Suite, record: &RunRecord) -> Option<String> {
         "A `warm-up` lets raftcheck count the nodes that serve before the first fault"
     };
     Some(format!(
-        "not checked: whether {nodes} came back. {node} refused a read in the end ({}), but its role may explain that. {cause}",
+        "not checked: whether {nodes} came back. {node} refused a read in the end ({}), but its role or a slow start may explain that. {cause}",
         excerpt(answer)
     ))
 }
