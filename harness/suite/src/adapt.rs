@@ -387,9 +387,15 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     if !is_eventual && ["read", "write"].iter().all(has) && !has(&"cas") {
         return Some(WITHOUT_CAS.to_owned());
     }
-    match vocabulary.workloads.iter().find(|workload| fits(workload) && is_judged(workload)) {
+    // But registers and lists show more than a workload that never compares the replicas, as that of locks.
+    let must_compare = is_eventual && has(&"read") && ["write", "append"].iter().any(has);
+    let is_candidate = |workload: &&WorkloadEntry| {
+        let compares = matches!(workload.entry.name, "set" | "counter" | "log");
+        fits(workload) && is_judged(workload) && (compares || !must_compare)
+    };
+    match vocabulary.workloads.iter().find(is_candidate) {
         Some(workload) => Some(format!("kind: {}", workload.entry.name)),
-        None if has(&"acquire") => Some("kind: lock, writes: plain".to_owned()),
+        None if has(&"acquire") && !must_compare => Some("kind: lock, writes: plain".to_owned()),
         None if vocabulary.workload(&kind.text).is_some_and(fits) => None,
         None if ["read", "write"].iter().all(has) => Some(WITHOUT_CAS.to_owned()),
         None => ["read", "append"].iter().all(has).then(|| "kind: append".to_owned()),

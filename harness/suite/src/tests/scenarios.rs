@@ -96,6 +96,19 @@ fn steps(fitted: &Fitted) -> Vec<&ScriptStep> {
 }
 
 #[test]
+fn an_eventually_consistent_store_gets_a_workload_that_compares_its_replicas() {
+    let locks = "  acquire: { post: \"/lock/{key}\", body: \"{owner}\", mismatch: 409 }\n  release: { post: \"/free/{key}\", body: \"{owner}\" }\n";
+    let sets = "  add: { put: \"/{key}/{value}\" }\n  members: { get: \"/{key}\" }\n";
+    for (functions, workload) in [(locks.to_owned(), "register"), (format!("{locks}{sets}"), "set")] {
+        let store = format!("{MINIMAL}{functions}converges: 1s\n");
+        let scenario = scenario_with("", "{ kill: n1, label: fault }");
+        let suite = fit(&scenario, Replaced::default(), &store).unwrap().suite;
+        assert_eq!(suite.workload.kind, workload);
+        assert!(suite.checks.iter().any(|used| used.check == "converges"), "{workload}");
+    }
+}
+
+#[test]
 fn most_scenarios_fit_a_minimal_store() {
     assert!(fitting(Replaced::store(STORE), &with(MINIMAL)) >= 35);
 }
