@@ -1,6 +1,6 @@
 //! Counts the lost updates and the stale reads of a history. `lost-commits` and `stale-read` show only one of each.
 //!
-//! Invariant: each counted update or read would violate one of those checks by itself, so the counts are lower bounds.
+//! Invariant: each update that counts as lost, and each stale read, would violate one of those checks by itself, so the counts are lower bounds.
 
 use super::sessions::SessionIndex;
 use super::{PackedRun, lost_commits};
@@ -16,6 +16,10 @@ pub struct Anomalies {
     pub lost_updates: u64,
     /// The lists and sets whose elements are all in some final read, but not in the same one. They may still lose updates.
     pub diverged_keys: u64,
+    /// The registers that ended, at every node, with a value that an acknowledged update had replaced. `converges` allows that.
+    pub reverted_keys: u64,
+    /// The acknowledged updates that a read missed, and that were replaced before anybody saw them again. Each was late or lost.
+    pub missed_updates: u64,
     /// The stale reads, except on keys that have lost an update: after a loss, every read looks stale.
     pub stale_reads: Vec<StaleRead>,
 }
@@ -60,6 +64,8 @@ pub fn count_anomalies_with(
         checked_updates: losses.checked,
         lost_updates: losses.lost,
         diverged_keys: losses.diverged_keys,
+        reverted_keys: losses.reverted_keys,
+        missed_updates: losses.missed,
         stale_reads,
     })
 }

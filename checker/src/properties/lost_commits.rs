@@ -145,6 +145,8 @@ pub(super) struct Losses<'h> {
     pub(super) checked: u64,
     pub(super) lost: u64,
     pub(super) diverged_keys: u64,
+    pub(super) reverted_keys: u64,
+    pub(super) missed: u64,
     /// The keys that have lost an update.
     pub(super) keys: FxHashSet<&'h Key>,
 }
@@ -167,7 +169,8 @@ pub(super) fn count<'h>(
         let updates = certain_updates(&calls, durable);
         let reads: Vec<Call<'_>> =
             calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
-        let is_rolled_back = Timeline::new(&updates).is_some_and(|timeline| timeline.rolled_back().is_some());
+        let timeline = Timeline::new(&updates);
+        let is_rolled_back = timeline.as_ref().is_some_and(|timeline| timeline.rolled_back().is_some());
         let lost = match judge_key(run.history, &updates, &reads, durable, budget) {
             KeyVerdict::Lost(_) if only_grows(&updates) => missing_elements(&updates, &reads)?.len() as u64,
             KeyVerdict::Lost(_) => 1,
@@ -179,11 +182,20 @@ pub(super) fn count<'h>(
         losses.lost += lost;
         if lost > 0 {
             losses.keys.insert(key);
+            losses.reverted_keys += u64::from(timeline.is_some() && is_reverted(&calls, &reads));
+        } else if let Some(timeline) = timeline {
+            losses.missed += timeline.hidden(&calls, |call| is_final_read(run, from, call)).missed;
         } else if has_diverged(&updates, &reads) {
             losses.diverged_keys += 1;
         }
     }
     Ok(losses)
+}
+
+/// Whether each final read of a register shows a value that an acknowledged update had replaced.
+fn is_reverted(calls: &[Call<'_>], reads: &[Call<'_>]) -> bool {
+    let updates = certain_updates(calls, Durable::Acknowledged);
+    !reads.is_empty() && !reads.iter().any(|read| may_be_last(&updates, read))
 }
 
 fn is_final_read(run: &PackedRun<'_>, from: usize, call: &Call<'_>) -> bool {

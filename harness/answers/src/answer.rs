@@ -1,5 +1,6 @@
 //! The answer of one row. These types are the JSON of `ask --store` and of a saved profile, so a new field needs a default.
 
+use std::num::NonZeroU64;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -181,6 +182,12 @@ pub struct Numbers {
     /// Whether each replica of a list or a set ended without some writes that another one has. That proves no loss, and rules out none.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_diverged: bool,
+    /// Whether the store file allows the loss: with `converges`, a register may end with any value that was written.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_loss_allowed: bool,
+    /// Writes that a read missed, and that were overwritten before any read saw them again. Each was either late or lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub missed_writes: Option<NonZeroU64>,
     /// Reads that missed a write which was acknowledged before they began. Reads of a lost write do not count.
     pub stale_reads: Option<u64>,
     pub oldest_stale_read_ms: Option<u64>,

@@ -34,6 +34,9 @@ impl Answer {
         let mut parts = Vec::new();
         if self.verdict == Verdict::Unsafe {
             parts.push(self.damage_with_condition(language));
+        } else if numbers.is_loss_allowed {
+            let damage = self.damage(language);
+            parts.push(localized!(language, "{damage}（converges 允许）", "{damage} as converges allows"));
         }
         parts.extend(self.brief_tally(language));
         if !matches!(numbers.recovery, Some(Recovery::ClusterStaysDown | Recovery::AfterRepair)) {

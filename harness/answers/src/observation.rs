@@ -2,6 +2,7 @@
 //!
 //! Invariant: a number is `None` unless the run proves it. The checks and the measures are those of the judge.
 
+use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
@@ -313,10 +314,13 @@ fn numbers(
         later.map(|read| read.age_ns / NS_PER_MS).collect()
     });
     let has_diverged = anomalies.is_some_and(|anomalies| anomalies.diverged_keys > 0);
+    let lost_writes = lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged);
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
-        lost_writes: lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged),
+        lost_writes,
         has_diverged,
+        is_loss_allowed: lost_writes > Some(0) && check(judgement, LOST_COMMITS).is_none(),
+        missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()
@@ -367,7 +371,7 @@ fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
 }
 
 /// The number of lost writes, or `None` if the run cannot tell.
-/// The count follows the verdict of the check, so the two never disagree.
+/// The count follows the verdict of `lost-commits`, so the two never disagree.
 fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
     if let Some(check) = check(judgement, LOST_COMMITS) {
         return match check.verdict {
@@ -376,9 +380,10 @@ fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>)
             CheckVerdict::Inconclusive(_) => None,
         };
     }
-    // Replicas that do not converge may still have every write between them.
     match check(judgement, CONVERGES)?.verdict {
-        CheckVerdict::Holds(_) => Some(0),
+        // The check lets any write to a register win, so it does not rule out a loss.
+        CheckVerdict::Holds(_) => anomalies.map(|found| found.reverted_keys),
+        // Replicas that do not converge may still have every write between them.
         CheckVerdict::Violated(_) | CheckVerdict::Inconclusive(_) => None,
     }
 }

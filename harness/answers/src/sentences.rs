@@ -205,6 +205,15 @@ fn losses(numbers: &Numbers, language: Language) -> String {
         None => {
             localized!(language, "无法得知是否丢失了写入。", "The run cannot tell whether writes were lost.")
         }
+        Some(0) if let Some(missed) = numbers.missed_writes => {
+            let writes = if missed.get() == 1 { "write that was" } else { "writes that were" };
+            localized!(
+                language,
+                "最后的读取没有发现丢失的写入（检查了 {checked} 个）。但此前的读取漏掉了 {missed} 个随后被覆盖的写入，无法区分是延迟还是丢失。",
+                "The final reads show no lost write ({checked} checked). Earlier reads missed {missed} {writes} then overwritten, \
+                 so a delay cannot be told from a loss there."
+            )
+        }
         Some(0) => localized!(
             language,
             "没有丢失已确认的写入（检查了 {checked} 个）。",
@@ -212,11 +221,20 @@ fn losses(numbers: &Numbers, language: Language) -> String {
         ),
         Some(lost) => {
             let writes = if lost == 1 { "write was" } else { "writes were" };
-            localized!(
+            let loss = localized!(
                 language,
                 "至少丢失了 {lost} 个已确认的写入（检查了 {checked} 个）。",
                 "At least {lost} acknowledged {writes} lost ({checked} checked)."
-            )
+            );
+            if !numbers.is_loss_allowed {
+                return loss;
+            }
+            let reason = localized!(
+                language,
+                "各副本最终都保留了更早的值，`converges` 允许这种结果。",
+                "The replicas agreed on an older value, which `converges` allows."
+            );
+            join([loss, reason], language)
         }
     }
 }

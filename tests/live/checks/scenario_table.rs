@@ -8,7 +8,7 @@ use testkit::Case;
 use super::REGISTER;
 use super::scenario_rows::{self, Outcome, Store, Twins};
 use crate::support::twin::twin;
-use crate::support::{Done, raftcheck};
+use crate::support::{Done, Place, raftcheck};
 
 /// This row is no race, needs no FUSE, and does not depend on a limit for outages.
 const SAMPLE: &str = "minority-leader-writes/leader";
@@ -100,13 +100,32 @@ fn a_true_majority_of_an_even_number_of_nodes_goes_down_and_comes_back() {
     }
 }
 
+#[test]
+#[ignore = "slow: it asks two stores"]
+fn a_write_that_an_eventually_consistent_store_drops_is_counted_although_the_row_is_safe() {
+    for (bugs, is_lost) in [("none", false), ("last-write-wins", true)] {
+        let (place, store) = (twin(REGISTER).place(), Store { habits: "failover", bugs });
+        place.write("cluster.yaml", format!("{}converges: 1s\n", include_str!("../../store/cluster.yaml")));
+        let done =
+            ask_in(&place, "clock-jump-forward-back/forward", store, &["--outage-limit", GENEROUS_LIMIT]);
+        assert_eq!(outcome(&done), Some(Outcome::Passes), "{done}");
+        let document: Value = serde_json::from_str(&done.stdout).unwrap();
+        let numbers = &document["questions"][0]["measured"]["rows"][0]["numbers"];
+        assert_eq!(numbers["lost_writes"].as_u64().map(|lost| lost > 0), Some(is_lost), "{done}");
+        assert_eq!(numbers["is_loss_allowed"] == true, is_lost, "{done}");
+    }
+}
+
 fn ask(row: &str, store: Store, expected: Outcome) -> Done {
     ask_with(row, store, if expected == Outcome::Passes { &["--outage-limit", GENEROUS_LIMIT] } else { &[] })
 }
 
-/// A row may take several runs, each of which has its own deadlines. So this waits without one.
 fn ask_with(row: &str, store: Store, options: &[&str]) -> Done {
-    let place = twin(REGISTER).place();
+    ask_in(&twin(REGISTER).place(), row, store, options)
+}
+
+/// A row may take several runs, each of which has its own deadlines. So this waits without one.
+fn ask_in(place: &Place, row: &str, store: Store, options: &[&str]) -> Done {
     let (question, cell) = row.split_once('/').expect("QUESTION/CELL");
     let (habits, bugs) = (format!("habits={}", store.habits), format!("bugs={}", store.bugs));
     let mut command =

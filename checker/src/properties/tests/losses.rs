@@ -186,6 +186,29 @@ fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
 }
 
 #[test]
+fn a_register_has_reverted_only_if_every_node_ends_with_a_value_older_than_an_acknowledged_one() {
+    let reverted = |before: &str, finals: &[u8]| {
+        let reads: String = finals.iter().map(|value| format!("\n2 invoke read r\n2 ok {value}")).collect();
+        anomalies(&format!("{before}\nfinal{reads}")).reverted_keys
+    };
+    assert_eq!(reverted(TWO_WRITES, &[1, 1]), 1);
+    assert_eq!(reverted(TWO_WRITES, &[1, 2]), 0, "one node lags");
+    assert_eq!(reverted("1 invoke write r 1\n3 invoke write r 2\n1 ok\n3 ok", &[1]), 0, "the writes overlap");
+    let seen = "1 invoke write r 1\n1 ok\n3 invoke write r 2\n3 info\n2 invoke read r\n2 ok 2";
+    assert_eq!(reverted(seen, &[1]), 0, "the later write was never acknowledged");
+    let late = "3 invoke write r 1\n3 info\n1 invoke write r 2\n1 ok";
+    assert_eq!(reverted(late, &[1]), 0, "a write of unknown outcome may land late");
+}
+
+#[test]
+fn a_write_is_missed_if_no_read_sees_it_between_a_stale_read_and_the_next_write() {
+    let missed = |reads: &str| anomalies(&format!("{TWO_WRITES}\n{reads}\n{COVERED}")).missed_updates;
+    assert_eq!(missed("2 invoke read r\n2 ok 1"), 1);
+    assert_eq!(missed("2 invoke read r\n2 ok 1\n2 invoke read r\n2 ok 2"), 0);
+    assert_eq!(missed("2 invoke read r\n2 ok 2"), 0);
+}
+
+#[test]
 fn each_stale_read_is_counted_with_its_age() {
     let twice = format!("{TWO_WRITES}\n2 invoke read r\n2 ok 1\n2 invoke read r\n2 ok 1\n{COVERED}");
     assert_eq!(counts(&twice), (3, 0, vec![1, 3]));

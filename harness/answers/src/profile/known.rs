@@ -92,9 +92,13 @@ pub(super) fn would_hide_proof(repetition: &Answer, earlier: &Answer) -> bool {
             .all(|check| names(&earlier.without_fault).any(|known| known == check))
 }
 
+/// Whether writes were lost that the store has promised to keep.
 pub(super) fn loses_writes(answer: &Answer) -> bool {
     answer.data == Some(Data::Lost)
-        || answer.numbers.as_ref().is_some_and(|numbers| numbers.lost_writes > Some(0))
+        || answer
+            .numbers
+            .as_ref()
+            .is_some_and(|numbers| numbers.lost_writes > Some(0) && !numbers.is_loss_allowed)
 }
 
 pub(super) fn new_complaints(before: &Answer, now: &Answer) -> Vec<String> {

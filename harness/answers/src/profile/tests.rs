@@ -248,6 +248,18 @@ fn a_newly_violated_check_fails_at_once_whatever_the_verdict() {
 }
 
 #[test]
+fn a_new_loss_fails_nothing_if_the_store_file_allows_it() {
+    let before = with_violations((Verdict::Safe, ""));
+    let losing = |is_loss_allowed| {
+        let mut now = before.clone();
+        first_answer(&mut now).numbers =
+            Some(Numbers { lost_writes: Some(2), is_loss_allowed, ..Numbers::default() });
+        gated(&before, &now).0
+    };
+    assert_eq!([losing(true), losing(false)], [Exit::AsExpected, Exit::Differs]);
+}
+
+#[test]
 fn another_check_of_a_known_anomaly_fails_nothing() {
     for (before, now) in [
         ((Unsafe, "stale-read linearizable"), (Unsafe, "monotonic-reads read-your-writes linearizable")),

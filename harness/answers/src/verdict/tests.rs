@@ -276,6 +276,23 @@ fn diverged_replicas_are_not_said_to_have_lost_nothing() {
 }
 
 #[test]
+fn a_write_that_may_be_late_or_lost_is_not_said_to_be_kept() {
+    let case = Case::new().stale_by(900).with(|case| case.numbers.missed_writes = 2.try_into().ok());
+    let line = &case.answer().sentences(Language::En)[0];
+    assert!(line.contains("missed 2 writes") && !line.contains("No acknowledged write was lost"), "{line}");
+}
+
+#[test]
+fn a_loss_that_the_store_file_allows_is_stated_and_fails_nothing() {
+    let case =
+        Case::new().with(|case| (case.numbers.lost_writes, case.numbers.is_loss_allowed) = (Some(2), true));
+    let answer = case.answer();
+    assert_eq!((answer.verdict, answer.exit()), (Verdict::Safe, Exit::AsExpected));
+    assert!(answer.brief(Language::En).starts_with("2 writes lost as converges allows"));
+    assert!(answer.sentences(Language::En)[0].ends_with("which `converges` allows."));
+}
+
+#[test]
 fn a_fault_is_not_blamed_for_what_the_store_does_anyway() {
     for case in [Case::new(), Case::new().stale_by(200)] {
         let answer = case.with_local_reads(3).answer();

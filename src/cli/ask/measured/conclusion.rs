@@ -154,9 +154,11 @@ fn violates_linearizability(answer: &Answer) -> Option<bool> {
     (!harms.contains(&None) && !is_unchecked).then_some(false)
 }
 
+/// A loss counts even if the store file allows it.
 fn has_lost_writes(answer: &Answer) -> Option<bool> {
     match answer.data? {
         Data::Lost => Some(true),
+        _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.is_loss_allowed) => Some(true),
         Data::Wrong => None,
         _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => None,
         Data::Kept | Data::Stale => (answer.verdict != Verdict::NotTested).then_some(false),
