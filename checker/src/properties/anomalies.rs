@@ -16,7 +16,9 @@ pub struct Anomalies {
     pub lost_updates: u64,
     /// The lists and sets whose elements are all in some final read, but not in the same one. They may still lose updates.
     pub diverged_keys: u64,
-    /// The registers that ended, at every node, with a value that an acknowledged update had replaced. `converges` allows that.
+    /// The lost updates that are elements of sets and lists.
+    pub lost_elements: u64,
+    /// The registers that ended, at every node, without a value or with one that an acknowledged update had replaced.
     pub reverted_keys: u64,
     /// The acknowledged updates that a read missed, and that were replaced before anybody saw them again. Each was late or lost.
     pub missed_updates: u64,
@@ -64,6 +66,7 @@ pub fn count_anomalies_with(
         checked_updates: losses.checked,
         lost_updates: losses.lost,
         diverged_keys: losses.diverged_keys,
+        lost_elements: losses.lost_elements,
         reverted_keys: losses.reverted_keys,
         missed_updates: losses.missed,
         stale_reads,

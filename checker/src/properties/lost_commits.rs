@@ -146,6 +146,7 @@ pub(super) struct Losses<'h> {
     pub(super) lost: u64,
     pub(super) diverged_keys: u64,
     pub(super) reverted_keys: u64,
+    pub(super) lost_elements: u64,
     pub(super) missed: u64,
     /// The keys that have lost an update.
     pub(super) keys: FxHashSet<&'h Key>,
@@ -182,6 +183,7 @@ pub(super) fn count<'h>(
         losses.lost += lost;
         if lost > 0 {
             losses.keys.insert(key);
+            losses.lost_elements += if only_grows(&updates) { lost } else { 0 };
             losses.reverted_keys += u64::from(timeline.is_some() && is_reverted(&calls, &reads));
         } else if let Some(timeline) = timeline {
             losses.missed += timeline.hidden(&calls, |call| is_final_read(run, from, call)).missed;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a wait of the scenario or of the harness is never shown as the length of an outage.
 
-use checker::properties::names::LINEARIZABLE;
+use checker::properties::names::{CONVERGES, LINEARIZABLE};
 use checker::verdict::counted;
 use judge::Recovery;
 use suite::{Language, localized};
@@ -142,7 +142,10 @@ impl Answer {
             _ if self.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => {
                 localized!(language, "副本出现分歧", "diverged replicas")
             }
-            Some((_, Some(stale @ 1..))) => {
+            // A store with `converges` may serve stale reads, so they are not its damage.
+            Some((_, Some(stale @ 1..)))
+                if self.violations.iter().all(|violation| violation.check != CONVERGES) =>
+            {
                 let reads = counted(stale, "stale reads");
                 localized!(language, "{stale} 次读到旧值", "{reads}")
             }

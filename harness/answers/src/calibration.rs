@@ -37,6 +37,9 @@ pub struct Control {
     pub level: Option<Level>,
     pub nodes: u16,
     pub violations: Vec<Violation>,
+    /// Whether acknowledged writes were lost. With `converges`, that need not be a violation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub loses_writes: bool,
     pub oldest_stale_read_ms: Option<u64>,
     /// The longest time without an acknowledged write, or without a read. Older releases did not record it.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -21,7 +21,7 @@ use crate::NS_PER_MS;
 use crate::answer::{Answer, Verdict};
 use crate::calibration::{self, Calibration, Control, Failover, Saved};
 use crate::nodes;
-use crate::observation::Observation;
+use crate::observation::{Observation, lost_writes};
 use crate::rows::{self, Row};
 use crate::series::{self, Series};
 use crate::subject::{Identity, Subject};
@@ -297,13 +297,15 @@ fn control_of(judgement: &Judgement) -> Result<Control, Failure> {
     if seen.violations.is_empty() && (!works || seen.covered.is_err() || judged.failure().is_some()) {
         return Err(failure_of(judged));
     }
-    let stale_reads =
-        recorded.anomalies(&plan.suite).map(|anomalies| anomalies.stale_reads).unwrap_or_default();
+    let anomalies = recorded.anomalies(&plan.suite);
+    let loses_writes = lost_writes(judgement, anomalies.as_ref()) > Some(0);
+    let stale_reads = anomalies.map(|anomalies| anomalies.stale_reads).unwrap_or_default();
     Ok(Control {
         workload: plan.suite.workload.kind.clone(),
         level: asked_level(&plan.suite),
         nodes: plan.suite.system.nodes,
         violations: seen.violations.into_iter().map(|observed| observed.violation).collect(),
+        loses_writes,
         oldest_stale_read_ms: stale_reads.iter().map(|read| read.age_ns / NS_PER_MS).max(),
         longest_pause_ms: seen.writes.iter().chain(&seen.reads).map(|outage| outage.longest.ms).max(),
         troubled_nodes: recorded.record.iter().flat_map(|record| nodes::troubled(record, 0)).collect(),

@@ -319,7 +319,10 @@ fn numbers(
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
         lost_writes,
         has_diverged,
-        is_loss_allowed: lost_writes > Some(0) && check(judgement, LOST_COMMITS).is_none(),
+        is_loss_allowed: lost_writes > Some(0)
+            && [LOST_COMMITS, CONVERGES]
+                .iter()
+                .all(|name| check(judgement, name).is_none_or(|check| !check.is_violated())),
         missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
@@ -372,7 +375,7 @@ fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
 
 /// The number of lost writes, or `None` if the run cannot tell.
 /// The count follows the verdict of `lost-commits`, so the two never disagree.
-fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
+pub(crate) fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
     if let Some(check) = check(judgement, LOST_COMMITS) {
         return match check.verdict {
             CheckVerdict::Holds(_) => Some(0),
@@ -380,10 +383,12 @@ fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>)
             CheckVerdict::Inconclusive(_) => None,
         };
     }
+    let lost = anomalies.map(|found| found.reverted_keys + found.lost_elements);
     match check(judgement, CONVERGES)?.verdict {
         // The check lets any write to a register win, so it does not rule out a loss.
-        CheckVerdict::Holds(_) => anomalies.map(|found| found.reverted_keys),
-        // Replicas that do not converge may still have every write between them.
-        CheckVerdict::Violated(_) | CheckVerdict::Inconclusive(_) => None,
+        CheckVerdict::Holds(_) => lost,
+        // Replicas that do not converge may have every write between them, and may still discard some.
+        CheckVerdict::Violated(_) => lost.filter(|lost| *lost > 0),
+        CheckVerdict::Inconclusive(_) => None,
     }
 }

@@ -172,6 +172,12 @@ impl Calibration {
                 "没有任何故障时，该存储就违反了 `{check}`：{proof}。",
                 "Without any fault, the store already violates `{check}`: {proof}."
             ));
+        } else if self.control.loses_writes {
+            lines.push(localized!(
+                language,
+                "没有任何故障时，该存储就会丢失已确认的写入，`converges` 允许这种结果。",
+                "Without any fault, the store already loses acknowledged writes, which `converges` allows."
+            ));
         }
         for node in &self.control.troubled_nodes {
             let trouble = trouble(node, &Numbers::default(), language);

@@ -323,6 +323,8 @@ fn setting<'n>(fault: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
 }
 
 const WITHOUT_CAS: &str = "kind: register, mix: { read: 5, write: 4 }";
+/// The workload of locks for a store without `fenced-write`.
+const PLAIN_LOCK: &str = "kind: lock, writes: plain";
 
 /// Replaces the workload if the user names another one, or if the store does not have its functions.
 fn calls(
@@ -338,6 +340,7 @@ fn calls(
         |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(word) if word.text == "register");
     let was_register = entries.iter().any(|entry| entry.key == "kind" && is_register(&entry.value));
     let wanted = match (kind, store.facts.exercise) {
+        (Some("lock"), _) if !store.capabilities.ops.contains(&"fenced-write") => PLAIN_LOCK.to_owned(),
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
         (None, None) => match substitute(entries, store, vocabulary) {
@@ -395,7 +398,7 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     };
     match vocabulary.workloads.iter().find(is_candidate) {
         Some(workload) => Some(format!("kind: {}", workload.entry.name)),
-        None if has(&"acquire") && !must_compare => Some("kind: lock, writes: plain".to_owned()),
+        None if has(&"acquire") && !must_compare => Some(PLAIN_LOCK.to_owned()),
         None if vocabulary.workload(&kind.text).is_some_and(fits) => None,
         None if ["read", "write"].iter().all(has) => Some(WITHOUT_CAS.to_owned()),
         None => ["read", "append"].iter().all(has).then(|| "kind: append".to_owned()),

@@ -181,6 +181,8 @@ fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
     let list = "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n1 invoke append l 3\n1 ok
                 3 invoke append l 4\n3 info\nfinal\n2 invoke read l\n2 ok [1]";
     assert_eq!(counts(list), (3, 2, vec![]));
+    let kinds = |found: Anomalies| (found.reverted_keys, found.lost_elements);
+    assert_eq!([kinds(anomalies(registers)), kinds(anomalies(list))], [(2, 0), (0, 2)]);
     let split = anomalies(&format!("{list}\n4 invoke read l\n4 ok [2,3]"));
     assert_eq!((split.lost_updates, split.diverged_keys, anomalies(list).diverged_keys), (0, 1, 0));
 }

@@ -6,7 +6,7 @@
 use checker::properties::names;
 
 use super::Column;
-use crate::{Answer, Data, Violation};
+use crate::{Answer, Data, Numbers, Violation};
 
 /// One stale read may violate any of these checks.
 const STALE_READS: &[&str] = &[
@@ -92,13 +92,18 @@ pub(super) fn would_hide_proof(repetition: &Answer, earlier: &Answer) -> bool {
             .all(|check| names(&earlier.without_fault).any(|known| known == check))
 }
 
-/// Whether writes were lost that the store has promised to keep.
+/// Whether writes were lost in the sense of `lost-commits`. In a store with `converges`, only that check decides a gate.
 pub(super) fn loses_writes(answer: &Answer) -> bool {
+    let is_eventual = |numbers: &Numbers| {
+        numbers.is_loss_allowed
+            || names(answer.violations.iter().chain(&answer.without_fault))
+                .any(|check| check == names::CONVERGES)
+    };
     answer.data == Some(Data::Lost)
         || answer
             .numbers
             .as_ref()
-            .is_some_and(|numbers| numbers.lost_writes > Some(0) && !numbers.is_loss_allowed)
+            .is_some_and(|numbers| numbers.lost_writes > Some(0) && !is_eventual(numbers))
 }
 
 pub(super) fn new_complaints(before: &Answer, now: &Answer) -> Vec<String> {

@@ -257,6 +257,12 @@ fn a_new_loss_fails_nothing_if_the_store_file_allows_it() {
         gated(&before, &now).0
     };
     assert_eq!([losing(true), losing(false)], [Exit::AsExpected, Exit::Differs]);
+
+    // A baseline of an older release has no count beside a violation of `converges`.
+    let diverging = with_violations((Unsafe, "converges"));
+    let mut counted = diverging.clone();
+    first_answer(&mut counted).numbers = Some(Numbers { lost_writes: Some(2), ..Numbers::default() });
+    assert_eq!(gated(&diverging, &counted).0, Exit::AsExpected);
 }
 
 #[test]

@@ -158,7 +158,7 @@ fn violates_linearizability(answer: &Answer) -> Option<bool> {
 fn has_lost_writes(answer: &Answer) -> Option<bool> {
     match answer.data? {
         Data::Lost => Some(true),
-        _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.is_loss_allowed) => Some(true),
+        _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.lost_writes > Some(0)) => Some(true),
         Data::Wrong => None,
         _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => None,
         Data::Kept | Data::Stale => (answer.verdict != Verdict::NotTested).then_some(false),

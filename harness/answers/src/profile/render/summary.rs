@@ -151,6 +151,11 @@ impl Harm {
 
     fn needs_no_fault(self, column: &Column) -> bool {
         let checks: &[&str] = match self {
+            Harm::Loss
+                if column.calibration.as_ref().is_some_and(|measured| measured.control.loses_writes) =>
+            {
+                return true;
+            }
             Harm::Loss => &[LOST_COMMITS],
             Harm::StaleReads => &STALE_READ_CHECKS,
             Harm::Any => return false,
