@@ -1,7 +1,7 @@
 //! The files that the nodes and the client program load, as the seccomp listener sees them.
 //!
 //! A sandbox has one run, so it has one list. Invariant: the list has only regular files and folders of the host. The run directory,
-//! the files of an image and temporary files of the run are left out. Watching never changes the result of a call.
+//! the files of an image and those that exist only in a layer are left out. Watching never changes the result of a call.
 
 use std::collections::HashSet;
 use std::ffi::OsStr;
@@ -14,17 +14,17 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 
 use crate::calls::{self, Call, CallHandler, FileCall, Listener, LoadCall};
+use crate::cluster::Cluster;
 use crate::system::NodeCommand;
-use crate::{path_alias, tracer};
+use crate::{layer, path_alias, tracer};
 
 /// The options of Java whose value is a search path.
 const SEARCH_OPTIONS: [&str; 5] = ["-cp", "-classpath", "--class-path", "-p", "--module-path"];
-const TEMPORARY_FOLDERS: [&str; 3] = ["/tmp", "/var/tmp", "/dev/shm"];
 /// The entry that ends the start of the cluster.
 const READY: u8 = b'.';
 
@@ -86,7 +86,6 @@ struct Watching {
     list: File,
     /// The run directory, by its own path and by the one that the nodes use.
     run_dirs: [PathBuf; 2],
-    begun: SystemTime,
     noted: HashSet<(Access, PathBuf)>,
     /// The threads whose program and command line have been noted since their last exec.
     threads: HashSet<i32>,
@@ -102,7 +101,6 @@ pub fn watch(file: &Path, run_dir: &Path) -> io::Result<Option<&'static LoadWatc
     let watching = Watching {
         list: File::create(file)?,
         run_dirs: [path_alias::directory(&run_dir)?, run_dir],
-        begun: SystemTime::now(),
         noted: HashSet::new(),
         threads: HashSet::new(),
     };
@@ -121,13 +119,14 @@ impl LoadWatch {
     }
 
     /// Runs a client program until it first reads its input, by which time it has loaded its code. It gets no request.
-    pub async fn load_client(&self, client: &NodeCommand, limit: Duration) -> io::Result<()> {
+    pub async fn load_client(&self, cluster: &Cluster, client: &NodeCommand, limit: Duration) -> io::Result<()> {
         let listening = calls::listen(vec![Box::new(self.clone())])?.ok_or(io::ErrorKind::Unsupported)?;
         let (input, mut feed) = io::pipe()?;
         feed.write_all(b" ")?;
         let mut command = Command::new(&client.program);
         command.args(&client.args).envs(client.env.iter().cloned()).process_group(0);
         command.stdin(input).stdout(Stdio::null()).stderr(Stdio::null());
+        cluster.clients_layer().enter(&mut command)?;
         let filter = listening.fd();
         // SAFETY: entering allocates nothing and takes no lock.
         unsafe { command.pre_exec(move || filter.enter()) };
@@ -207,7 +206,7 @@ impl Watching {
         }
         let Some(path) = on_host(thread, path) else { return };
         self.noted.insert(given);
-        if !self.is_own(&path) && !self.is_temporary(&path) {
+        if !self.is_own(&path) {
             let entry = [&[access as u8], path.as_os_str().as_bytes(), &[0]].concat();
             if let Err(error) = self.list.write_all(&entry) {
                 tracing::warn!("the list of loaded files lacks {}: {error}", path.display());
@@ -221,21 +220,18 @@ impl Watching {
             || path.starts_with("/sys")
             || self.run_dirs.iter().any(|run_dir| path.starts_with(run_dir))
     }
-
-    /// Whether the run has made this path in a temporary folder, as a JVM does with the libraries of a jar.
-    fn is_temporary(&self, path: &Path) -> bool {
-        let is_on_top =
-            |part: &&Path| TEMPORARY_FOLDERS.iter().any(|top| part.parent() == Some(top.as_ref()));
-        let created = path.ancestors().find(is_on_top).and_then(|top| top.metadata().ok()?.created().ok());
-        created.is_some_and(|created| created > self.begun)
-    }
 }
 
-/// The path of a regular file or a folder without links among its folders, if the thread sees the same file as the host does.
+/// The path of a regular file or a folder without links among its folders, if the thread sees the host's file, be it through a layer.
 fn on_host(thread: i32, path: &Path) -> Option<PathBuf> {
-    let seen =
-        fs::metadata(Path::new(&format!("/proc/{thread}/root")).join(path.strip_prefix("/").ok()?)).ok()?;
-    let own = fs::metadata(path).ok().filter(|own| (own.dev(), own.ino()) == (seen.dev(), seen.ino()))?;
+    let seen = |path: &Path| fs::metadata(layer::below(format!("/proc/{thread}/root").as_ref(), path)).ok();
+    let own = fs::metadata(path).ok()?;
+    let is_same = seen(path).is_some_and(|seen| (own.dev(), own.ino()) == (seen.dev(), seen.ino()));
+    // Only the directories of an overlay have its device.
+    let folder = if own.is_dir() { path } else { path.parent()? };
+    if !is_same && !layer::has_device(seen(folder)?.dev()) {
+        return None;
+    }
     match own.is_file() {
         // Other programs name a library by its link, so that name stays.
         true => Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?)),

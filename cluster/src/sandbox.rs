@@ -2,13 +2,18 @@
 //!
 //! Invariant: the child of [`enter`] is pid 1 of a pid namespace and dies with its parent, and the kernel then kills
 //! every process in it and frees its mounts and networks; nothing here relies on code that runs at the end. Works for
-//! root and for an ordinary user alike. Deliberately lacks any cgroup, seccomp filter or change of root: the nodes are
-//! not hostile, they only have to disappear.
+//! root and for an ordinary user alike. Deliberately lacks any cgroup or seccomp filter: the nodes are not hostile,
+//! they only have to disappear. [`crate::layer`] keeps their changes from the host's files.
 //! Reference: user_namespaces(7), pid_namespaces(7), PR_SET_PDEATHSIG in prctl(2).
 
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::fs;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsRawFd, OwnedFd};
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::{Duration, Instant};
 
@@ -21,6 +26,7 @@ use nix::sys::signal::{
 };
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{ForkResult, Pid, fork, getegid, geteuid, pipe2, setpgid};
+use parking_lot::Mutex;
 
 /// Which side of the fork [`enter`] returned on.
 #[derive(Debug)]
@@ -90,6 +96,8 @@ pub fn enter() -> Result<Entered, SandboxError> {
     let _ = io::stdout().flush();
     // An inherited SIG_IGN would make the kernel reap our children before we can ask how they exited.
     default_disposition(Signal::SIGCHLD)?;
+    // The table belongs to the network in which it is opened.
+    *SOCKET_TABLE.lock() = fs::File::open("/proc/net/unix").ok();
     unshare_namespaces(who)?;
 
     let (parent_lives, parent_end) = pipe2(OFlag::O_CLOEXEC).map_err(|e| setup("pipe", e.into()))?;
@@ -130,6 +138,18 @@ pub fn early_signal() -> Option<i32> {
     }
 }
 
+/// The paths of the Unix sockets of the host's network.
+pub(crate) fn sockets_of_host() -> &'static [PathBuf] {
+    static SOCKETS: LazyLock<Vec<PathBuf>> = LazyLock::new(|| {
+        let mut table = Vec::new();
+        SOCKET_TABLE.lock().take().map(|mut file| file.read_to_end(&mut table));
+        let path_in = |line: &[u8]| Some(OsStr::from_bytes(&line[memchr::memmem::find(line, b" /")? + 1..]).into());
+        BTreeSet::from_iter(table.split(|byte| *byte == b'\n').filter_map(path_in)).into_iter().collect()
+    });
+    &SOCKETS
+}
+
+static SOCKET_TABLE: Mutex<Option<fs::File>> = Mutex::new(None);
 static EARLY_SIGNAL: AtomicI32 = AtomicI32::new(0);
 
 extern "C" fn note_early_signal(signal: libc::c_int) {

@@ -91,6 +91,10 @@ pub struct StoreFacts {
     /// The patterns of the files that hold no data, such as backups. Each is an absolute path, or starts at `{data}`, `{shared}`,
     /// `$HOME` or the working directory.
     pub not_data: Vec<String>,
+    /// The paths of the host that nodes and client programs may really change.
+    pub writable: Vec<std::path::PathBuf>,
+    /// The folders of the unpacked images.
+    pub images: Vec<std::path::PathBuf>,
     /// The size of the simulated disk of each node, if that is stated.
     pub disk_bytes: Option<u64>,
     /// Whether a program of the store edits its files, as [`crate::system::Capabilities::edits`] says.

@@ -5,6 +5,8 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
+use crate::ids::NodeId;
+
 pub const DATA: &str = "data";
 pub const HOME: &str = "home";
 pub const TEMPORARY: &str = "tmp";
@@ -26,6 +28,10 @@ pub enum DataLocation {
     DataDirectory,
     Host,
     Container,
+}
+
+pub fn of_node(run_dir: &Path, node: NodeId) -> PathBuf {
+    run_dir.join("nodes").join(node.to_string())
 }
 
 /// Whether an entry of a node's directory belongs to the harness.

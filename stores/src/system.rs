@@ -227,8 +227,11 @@ pub struct HostCommand {
 
 /// The hosts of a running cluster.
 pub trait NodeHosts: Send + Sync {
-    /// Gives a command the host name, `/dev/shm` and IPC objects of the host with this address. It keeps the clients' network.
+    /// Gives a command the layer, host name, `/dev/shm` and IPC objects of the host with this address. It keeps the clients' network.
     fn enter(&self, address: IpAddr, command: &mut std::process::Command) -> std::io::Result<()>;
+
+    /// Gives a command the layer of the client programs.
+    fn enter_as_client(&self, command: &mut std::process::Command) -> std::io::Result<()>;
 
     /// The folder that all nodes and clients of the cluster share.
     fn shared_folder(&self) -> Option<&Path> {

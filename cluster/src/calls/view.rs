@@ -4,10 +4,8 @@
 //! Invariant: the mounts of a container are complete when it gets its root, so they are read once for each root.
 //! Reference: `/proc/PID/mountinfo` in proc(5); openat2(2).
 
-use std::ffi::OsString;
 use std::fs::{self, File};
 use std::os::fd::AsRawFd;
-use std::os::unix::ffi::OsStringExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
@@ -15,6 +13,8 @@ use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
 use stores::node_directory::{self, DataLocation};
 
 use super::FileCall;
+use crate::layer;
+use crate::mount_table::MountTable;
 
 /// The volumes are kept for this many roots. Each service of a node has its own.
 const ROOTS_MAX: usize = 32;
@@ -71,7 +71,13 @@ impl DataView {
     }
 
     pub(crate) fn is_in_container(&self, thread: i32) -> bool {
-        root_id(&format!("/proc/{thread}/root")) != self.own_root
+        self.container_of(thread).is_some()
+    }
+
+    /// `None` if the thread sees the host, be it through a layer.
+    fn container_of(&self, thread: i32) -> Option<RootId> {
+        let root = root_id(&format!("/proc/{thread}/root"))?;
+        (Some(root) != self.own_root && !layer::has_device(root.0)).then_some(root)
     }
 
     /// The path below the data directory. `None` if the file lies elsewhere.
@@ -79,13 +85,10 @@ impl DataView {
         if let Ok(below) = path.strip_prefix(&self.directory) {
             return Some(below.to_owned());
         }
-        let root = root_id(&format!("/proc/{thread}/root"))?;
-        if Some(root) == self.own_root {
-            return None;
-        }
+        let root = self.container_of(thread)?;
         if self.containers.iter().all(|(known, _)| *known != root) {
-            let own = fs::read("/proc/self/mountinfo").ok()?;
-            let theirs = fs::read(format!("/proc/{thread}/mountinfo")).ok()?;
+            let own = MountTable::read("self").ok()?;
+            let theirs = MountTable::read(thread).ok()?;
             if self.containers.len() == ROOTS_MAX {
                 self.containers.clear();
             }
@@ -110,50 +113,17 @@ fn below_data(points: &[MountPoint], path: &Path) -> Option<PathBuf> {
 }
 
 /// The mount points of a container, from the `mountinfo` of the harness and from that of the container.
-fn mount_points(data: &Path, own: &[u8], theirs: &[u8]) -> Option<Vec<MountPoint>> {
-    let holder = mounts(own)
-        .filter(|mount| data.starts_with(&mount.point))
-        .max_by_key(|mount| mount.point.as_os_str().len())?;
+fn mount_points(data: &Path, own: &MountTable, theirs: &MountTable) -> Option<Vec<MountPoint>> {
+    let holder = own.holder(data)?;
     let data_on_device = holder.source.join(data.strip_prefix(&holder.point).ok()?);
-    let points = mounts(theirs).map(|mount| {
+    let points = theirs.iter().map(|mount| {
         let in_data = match mount.source.strip_prefix(&data_on_device) {
             Ok(below) if mount.device == holder.device => Some(below.to_owned()),
             _ => None,
         };
-        MountPoint { path: mount.point, in_data }
+        MountPoint { path: mount.point.clone(), in_data }
     });
     Some(points.collect())
-}
-
-/// A line of `mountinfo`.
-struct Mount<'a> {
-    device: &'a [u8],
-    /// The directory of the device that is mounted.
-    source: PathBuf,
-    point: PathBuf,
-}
-
-fn mounts(table: &[u8]) -> impl Iterator<Item = Mount<'_>> {
-    table.split(|byte| *byte == b'\n').filter_map(|line| {
-        let mut fields = line.split(|byte| *byte == b' ').skip(2);
-        Some(Mount {
-            device: fields.next()?,
-            source: unescaped(fields.next()?),
-            point: unescaped(fields.next()?),
-        })
-    })
-}
-
-/// The kernel writes white space and the backslash as three octal digits, such as `\040`.
-fn unescaped(field: &[u8]) -> PathBuf {
-    let mut pieces = field.split(|byte| *byte == b'\\');
-    let mut bytes = pieces.next().unwrap_or_default().to_vec();
-    for piece in pieces {
-        let (digits, rest) = piece.split_at(piece.len().min(3));
-        bytes.extend(str::from_utf8(digits).ok().and_then(|digits| u8::from_str_radix(digits, 8).ok()));
-        bytes.extend(rest);
-    }
-    OsString::from_vec(bytes).into()
 }
 
 /// The path with the links among its directories resolved, as this thread would resolve them. Needs Linux 5.6.
@@ -198,7 +168,7 @@ mod tests {
             7 6 8:1 /my\\040runs/data/volume-db-log /db/log rw\n\
             8 6 0:41 /my\\040runs/data/volume-db /db/other rw\n\
             9 5 8:1 /my\\040runs/database /base rw\n";
-        let points = mount_points("/srv/run/data".as_ref(), own, theirs).unwrap();
+        let points = mount_points("/srv/run/data".as_ref(), &MountTable::parse(own), &MountTable::parse(theirs)).unwrap();
         let found = |path: &str| below_data(&points, path.as_ref()).map(|path| path.display().to_string());
         assert_eq!(found("/db").unwrap(), "volume-db");
         assert_eq!(found("/db/logs").unwrap(), "volume-db/logs");

@@ -2,7 +2,7 @@
 
 use std::io;
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use stores::node_directory::SHARED;
@@ -11,7 +11,7 @@ use super::Cluster;
 use crate::data::beside;
 
 impl Cluster {
-    /// Copies the data of all nodes and their shared folder into a folder. They must have been stopped.
+    /// Copies the data of all nodes, the new files in their layers and their shared folder into a folder. They must have been stopped.
     pub fn save_files(&self, folder: &Path) -> io::Result<()> {
         for node in self.initial() {
             let saved = folder.join(node.host().to_string());
@@ -21,6 +21,8 @@ impl Cluster {
                     .map_err(io::Error::other)?;
             }
         }
+        let run_dir = self.shared_folder.with_file_name("");
+        self.layers().try_for_each(|(name, layer)| layer.save(&saved_layer(folder, &name), &run_dir))?;
         copy_unless_empty(&self.shared_folder, &folder.join(SHARED))
     }
 
@@ -36,8 +38,13 @@ impl Cluster {
             }
             node.disk.iter().for_each(|disk| disk.make_durable());
         }
+        self.layers().try_for_each(|(name, layer)| layer.load(&saved_layer(folder, &name)))?;
         copy_unless_empty(&folder.join(SHARED), &self.shared_folder)
     }
+}
+
+fn saved_layer(folder: &Path, name: &str) -> PathBuf {
+    folder.join(name).with_extension("layer")
 }
 
 fn copy_unless_empty(from: &Path, to: &Path) -> io::Result<()> {

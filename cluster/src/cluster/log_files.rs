@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 
 use super::lines::Life;
 use crate::disk::Disk;
+use crate::layer::Layer;
 use crate::output::{Cursor, Excuse, Growth, Line, LineBuffer, Origin, ReadLimit, read_at};
 
 /// How long a file is followed after it has lost its name. The node writes to it until it has opened the next one.
@@ -27,7 +28,8 @@ const KNOWN_LINES_MAX: usize = 1 << 20;
 /// Where the log files of a node are.
 #[derive(Clone, Copy)]
 pub(super) enum DataDirectory<'a> {
-    Host(&'a Path),
+    /// A plain directory, with the layer into which its links lead.
+    Host(&'a Path, Option<&'a Layer>),
     Disk(&'a Disk),
 }
 
@@ -184,7 +186,7 @@ impl LogFile {
     }
 
     fn open(&mut self, directory: DataDirectory<'_>, inode: u64) {
-        if matches!(directory, DataDirectory::Host(_)) && self.handle.is_none() {
+        if matches!(directory, DataDirectory::Host(..)) && self.handle.is_none() {
             // Another file may have taken the name since the listing.
             let is_same = |file: &File| file.metadata().is_ok_and(|found| found.ino() == inode);
             self.handle = File::open(&self.path).ok().filter(is_same);
@@ -193,7 +195,7 @@ impl LogFile {
 
     fn size(&self, directory: DataDirectory<'_>, inode: u64) -> Option<u64> {
         match directory {
-            DataDirectory::Host(_) => Some(self.handle.as_ref()?.metadata().ok()?.len()),
+            DataDirectory::Host(..) => Some(self.handle.as_ref()?.metadata().ok()?.len()),
             DataDirectory::Disk(disk) => disk.peek_size(inode),
         }
     }
@@ -231,7 +233,7 @@ fn read(
     length: u64,
 ) -> Vec<u8> {
     match directory {
-        DataDirectory::Host(_) => handle.map(|file| read_at(file, offset, length)).unwrap_or_default(),
+        DataDirectory::Host(..) => handle.map(|file| read_at(file, offset, length)).unwrap_or_default(),
         DataDirectory::Disk(disk) => disk.peek(inode, offset, length),
     }
 }
@@ -242,8 +244,8 @@ impl DataDirectory<'_> {
         let mut files = BTreeMap::new();
         for pattern in patterns {
             match self {
-                Self::Host(root) => {
-                    for path in matching(root.to_owned(), pattern, |directory| host_entries(directory)) {
+                Self::Host(root, layer) => {
+                    for path in matching(root.to_owned(), pattern, |directory| host_entries(directory, layer)) {
                         if let Some(found) = fs::metadata(&path).ok().filter(fs::Metadata::is_file) {
                             files.insert(found.ino(), path);
                         }
@@ -282,9 +284,12 @@ fn matching<T>(root: T, pattern: &str, entries: impl Fn(&T) -> Vec<(OsString, T)
     })
 }
 
-fn host_entries(directory: &Path) -> Vec<(OsString, PathBuf)> {
-    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.map(|entry| (entry.file_name(), entry.path())).collect()
+fn host_entries(directory: &Path, layer: Option<&Layer>) -> Vec<(OsString, PathBuf)> {
+    let located = |entry: fs::DirEntry| match layer.filter(|_| entry.file_type().is_ok_and(|kind| kind.is_symlink())) {
+        Some(layer) => Some((entry.file_name(), layer.locate(&entry.path())?)),
+        None => Some((entry.file_name(), entry.path())),
+    };
+    fs::read_dir(directory).into_iter().flatten().flatten().filter_map(located).collect()
 }
 
 #[cfg(test)]
@@ -293,7 +298,7 @@ mod tests {
 
     /// The new lines of `*.log`. An uncertain one ends with a question mark.
     fn take(files: &mut LogFiles, directory: &Path) -> Vec<String> {
-        let found = files.read(DataDirectory::Host(directory), &["*.log".to_owned()]);
+        let found = files.read(DataDirectory::Host(directory, None), &["*.log".to_owned()]);
         let text =
             |line: Line| String::from_utf8(line.text).unwrap() + if line.is_uncertain { "?" } else { "" };
         found
@@ -338,7 +343,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (mut files, log) = (LogFiles::default(), directory.path().join("a.log"));
         let mut excuses = |now| {
-            let mut found = files.read(DataDirectory::Host(directory.path()), &["a.log".to_owned()]);
+            let mut found = files.read(DataDirectory::Host(directory.path(), None), &["a.log".to_owned()]);
             let (inode, growth) = found.remove(0);
             let (lines, _) = files.lines_of(inode, &growth, NodeState { life: None, excuse: now });
             Vec::from_iter(lines.iter().filter(|line| line.text == b"PANIC").map(|line| line.excuse))

@@ -12,8 +12,10 @@ mod deaths;
 mod disk_blame;
 mod edits;
 mod eintr_log;
+mod files;
 mod functions;
 mod interruptions;
+mod layers;
 mod lines;
 mod log_files;
 mod log_keeper;
@@ -25,7 +27,6 @@ mod stalls;
 mod starting;
 mod uncovered;
 
-use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
@@ -37,7 +38,6 @@ use nix::mount::{MntFlags, umount2};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use stores::error::ControlError;
-use stores::node_directory::{DataLocation, SHARED};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -47,8 +47,9 @@ use crate::clock::{NodeClock, RawClock};
 use crate::control::NewMemberExits;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
+use crate::layer::Layer;
 use crate::limits::Limits;
-use crate::machine::{Machines, Site};
+use crate::machine::Machines;
 use crate::network::{Network, NetworkKind};
 use crate::open_files;
 use crate::points::CrashPointRegistry;
@@ -66,11 +67,13 @@ use crate::timed_log::LineKind;
 use crate::usage::ResourceUsage;
 pub use copies::link_folder;
 pub use deaths::ProcessDeath;
+use files::{Files, failed};
 pub use functions::{WatchedCoverage, WatchedFunction};
 pub use interruptions::InterruptibleNode;
+pub use layers::LayerChange;
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
-use node::{KnownHosts, NodeHost};
+use node::NodeHost;
 pub use pace::Pace;
 pub use reach::{FilledDisk, UnreachedData};
 pub use ready::StartWatcher;
@@ -247,6 +250,7 @@ pub struct Cluster {
     /// Whether the first start of the cluster is over.
     is_launched: AtomicBool,
     shared_folder: PathBuf,
+    clients_layer: Arc<Layer>,
     uncovered: Option<Uncovered>,
     armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
     /// Every fault that has stalled threads, also those that are over.
@@ -367,43 +371,21 @@ impl Cluster {
         options: &ClusterOptions,
         exits: mpsc::UnboundedSender<NodeExited>,
     ) -> Result<Self, StartError> {
-        let failed = |what: &str| {
-            let what = what.to_owned();
-            move |error| StartError::Prepare(what, error)
-        };
         let count = options.nodes.saturating_add(options.spares);
         let (hosts, network) = Network::build(options.network, count, options.seed)
             .map_err(failed("the nodes' hosts and their network"))?;
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
-        fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
-        let run_dir = options.run_dir.canonicalize().and_then(|path| crate::path_alias::directory(&path));
-        let run_dir = run_dir.map_err(failed("the run directory"))?;
-        let site = Site::prepare(&all, &run_dir).map_err(failed("the host names of the nodes"))?;
-        let locations = Vec::from_iter(all.iter().map(|(id, _)| options.system.data_location(*id)));
-        let is_covered =
-            matches!(options.medium, Medium::Failing(_)) && locations.contains(&DataLocation::Host);
-        let uncovered =
-            is_covered.then(|| Uncovered::mount(&run_dir)).transpose().map_err(failed("the disks"))?;
-        let shared_folder = run_dir.join(SHARED);
-        if locations.iter().any(|location| *location != DataLocation::DataDirectory) {
-            fs::create_dir_all(&shared_folder).map_err(failed("the shared folder"))?;
-        }
-        let known_hosts = KnownHosts { members: &members, hosts: &all, site: &site };
-        let nodes = all
-            .iter()
-            .map(|&(id, address)| {
-                let node = NodeHost::prepare(id, address, &known_hosts, &run_dir, options);
-                node.map_err(failed(&format!("the directory of {id}")))
-            })
-            .collect::<Result<Arc<[NodeHost]>, _>>()?;
+        let Files { nodes, clients_layer, shared_folder, uncovered } = Files::prepare(options, &members, &all)?;
         let machines = all
             .iter()
             .zip(nodes.iter())
             .map(|((_, address), node)| (*address, Arc::downgrade(&node.machine)));
-        options
-            .system
-            .use_hosts(Arc::new(Machines { all: machines.collect(), shared_folder: shared_folder.clone() }));
+        options.system.use_hosts(Arc::new(Machines {
+            all: machines.collect(),
+            clients: Arc::downgrade(&clients_layer),
+            shared_folder: shared_folder.clone(),
+        }));
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let logs = LogKeeper::new(&nodes);
         let mut tasks =
@@ -433,6 +415,7 @@ impl Cluster {
             watches_writes: AtomicBool::new(false),
             is_launched: AtomicBool::new(false),
             shared_folder,
+            clients_layer,
             uncovered,
             armed_points: Mutex::default(),
             stallings: Mutex::default(),

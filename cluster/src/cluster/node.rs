@@ -19,6 +19,7 @@ use stores::node_directory::{self, DataLocation};
 use crate::calls::DataView;
 use crate::disk::watched::WatchedDirectory;
 use crate::disk::{Disk, DiskFault, DiskFormat, FaultyStorage};
+use crate::layer::Layer;
 use crate::limits::HostLimits;
 use crate::logs;
 use crate::machine::{Machine, Site};
@@ -116,11 +117,12 @@ impl NodeHost {
     pub(super) fn prepare(
         id: NodeId,
         address: IpAddr,
+        layer: Arc<Layer>,
         all: &KnownHosts<'_>,
         run_dir: &Path,
         options: &ClusterOptions,
     ) -> io::Result<Self> {
-        let directory = run_dir.join("nodes").join(id.to_string());
+        let directory = node_directory::of_node(run_dir, id);
         let data_dir = directory.join(node_directory::DATA);
         let records = node_directory::uncovered(&directory);
         let location = options.system.data_location(id);
@@ -149,8 +151,8 @@ impl NodeHost {
         let home =
             ProcessHome { stdout: records.join("stdout.log"), stderr: records.join("stderr.log"), directory };
         let machine = match options.clocks {
-            ClockSource::Host => Machine::new(all.site, id)?,
-            ClockSource::PerNode => Machine::new(all.site, id)?.with_own_clocks()?,
+            ClockSource::Host => Machine::new(all.site, id, layer)?,
+            ClockSource::PerNode => Machine::new(all.site, id, layer)?.with_own_clocks()?,
         };
         let output = NodeOutput::new(&home.stdout, &home.stderr);
         let rules = options.rules.iter().filter(|(node, _)| *node == id);

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use serde::{Deserialize, Serialize};
@@ -91,6 +92,9 @@ impl Cluster {
         let is_needed = self.nodes.iter().any(|node| node.location != DataLocation::DataDirectory);
         let watches = is_needed && !tracer::is_switched_off() && crate::disk::watched::trial().is_ok();
         self.watches_writes.store(watches, Ordering::Relaxed);
+        if watches {
+            self.nodes.iter().for_each(|node| node.written.follow(Arc::clone(node.machine.layer())));
+        }
     }
 
     /// The data of this node that no disk fault could reach.
@@ -98,7 +102,7 @@ impl Cluster {
         self.node(node).ok()?.data_beyond(Reach::NodeDirectory)
     }
 
-    /// The files outside `{data}` that may hold data of this node. No fault may hold its disk.
+    /// The files outside `{data}` and the layer that may hold data of this node. No fault may hold its disk.
     pub fn writes_elsewhere(&self, node: NodeId) -> Vec<String> {
         self.node(node).map(|node| node.shown(node.written.changed_elsewhere())).unwrap_or_default()
     }

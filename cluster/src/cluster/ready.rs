@@ -203,7 +203,11 @@ impl Cluster {
         const FOREGROUND: &str = "the server must stay in the foreground, because a node is down when its first process exits. \
                                   Switch its daemon mode off, and do not end `start` with `&`";
         let said = self.last_output(node);
-        match self.system.cure_for_exit(&said).or_else(|| status.success().then(|| FOREGROUND.to_owned())) {
+        const READ_ONLY: &str = "a node cannot write to a folder that has no layer, or to a file of another user or group. Use \
+                                 `{data}`, or list the path under `writable`. `raftcheck doctor` names the folders without a layer";
+        let is_refused = ["read-only file system", "value too large for defined data type"].iter().any(|error| said.to_lowercase().contains(error));
+        let general = if is_refused { Some(READ_ONLY) } else { status.success().then_some(FOREGROUND) };
+        match self.system.cure_for_exit(&said).or_else(|| general.map(str::to_owned)) {
             Some(hint) => format!("{said}  to fix it: {hint}\n"),
             None => said,
         }

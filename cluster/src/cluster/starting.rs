@@ -77,6 +77,12 @@ impl Cluster {
         node.begin_logs();
         let life = node.note_start();
         node.machine.set_name(spec.id);
+        if spec.data_dir != node.data_dir() {
+            node.machine.show_all_nodes().map_err(failed)?;
+        }
+        if last.is_some() {
+            node.machine.layer().refresh().map_err(failed)?;
+        }
         node.set_assertion_guard(guard_assertions(&command, &node.records));
         // The process may get an error in its very first read, before the spawn has returned.
         let errors = node.disk_errors();

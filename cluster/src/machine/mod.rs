@@ -1,6 +1,7 @@
-//! What makes a node a host of its own, besides its network: its host name, its `/dev/shm` and its IPC objects.
+//! What makes a node a host of its own, besides its network: its layer, its host name, its `/dev/shm` and its IPC objects.
 //!
 //! A machine has a mount, a UTS and an IPC namespace. They outlive the node's processes, as a kernel does, until a reboot.
+//! The layer outlives that too, as a disk does.
 //! Invariants: mounts of the sandbox reach every machine, because disks are remounted during a run; no mount of a machine leaves it.
 //! Reference: mount_namespaces(7), uts_namespaces(7), ipc_namespaces(7).
 
@@ -9,12 +10,11 @@ mod ipc;
 mod names;
 mod shared_memory;
 
-use std::ffi::CString;
 use std::fs::{File, OpenOptions};
 use std::io;
 use std::net::IpAddr;
-use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::os::fd::OwnedFd;
+use std::os::unix::fs::FileExt;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -23,11 +23,11 @@ use std::time::Duration;
 
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, setns, unshare};
-use nix::unistd::{chdir, chroot, fchdir};
 use parking_lot::Mutex;
 
 use crate::clock::NodeClock;
-use crate::hosts::{on_thread, own_namespace};
+use crate::hosts::own_namespace;
+use crate::layer::{Layer, View};
 use crate::system::NodeId;
 pub use cover::FileCover;
 use ipc::IpcNamespace;
@@ -47,8 +47,8 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    /// Makes the names of these hosts resolve in the whole sandbox, which includes the clients.
-    pub(crate) fn prepare(hosts: &[(NodeId, IpAddr)], run_dir: &Path) -> io::Result<Arc<Self>> {
+    /// `writable` has the paths of the host that the nodes may really change.
+    pub(crate) fn prepare(hosts: &[(NodeId, IpAddr)], run_dir: &Path, writable: &[PathBuf]) -> io::Result<Arc<Self>> {
         if !crate::path_alias::is_in_sandbox() {
             return Err(io::Error::other(
                 "a cluster runs only inside a sandbox: call `sandbox::enter` first",
@@ -58,9 +58,17 @@ impl Site {
         std::fs::create_dir_all(&staging)?;
         // The sandbox has cut all ties to the mounts of the host, so these are shared only with the machines.
         set_propagation(MsFlags::MS_SHARED)?;
-        let table = HostTable::new(hosts);
-        table.install_for_all(&staging)?;
-        Ok(Arc::new(Self { table, needed: NeededPaths::from_run(run_dir), staging }))
+        let needed = NeededPaths::from_run(run_dir, writable);
+        Ok(Arc::new(Self { table: HostTable::new(hosts), needed, staging }))
+    }
+
+    /// Makes the names of the hosts resolve in the sandbox and in these layers.
+    pub(crate) fn install_names(&self, layers: &[Arc<Layer>]) -> io::Result<()> {
+        let install = || self.table.install_for_all(&self.staging);
+        if !install()? {
+            tracing::warn!("the names of the nodes do not resolve, because this host has no /etc/hosts: create it");
+        }
+        layers.iter().try_for_each(|layer| layer.run(install).map(drop))
     }
 }
 
@@ -69,6 +77,7 @@ impl Site {
 pub struct Machine {
     site: Arc<Site>,
     host: NodeId,
+    layer: Arc<Layer>,
     /// The machine's IPC namespace. It is emptied rather than replaced at a reboot, because the control page
     /// of the clocks lives in it.
     ipc: IpcNamespace,
@@ -88,19 +97,17 @@ struct State {
 /// The part of a machine that a reboot replaces.
 #[derive(Debug)]
 struct Boot {
-    mounts: std::os::fd::OwnedFd,
-    uts: std::os::fd::OwnedFd,
-    /// The root and the working directory of the harness, among these mounts. `setns` resets both.
-    root: File,
-    working_directory: Option<File>,
+    view: View,
+    uts: OwnedFd,
     shared_memory: Option<SharedMemory>,
 }
 
 impl Machine {
-    pub(crate) fn new(site: &Arc<Site>, host: NodeId) -> io::Result<Self> {
+    pub(crate) fn new(site: &Arc<Site>, host: NodeId, layer: Arc<Layer>) -> io::Result<Self> {
         Ok(Self {
             site: Arc::clone(site),
             host,
+            layer,
             ipc: IpcNamespace::new()?,
             clock: None,
             state: Mutex::new(State { name: host, boot: None }),
@@ -118,6 +125,18 @@ impl Machine {
         self.clock.as_ref()
     }
 
+    pub(crate) fn layer(&self) -> &Arc<Layer> {
+        &self.layer
+    }
+
+    /// Lets a twin use the directory of its original.
+    pub(crate) fn show_all_nodes(&self) -> io::Result<()> {
+        if self.layer.show_all_nodes()? {
+            self.state.lock().boot = None;
+        }
+        Ok(())
+    }
+
     /// Gives it the host name of this node. A twin has the name of its original, as a cloned virtual machine has.
     pub(crate) fn set_name(&self, name: NodeId) {
         let mut state = self.state.lock();
@@ -131,11 +150,7 @@ impl Machine {
         let state = self.state.lock();
         self.site.table.replace_address(old, new);
         let Some(boot) = &state.boot else { return Ok(()) };
-        on_thread(|| {
-            unshare(CloneFlags::CLONE_FS)?;
-            boot.enter()?;
-            names::replace_address_in_file(old, new)
-        })
+        boot.view.run(|| names::replace_address_in_file(old, new))
     }
 
     /// Discards all that a kernel keeps in memory: `/dev/shm`, System V objects and POSIX message queues. The node must be down.
@@ -150,23 +165,14 @@ impl Machine {
         if let Some(memory) = &boot.shared_memory {
             let missing = memory.missing(self.site.needed.with_those_of(command));
             if !missing.is_empty() {
-                on_thread(|| {
-                    unshare(CloneFlags::CLONE_FS)?;
-                    boot.enter()?;
-                    memory.show(missing)
-                })?;
+                boot.view.run(|| memory.show(missing))?;
             }
         }
-        let directory = command.get_current_dir().map(|path| CString::new(path.as_os_str().as_bytes()));
-        let directory = directory.transpose()?;
+        boot.view.enter(command)?;
         let ipc = self.ipc.clone();
         let enter = move || {
             ipc.enter()?;
-            boot.enter()?;
-            if let Some(directory) = &directory {
-                chdir(directory.as_c_str())?;
-            }
-            Ok(())
+            Ok(setns(&boot.uts, CloneFlags::CLONE_NEWUTS)?)
         };
         // SAFETY: the closure makes only system calls, and allocates nothing.
         unsafe { command.pre_exec(enter) };
@@ -187,14 +193,14 @@ impl Machine {
             return Ok(Arc::clone(boot));
         }
         let name = state.name;
-        let boot = on_thread(|| self.boot_on_this_thread(name)).map_err(|error| {
+        let boot = self.layer.run(|| self.boot_on_this_thread(name)).map_err(|error| {
             io::Error::new(error.kind(), format!("cannot set up the host of {}: {error}", self.host))
         })?;
         Ok(Arc::clone(state.boot.insert(Arc::new(boot))))
     }
 
     fn boot_on_this_thread(&self, name: NodeId) -> io::Result<Boot> {
-        let Site { table, staging, .. } = self.site.as_ref();
+        let Site { table, staging, needed } = self.site.as_ref();
         self.ipc.enter()?;
         unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS)?;
         set_propagation(MsFlags::MS_SLAVE)?;
@@ -207,39 +213,28 @@ impl Machine {
             *self.uptime.lock() = Some(OpenOptions::new().write(true).open(UPTIME)?);
         }
         Ok(Boot {
-            mounts: own_namespace("mnt")?,
+            view: View::of_this_thread()?,
             uts: own_namespace("uts")?,
-            root: open_directory("/")?,
-            working_directory: open_directory(".").ok(),
             // This comes last, because it may hide the staging directory.
-            shared_memory: SharedMemory::mount()?,
+            shared_memory: SharedMemory::mount(needed)?,
         })
-    }
-}
-
-impl Boot {
-    /// Moves the calling thread here. Async-signal-safe.
-    fn enter(&self) -> io::Result<()> {
-        setns(&self.uts, CloneFlags::CLONE_NEWUTS)?;
-        setns(&self.mounts, CloneFlags::CLONE_NEWNS)?;
-        fchdir(&self.root)?;
-        chroot(c".")?;
-        if let Some(directory) = &self.working_directory {
-            fchdir(directory)?;
-        }
-        Ok(())
     }
 }
 
 /// The machines of a cluster by their addresses, for the commands of a store file.
 pub(crate) struct Machines {
     pub(crate) all: Vec<(IpAddr, std::sync::Weak<Machine>)>,
+    pub(crate) clients: std::sync::Weak<Layer>,
     pub(crate) shared_folder: PathBuf,
 }
 
 impl stores::system::NodeHosts for Machines {
     fn shared_folder(&self) -> Option<&Path> {
         Some(&self.shared_folder)
+    }
+
+    fn enter_as_client(&self, command: &mut Command) -> io::Result<()> {
+        self.clients.upgrade().ok_or_else(|| io::Error::other("the cluster is gone"))?.enter(command)
     }
 
     fn enter(&self, address: IpAddr, command: &mut Command) -> io::Result<()> {
@@ -264,8 +259,4 @@ fn set_host_name(name: &str) -> io::Result<()> {
 /// Sets the propagation type of all mounts of the calling thread.
 fn set_propagation(kind: MsFlags) -> io::Result<()> {
     Ok(mount(None::<&str>, "/", None::<&str>, MsFlags::MS_REC | kind, None::<&str>)?)
-}
-
-fn open_directory(path: impl AsRef<Path>) -> io::Result<File> {
-    OpenOptions::new().read(true).custom_flags(libc::O_PATH | libc::O_DIRECTORY).open(path)
 }

@@ -65,19 +65,15 @@ impl HostTable {
             .for_each(|(_, address)| *address = new);
     }
 
-    /// Covers the files of the sandbox.
-    pub(super) fn install_for_all(&self, staging: &Path) -> io::Result<()> {
+    /// Covers the files that the calling thread sees. Returns false if there is no `/etc/hosts`.
+    pub(super) fn install_for_all(&self, staging: &Path) -> io::Result<bool> {
         let lines: String =
             self.hosts().iter().map(|(node, address)| format!("{address} {node}\n")).collect();
-        if !FileCover::new(HOSTS, lines + &self.inherited, staging)?.mount()? {
-            tracing::warn!(
-                "the names of the nodes do not resolve, because this host has no {HOSTS}: create it"
-            );
-        }
+        let has_file = FileCover::new(HOSTS, lines + &self.inherited, staging)?.mount()?;
         if let Some(text) = with_files_first(&fs::read_to_string(NAME_SERVICES).unwrap_or_default()) {
             FileCover::new(NAME_SERVICES, text, staging)?.mount()?;
         }
-        hide_name_cache()
+        hide_name_cache().map(|()| has_file)
     }
 
     /// Covers the files of one machine. It gets copies of its own, because some entry points append to them.

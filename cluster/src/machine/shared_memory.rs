@@ -2,12 +2,12 @@
 //!
 //! Some users keep their runs, their store file or their programs in `/dev/shm`, because it is fast.
 //! Invariant: a machine sees an entry of the host's `/dev/shm` only if the run or one of its commands needs something in it.
+//! It sees that entry through its layer.
 
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File};
 use std::io;
-use std::os::fd::AsRawFd;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -15,7 +15,7 @@ use std::process::Command;
 use nix::mount::{MsFlags, mount};
 use parking_lot::Mutex;
 
-use super::open_directory;
+use crate::layer::{open_directory, path_of};
 
 const DIRECTORY: &str = "/dev/shm";
 /// The variables that say where programs and libraries are.
@@ -27,12 +27,14 @@ const SEARCH_PATHS: [&str; 6] =
 pub(super) struct NeededPaths {
     run_dir: PathBuf,
     paths: Vec<PathBuf>,
+    /// Whether the nodes may really change the whole directory.
+    is_writable: bool,
 }
 
 impl NeededPaths {
-    pub(super) fn from_run(run_dir: &Path) -> Self {
+    pub(super) fn from_run(run_dir: &Path, writable: &[PathBuf]) -> Self {
         let mut paths = vec![run_dir.to_owned(), crate::path_alias::of_user(run_dir)];
-        paths.extend(std::env::current_exe());
+        paths.extend(writable.iter().cloned().chain(std::env::current_exe()));
         // Unpacked images lie in the cache.
         paths.extend(std::env::var_os("XDG_CACHE_HOME").map(|cache| Path::new(&cache).join("raftcheck")));
         paths.extend(std::env::home_dir().map(|home| home.join(".cache/raftcheck")));
@@ -47,7 +49,7 @@ impl NeededPaths {
         }
         let mut paths = with_resolved(paths);
         paths.retain(|path| path.starts_with(place()));
-        Self { run_dir: run_dir.to_owned(), paths }
+        Self { run_dir: run_dir.to_owned(), paths, is_writable: writable.contains(&place()) }
     }
 
     /// The needed paths, plus the files and search paths that `command` names. Any other directory that it
@@ -108,10 +110,10 @@ pub(super) struct SharedMemory {
 }
 
 impl SharedMemory {
-    /// Mounts an empty one in the calling thread's namespace. `None` if the host has no such directory.
-    pub(super) fn mount() -> io::Result<Option<Self>> {
+    /// Mounts an empty one in the calling thread's namespace. `None` if the host has no such directory, or shares it.
+    pub(super) fn mount(needed: &NeededPaths) -> io::Result<Option<Self>> {
         let place = place();
-        let Ok(covered) = open_directory(&place) else { return Ok(None) };
+        let (Ok(covered), false) = (open_directory(&place), needed.is_writable) else { return Ok(None) };
         let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
         mount(Some("tmpfs"), &place, Some("tmpfs"), flags, Some("mode=1777"))?;
         Ok(Some(Self { place, covered, shown: Mutex::default() }))
@@ -126,7 +128,7 @@ impl SharedMemory {
     pub(super) fn show(&self, entries: BTreeSet<OsString>) -> io::Result<()> {
         let mut shown = self.shown.lock();
         for entry in &entries - &*shown {
-            let source = Path::new("/proc/self/fd").join(self.covered.as_raw_fd().to_string()).join(&entry);
+            let source = path_of(&self.covered).join(&entry);
             let target = self.place.join(&entry);
             // The user may have removed it since the run began, or the node has taken the name.
             let Ok(found) = source.symlink_metadata() else { continue };
@@ -168,7 +170,7 @@ mod tests {
         command
             .env("LD_LIBRARY_PATH", format!("/nonexistent:{at}/libraries"))
             .env("DATA", memory.join("data"));
-        let needed = NeededPaths { run_dir: "/nonexistent".into(), paths: Vec::new() };
+        let needed = NeededPaths { run_dir: "/nonexistent".into(), paths: Vec::new(), is_writable: false };
         let entries = entries_with(&memory, &needed.with_those_of(&command));
         assert_eq!(entries, ["build", "libraries"].map(OsString::from).into());
     }

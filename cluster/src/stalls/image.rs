@@ -12,8 +12,8 @@ use crate::code::Program;
 /// `int3`.
 const BREAKPOINT: u8 = 0xcc;
 
-/// The device and the inode of a file.
-pub(super) type FileId = (u64, u64);
+/// The inode, the length and the time of modification of a file. Its device differs from layer to layer.
+pub(super) type FileId = (u64, u64, i64);
 
 /// The memory of a process. It stays with one program, and does not follow the process through an exec.
 #[derive(Debug)]

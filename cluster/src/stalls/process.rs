@@ -200,7 +200,7 @@ fn file_name(path: &str) -> String {
 }
 
 fn file_id(path: &str) -> Option<FileId> {
-    fs::metadata(path).ok().map(|file| (file.dev(), file.ino()))
+    fs::metadata(path).ok().map(|file| (file.ino(), file.len(), file.mtime()))
 }
 
 /// Whether this is the file of raftcheck itself.

@@ -1,4 +1,4 @@
-//! Finds out where a node keeps its data, from the files that it opens, renames and syncs.
+//! Finds out where a node keeps its data, from the changes in its layer and from the files that it opens, renames and syncs.
 //!
 //! Invariants: watching never changes the result of a call; a disk that a fault may hold is looked at only while its node is down.
 
@@ -7,9 +7,8 @@ mod paths;
 mod purpose;
 mod watch;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, Metadata};
-use std::os::fd::AsRawFd;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::SystemTime;
@@ -17,9 +16,10 @@ use std::time::SystemTime;
 use nix::sys::statvfs::{FsFlags, statvfs};
 use parking_lot::{Mutex, MutexGuard};
 
+use crate::layer::{self, Layer};
 use file::{FileUse, NodeUse};
 pub(crate) use paths::DataPaths;
-pub(crate) use purpose::Purpose;
+pub(crate) use purpose::{Purpose, is_byproduct};
 pub use watch::WriteWatch;
 
 /// The files that a fault acts on.
@@ -29,6 +29,9 @@ pub(crate) enum Reach {
     /// The working directory, with `{data}`, `HOME` and `TMPDIR`.
     NodeDirectory,
 }
+
+/// How many files are followed. A node with more has shown its habits by then.
+const FILES_MAX: usize = 4096;
 
 type Rule = fn(FileUse, NodeUse) -> bool;
 
@@ -40,6 +43,7 @@ pub(crate) struct WrittenFiles(Arc<Mutex<State>>);
 struct State {
     /// The files outside `{data}`.
     files: BTreeMap<PathBuf, WrittenFile>,
+    layer: Option<Arc<Layer>>,
     /// `None` while the node starts.
     serving_since: Option<SystemTime>,
     /// How many starts of the node have come to serve.
@@ -75,9 +79,22 @@ struct WrittenFile {
 }
 
 impl WrittenFile {
+    fn new(used: FileUse, root: &Arc<File>) -> Self {
+        Self {
+            used,
+            root: Arc::clone(root),
+            is_beside: false,
+            writer: None,
+            has_content: false,
+            is_empty: false,
+            is_inherited: false,
+            reopened: None,
+            first_length: None,
+        }
+    }
+
     fn path_for_harness(&self, path: &Path) -> PathBuf {
-        Path::new(&format!("/proc/self/fd/{}", self.root.as_raw_fd()))
-            .join(path.strip_prefix("/").unwrap_or(path))
+        layer::below(&layer::path_of(&self.root), path)
     }
 
     fn metadata(&self, path: &Path) -> Option<Metadata> {
@@ -125,7 +142,19 @@ impl WrittenFile {
 }
 
 impl State {
+    /// Adds the files that the layer has, however they came there: through io_uring, a link, or a command under `run`.
+    fn add_changes_of_layer(&mut self) {
+        let Some(layer) = &self.layer else { return };
+        for change in layer.changes().into_iter().filter(|change| change.found.is_file()) {
+            let used = FileUse { purpose: Purpose::of(&change.path), ..FileUse::default() };
+            if used.purpose != Purpose::Runtime && self.files.len() < FILES_MAX {
+                self.files.entry(change.path).or_insert_with(|| WrittenFile::new(used, layer.root()));
+            }
+        }
+    }
+
     fn refresh(&mut self, includes_disk: bool) {
+        self.add_changes_of_layer();
         for (path, file) in self.files.iter_mut().filter(|(_, file)| includes_disk || !file.is_beside) {
             file.refresh(path, self.serving_since);
         }
@@ -154,6 +183,10 @@ impl State {
 }
 
 impl WrittenFiles {
+    pub(crate) fn follow(&self, layer: Arc<Layer>) {
+        self.locked().layer = Some(layer);
+    }
+
     /// Takes stock after the node has exited, and before its files are edited or it starts again.
     pub(crate) fn note_down(&self) {
         let mut state = self.locked();
@@ -168,6 +201,7 @@ impl WrittenFiles {
         if state.serving_since.is_none() {
             state.serving_since = Some(SystemTime::now());
             state.lives += 1;
+            state.add_changes_of_layer();
             for file in state.files.values_mut().filter(|file| file.used.is_changed) {
                 file.used.note_restart(file.is_empty);
             }
@@ -234,13 +268,14 @@ impl WrittenFiles {
         state.select(rule, false, has_other_data).chain(beside).cloned().collect()
     }
 
-    /// The files outside `{data}` that the node has changed while it served. Those that faults reach are left out if it changes `{data}` too.
+    /// The files outside `{data}` and the layer that the node has changed while it served. Those that faults reach are left out if it changes `{data}` too.
     pub(crate) fn changed_elsewhere(&self) -> Vec<PathBuf> {
         let mut state = self.locked();
         state.refresh(true);
         let changed = state.files.iter().filter(|(_, file)| file.has_content && file.used.is_changed);
+        let in_layer = BTreeSet::from_iter(state.layer.iter().flat_map(|layer| layer.changes()).map(|change| change.path));
         changed
-            .filter(|(_, file)| !(file.is_beside && state.has_changed_data))
+            .filter(|(path, file)| !(in_layer.contains(*path) || file.is_beside && state.has_changed_data))
             .map(|(path, _)| path.clone())
             .collect()
     }

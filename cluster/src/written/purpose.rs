@@ -1,5 +1,6 @@
 //! What the name of a file suggests about its purpose.
 
+use std::ffi::OsStr;
 use std::path::Path;
 
 const RUNTIME_ENDINGS: &str = "pid pidfile lock lck sock socket cookie key token secret pem crt sh so pyc";
@@ -23,6 +24,12 @@ pub(super) fn is_named_like_data(path: &Path) -> bool {
     has_word(DATA_WORDS, &name) || name.rsplit('.').next() == Some("db") || name.starts_with("000")
 }
 
+/// Whether this is a pid file, or a file that the runtime of a language writes for itself.
+pub(crate) fn is_byproduct(path: &Path) -> bool {
+    let is_of_runtime = |part: &OsStr| part == "__pycache__" || part.as_encoded_bytes().starts_with(b"hsperfdata_");
+    path.extension().is_some_and(|ending| ending == "pid") || path.iter().rev().take(2).any(is_of_runtime)
+}
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Purpose {
     /// A pid file, a lock, a secret, or a file of a language's runtime.
@@ -43,7 +50,7 @@ impl Purpose {
         let name = parts.first().copied().unwrap_or_default();
         let is_runtime = name.rsplit('.').next().is_some_and(|ending| is_in(RUNTIME_ENDINGS, ending))
             || name.split('.').next().is_some_and(|stem| is_in(RUNTIME_STEMS, stem))
-            || parts.iter().any(|part| part.starts_with("hsperfdata_") || *part == "__pycache__");
+            || is_byproduct(path);
         match () {
             () if is_runtime => Self::Runtime,
             () if has_word(CONFIGURATION_WORDS, name) => Self::Cache,

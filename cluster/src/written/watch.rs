@@ -12,11 +12,9 @@ use stores::node_directory::SHARED;
 
 use super::file::FileUse;
 use super::purpose::is_named_like_data;
-use super::{Purpose, WrittenFile, WrittenFiles};
+use super::{FILES_MAX, Purpose, WrittenFile, WrittenFiles};
 use crate::calls::{Access, AccessCall, Call, CallHandler, DataView, FileCall, Listener};
 
-/// How many files are followed. A node with more has shown its habits by then.
-const FILES_MAX: usize = 4096;
 const SHARED_MEMORY: &str = "/dev/shm";
 /// The times of files lag behind the clock by at most this much.
 const TIME_LAG: Duration = Duration::from_millis(10);
@@ -115,17 +113,8 @@ impl WriteWatch {
             beside.is_none() && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
         let shared = self.view.directory().ancestors().nth(3).map(|run| run.join(SHARED));
         let is_shared = path.parent() == shared.as_deref() && !is_named_like_data(path);
-        Some(WrittenFile {
-            used: FileUse { purpose, is_volatile, is_shared, ..FileUse::default() },
-            root: Arc::clone(root),
-            is_beside: beside.is_some(),
-            writer: program_of(call.thread),
-            has_content: false,
-            is_empty: false,
-            is_inherited: false,
-            reopened: None,
-            first_length: None,
-        })
+        let used = FileUse { purpose, is_volatile, is_shared, ..FileUse::default() };
+        Some(WrittenFile { is_beside: beside.is_some(), writer: program_of(call.thread), ..WrittenFile::new(used, root) })
     }
 }
 

@@ -10,6 +10,7 @@ mod failover;
 mod findings;
 mod inside;
 mod isolation;
+mod layers;
 mod leader;
 mod leases;
 mod logs;
@@ -121,7 +122,10 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let built = Cluster::build(Pace::default(), &options, CrashPoints::Unwatched);
     let (cluster, _exits) = built.map_err(|error| error.to_string())?;
     cluster.watch_writes();
-    cluster.launch(options.ready_timeout, None, Some(&waiting)).await.map_err(|error| error.to_string())?;
+    if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
+        let note = layers::unshared_files(&cluster).map(|note| format!("\n\nnote: {note}")).unwrap_or_default();
+        return Err(error.to_string().trim_end().to_owned() + &note);
+    }
     let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
     } else {
@@ -132,9 +136,15 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let mut trial = Trial::new(cluster);
     let mut mistakes = examine(&mut trial, begun).await;
     mistakes.extend(trial.logs(&mut reporter));
-    trial.data_places();
+    let unreachable_data = trial.data_places();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
+    let unshared_files = layers::unshared_files(&trial.cluster).filter(|_| !mistakes.is_empty());
+    if unshared_files.is_none() {
+        layers::list_changes(&trial.cluster);
+    }
+    unreachable_data.iter().for_each(|warning| report::conclude("warning", warning));
     mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
+    unshared_files.iter().for_each(|note| report::conclude("note", note));
     Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
 }
 

@@ -16,21 +16,21 @@ use super::store::Trial;
 const FILES_SHOWN: usize = 12;
 
 impl Trial {
-    /// Warns of data that no disk fault can reach.
-    pub(super) fn data_places(&self) {
+    /// Returns the warning about data that no disk fault can reach. Without any, it lists the files that may be such data.
+    pub(super) fn data_places(&self) -> Option<String> {
         let found = self.hosts().filter_map(|node| self.cluster.unreachable_data(node));
         let lines = Vec::from_iter(found.map(|data| data.to_string()));
         if !lines.is_empty() {
-            let advice = "Disk faults cannot reach those files, so they prove nothing. Other nodes and later runs may also find the \
-                          same files.\n  to fix it: give the store `{data}` as its data directory";
-            conclude("warning", &format!("{}\n  {advice}", lines.join("\n  ")));
-        } else if let Some(node) = self.nodes().next() {
-            let paths = self.cluster.writes_elsewhere(node).join(", ");
-            if !paths.is_empty() {
-                let reach = "disk faults reach only `{data}`, the working directory, HOME and TMPDIR";
-                say("files", &format!("{node} writes outside `{{data}}`, to {paths}\n{reach}"));
-            }
+            let advice = "Disk faults cannot reach those files, so they prove nothing.\n  to fix it: give the store `{data}` as its data directory";
+            return Some(format!("{}\n  {advice}", lines.join("\n  ")));
         }
+        let node = self.nodes().next()?;
+        let paths = self.cluster.writes_elsewhere(node).join(", ");
+        if !paths.is_empty() {
+            let reach = "disk faults reach only `{data}`, the working directory, HOME and TMPDIR";
+            say("files", &format!("{node} writes outside `{{data}}`, to {paths}\n{reach}"));
+        }
+        None
     }
 
     /// Prints the file that a fault would damage, for each kind of file. Returns the mistakes.

@@ -1,4 +1,4 @@
-//! The keys about the files of a node: `storage` and `not-data`.
+//! The keys about the files of a node: `storage`, `not-data` and `writable`.
 //!
 //! Invariant: every pattern under `storage` lies below the data directory, so no fault can damage another file.
 
@@ -10,8 +10,9 @@ use yaml::tree::{YamlNode, YamlValue};
 
 use super::forms::Custom;
 use super::key::{Key, key, keys};
+use super::known::KnownNames;
 use super::shape::{either, some, text, texts};
-use super::values::below_data;
+use super::values::{below_data, template};
 
 /// The placeholders with which a pattern of `not-data` may begin.
 const TOPS: [&str; 3] = ["{data}", "{shared}", "{folder}"];
@@ -49,6 +50,23 @@ fn path_pattern(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
         return None;
     }
     Some(text.clone())
+}
+
+pub(crate) fn writable(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<String> {
+    items(node).iter().filter_map(|item| host_path(item, known, out)).collect()
+}
+
+fn host_path(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
+    let text = template(node, known, out)?;
+    let is_of_other_user = text.starts_with('~') && !text.starts_with("~/");
+    if text.trim_matches('/').is_empty() || text.contains(['*', '$']) || is_of_other_user {
+        out.push(Diagnostic::new(node.place.clone(), format!("`{text}` names no single file or folder")).help(
+            "write a path such as `coverage`, `~/profiles` or `/var/tmp/kv`, without wildcards or variables. A relative one starts at \
+             the folder of the store file",
+        ));
+        return None;
+    }
+    Some(text)
 }
 
 pub(crate) fn read(node: &YamlNode, out: &mut Diagnostics) -> Storage {

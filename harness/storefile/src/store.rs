@@ -109,6 +109,10 @@ keys! {
     /// stands for any part of a path.
     const NOT_DATA: Key<Custom> = key("not-data", Custom(|| some(text())));
 
+    /// The files and folders of the host that nodes and client programs may really change, such as a folder for coverage
+    /// profiles. A relative path starts at `{folder}`. A path that does not exist is created as a folder.
+    const WRITABLE: Key<Custom> = key("writable", Custom(|| some(text())));
+
     /// The further clusters that a hunt may draw. `{}` allows none.
     const HUNT: Key<Custom> = key("hunt", Custom(|| object([hunt::hunt_keys()])));
 }
@@ -142,8 +146,9 @@ pub(crate) fn read(
     store.disk_bytes = DISK_SIZE.read(&mut fields, out);
     store.not_data =
         NOT_DATA.take(&mut fields).map(|entry| storage::not_data(&entry.value, out)).unwrap_or_default();
-    [store.version, store.build] =
-        [VERSION, BUILD].map(|key| key.read(&mut fields, &chosen.and(["folder"]), out));
+    let on_host = chosen.and(["folder"]);
+    store.writable = WRITABLE.take(&mut fields).map(|entry| storage::writable(&entry.value, &on_host, out)).unwrap_or_default();
+    [store.version, store.build] = [VERSION, BUILD].map(|key| key.read(&mut fields, &on_host, out));
     let (client, shared) = match store.maelstrom {
         Some(exercise) => (Some(exercise.client()), calls::Shared::default()),
         // The name of the exercise is wrong, and that was said.

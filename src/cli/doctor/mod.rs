@@ -1,6 +1,7 @@
 //! `raftcheck doctor`: every mechanism that a run needs is tried for real, and what is missing comes with its fix.
 
 mod faults;
+mod layers;
 mod show;
 
 use std::io::{self, Write as _};
@@ -159,6 +160,7 @@ async fn cluster_trial(report: &dyn Fn(&Diagnosis)) -> Result<(), String> {
     let ready =
         format!("three nodes on hosts of their own, data in memory, answer after {:.1?}", begun.elapsed());
     report(&Diagnosis::new("hosts (netns, veth), packet switch, tmpfs, nodes", true, Ok(ready)));
+    report(&layers::diagnosis(cluster.read_only_folders()));
     report(&Diagnosis::new("network cuts", true, cut(&cluster).await));
     report(&Diagnosis::new("pause and resume", true, pause(&cluster).await));
     report(&Diagnosis::new("kill and restart", true, kill(&cluster).await));

@@ -1,20 +1,20 @@
 //! The findings for people: the conclusion first, and then each problem with its fix.
 //!
-//! Invariant: the short form leaves out only what works.
+//! Invariant: the short form leaves out only what works. It always says what happens to the files of the host.
 
 use std::io;
 
 use checker::verdict::counted;
 use report::Style;
 
+use super::layers::LAYERS;
 use super::{Diagnosis, HERE, STORE};
 
 /// The conclusion, and what does not work.
 pub(super) fn problems(diagnoses: &[Diagnosis]) -> String {
-    let (working, missing): (Vec<&Diagnosis>, Vec<&Diagnosis>) =
-        diagnoses.iter().partition(|diagnosis| diagnosis.works);
-    let rows: String = missing.into_iter().map(row).collect();
-    let others = counted(working.len() as u64, "checks");
+    let shown = diagnoses.iter().filter(|diagnosis| !diagnosis.works || diagnosis.what == LAYERS);
+    let rows: String = shown.map(row).collect();
+    let others = counted(diagnoses.iter().filter(|diagnosis| diagnosis.works).count() as u64, "checks");
     format!("{}\n\n{rows}{others} passed (--verbose shows each)\n", conclusion(diagnoses))
 }
 

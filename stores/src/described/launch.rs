@@ -1,7 +1,7 @@
 //! The files and the command of a node of a described store.
 //!
 //! Invariant: a node writes only below directories of its own, unless its program is told otherwise. It is started in one of
-//! them, and `TMPDIR` and `HOME` are two others. Nodes that share a directory by accident look like nodes that lose data.
+//! them, and `TMPDIR` and `HOME` are two others. What it writes elsewhere stays in its layer.
 
 use std::ffi::OsString;
 use std::fs;
@@ -256,6 +256,8 @@ impl Described {
             let mut shared = vec![folder.clone(), home_of(node).to_owned(), uncovered(home_of(node))];
             shared.dedup();
             shared.extend(self.shared_folder().map(PathBuf::from));
+            shared.extend(self.writable_paths());
+            shared.sort();
             let settings = serde_json::json!({
                 "unpacked": image.unpacked,
                 "user": user,

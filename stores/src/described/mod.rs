@@ -189,6 +189,9 @@ pub struct Description {
     /// The patterns of the files that hold no data.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub not_data: Vec<String>,
+    /// The paths of the host that nodes may really change, as the file gives them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub writable: Vec<String>,
     /// The size of the simulated disk of each node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disk_bytes: Option<u64>,

@@ -4,7 +4,7 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -116,6 +116,17 @@ impl Described {
             values.entry("shared".to_owned()).or_insert(folder);
         }
         values
+    }
+
+    /// The paths under `writable`. One that a setting has left empty names nothing.
+    pub(super) fn writable_paths(&self) -> Vec<PathBuf> {
+        let values = self.store_placeholders();
+        let filled = self.description.writable.iter().map(|path| fill(path, &values, Escaping::Plain));
+        let absolute = |path: String| match (path.strip_prefix("~/"), std::env::home_dir()) {
+            (Some(rest), Some(home)) => home.join(rest),
+            _ => self.description.folder.join(path),
+        };
+        filled.filter(|path| !path.is_empty()).map(absolute).collect()
     }
 
     /// `None` outside a running cluster.
@@ -264,6 +275,7 @@ impl Described {
                 .map(|(name, text)| (name.clone(), fill(text, &values, Escaping::Plain)))
                 .collect(),
             start_limit: client.limits.start_ns.map(Duration::from_nanos),
+            hosts: self.watcher.hosts(),
         }
     }
 }
@@ -294,6 +306,8 @@ impl System for Described {
                 .unwrap_or_default(),
             isolation: filled(&self.description.isolation),
             sql: self.sql_facts(),
+            writable: self.writable_paths(),
+            images: self.description.parts().filter_map(|part| Some(part.image.as_ref()?.unpacked.clone())).collect(),
             ..self.description.facts(&self.capabilities)
         }
     }

@@ -7,6 +7,7 @@
 use std::net::IpAddr;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
@@ -24,6 +25,7 @@ use crate::obstacle::{
     BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_STARTED, excerpt, program_start_timeout, program_timeout,
 };
 use crate::printed::Printed;
+use crate::system::NodeHosts;
 
 /// How much longer than the timeout of a call its answer is waited for: the program keeps the timeout, too, and its "unknown"
 /// says more than silence.
@@ -40,6 +42,8 @@ pub(super) struct Launch {
     pub(super) environment: Vec<(String, String)>,
     /// Takes the place of [`START_GRACE`].
     pub(super) start_limit: Option<Duration>,
+    /// The hosts of the cluster, which have the layer of the client programs.
+    pub(super) hosts: Option<Arc<dyn NodeHosts>>,
 }
 
 /// A client that a program speaks for.
@@ -74,14 +78,18 @@ impl Running {
         let (program, arguments) = launch.command.split_first().ok_or(std::io::ErrorKind::InvalidInput)?;
         let (errors, stderr) = std::io::pipe()?;
         let errors = Printed::logged(errors)?;
-        let mut child = Command::new(program)
+        let mut command = Command::new(program);
+        command
             .args(arguments)
             .envs(launch.environment.iter().cloned())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(stderr)
-            .process_group(0)
-            .spawn()?;
+            .process_group(0);
+        if let Some(hosts) = &launch.hosts {
+            hosts.enter_as_client(&mut command)?;
+        }
+        let mut child = command.spawn()?;
         let (Some(input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
             return Err(std::io::ErrorKind::BrokenPipe.into());
         };

@@ -1,0 +1,102 @@
+//! The layers of a cluster: who gets one, and what they show about the store.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::{fs, io};
+
+use stores::facts::StoreFacts;
+use stores::node_directory::{self, SHARED};
+
+use super::Cluster;
+use crate::layer::{Change, Layer, LayerOptions, ReadOnlyFolder};
+use crate::path_alias;
+use crate::system::NodeId;
+use crate::written::Purpose;
+
+/// The name of the layer of the client programs.
+const CLIENTS: &str = "clients";
+
+/// The paths under `writable`, without links. One that does not exist is created as a folder.
+pub(super) fn writable_paths(facts: &StoreFacts) -> io::Result<Vec<PathBuf>> {
+    let resolved = |path: &PathBuf| {
+        let made = if path.exists() { Ok(()) } else { fs::create_dir_all(path) };
+        let found = made.and_then(|()| path.canonicalize()).and_then(|found| match found.parent() {
+            Some(_) => Ok(found),
+            None => Err(io::Error::other("it is the whole host. Name the folders that the nodes change")),
+        });
+        found.map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path_alias::of_user(path).display())))
+    };
+    facts.writable.iter().map(resolved).collect()
+}
+
+/// Makes the directories and the layers of these hosts. The layer of the client programs comes last.
+pub(super) fn build(
+    hosts: &[NodeId],
+    run_dir: &Path,
+    writable: &[PathBuf],
+    facts: &StoreFacts,
+) -> io::Result<Vec<Arc<Layer>>> {
+    let mut own = Vec::new();
+    for host in hosts {
+        let directory = node_directory::of_node(run_dir, *host);
+        fs::create_dir_all(&directory)?;
+        let mut paths = vec![node_directory::uncovered(&directory), directory];
+        paths.dedup();
+        own.push(paths);
+    }
+    own.push(Vec::new());
+    let shared = Some(run_dir.join(SHARED)).filter(|folder| folder.is_dir());
+    let writable = Vec::from_iter(writable.iter().cloned().chain(shared));
+    let images = Vec::from_iter(facts.images.iter().filter_map(|image| image.canonicalize().ok()));
+    Layer::build_all(&LayerOptions { run_dir, writable: &writable, images: &images }, &own)
+}
+
+/// A path of the host that some layers have changed.
+#[derive(Clone, Debug)]
+pub struct LayerChange {
+    pub path: PathBuf,
+    /// The names of the nodes, and `clients`.
+    pub changed_by: Vec<String>,
+    /// Whether all of them have removed it.
+    pub is_removed: bool,
+}
+
+impl Cluster {
+    /// The layers by their names.
+    pub(super) fn layers(&self) -> impl Iterator<Item = (String, &Arc<Layer>)> {
+        let of_nodes = self.nodes.iter().map(|node| (node.host().to_string(), node.machine.layer()));
+        of_nodes.chain([(CLIENTS.to_owned(), &self.clients_layer)])
+    }
+
+    pub(crate) fn clients_layer(&self) -> &Layer {
+        &self.clients_layer
+    }
+
+    /// The folders of the host that the nodes cannot write to, because they have no overlay.
+    pub fn read_only_folders(&self) -> &[ReadOnlyFolder] {
+        self.clients_layer.read_only_folders()
+    }
+
+    /// A path on the file system in memory that holds the changes of all layers.
+    pub fn layer_storage(&self) -> PathBuf {
+        self.clients_layer.storage()
+    }
+
+    /// What the nodes and the client programs have changed in their layers. Logs come last, and `not-data` does not apply.
+    pub fn layer_changes(&self) -> Vec<LayerChange> {
+        let mut by_path: BTreeMap<PathBuf, Vec<(String, Change)>> = BTreeMap::new();
+        for (name, layer) in self.layers() {
+            for change in layer.changes() {
+                by_path.entry(path_alias::of_user(&change.path)).or_default().push((name.clone(), change));
+            }
+        }
+        let mut changes = Vec::from_iter(by_path.into_iter().map(|(path, changes)| LayerChange {
+            path,
+            is_removed: changes.iter().all(|(_, change)| change.is_removal()),
+            changed_by: changes.into_iter().map(|(name, _)| name).collect(),
+        }));
+        changes.sort_by_key(|change| Purpose::of(&change.path) == Purpose::Log);
+        changes
+    }
+}
